@@ -11,7 +11,6 @@ import type { SuiteOptions } from "./rows/Options.ts"
 import { row } from "./rows/Row.ts"
 import type { Check, Row } from "./rows/Row.ts"
 import { codeCoverageRow, specCoverageRow } from "./rows/coverage.ts"
-import { computed } from "./rows/cpuBoundChecks.ts"
 import type { Computed } from "./rows/cpuBoundChecks.ts"
 import { fuzzRow, runtimeRow, shardsRow, systemRow } from "./rows/executions.ts"
 import { conformanceRow } from "./rows/conformance.ts"
@@ -24,6 +23,8 @@ import { proofRow } from "./rows/proof.ts"
 import { replayRow, scenarioRow } from "./rows/scenarios.ts"
 import { labTraces, rootTraces, sizes, traceRow } from "./rows/traces.ts"
 import { zooRow } from "./rows/zoo.ts"
+import { pinning } from "./rows/RowPins.ts"
+import type { Pinning } from "./rows/RowPins.ts"
 import { Threads } from "./Thread.ts"
 
 /** The SHA-256 of the jar that TLC is in, if it can run here: Java is there, and so is the jar. Fails with the reason. */
@@ -45,7 +46,7 @@ const alone = <R>(check: Check<R>): Stage<R> => ({ here: [check], there: [] })
  * All checks, in stages that follow each other. The first verdict comes at once. `jar`: as of `tlcAvailable`; `noTlc`: why there
  * is none.
  */
-const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined, noTlc: string) => {
+const planOf = (options: SuiteOptions, threads: Threads, { orPinned }: Pinning, jar: string | undefined, noTlc: string) => {
   const withTlc = jar !== undefined
   const onlyByTlc = <R>(check: Check<R>): Check<R> =>
     withTlc ? check : row(check.section, check.check, Effect.succeed({ status: "skipped", found: noTlc }))
@@ -55,8 +56,12 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
   const models = loadModels().toSorted((a, b) => (b.pinned?.seconds ?? 0) - (a.pinned?.seconds ?? 0))
   const raft = models.filter((spec): spec is RaftSpec => spec.layer === "raft")
   const { alone: explored, both } = progressModels(raft, options, withTlc)
+  const inThread = (task: Computed) => threads.check(task, options)
   const modelRows = (byTlc: boolean) =>
-    models.filter((spec) => (withTlc && isForTlc(spec, options)) === byTlc).map((spec) => modelRow(spec, options, jar))
+    models.filter((spec) => (withTlc && isForTlc(spec, options)) === byTlc).map((spec) => {
+      const check = modelRow(spec, options, jar, inThread(spec))
+      return spec.scope === "deep" ? orPinned(check) : check
+    })
 
   const here = [
     historyRow(options),
@@ -65,15 +70,16 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
     runtimeRow(3, scaled(options, 100, 200, 7_000), traces, options),
     runtimeRow(5, scaled(options, 50, 100, 3_000), traces, options),
     shardsRow(scaled(options, 40, 80, 2_000), traces, options),
-    systemRow(scaled(options, 28, 56, 2_800), options),
-    progressAloneRow(explored, options),
-    ...modelRows(false)
+    orPinned(systemRow(scaled(options, 28, 56, 2_800), options)),
+    progressAloneRow(explored, options)
   ]
+  // The rows in threads come first: those of TLC also need this thread, which is busy at the start.
   const there = [
-    ...(Object.keys(computed) as ReadonlyArray<Computed>).map((name) => threads.check(name, options)),
+    ...(["rules", "statistic", "bruteForce", "transactions"] as const).map(inThread),
+    ...(["refinement", "crash", "watched"] as const).map(inThread).map(orPinned),
     proofRow(options),
-    onlyByTlc(specCoverageRow(options)),
-    codeCoverageRow(options),
+    ...modelRows(false),
+    orPinned(onlyByTlc(specCoverageRow(options))),
     onlyByTlc(replayRow(options)),
     ...modelRows(true),
     ...both.map((spec) => progressRow(spec, options))
@@ -83,8 +89,11 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
     alone(scenarioRow),
     { here, there },
     // Most of the time servers under torment wait: one other process doesn't disturb them.
-    { here: nemesisKinds(options).map((kind) => nemesisRow(options, kind)), there: [conformanceRow(() => traces), validated] },
-    alone(zooRow(options, withTlc))
+    {
+      here: nemesisKinds(options).map((kind) => nemesisRow(options, kind)),
+      there: [conformanceRow(() => traces), validated, orPinned(inThread("replicas")), orPinned(codeCoverageRow(options))]
+    },
+    alone(orPinned(zooRow(options, withTlc)))
   ]
 }
 
@@ -99,7 +108,8 @@ export const runSuite = Effect.fnUntraced(function*(options: SuiteOptions) {
   let of = 0
   const tell = (line: string) => options.onProgress(`${rows.length} of ${of} done; now ${line === "" ? [...running].join(", ") : line}`)
   const threads = new Threads()
-  const stages = planOf({ ...options, onProgress: tell }, threads, jar, noTlc)
+  const pins = pinning(options, jar)
+  const stages = planOf({ ...options, onProgress: tell }, threads, pins, jar, noTlc)
   of = stages.reduce((sum, { here, there }) => sum + here.length + there.length, 0)
   const done = ({ check, run, section }: Check<Needs>) =>
     Effect.gen(function*() {
@@ -122,5 +132,6 @@ export const runSuite = Effect.fnUntraced(function*(options: SuiteOptions) {
     yield* Effect.all([Effect.andThen(Effect.forEach(here, done, { discard: true }), help), help], { concurrency: 2, discard: true })
     yield* threads.end
   }
+  yield* pins.renew
   return rows
 })

@@ -31,8 +31,12 @@ const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyA
   )
 }
 
-const pinnedMeaning = ({ section }: Row): string =>
-  section === "proof"
+const pinnedMeaning = ({ reused, section }: Row): string =>
+  reused
+    ? 'as pinned, "earlier": the check didn\'t run now. It held in its last run, and no input has changed since: '
+      + "the code, the checks, the specification and the dependencies. `check --require-tlc` runs these checks, and so "
+      + "does `check` with another --seed."
+    : section === "proof"
     ? "proof as pinned: Z3 didn't run now. Its last run proved every obligation, and the specification, the rules, the "
       + "translator and Z3's version are the same since. `lockstep prove` and `check --require-tlc` run the whole proof."
     : "as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript "

@@ -1,14 +1,14 @@
 /** Runs checks in worker threads, so that the main thread stays free for all other checks. */
 import * as Effect from "effect/Effect"
 import { Worker } from "node:worker_threads"
-import { computed } from "./rows/cpuBoundChecks.ts"
+import { checkOf } from "./rows/cpuBoundChecks.ts"
 import type { Computed } from "./rows/cpuBoundChecks.ts"
 import type { SuiteOptions } from "./rows/Options.ts"
 import { row } from "./rows/Row.ts"
 import type { Check, Row } from "./rows/Row.ts"
 
 export interface Job extends Pick<SuiteOptions, "deep" | "requireTlc" | "seed"> {
-  readonly name: Computed
+  readonly task: Computed
 }
 
 /** What a thread is told: to do a check, or to end the one that it is at. */
@@ -24,10 +24,10 @@ const worker = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./work
 export class Threads {
   readonly #idle: Array<Worker> = []
 
-  check(name: Computed, options: SuiteOptions): Check<never> {
-    const { check, section } = computed[name](options)
+  check(task: Computed, options: SuiteOptions): Check<never> {
+    const { check, section } = checkOf(task, options)
     const { deep, requireTlc, seed } = options
-    return row(section, check, Effect.promise(() => this.#rowOf({ name, deep, requireTlc, seed }, options)))
+    return row(section, check, Effect.promise(() => this.#rowOf({ task, deep, requireTlc, seed }, options)))
   }
 
   /** Ends them; none may be at work. */

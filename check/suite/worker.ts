@@ -1,16 +1,16 @@
 /** A worker thread that runs one check at a time; see `Thread.ts`. */
 import * as Effect from "effect/Effect"
 import { parentPort } from "node:worker_threads"
-import { computed } from "./rows/cpuBoundChecks.ts"
+import { checkOf } from "./rows/cpuBoundChecks.ts"
 import type { Job, News, Order } from "./Thread.ts"
 
 const port = parentPort!
 const tell = (news: News) => port.postMessage(news)
 let controller = new AbortController()
 
-const work = async ({ name, ...options }: Job): Promise<void> => {
+const work = async ({ task, ...options }: Job): Promise<void> => {
   controller = new AbortController()
-  const { run } = computed[name]({
+  const { run } = checkOf(task, {
     ...options,
     signal: controller.signal,
     onProgress: (line) => tell({ line }),

@@ -5,6 +5,7 @@ import * as Flag from "effect/cli/Flag"
 import { fileURLToPath } from "node:url"
 import { pinFile, pinText } from "../../check/models/proof/pin.ts"
 import type { Pinned } from "../../check/models/table/Table.ts"
+import { rowPinsFile } from "../../check/suite/rows/RowPins.ts"
 import { summary } from "../../check/suite/Summary.ts"
 import { verdicts } from "../../check/suite/rows/Row.ts"
 import { runSuite, tlcAvailable } from "../../check/suite/Suite.ts"
@@ -57,7 +58,8 @@ export const check = Command.make("check", { deep, requireTlc, seed, json }, (fl
           process.stderr.write(`${count}  ${verdicts[r.status].padEnd(9)}  ${r.section}: ${r.check} (${seconds(r.seconds)})\n`)
         },
         onPinned: pin,
-        onProofPinned: (proved) => writePin(pinFile, pinText(proved))
+        onProofPinned: (proved) => writePin(pinFile, pinText(proved)),
+        onRowsPinned: (pins) => writePin(rowPinsFile, `${JSON.stringify(pins, null, 2)}\n`)
       })
     )
     const total = (performance.now() - started) / 1000

@@ -2,6 +2,7 @@
 import type * as Effect from "effect/Effect"
 import type { ProofPin } from "../../models/proof/pin.ts"
 import type { Pinned } from "../../models/table/Table.ts"
+import type { RowPins } from "./RowPins.ts"
 import type { Row } from "./Row.ts"
 
 export interface SuiteOptions {
@@ -20,6 +21,8 @@ export interface SuiteOptions {
   readonly onPinned?: (model: string, pinned: Pinned) => Effect.Effect<unknown>
   /** Called when the whole proof holds, and its pin is missing or is of other inputs. */
   readonly onProofPinned?: (pin: ProofPin) => Effect.Effect<unknown>
+  /** Called at the end of a run in which slow rows held that had no current pin. */
+  readonly onRowsPinned?: (pins: RowPins) => Effect.Effect<unknown>
 }
 
 export type Scale = Pick<SuiteOptions, "deep" | "requireTlc">

@@ -28,6 +28,8 @@ export interface Row {
   readonly found: string
   /** Of a failure: everything there is to see. */
   readonly detail?: string
+  /** Nothing ran: `found` is the result of an earlier run with the same inputs (RowPins.ts). */
+  readonly reused?: true
   readonly seconds: number
 }
 

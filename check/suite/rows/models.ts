@@ -12,7 +12,7 @@ import type { Scale, SuiteOptions } from "./Options.ts"
 import { grouped, numbers } from "../../tools/support/figures.ts"
 
 /** Steps that TLC generates in seconds: `check` lets it do so on these models, and takes its pinned result on others. */
-const quickly = 5_000
+const quickly = 1_000
 
 const violatedBy = ({ tlc, typescript }: Comparison): ReadonlyArray<string> => [
   ...typescript.violations.map((v) => v.name),
@@ -49,22 +49,25 @@ const asPinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned) {
   return isOfThisSpecification || comparison.typescript.violations.length > 0 ? faultOf(comparison) : undefined
 })
 
+/** The explorer alone, which needs no TLC and can run in any thread. Undecided: the model has no current pin. */
+export const explorerRow = (spec: ModelSpec) =>
+  row("models", spec.name, Effect.gen(function*() {
+    const outcome = spec.pinned === undefined ? undefined : yield* asPinned(spec, spec.pinned)
+    return outcome ?? { status: "undecided", found: "not what is pinned: TLC has yet to look at it", detail: renewCommand }
+  }))
+
 /** Whether TLC explores the model even where its last result would do. */
 export const isForTlc = ({ pinned, scope }: ModelSpec, { deep, requireTlc }: Scale): boolean =>
   deep || (scope === "check" && (requireTlc || (pinned !== undefined && pinned.generated <= quickly)))
 
 /** `jar`: the SHA-256 of the jar that TLC is in; undefined: it can't run here. */
-export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | undefined) =>
+export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | undefined, byExplorer = explorerRow(spec)) =>
   row("models", spec.name, Effect.gen(function*() {
     const { deep, onPinned, onProgress, signal } = options
     const { pinned } = spec
-    if (pinned !== undefined && (jar === undefined || !isForTlc(spec, options))) {
-      const outcome = yield* asPinned(spec, pinned)
-      if (outcome !== undefined) return outcome
-    }
-    if (jar === undefined) {
-      const found = "not what is pinned: TLC has yet to look at it"
-      return { status: "undecided", found, detail: renewCommand }
+    if (jar === undefined || !isForTlc(spec, options)) {
+      const outcome = yield* byExplorer.run
+      if (jar === undefined || outcome.status !== "undecided") return outcome
     }
     const comparison = yield* compareModel(spec, spec.edges, {
       stop: aborted(signal),

@@ -48,6 +48,17 @@ test("a check by a thread of its own says what came of it, and ends when it is t
   await run(threads.end)
 })
 
+test("a thread explores a model, and compares it with the pin that it is given", async () => {
+  const spec = raftModels().find(({ name }) => name === "one-server")!
+  const options = { deep: false, requireTlc: false, seed: 1, signal: new AbortController().signal, onProgress: () => {}, onRow: () => {} }
+  const threads = new Threads()
+  for (const [change, status] of [[{}, "pinned"], [{ distinct: 1 }, "failed"], [{ reads: "0" }, "undecided"]] as const) {
+    const pinned = { ...spec.pinned!, ...change }
+    expect(await run(threads.check({ ...spec, pinned }, options).run)).toMatchObject({ check: "one-server", status })
+  }
+  await run(threads.end)
+})
+
 describe.skipIf(!hasJava)(`the row of traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   test("fails with fewer events than it asks for, though TLC accepts them", async () => {
     const [name, text] = [...samples][0]!
