@@ -1,4 +1,5 @@
 /** A temporary copy of the project with instrumented sources, in which test files run one at a time. */
+import * as Schema from "effect/Schema"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import * as fs from "node:fs"
@@ -19,8 +20,21 @@ export interface Run {
 
 const notCopied = new Set(["node_modules", ".git", ".cache", "dist"])
 
-const readJson = <A>(file: string): A | undefined =>
-  fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, "utf8")) as A : undefined
+const MutantIds = Schema.Array(Schema.String)
+const coverage: Schema.Codec<Coverage> = Schema.Struct({ reached: MutantIds, cpuMs: Schema.Number })
+const fileCoverage: Schema.Codec<FileCoverage> = Schema.Struct({
+  tests: Schema.Record(Schema.String, coverage),
+  shared: MutantIds
+})
+const outcome: Schema.Codec<Outcome> = Schema.Union([
+  Schema.Struct({ type: Schema.Literals(["passed", "timeout"]) }),
+  Schema.Struct({ type: Schema.Literal("failed"), test: Schema.optional(Schema.String), message: Schema.String })
+])
+
+const readJson = <A>(file: string, schema: Schema.Codec<A>): A | undefined =>
+  fs.existsSync(file)
+    ? Schema.decodeUnknownSync(Schema.fromJsonString(schema))(fs.readFileSync(file, "utf8"))
+    : undefined
 
 export class Sandbox {
   readonly #directory: string = fs.mkdtempSync(join(tmpdir(), "lockstep-mutation-"))
@@ -79,9 +93,9 @@ export class Sandbox {
       const [code, killedBy] = await once(child, "exit", { signal }) as [number | null, string | null]
       const crash: Outcome = { type: "failed", message: `the test process ended with ${code ?? killedBy}` }
       return {
-        outcome: readJson<Outcome>(join(directory, jobFiles.outcome)) ?? crash,
-        coverage: readJson<FileCoverage>(join(directory, jobFiles.coverage)),
-        processes: fs.readdirSync(processes).map((name) => readJson<Coverage>(join(processes, name))!),
+        outcome: readJson(join(directory, jobFiles.outcome), outcome) ?? crash,
+        coverage: readJson(join(directory, jobFiles.coverage), fileCoverage),
+        processes: fs.readdirSync(processes).map((name) => readJson(join(processes, name), coverage)!),
         wallMs: performance.now() - start
       }
     } finally {
