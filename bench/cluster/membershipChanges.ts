@@ -217,16 +217,16 @@ const measured = (seconds: number, rest: number) =>
 const simulated = (): ReadonlyArray<Result> => {
   progress("on virtual time")
   const { grown, shrunk } = growth(clientsCount)
-  return ([["3 servers become 5", grown], ["5 become 3, of whom 2 are new", shrunk]] as const).map((
-    [row, { longestMs, ratio, takesMs, usualLongestMs }]
-  ) => ({
-    row: `${row}; simulated, a machine each`,
-    found: `for ${(takesMs / 1000).toFixed(1)} s, ${percent(ratio)} of the first three; the longest took ${
-      longestMs.toFixed(0)
-    } ms, ${usualLongestMs.toFixed(0)} ms before`,
-    goal: `>= ${percent(leastRate)}`,
-    met: ratio >= leastRate
-  }))
+  return ([["3 servers become 5", grown], ["5 become 3, of whom 2 are new", shrunk]] as const).map(
+    ([row, { longestMs, ratio, takesMs, usualLongestMs }]) => ({
+      row: `${row}; simulated, a machine each`,
+      found: `for ${(takesMs / 1000).toFixed(1)} s, ${percent(ratio)} of the first three; the longest took ${
+        longestMs.toFixed(0)
+      } ms, ${usualLongestMs.toFixed(0)} ms before`,
+      goal: `>= ${percent(leastRate)}`,
+      met: ratio >= leastRate
+    })
+  )
 }
 
 /** Whether all goals are met. */

@@ -64,9 +64,9 @@ export class Elle {
   async judge(transactions: ReadonlyArray<Transaction>, workload: Workload): Promise<ReadonlyMap<Level, Opinion>> {
     const events = eventsOf(transactions)
     // Elle must be told also of those who never got an answer.
-    const open = events.filter(({ event, n }) => event.type === "invoke" && transactions[n]!.return === null).map((
-      { event }
-    ) => ({ ...event, type: "info" }))
+    const open = events.filter(({ event, n }) => event.type === "invoke" && transactions[n]!.return === null).map(
+      ({ event }) => ({ ...event, type: "info" })
+    )
     const written = [...events.map(({ event }) => event), ...open].map(({ process, type, value }) =>
       `{:process ${String(process)} :type :${String(type)} :f :txn :value ${operationsOf(value!)}}`
     )

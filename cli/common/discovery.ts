@@ -94,9 +94,9 @@ const groupIn = ({ controller, groups }: ShardedStatus, name: GroupName): Replic
 /** The latest of each group, by its name. */
 export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): ReadonlyMap<GroupName, Configuration> => {
   const names = new Set(
-    answers.flatMap((
-      { controller, groups = {} }
-    ) => [...Object.keys(groups), ...controller === undefined ? [] : [controllerName]])
+    answers.flatMap(
+      ({ controller, groups = {} }) => [...Object.keys(groups), ...controller === undefined ? [] : [controllerName]]
+    )
   )
   return new Map([...names].flatMap((name) => {
     const configuration = latestIn(answers.flatMap((one) => groupIn(one, name) ?? []))

@@ -84,9 +84,9 @@ export const aboutOf = (
 ): BackupMetadata => {
   const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
   const groups = Object.fromEntries(
-    [...cut].map((
-      [name, { index, placement, term }]
-    ) => [name, { index, term, ...placement === undefined ? {} : { placement } }])
+    [...cut].map(
+      ([name, { index, placement, term }]) => [name, { index, term, ...placement === undefined ? {} : { placement } }]
+    )
   )
   return {
     cluster: about.cluster,

@@ -121,17 +121,17 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
         `a membership change is in progress: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`
       ],
     ...configuration.learners.length === 0 ? [] : [`learners: ${configuration.learners.map(learnerText).join(", ")}`],
-    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map((
-      { id }
-    ) => `${id} is not a member`)
+    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(
+      ({ id }) => `${id} is not a member`
+    )
   ]
 }
 
 export const statusOf = (found: Found): Shown => {
   const { configuration, servers } = found
-  const rows = servers.map((
-    one
-  ) => [one.id, ..."answer" in one ? columns.map(([, show]) => show(one.answer)) : ["unreachable"]])
+  const rows = servers.map(
+    (one) => [one.id, ..."answer" in one ? columns.map(([, show]) => show(one.answer)) : ["unreachable"]]
+  )
   const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
   const { line, works } = answers.length === 0
     ? {

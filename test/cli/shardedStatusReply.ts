@@ -5,9 +5,9 @@ export const shardedStatus = (id: string, controller: object | undefined, groups
   id,
   controller,
   groups: Object.fromEntries(
-    Object.entries(groups).map((
-      [name, replica]
-    ) => [name, { ...replica, config: 1, has: name === "1" ? [1, 2] : [], awaits: [], hands: [] }])
+    Object.entries(groups).map(
+      ([name, replica]) => [name, { ...replica, config: 1, has: name === "1" ? [1, 2] : [], awaits: [], hands: [] }]
+    )
   ),
   config: { num: 1, groups: [1], holder: [1, 1] }
 })

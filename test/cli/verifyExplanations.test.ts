@@ -14,9 +14,11 @@ const verify = (calls: ReadonlyArray<Call>, flags: Partial<VerifyFlags> = {}) =>
   const directory = mkdtempSync(join(tmpdir(), "causes-"))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const file = join(directory, "history.jsonl")
-  const events = calls.flatMap((
-    [process, f, value, output = value]
-  ) => [{ process, type: "invoke", f, value }, { process, type: "ok", f, value: output }])
+  const events = calls.flatMap(
+    (
+      [process, f, value, output = value]
+    ) => [{ process, type: "invoke", f, value }, { process, type: "ok", f, value: output }]
+  )
   writeFileSync(file, events.map((event) => JSON.stringify(event)).join("\n"))
   const all = { ...defaults, threads: 1, paths: [file], json: false, verdictOnly: false, ...flags } as VerifyFlags
   return verifyHistories(all, new AbortController().signal)

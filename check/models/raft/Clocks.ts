@@ -166,14 +166,14 @@ const LeasesAreFresh: Property = {
 
 /** Those of servers that leases could break, and their own. */
 export const clockedProperties: ReadonlyArray<Property> = [
-  ...stateProperties.filter(({ name }) => name === "ElectionSafety" || name === "LeaderCompleteness").map((
-    { holds, name }
-  ): Property => ({
-    name,
-    reads: "actors",
-    holds: ([w]) =>
-      (holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(w!.servers), w!.ghost)
-  })),
+  ...stateProperties.filter(({ name }) => name === "ElectionSafety" || name === "LeaderCompleteness").map(
+    ({ holds, name }): Property => ({
+      name,
+      reads: "actors",
+      holds: ([w]) =>
+        (holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(w!.servers), w!.ghost)
+    })
+  ),
   LeasesAreFresh
 ]
 

@@ -28,9 +28,9 @@ export const firstViolationIn = (trace: Trace): (Broken & { readonly look: Obser
   for (const { before } of trace.steps)
     if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
   const named = new Set(
-    trace.steps.flatMap((
-      { after }
-    ) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()])
+    trace.steps.flatMap(
+      ({ after }) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()]
+    )
   )
   const f = new Facts([...firsts.keys()], { silent: new Set([...named].filter((id) => !firsts.has(id))) })
   for (const look of firsts.values()) begin(f, look)

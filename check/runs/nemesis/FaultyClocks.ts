@@ -13,9 +13,9 @@ export const findFaketime = (): string | undefined => {
   if (program === undefined) return undefined
   const libraries = join(dirname(dirname(realpathSync(program))), "lib")
   if (!existsSync(libraries)) return undefined
-  return ["", ...readdirSync(libraries)].map((folder) => join(libraries, folder, "faketime/libfaketimeMT.so.1")).find((
-    file
-  ) => existsSync(file))
+  return ["", ...readdirSync(libraries)].map((folder) => join(libraries, folder, "faketime/libfaketimeMT.so.1")).find(
+    (file) => existsSync(file)
+  )
 }
 
 /** What a clock showed at a moment, both in milliseconds, and how fast it has gone on. */

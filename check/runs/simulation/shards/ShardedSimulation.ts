@@ -98,15 +98,15 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
       sharing.controller
     )
     this.groups = new Map(
-      [...sharing.groups].map((
-        [g, ids]
-      ): [GroupId, ObservedGroup] => [
-        g,
-        new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
-          ...hearing(String(g), () => this.groups.get(g)!),
-          entry: (before, after) => this.#entry(g, before, after)
-        }, ids)
-      ])
+      [...sharing.groups].map(
+        ([g, ids]): [GroupId, ObservedGroup] => [
+          g,
+          new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
+            ...hearing(String(g), () => this.groups.get(g)!),
+            entry: (before, after) => this.#entry(g, before, after)
+          }, ids)
+        ]
+      )
     )
   }
 

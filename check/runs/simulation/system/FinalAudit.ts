@@ -52,12 +52,12 @@ const compareSize = (stage: Stage): Effect.Effect<void> =>
 
 const awaitNoneHeld = Effect.fnUntraced(function*({ world }: Stage) {
   const held = (): ReadonlyArray<string> =>
-    [...world.served.values()].flatMap((
-      { content }
-    ) => [
-      ...heldKeys(content),
-      ...Table.keys(content.ledger?.records ?? Table.empty).map((id) => `the record of ${id}`)
-    ])
+    [...world.served.values()].flatMap(
+      ({ content }) => [
+        ...heldKeys(content),
+        ...Table.keys(content.ledger?.records ?? Table.empty).map((id) => `the record of ${id}`)
+      ]
+    )
   for (const end = world.now + recoveryLimitMs; held().length > 0 && world.now < end;) yield* Effect.sleep(50)
   if (held().length > 0) world.violate("NoIntentStays", `transactions still hold ${held().join(", ")}`)
 })

@@ -23,9 +23,11 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
   const titleOf = (item: number) => `${transactions[item]!.name}: ${transactions[item]!.operations.join(", ")}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
     const { line, process } = transactions[item]!
-    const reasons = steps.flatMap((
-      step
-    ): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : []))
+    const reasons = steps.flatMap(
+      (
+        step
+      ): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : [])
+    )
     return [["process", String(process)], ["line", String(line)], ...reasons]
   }
   const items = transactions.map((_, item) => item)

@@ -22,9 +22,9 @@ const describe = async (session: Session, config: string, nil: string): Promise<
   const { texts } = await session.ask("describe")
   const [variables = [], invariants = [], initial = [], steps = [], temporal = [], modelValues = [], actions = []] =
     texts.slice(0, 7).map((text) => text === "" ? [] : text.split("\n"))
-  const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] = texts.slice(7).map((
-    text
-  ) => text === "true")
+  const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] = texts.slice(7).map(
+    (text) => text === "true"
+  )
   if (!hasSteps) throw new ProtocolError(`${config}: the configuration needs SPECIFICATION, or INIT and NEXT`)
   const isStray = nil !== "Nil" && !modelValues.includes(nil)
   const hint = isStray ? didYouMean(nil, modelValues) : ""

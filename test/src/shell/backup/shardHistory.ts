@@ -92,13 +92,13 @@ export const withSomeLost = (random: Random, states: States): States =>
 /** Group `n` ends at index `10 * n` in term `n + 1`. Without `configs`, the cut has no controller. */
 export const cutOf = (states: States, configs?: ReadonlyArray<Config>): Cut => {
   const cut = new Map(
-    [...states].map((
-      [group, state]
-    ): [string, Taken] => [`${group}`, {
-      index: 10 * group,
-      term: group + 1,
-      pieces: piecesOf(machineOf(group), state)
-    }])
+    [...states].map(
+      ([group, state]): [string, Taken] => [`${group}`, {
+        index: 10 * group,
+        term: group + 1,
+        pieces: piecesOf(machineOf(group), state)
+      }]
+    )
   )
   if (configs === undefined) return cut
   const data = Table.tableOf(configs.map((config) => [`${config.num}`, JSON.stringify(config)]))

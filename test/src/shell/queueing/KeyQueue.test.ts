@@ -96,9 +96,9 @@ describe("A request that an intent has blocked", () => {
   test("is told a pause that grows with the turns ahead", () => {
     const { answerTo } = leader()
     expect(
-      [answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map((
-        { answer }
-      ) => answer)
+      [answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map(
+        ({ answer }) => answer
+      )
     )
       .toEqual([1, 3, 5].map((retryAfterMs) => ({ type: "busy", locked: true, retryAfterMs })))
   })

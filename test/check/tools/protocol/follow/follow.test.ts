@@ -88,9 +88,9 @@ const spec = fakeSpec({
   init: [{ clock: 0, items: new Set() }],
   steps: ({ clock, items }) => [
     ["Tick", [], { clock: clock + 1, items }],
-    ...["a", "é"].filter((item) => !items.has(item)).map((
-      item
-    ) => ["Add", [item], { clock, items: new Set([...items, item]) }])
+    ...["a", "é"].filter((item) => !items.has(item)).map(
+      (item) => ["Add", [item], { clock, items: new Set([...items, item]) }]
+    )
   ]
 })
 

@@ -20,9 +20,9 @@ const { value } = fc.letrec((tie) => ({
       new Set(new Map(items.map((item) => [show(item), item])).values())
     ),
     fc.dictionary(fc.constantFrom("a", "b", "1", "__proto__"), tie("value")),
-    fc.uniqueArray(fc.tuple(tie("value"), tie("value")), { maxLength: 2, selector: ([key]) => show(key) }).map((
-      pairs
-    ) => new Map(pairs))
+    fc.uniqueArray(fc.tuple(tie("value"), tie("value")), { maxLength: 2, selector: ([key]) => show(key) }).map(
+      (pairs) => new Map(pairs)
+    )
   )
 }))
 
