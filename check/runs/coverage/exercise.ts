@@ -1,4 +1,5 @@
 /** Executions of the core, of every kind: run in a process of its own, whose coverage is recorded (CodeCoverage.ts). */
+import { throws } from "node:assert/strict"
 import { readdirSync, readFileSync } from "node:fs"
 import { explore } from "../../tools/explorer/index.ts"
 import { fuzz } from "../fuzz/Fuzz.ts"
@@ -21,7 +22,8 @@ import "../../../src/raft/Machine.ts"
 import { ChangeMembers } from "../../../src/raft/Membership.ts"
 import { HoldsLease } from "../../../src/raft/Read.ts"
 import { BeginRound } from "../../../src/raft/ReadRound.ts"
-import { Configuration, figure2, InitServer } from "../../../src/raft/Server.ts"
+import { Replicate } from "../../../src/raft/Replication.ts"
+import { Configuration, figure2, InitServer, Meet } from "../../../src/raft/Server.ts"
 import { Ticket, Vouches } from "../../../src/raft/Vouch.ts"
 import { Actions, BeginRead, InitGhost, Remember } from "../../../src/raft/World.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -151,3 +153,6 @@ Keep("lock", "client", "1", 1)
 // Groups ask what has changed in a shard; those of models have too few keys to differ in a part.
 const before = Table.tableOf([1, 2, 3].map((key) => [key, "x"]))
 for (const _ of Table.changes(before, Table.remove(Table.set(before, 4, "y"), 1)));
+// No reachable leader lacks the indexes of a member.
+Meet({ ...placed, nextIndex: {} })
+throws(() => Replicate({ ...placed, nextIndex: {} }, "s2"), RangeError)
