@@ -1,20 +1,11 @@
 import { availableParallelism } from "node:os"
+import { matchesGlob, relative } from "node:path"
 import { defaultExclude, defineConfig } from "vitest/config"
 import { BaseSequencer } from "vitest/node"
 import type { TestSpecification } from "vitest/node"
 
 /** Their tests wait for processes most of the time. */
 const waits = /\/test\/(package|check\/runs\/nemesis|cli|docs|src\/shell\/operating|bench)\//
-
-/** Takes turns between what waits and what computes, so that the processors always have something to do, also in the end. */
-class InTurns extends BaseSequencer {
-  override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
-    const sorted = await super.sort(files)
-    const waiting = sorted.filter(({ moduleId }) => waits.test(moduleId))
-    const others = sorted.filter((file) => !waiting.includes(file))
-    return sorted.flatMap((_, n) => [...waiting.slice(n, n + 1), ...others.slice(n, n + 1)])
-  }
-}
 
 /** `just test` leaves these tests out, and `just test --all` runs them. */
 const slow = [
@@ -54,6 +45,37 @@ const slow = [
   "test/check/runs/histories/linearizability/campaign.test.ts"
 ]
 
+/** They load sources anew or replace them, which only Vite's module runner can do. */
+const reloading = [
+  "test/check/models/proof/{logic/terms,symbolic/faithful}.test.ts",
+  "test/check/models/scenario/Scenario.test.ts"
+]
+
+const kindOf = ({ moduleId }: TestSpecification): string => {
+  if (waits.test(moduleId)) return "waiting"
+  return slow.some((glob) => matchesGlob(relative(import.meta.dirname, moduleId), glob)) ? "slow" : "quick"
+}
+
+/**
+ * Spreads each kind of file evenly over the run, so that some files compute while others wait. Each kind keeps Vitest's
+ * order: the longest file first or, before the first run, the largest.
+ */
+class Mixed extends BaseSequencer {
+  override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
+    // A process serves one project, so the projects do not alternate.
+    const projects = Map.groupBy(await super.sort(files), ({ project }) => project.name)
+    return [...projects.values()].flatMap((sorted) =>
+      [...Map.groupBy(sorted, kindOf).values()]
+        .flatMap((kind) => kind.map((file, n) => ({ file, place: n / kind.length })))
+        .sort((a, b) => a.place - b.place)
+        .map(({ file }) => file)
+    )
+  }
+}
+
+/** Node imports these itself: Vite makes each use of an import a call, which slows searches and simulations. */
+const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|cli|bench)/(?!.*\\.test\\.ts$)`)
+
 export default defineConfig(({ mode }) => ({
   // The examples import the library by the name that it has in the package.
   resolve: {
@@ -62,7 +84,11 @@ export default defineConfig(({ mode }) => ({
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],
     setupFiles: ["test/support/titles.ts"],
-    sequence: { sequencer: InTurns },
+    sequence: { sequencer: Mixed },
+    projects: [
+      { extends: true, test: { name: "node", exclude: reloading, server: { deps: { external: [sources] } } } },
+      { extends: true, test: { name: "vite", include: reloading } }
+    ],
     // One more than processors: many tests wait for others' disks, elections and answers.
     maxWorkers: availableParallelism() + 1,
     // A process runs many files, and imports Effect once. So a file leaves the process as it found it.
