@@ -40,8 +40,14 @@ const permutations = (items: ReadonlyArray<number>): ReadonlyArray<ReadonlyArray
     ? [[]]
     : items.flatMap((item, n) => permutations(items.toSpliced(n, 1)).map((rest) => [item, ...rest]))
 
-const range = (from: number, to: number): ReadonlyArray<number> =>
-  Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
+const range = (from: number, to: number): ReadonlyArray<number> => {
+  const numbers: Array<number> = []
+  for (let n = from; n <= to; n++) numbers.push(n)
+  return numbers
+}
+
+/** The most texts that the cache of renamings holds. */
+const cacheSize = 1_000_000
 
 export const explore = (bounds: Bounds, onProgress: (states: number) => void = () => {}): Found => {
   const { bootstrap = empty, but, entries, servers: count, terms } = bounds
@@ -109,7 +115,17 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
     return String.fromCharCode(...codes) + [...moves].sort().join("")
   }
 
-  const textOf = (f: Facts): string => orders.map((order) => textIn(f, order)).reduce((a, b) => a < b ? a : b)
+  /** The least text among all renamings, by the text without renaming: many lines lead to the same facts. */
+  const least = new Map<string, string>()
+  const textOf = (f: Facts): string => {
+    const plain = textIn(f, orders[0]!)
+    const known = least.get(plain)
+    if (known !== undefined) return known
+    const text = orders.slice(1).map((order) => textIn(f, order)).reduce((a, b) => a < b ? a : b, plain)
+    if (least.size === cacheSize) least.clear()
+    least.set(plain, text)
+    return text
+  }
 
   const factsOf = (text: string): Facts => {
     let at = 0
