@@ -128,16 +128,22 @@ describe("who notices", () => {
   })
 
   test("one that only throws, and one that changes nothing, are unkilled", async () => {
+    // With an expectation, the explorer searches one model. The control of `check` is silent in all of them.
+    const expected = [{ model: "one-server", name: "LogMatching" }]
     const { faults, rows } = await subset(
       mutant("throws", [{ file: commit, from: "const falling = ", to: "throw new TypeError(\"no\")\n  const falling = " }]),
-      mutant("comment", [{ file: commit, from: "One entry at a time", to: "One entry after the other" }]),
+      { ...mutant("comment", [{ file: commit, from: "One entry at a time", to: "One entry after the other" }]), expected },
       mutant("unreadable", [{ file: commit, from: "const falling = ", to: "const falling = (" }])
     )
     expect(rows.map(({ cells: { explorer, fuzz, graph, scenarios } }) =>
       [scenarios, explorer, graph, fuzz].map(({ status }) => status)
     )).toEqual([Array(4).fill("failed"), Array(4).fill("silent"), Array(4).fill("failed")])
-    expect(faults.map((fault) => fault.slice(0, fault.indexOf(" ("))))
-      .toEqual(["throws is unkilled", "comment is unkilled", "unreadable is unkilled"])
+    expect(faults.map((fault) => fault.split(" (")[0])).toEqual([
+      "throws is unkilled",
+      "comment is unkilled",
+      "comment: the explorer doesn't find LogMatching",
+      "unreadable is unkilled"
+    ])
   })
 
   test("an unknown id is refused", async () => {
