@@ -120,7 +120,7 @@ describe("a step in words", () => {
       "s1 times out and starts an election in term 1",
       "s2 receives RequestVote from s1, adopts term 1 and grants its vote",
       "s1 receives s2's vote and becomes leader of term 1",
-      "s2 receives AppendEntries from s1 and appends entry 1",
+      "s2 receives AppendEntries from s1 (prevLogIndex 0, prevLogTerm 0) and appends entry 1",
       "s1 receives s2's acknowledgement and commits entry 1",
       "s3 receives RequestVote from s1, adopts term 1 and grants its vote",
       "s1 crashes, and only its disk survives"
@@ -136,7 +136,10 @@ describe("a step in words", () => {
       "deliver AppendEntriesRequest s2->s1"
     )
     expect(sentence(node))
-      .toBe("s1 receives AppendEntries from s2, steps down, discards entries 1–2 and appends entry 1")
+      .toBe(
+        "s1 receives AppendEntries from s2 (prevLogIndex 0, prevLogTerm 0), steps down, discards entries 1–2 "
+          + "and appends entry 1"
+      )
   })
 
   it("exactly the changed fields are listed", () => {

@@ -3,7 +3,9 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Index, Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { inspectServer } from "../inspector/subject.ts"
 import { select, useSession } from "../session/session.ts"
+import { commitStatus, commitTexts } from "../why/commitStatus.ts"
 import type { Engine } from "./Engine.ts"
 import { configurationLabel, entryLabel, termStyle } from "./labels.ts"
 import { useWidth } from "./useWidth.ts"
@@ -31,17 +33,18 @@ const Cell = ({ engine, k, m, s }: Omit<RowProps, "leader" | "indexes"> & { k: I
   if (k > engine.lastIndex(s.log)) return <div class="cluster-slot" />
   const entry = engine.entryAt(s.log, k)
   const { long, short } = entryLabel(engine, entry)
-  const isCommitted = k <= s.commitIndex && !m.down.has(s.id)
+  const status = commitStatus(m, s, k, entry)
   const old = m.parent?.servers.get(s.id)!.log ?? s.log
   const isNew = k > engine.lastIndex(old) || (k > old.lastIncludedIndex && engine.termAt(old, k) !== entry.term)
   return (
     <div
       class="cluster-entry"
       style={termStyle(entry.term)}
-      data-committed={isCommitted}
+      data-committed={status === "known"}
+      data-commit={status}
       data-new={isNew}
       data-type={entry.type}
-      title={`Entry ${k}, term ${entry.term}: ${long}. ${isCommitted ? "Committed" : "Not known to be committed"}.`}
+      title={`Entry ${k}, term ${entry.term}: ${long}. It is ${commitTexts[status]}.`}
     >
       <b>{entry.term}</b>
       <small>{short}</small>
@@ -67,7 +70,7 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
   return (
     <tr data-down={isDown} data-acted={m.event.server === s.id} onClick={() => select(s.id)}>
       <th scope="row" title={isFollowed ? `matchIndex ${match} and nextIndex ${next} at ${leader.id}` : undefined}>
-        {s.id}
+        <button type="button" aria-label={`Inspect ${s.id}`} onClick={() => inspectServer(s.id)}>{s.id}</button>
         {isDown ? <small title="crashed">✕</small> : s.role === "leader" && <small title="leader">★</small>}
       </th>
       {compacted > 0 && (
@@ -176,12 +179,11 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
         <tbody>{servers.map((s) => <Row key={s.id} {...{ engine, indexes, leader, m, s }} />)}</tbody>
       </table>
       <footer class="muted">
-        <span>
-          <i data-committed /> committed
-        </span>
-        <span>
-          <i /> not yet
-        </span>
+        {Object.entries(commitTexts).map(([status, text]) => (
+          <span key={status}>
+            <i data-commit={status} /> {text}
+          </span>
+        ))}
         {leader !== undefined && <span class="cluster-view">{leader.id}’s {marks}</span>}
       </footer>
     </section>

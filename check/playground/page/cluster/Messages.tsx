@@ -3,6 +3,7 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
+import { inspectMessage } from "../inspector/subject.ts"
 import { act, fail, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { messageLabel, termStyle } from "./labels.ts"
@@ -11,32 +12,52 @@ import { arrivalCommand, isBlocked } from "./schedule.ts"
 /** How many more rows each "Show more" lists. */
 const PAGE = 20
 
+/** Why the message cannot arrive now. */
+export const whyBlocked = (m: RaftMoment, flight: Flight): string | null => {
+  const { dest, source } = m.sent[flight.position]!
+  if (!isBlocked(m, flight)) return null
+  return m.down.has(dest) ? `${dest} is down` : `a partition separates ${source} from ${dest}`
+}
+
+/** A message in two lines. The button opens the inspector. */
+const Summary = ({ m, position, prefix }: { m: RaftMoment; position: number; prefix?: string }): JSX.Element => {
+  const message = m.sent[position]!
+  const { detail, name } = messageLabel(message)
+  return (
+    <button
+      type="button"
+      class={prefix === undefined ? "cluster-inspect" : "cluster-inspect cluster-delivered"}
+      style={termStyle(message.term)}
+      title="Inspect the message"
+      onClick={() => inspectMessage(position)}
+    >
+      <span>
+        {prefix} <b>{message.source} → {message.dest}</b> <u>{name}</u>
+      </span>{" "}
+      <span class="muted">term {message.term}, {detail}</span>
+    </button>
+  )
+}
+
 const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   const message = m.sent[flight.position]!
-  const { dest, source, term } = message
-  const { detail, name } = messageLabel(message)
   const id = getSession().engine.messageName(m, flight.position)
-  const blocked = !isBlocked(m, flight)
-    ? null
-    : m.down.has(dest)
-    ? `${dest} is down`
-    : `a partition separates ${source} from ${dest}`
-  const what = `${name} from ${source} to ${dest}`
+  const blocked = whyBlocked(m, flight)
+  const what = `${messageLabel(message).name} from ${message.source} to ${message.dest}`
   return (
-    <li style={termStyle(term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
-      <p>
-        <b>{source} → {dest}</b> {name}
-      </p>
-      <p class="muted" title={`term ${term}, ${detail}`}>term {term}, {detail}</p>
-      <CommandButton command={`deliver ${id}`} label={`Deliver ${what}`} about="The message arrives" whyNot={blocked}>
-        Deliver
-      </CommandButton>
-      <CommandButton command={`drop ${id}`} label={`Drop ${what}`} about="The network loses the message" whyNot={null}>
-        Drop
-      </CommandButton>
-      <CommandButton command={`duplicate ${id}`} label={`Duplicate ${what}`} about="Duplicate it" whyNot={null}>
-        ×2
-      </CommandButton>
+    <li style={termStyle(message.term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
+      <Summary m={m} position={flight.position} />
+      <div class="cluster-commands">
+        <CommandButton command={`deliver ${id}`} label={`Deliver ${what}`} about="The message arrives" whyNot={blocked}>
+          Deliver
+        </CommandButton>
+        <CommandButton command={`drop ${id}`} label={`Drop ${what}`} about="The network loses it" whyNot={null}>
+          Drop
+        </CommandButton>
+        <CommandButton command={`duplicate ${id}`} label={`Duplicate ${what}`} about="Duplicate it" whyNot={null}>
+          ×2
+        </CommandButton>
+      </div>
     </li>
   )
 }
@@ -83,6 +104,7 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
             )}
           </ul>
         )}
+      {m.event.type === "deliver" && <Summary m={m} position={m.event.position!} prefix="Just delivered:" />}
     </section>
   )
 }

@@ -1,5 +1,5 @@
 /** The words and colours for messages and log entries. */
-import type { Message } from "../../../../src/raft/Message.ts"
+import type { AppendEntriesRequest, Message } from "../../../../src/raft/Message.ts"
 import type { Configuration, Entry, Term } from "../../../../src/raft/Server.ts"
 import type { Engine } from "./Engine.ts"
 
@@ -24,6 +24,10 @@ const reply = (name: string, isYes: boolean, detail: string): MessageLabel => ({
   detail
 })
 
+/** The entry that the receiver must hold before it accepts the request. */
+export const previousLabel = (m: AppendEntriesRequest): string =>
+  `prevLogIndex ${m.prevLogIndex}, prevLogTerm ${m.prevLogTerm}`
+
 export const messageLabel = (m: Message): MessageLabel => {
   switch (m.type) {
     case "PreVoteRequest":
@@ -39,7 +43,8 @@ export const messageLabel = (m: Message): MessageLabel => {
     case "AppendEntriesRequest": {
       const [first, last] = [m.prevLogIndex + 1, m.prevLogIndex + m.entries.length]
       const entries = last < first ? "heartbeat" : last === first ? `entry ${first}` : `entries ${first}–${last}`
-      return request("AppendEntries", last < first ? "♥" : "AE", `${entries}, leaderCommit ${m.leaderCommit}`)
+      const detail = `${previousLabel(m)}, ${entries}, leaderCommit ${m.leaderCommit}`
+      return request("AppendEntries", last < first ? "♥" : "AE", detail)
     }
     case "AppendEntriesResponse": {
       const refusal = m.rejectedIndex === 0 ? "rejected: old term" : `log mismatch at ${m.rejectedIndex}`

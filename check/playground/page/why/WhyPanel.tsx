@@ -10,6 +10,7 @@ import { useSession } from "../session/session.ts"
 import type { Node, Session } from "../session/session.ts"
 import { listedCalls, openedCall } from "./chooseCall.ts"
 import { CodeListing, Verdict } from "./CodeListing.tsx"
+import { useRuleRequests } from "./openRule.ts"
 import { RuleEditor } from "./RuleEditor.tsx"
 import { isChanged, isShown, rulesIn, ruleView } from "./ruleView.ts"
 import type { RuleName, RuleView, Sources } from "./ruleView.ts"
@@ -103,13 +104,23 @@ export const WhyPanel = (): JSX.Element => {
     row.scrollLeft = opened.offsetLeft + opened.offsetWidth - row.clientWidth
   }, [view])
 
+  const panel = useRef<HTMLElement>(null)
+  useRuleRequests(({ file, language = "typescript", name }) => {
+    setChoice({ step, rule: { file, name } })
+    panel.current!.querySelector<HTMLElement>(`.why-${language} .why-code`)!.focus()
+  })
+
   const edit = (): void => {
     setPlaying(false)
     setChoice({ step, rule })
     setEditing({ name: rule.name, view })
   }
   return (
-    <section class={isEnlarged ? "panel why why-enlarged" : "panel why"} aria-label="Why this step happened">
+    <section
+      ref={panel}
+      class={isEnlarged ? "panel why why-enlarged" : "panel why"}
+      aria-label="Why this step happened"
+    >
       <StepSummary />
       <div class="why-rules">
         <div ref={tabs} class="why-calls" role="group" aria-label="Rules that this step called">

@@ -2,6 +2,7 @@
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { Log, Server } from "../../../../src/raft/Server.ts"
 import type { RaftEvent, RaftMoment } from "../../../models/story/Moment.ts"
+import { previousLabel } from "../cluster/labels.ts"
 
 export interface Change {
   readonly field: string
@@ -33,8 +34,8 @@ const received = (m: Message): string => {
     return m.voteGranted ? `${m.source}'s ${vote}` : `${m.source}'s refusal of its ${vote}`
   }
   if (m.type === "AppendEntriesResponse") return `${m.source}'s ${m.success ? "acknowledgement" : "rejection"}`
-  const isHeartbeat = m.type === "AppendEntriesRequest" && m.entries.length === 0
-  return `${isHeartbeat ? "a heartbeat" : messageNames[m.type]} from ${m.source}`
+  if (m.type !== "AppendEntriesRequest") return `${messageNames[m.type]} from ${m.source}`
+  return `${m.entries.length === 0 ? "a heartbeat" : "AppendEntries"} from ${m.source} (${previousLabel(m)})`
 }
 
 const cause = ({ client, flights, message, server, type }: RaftEvent, moment: RaftMoment): string => {

@@ -1,0 +1,2 @@
+export { Inspector } from "./Inspector.tsx"
+export { inspectMessage, inspectServer } from "./subject.ts"
