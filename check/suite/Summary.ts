@@ -33,14 +33,14 @@ const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyA
 
 const pinnedMeaning = ({ reused, section }: Row): string =>
   reused
-    ? 'as pinned, "earlier": the check didn\'t run now. It held in its last run, and no input has changed since: '
+    ? 'as pinned, "earlier": the check did not run. It held in its last run, and no input has changed since: '
       + "the code, the checks, the specification and the dependencies. `check --require-tlc` runs these checks, and so "
       + "does `check` with another --seed."
     : section === "proof"
-    ? "proof as pinned: Z3 didn't run now. Its last run proved every obligation, and the specification, the rules, the "
-      + "translator and Z3's version are the same since. `lockstep prove` and `check --require-tlc` run the whole proof."
-    : "as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript "
-      + "still has, and the specification and TLC are the same since. `check --require-tlc` runs TLC on all models but "
+    ? "proof as pinned: Z3 did not run. Its last run proved every obligation, and the specification, the rules, the "
+      + "translator and Z3's version are unchanged. `lockstep prove` and `check --require-tlc` run the whole proof."
+    : "as pinned: TLC did not run on this model. The TypeScript still has the state graph that TLC found in its last "
+      + "run, and the specification and TLC are unchanged. `check --require-tlc` runs TLC on all models but "
       + "the few that `check --deep` adds."
 
 /** The summary's text. `width` is the maximum number of columns in a line of the table. */
@@ -50,7 +50,7 @@ export const summary = (rows: ReadonlyArray<Row>, total: number, width: number):
   const count = (n: number, words: string) => n === 0 ? [] : [`${n} ${words}`]
   return [
     "",
-    ...rows.length === 0 ? [] : [table(["checked", "what", "result", "time", "found"], lines(rows, width))],
+    ...rows.length === 0 ? [] : [table(["section", "check", "result", "time", "details"], lines(rows, width))],
     ...[...new Set(of("pinned").map(pinnedMeaning))].flatMap((text) => ["", ...wrap(text.split(" "), width)]),
     ...[...of("failed"), ...open].flatMap((r) => [
       "",

@@ -83,7 +83,7 @@ export const byExplorer = async (expected: ReadonlyArray<Expected>, signal: Abor
       undecided = true
     }
     for (const { chaos, loop, name, stem } of violations) {
-      notices.push({ name, where: `${spec.name}: after ${amount(chaos.length + stem.length, "step")}, then ${loop.length} for ever` })
+      notices.push({ name, where: `${spec.name}: after ${amount(chaos.length + stem.length, "step")}, then a cycle of ${loop.length}` })
     }
   }
   for (const { model, name } of expected) {

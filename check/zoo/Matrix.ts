@@ -120,16 +120,16 @@ export const matrixText = (matrix: Matrix): string => {
   }
   if (matrix.watchers.length > 0) {
     parts.push(table([
-      ["watcher", "noticed by", "because", "s"],
+      ["checker mutant", "detected by", "reason", "s"],
       ...matrix.watchers.map(({ id, notice, noticedBy, seconds, skipped, undecided }) =>
-        [id, noticedBy, skipped ? "(not run)" : undecided === undefined ? short(notice ?? "NOT NOTICED", 70) : "(undecided)", seconds.toFixed(1)])
+        [id, noticedBy, skipped ? "(not run)" : undecided === undefined ? short(notice ?? "NOT DETECTED", 70) : "(undecided)", seconds.toFixed(1)])
     ]))
   }
   if (matrix.properties.length > 0) {
     parts.push(table([
       ["property", "violated by", "in TLC by"],
       ...matrix.properties.map(({ inTlc, name, violatedBy }) =>
-        [name, violatedBy.join(" ") || "NOBODY", inTlc === undefined ? "(not run)" : inTlc.join(" ") || "NOBODY"])
+        [name, violatedBy.join(" ") || "NONE", inTlc === undefined ? "(not run)" : inTlc.join(" ") || "NONE"])
     ]))
   }
   if (matrix.skipped.length > 0) parts.push(matrix.skipped.map((line) => `not run: ${line}`))
@@ -141,7 +141,7 @@ export const matrixText = (matrix: Matrix): string => {
   parts.push([
     ...matrix.faults,
     ...matrix.undecided.map((line) => `undecided: ${line}`),
-    `${killed} of ${matrix.rows.length} mutants killed${watched === 0 ? "" : `, ${noticed} of ${watched} watchers noticed`}`
+    `${killed} of ${matrix.rows.length} mutants killed${watched === 0 ? "" : `, ${noticed} of ${watched} checker mutants killed`}`
     + `${flaws}, in ${matrix.seconds.toFixed(1)} s`
     + (matrix.interrupted ? " (interrupted)" : "")
   ])

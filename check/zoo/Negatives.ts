@@ -62,14 +62,14 @@ const rejected = (altered: ReadonlyArray<Line>, line: number) =>
     const read = [lines, altered].map((all) => Result.getOrThrow(readTrace(traceText(header, all), "t.ndjson")))
     const { verdicts } = yield* validateTraces(read, { jar, concurrency: 1 })
     const [good, bad] = verdicts
-    if (good?.status !== "accepted" || good.lines !== lines.length) return "the unaltered trace isn't accepted"
+    if (good?.status !== "accepted" || good.lines !== lines.length) return "the unaltered trace is rejected"
     if (bad?.status !== "rejected") return "the altered trace is accepted"
     return bad.line === line ? undefined : `the altered trace is rejected in line ${bad.line}, not ${line}`
   }).pipe(Effect.catchTag("CountsDiffer", ({ message }) => Effect.succeed(message)))
 
 const emptyTraceRefused = Effect.sync(() => {
   const read = readTrace(traceText(header, []), "t.ndjson")
-  return Result.isFailure(read) ? undefined : "a trace without steps is read as if it were one"
+  return Result.isFailure(read) ? undefined : "a trace without steps is accepted"
 })
 
 // State graphs.
@@ -78,11 +78,11 @@ const graphsCompared = Effect.promise(async () => {
   const layer = raftLayer(raftModelNamed("one-server"))
   const exploration = await explore(layer.model)
   const same = await compareWithAltered(layer, exploration)
-  if (same.verdict !== "holds") return `equal graphs differ: ${same.title}`
+  if (same.verdict !== "holds") return `equal graphs are reported as different: ${same.title}`
   const last = exploration.graph.size - 1
   const alterations: ReadonlyArray<readonly [what: string, Alteration<RaftWorld>]> = [
-    ["an edge of TypeScript's only", { edges: (all) => all.slice(0, -1) }],
-    ["an edge of TLC's only", { edges: (all) => [...all, [0, "RestartAction_s1", last]] }],
+    ["an edge only in the TypeScript graph", { edges: (all) => all.slice(0, -1) }],
+    ["an edge only in TLC's graph", { edges: (all) => [...all, [0, "RestartAction_s1", last]] }],
     ["an edge that TLC has twice", { edges: (all) => [...all, all[0]!] }],
     ["a state of TypeScript's only", { edges: (all) => all.filter(([, , to]) => to !== last) }]
   ]
@@ -111,7 +111,7 @@ const worldsToldApart = Effect.promise(async () => {
   for (let level = [root]; level.length > 0;) {
     const next: Array<RaftWorld> = []
     for (const world of level) {
-      if (!ours.has(worldText(world))) return `a world that the explorer lacks: ${worldText(world)}`
+      if (!ours.has(worldText(world))) return `the explorer misses a state: ${worldText(world)}`
       for (const { world: to } of successors(model, world)) {
         const text = worldText(to)
         if (!seen.has(text)) next.push(to)
@@ -120,7 +120,7 @@ const worldsToldApart = Effect.promise(async () => {
     }
     level = next
   }
-  return seen.size === graph.size ? undefined : `the explorer has ${graph.size} worlds, there are ${seen.size}`
+  return seen.size === graph.size ? undefined : `the explorer has ${graph.size} states, expected ${seen.size}`
 })
 
 /** A model with a session that expires takes every action of the map that clients are promised. */
@@ -137,26 +137,26 @@ const operation = (op: string, value: Json, times: readonly [number, number | nu
 const unknownWriteCounts = Effect.sync(() => {
   const read = operation("get", null, [2, 3], "x")
   const verdict = (history: ReadonlyArray<Operation>) => checkLinearizable(history, kv).verdict
-  if (verdict([read]) !== "illegal") return "a value is read that nobody wrote"
+  if (verdict([read]) !== "illegal") return "a read of a value that was never written is accepted"
   if (verdict([operation("put", "x", [0, null], null), read]) !== "ok") {
-    return "a write of unknown outcome, and a later read of it, isn't linearizable"
+    return "a read that observes a write of unknown outcome is rejected"
   }
   return verdict([read, operation("put", "x", [4, null], null)]) === "illegal"
     ? undefined
-    : "a value is read before its write of unknown outcome is called"
+    : "a read that precedes its write of unknown outcome is accepted"
 })
 
 const keysApart = Effect.sync(() => {
   const other = { ...operation("get", null, [2, 3], null), key: "another" }
   const { verdict } = checkLinearizable([operation("put", "x", [0, 1], null), other], kv)
-  return verdict === "ok" ? undefined : "a key's value is expected of another key"
+  return verdict === "ok" ? undefined : "a write to one key affects another key"
 })
 
 // Histories that have an order, of which only one among 10,000 to 500,000 random ones shows the mistake.
 
 const hasOrder = (history: ReadonlyArray<Operation>, model: Model = kv) =>
   Effect.sync(() =>
-    checkLinearizable(history, model).verdict === "ok" ? undefined : "a history that has an order is found to have none"
+    checkLinearizable(history, model).verdict === "ok" ? undefined : "a linearizable history is rejected"
   )
 
 const hiddenTwins = hasOrder([
@@ -231,20 +231,20 @@ export const negatives = {
     lines.length + 1
   ),
   "trace: no steps": emptyTraceRefused,
-  "trace: another term of an entry": rejected(
+  "trace: term of an entry altered": rejected(
     withLine(append, { change: { ...lines[append]!.change, log: { keep: 0, append: [{ term: 2, type: "noop", value: "" }] } } }),
     append + 2
   ),
   "trace: one event deleted": rejected(withoutFirstAppend, secondAppend + 1),
-  "graphs: an edge or a state more on either side": graphsCompared,
-  "explorer: worlds told apart": worldsToldApart,
+  "graphs: an extra edge or state on either side": graphsCompared,
+  "explorer: distinct states": worldsToldApart,
   "refinement: every action of KV": mapMoves,
   "history: a write of unknown outcome": unknownWriteCounts,
-  "history: keys apart": keysApart,
-  "history: hidden twins": hiddenTwins,
+  "history: independent keys": keysApart,
+  "history: hidden and visible appends": hiddenTwins,
   "history: an append in time": appendInTime,
   "history: unknown appends": unknownAppends,
   "history: a leave that only rebalances": emptyLeave,
-  "history: a group that comes back": groupComesBack,
+  "history: a group that rejoins": groupComesBack,
   ...Object.fromEntries(Object.keys(vocabularies).map((model) => [`history: random, ${model}`, likeBruteForce(model)]))
 } as const

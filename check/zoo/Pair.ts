@@ -50,11 +50,11 @@ const finite = Effect.fnUntraced(function*({ model: modelName, name }: Expected)
   }
   const { result } = yield* Effect.promise((signal) => explore(layer.reduced(name), { signal }))
   const ours = result.violations.find((violation) => violation.kind === "property" && violation.name === name)
-  if (ours?.kind !== "property") return failure("TLC alone finds it, the explorer doesn't")
+  if (ours?.kind !== "property") return failure("TLC finds the violation, but the explorer does not")
   const steps = tlc.counterexample.states.length - 1
   if (steps !== ours.trace.length - 1) return failure(`TLC needs ${steps} steps, the explorer ${ours.trace.length - 1}`)
   const refuted = layer.refuted(tlc.counterexample.states.map(({ variables }) => layer.worldOf(variables)), name)
-  if (refuted !== undefined) return failure(`TLC's counterexample is none in TypeScript: ${refuted}`)
+  if (refuted !== undefined) return failure(`TLC's counterexample does not replay in TypeScript: ${refuted}`)
   const where = `${modelName}: TLC and explorer after ${amount(steps, "step")}; TLC's counterexample replays in TypeScript`
   return { notices: [{ name, where }] } satisfies Detection
 }, Effect.scoped)
@@ -68,11 +68,11 @@ const endless = Effect.fnUntraced(function*({ model: modelName, name }: Expected
     return failure(message ?? `TLC ends with "${outcome}"`)
   }
   const { violations: [ours] } = yield* Effect.promise((signal) => exploreLiveness(spec, { names: [name], signal }))
-  if (ours === undefined) return failure("TLC alone finds it, the explorer doesn't")
+  if (ours === undefined) return failure("TLC finds the violation, but the explorer does not")
   const theirs = yield* Effect.promise(() => endlessOf(spec, name, counterexample))
-  if (typeof theirs === "string") return failure(`TLC's counterexample isn't the core's: ${theirs}`)
+  if (typeof theirs === "string") return failure(`TLC's counterexample does not replay in the Raft core: ${theirs}`)
   const { missing } = fromEndless(spec, theirs)
-  if (missing !== undefined) return failure(`TLC's counterexample isn't the core's: step ${missing.step}: ${missing.reason}`)
-  const where = `${modelName}: TLC and explorer; ${theirs.loop.length} steps for ever; TLC's counterexample replays in TypeScript`
+  if (missing !== undefined) return failure(`TLC's counterexample does not replay in the Raft core: step ${missing.step}: ${missing.reason}`)
+  const where = `${modelName}: TLC and explorer; a cycle of ${theirs.loop.length} steps; TLC's counterexample replays in TypeScript`
   return { notices: [{ name, where }] } satisfies Detection
 }, Effect.scoped)

@@ -24,7 +24,7 @@ const falseAlarms = ({ cells, title }: MutantRow, rows: ReadonlyArray<MutantRow>
   const open = columns.filter((column) => isOpen(cells[column]))
   return columns.flatMap((column) => {
     const cell = cells[column]
-    if (cell.status === "killed") return [fault(`${title}, yet ${column} notices ${cell.name}: ${cell.where}`)]
+    if (cell.status === "killed") return [fault(`${title}, yet ${column} reports ${cell.name}: ${cell.where}`)]
     if (cell.status !== "failed") return []
     if (!isOpen(cell)) return [fault(`${title}, yet ${column} fails: ${cell.reason}`)]
     const resting = rows.filter((row) => {
@@ -33,7 +33,11 @@ const falseAlarms = ({ cells, title }: MutantRow, rows: ReadonlyArray<MutantRow>
     })
     return resting.length === 0
       ? []
-      : [unknown(`whether ${column} stays silent with ${title}, on which ${resting[0]!.id} rests: ${cell.reason}`)]
+      : [
+        unknown(
+          `whether ${column} passes with ${title}, which the verdict on ${resting[0]!.id} depends on: ${cell.reason}`
+        )
+      ]
   })
 }
 
@@ -51,7 +55,7 @@ const flawsOf = (row: MutantRow): ReadonlyArray<Flaw> => {
     flaws.push(
       open.length > 0
         ? unknown(`whether ${id} is killed (${title})${reasons(open)}`)
-        : fault(`${id} is unkilled (${title})${reasons(columns)}`)
+        : fault(`${id} survives (${title})${reasons(columns)}`)
     )
   }
   if (missing.length > 0) {
@@ -60,12 +64,12 @@ const flawsOf = (row: MutantRow): ReadonlyArray<Flaw> => {
     flaws.push(
       isOpen(explorer)
         ? unknown(`whether the explorer finds ${missing.join(", ")} in ${id}${why}`)
-        : fault(`${id}: the explorer doesn't find ${missing.join(", ")}${why}`)
+        : fault(`${id}: the explorer does not find ${missing.join(", ")}${why}`)
     )
   }
   const { pair } = cells
   if (pair.status === "failed" || pair.status === "silent") {
-    const reason = pair.status === "failed" ? pair.reason : "unnoticed"
+    const reason = pair.status === "failed" ? pair.reason : "not detected"
     flaws.push(isOpen(pair) ? unknown(`${id} as a pair: ${reason}`) : fault(`${id} as a pair: ${reason}`))
   }
   if (row.proof !== undefined) flaws.push(...proofFaults(row.proof).map(fault))
@@ -75,8 +79,8 @@ const flawsOf = (row: MutantRow): ReadonlyArray<Flaw> => {
 const unnoticed = ({ id, notice, noticedBy, skipped, title, undecided }: WatcherRow): ReadonlyArray<Flaw> => {
   if (skipped || notice !== undefined) return []
   return undecided === undefined
-    ? [fault(`${id} is not noticed (${title}): ${noticedBy}`)]
-    : [unknown(`whether ${id} is noticed (${title}): ${undecided}`)]
+    ? [fault(`${id} is not detected (${title}): ${noticedBy}`)]
+    : [unknown(`whether ${id} is detected (${title}): ${undecided}`)]
 }
 
 /** A property that nobody violates, unless some column that might have isn't at its end. */
@@ -84,7 +88,7 @@ const vacuous = (properties: Matrix["properties"], rows: ReadonlyArray<MutantRow
   properties.flatMap(({ inTlc, name, violatedBy }) => {
     const column = violatedBy.length === 0 ? "explorer" : inTlc?.length === 0 ? "pair" : undefined
     if (column === undefined) return []
-    const line = `${name} is violated by no ${column === "explorer" ? "mutant" : "pair in TLC"}: it may say nothing`
+    const line = `${name} is violated by no ${column === "explorer" ? "mutant" : "pair in TLC"}: it may be vacuous`
     return [rows.some(({ cells }) => isOpen(cells[column])) ? unknown(line) : fault(line)]
   })
 

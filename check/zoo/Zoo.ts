@@ -102,7 +102,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
       force ??= setTimeout(() => child.kill("SIGKILL"), patience)
     }
     const abort = () => end("interrupted")
-    const timer = setTimeout(() => end(`not done after ${longestWait} s`), longestWait * 1000)
+    const timer = setTimeout(() => end(`timed out after ${longestWait} s`), longestWait * 1000)
     signal.addEventListener("abort", abort)
     if (signal.aborted) abort()
     const settle = (failed: string | undefined, undecided: boolean) => {
@@ -117,7 +117,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
       const complaint = stderr.split("\n").find((line) => /Error/.test(line)) ?? stderr.split("\n")[0]
       // By a signal: its own, when it has computed for too long, or the system's, for want of memory.
       const how = by === null ? `exit code ${code}` : by
-      settle(ended ?? (code === 0 ? undefined : `it ended with ${how}: ${complaint}`), ended !== undefined || by !== null)
+      settle(ended ?? (code === 0 ? undefined : `the process exited with ${how}: ${complaint}`), ended !== undefined || by !== null)
     })
   })
 
@@ -137,7 +137,7 @@ const cellOf = (outcome: Outcome, column: LocalColumn | "pair"): Cell => {
   if (finding === undefined || finding.column === "negative") {
     return {
       status: "failed",
-      reason: outcome.failed ?? "nothing was found out",
+      reason: outcome.failed ?? "no result",
       seconds: outcome.seconds,
       ...(outcome.undecided ? { undecided: true } : {})
     }
@@ -165,7 +165,7 @@ const inPairs = async (tasks: ReadonlyArray<() => Promise<void>>): Promise<void>
 }
 
 /** No mistake at all: whoever notices it would notice anything. */
-const control: Mutant = { id: "none", rule: "", title: "no mistake", edits: [], expected: [] }
+const control: Mutant = { id: "none", rule: "", title: "no bug", edits: [], expected: [] }
 
 /** What some mutants are made in: no property may be violated. Its graph and its output are others, of course. */
 const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title, edits: emptyHeartbeats.code, expected: [] }
@@ -227,11 +227,11 @@ class Zoo {
 
     const skipped: Array<string> = []
     let tlc = withTlc
-    if (!tlc) skipped.push("trace, pair and the watchers of traces, which need TLC")
+    if (!tlc) skipped.push("trace, pair and the mutants of trace validation, which need TLC")
     else {
       const found = await run(Effect.result(Effect.andThen(findJava(), projectJar)))
       tlc = Result.isSuccess(found)
-      if (Result.isFailure(found)) skipped.push(`what needs TLC: ${found.failure.message}`)
+      if (Result.isFailure(found)) skipped.push(`checks that need TLC: ${found.failure.message}`)
     }
 
     const tasks: Array<readonly [id: string, task: () => Promise<void>]> = []
@@ -356,10 +356,10 @@ class Zoo {
     const { failed, findings, undecided } = await this.#job(this.#make(control.id, []), { kind: "negative", names })
     for (const name of names) {
       const finding = findings.find((found) => found.column === "negative" && found.name === name)
-      const wrong = finding?.column === "negative" ? finding.wrong : failed ?? "nothing was found out"
+      const wrong = finding?.column === "negative" ? finding.wrong : failed ?? "no result"
       if (wrong === undefined) continue
-      if (finding === undefined && undecided) this.#open.push(`whether "${name}" passes without a mistake: ${wrong}`)
-      else this.#alarms.push(`no mistake, yet "${name}" fails: ${wrong}`)
+      if (finding === undefined && undecided) this.#open.push(`whether "${name}" passes without a bug: ${wrong}`)
+      else this.#alarms.push(`no bug, yet "${name}" fails: ${wrong}`)
     }
   }
 

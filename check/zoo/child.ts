@@ -41,7 +41,7 @@ new Worker(
   setInterval(() => {
     const { system, user } = process.cpuUsage()
     if (user + system < ${processorSeconds}e6) return
-    writeSync(2, "Error: not done after ${processorSeconds} s of computing\\n")
+    writeSync(2, "Error: timed out after ${processorSeconds} s of CPU time\\n")
     process.kill(process.pid, "SIGKILL")
   }, 500)`,
   { eval: true, execArgv: [] }

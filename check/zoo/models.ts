@@ -41,7 +41,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-grown",
-    about: "a cluster of one has become one of three; a server restarts",
+    about: "a cluster has grown from one server to three, and a server restarts",
     first: ["s1"],
     values: [],
     left: { ...defaults.left, restarts: 1 },
@@ -85,7 +85,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-two-removals",
-    about: "four servers: the leader of term 1 has begun to remove s4, unheard; that of term 2 may remove s1",
+    about: "four servers: the leader of term 1 has appended the removal of s4 to its own log only; that of term 2 may remove s1",
     servers: 4,
     maxTerm: 3,
     values: [],
@@ -103,7 +103,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-learners",
-    about: "two voters: a learner may come, and go",
+    about: "two voters: a learner may be added and removed",
     first: ["s1", "s2"],
     maxTerm: 1,
     values: [],
@@ -114,7 +114,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-snapshot-for-new",
-    about: "a snapshot is under way to a server that was added",
+    about: "a snapshot is in flight to a server that was added",
     first: ["s1", "s2"],
     maxTerm: 1,
     values: [],
@@ -150,7 +150,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-new-learner",
-    about: "two servers have a learner, who has heard nothing yet",
+    about: "two servers have a learner that has received nothing yet",
     first: ["s1", "s2"],
     maxTerm: 1,
     values: [],
@@ -169,7 +169,7 @@ const changingModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-read-outlives",
-    about: "s1 took a read in term 1 when s2 led term 2 already, and campaigns again",
+    about: "s1 accepted a read in term 1 when s2 already led term 2, and starts another election",
     maxTerm: 2,
     values: [],
     left: { ...defaults.left, heartbeats: 1, reads: 1 },
@@ -191,41 +191,41 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-late-vote",
-    about: "a vote for s1 is under way, and s1 asks again; dead messages stay",
+    about: "a vote for s1 is in flight, and s1 starts another election; no pruning",
     prune: false,
     root: ["timeout s1", "lose", "deliver RequestVoteRequest s1->s2"]
   },
   {
     ...defaults,
     name: "zoo-second-request",
-    about: "all have the first entry, a request follows, and another campaign",
+    about: "all servers have the first entry; a request and another election follow",
     left: { requests: 1, heartbeats: 0, restarts: 0, snapshots: 0 },
     root: ["elect s1 by s2", "replicate s1 to s2 s3", "lose"]
   },
   {
     ...defaults,
     name: "zoo-rivals",
-    about: "s1 has an entry that the others lack, and s1 and s2 may stand in the same term",
+    about: "s1 has an entry that the others lack, and s1 and s2 may campaign in the same term",
     root: ["elect s1 by s2", "restart s1", "lose"]
   },
   {
     ...defaults,
     name: "zoo-longer-log",
-    about: "s1 has led alone, with a log longer than anyone's",
+    about: "s1 has led alone, and has the longest log",
     maxTerm: 3,
     root: ["elect s1 by s2", "propose s1 x", "propose s1 y", "lose"]
   },
   {
     ...defaults,
     name: "zoo-heartbeats",
-    about: "s2 leads term 2 with heartbeats; s1 has an entry of term 1 more, s3 has nothing",
+    about: "s2 leads term 2 with heartbeats; s1 has an extra entry of term 1, and s3 has an empty log",
     left: { requests: 0, heartbeats: 2, restarts: 0, snapshots: 0 },
     root: ["elect s1 by s2", "replicate s1 to s2", "propose s1 x", "lose", "elect s2 by s3"]
   },
   {
     ...defaults,
     name: "zoo-shared-suffix",
-    about: "five servers: s1 and s2 have two entries of term 1, s4 leads term 2 with another first one",
+    about: "five servers: s1 and s2 have two entries of term 1, s4 leads term 2 with a different first entry",
     servers: 5,
     root: [
       "elect s1 by s2 s3",
@@ -239,7 +239,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-old-answer",
-    about: "five servers: s2's answer to s1's term 1 is under way, s3 has overwritten both logs, s1 leads term 3",
+    about: "five servers: s2's reply to s1 from term 1 is in flight, s3 has overwritten both logs, s1 leads term 3",
     servers: 5,
     prune: false,
     left: { requests: 0, heartbeats: 1, restarts: 0, snapshots: 0 },
@@ -258,7 +258,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-second-campaign",
-    about: "five servers: s1 had s2's vote for term 1; in term 2, s3 has voted for s1, s5 for s4, and s4 asks the others",
+    about: "five servers: s1 had s2's vote for term 1; in term 2, s3 has voted for s1, s5 for s4, and s4 requests the other votes",
     servers: 5,
     root: [
       "timeout s1",
@@ -275,7 +275,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-two-answers",
-    about: "an elected leader and a request; dead messages stay",
+    about: "an elected leader and a request; no pruning",
     maxTerm: 1,
     prune: false,
     left: { requests: 1, heartbeats: 0, restarts: 0, snapshots: 0 },
@@ -284,7 +284,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-answered",
-    about: "all have answered the leader, it has counted them, and has a heartbeat left",
+    about: "the leader has counted replies from all followers, and has one heartbeat left",
     maxTerm: 1,
     settings: { ...figure2, maxInflight: 8, checkQuorum: true },
     left: { requests: 0, heartbeats: 1, restarts: 0, snapshots: 0 },
@@ -293,7 +293,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-beside-leader",
-    about: "a server that was cut off asks the leader and its follower, who hear each other, for a PreVote",
+    about: "a partitioned server sends a PreVote to a leader and its follower, which are in contact",
     maxTerm: 1,
     prune: false,
     settings: { ...figure2, maxInflight: 8, preVote: true },
@@ -302,7 +302,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-kept-leader",
-    about: "a server that was cut off asks the leader and its follower, who hear each other, for votes",
+    about: "a partitioned server requests votes from a leader and its follower, which are in contact",
     prune: false,
     settings: { ...figure2, maxInflight: 8, checkQuorum: true },
     root: ["elect s1 by s2 s3", "replicate s1 to s2 s3", "contact-lost s3", "lose", "timeout s3"]
@@ -310,7 +310,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-one-answer",
-    about: "four servers, one of which answers the leader",
+    about: "four servers, one of which replies to the leader",
     servers: 4,
     maxTerm: 1,
     settings: { ...figure2, maxInflight: 8, checkQuorum: true },
@@ -319,7 +319,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-repeated-vote",
-    about: "five servers: one vote for s1 and two for s4 are under way; dead messages stay",
+    about: "five servers: one vote for s1 and two for s4 are in flight; no pruning",
     servers: 5,
     maxTerm: 1,
     prune: false,
@@ -335,7 +335,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-two-two",
-    about: "four servers: a vote for s1 and one for s3 are under way",
+    about: "four servers: a vote for s1 and one for s3 are in flight",
     servers: 4,
     maxTerm: 1,
     root: [
@@ -349,7 +349,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-late-rejection",
-    about: "s3 lacks the first of the leader's two entries; dead messages stay",
+    about: "s3 lacks the first of the leader's two entries; no pruning",
     prune: false,
     root: ["elect s1 by s2", "replicate s1 to s2", "restart s1", "lose", "elect s1 by s2"]
   },
@@ -373,7 +373,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-own-snapshot",
-    about: "a cluster of one: what it applies, a snapshot, and a restart",
+    about: "a single server applies entries, takes a snapshot and restarts",
     servers: 1,
     maxTerm: 1,
     applyAlone: true,
@@ -383,7 +383,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-arriving-snapshot",
-    about: "a snapshot is under way to s3, who may campaign first; applying is an event of its own",
+    about: "a snapshot is in flight to s3, which may campaign first; applying is a separate step",
     maxTerm: 1,
     applyAlone: true,
     root: ["elect s1 by s2", "replicate s1 to s2", "apply s1", "snapshot s1", "lose", "heartbeat s1"]
@@ -397,7 +397,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-compacted-follower",
-    about: "two servers: the follower has compacted what old messages still bring it",
+    about: "two servers: delayed messages carry entries that the follower has compacted",
     servers: 2,
     maxTerm: 1,
     left: { requests: 1, heartbeats: 0, restarts: 0, snapshots: 0 },
@@ -413,7 +413,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-batch",
-    about: "the leader has committed two entries, and one of them is under way to s3, which has none",
+    about: "the leader has committed two entries, and one of them is in flight to s3, which has none",
     maxTerm: 1,
     settings: { ...figure2, maxInflight: 8, maxBatchBytes: 1 },
     root: ["elect s1 by s2", "propose s1 x", "replicate s1 to s2", "lose", "heartbeat s1"]
@@ -438,7 +438,7 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   {
     ...defaults,
     name: "zoo-long-log",
-    about: "two servers: the leader has more entries than the window lets through, and a heartbeat left",
+    about: "two servers: the leader has more entries than the window allows, and one heartbeat left",
     servers: 2,
     maxTerm: 1,
     settings: { ...figure2, maxInflight: 2 },
@@ -477,7 +477,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-two-cas",
-    about: "two calls of the same Cas, only one of which can succeed, and a copy of one",
+    about: "two calls of the same Cas, only one of which can succeed, and a duplicate of one",
     operations: { c1: [{ op: "cas", key: "k", from: null, to: "x" }] },
     left: { ...nothingLeft, calls: 2, entries: 3 },
     root: opened("c1")
@@ -485,7 +485,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-refused-cas",
-    about: "a Cas that doesn't apply, one after which it would, and a copy of one",
+    about: "a Cas that fails, a command after which it would succeed, and a duplicate of one",
     operations: { c1: [{ op: "cas", key: "k", from: "x", to: "y" }, { op: "cas", key: "k", from: null, to: "x" }] },
     left: { ...nothingLeft, calls: 2, entries: 3 },
     root: opened("c1")
@@ -493,7 +493,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-idle-session",
-    about: "a session isn't used for some time, and the server takes a snapshot and restarts",
+    about: "a session is idle for some time, and the server takes a snapshot and restarts",
     clock: [0, 4],
     left: { ...nothingLeft, snapshots: 1, restarts: 1 },
     root: [...opened("c1").slice(0, -1), "DecideAction_s1 #2", "LearnAction_s1"]
@@ -501,7 +501,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-used-in-time",
-    about: "a session is used, always within its timeout, for longer than that",
+    about: "a session is used regularly for longer than its timeout",
     clock: [0, 4, 8],
     left: { ...nothingLeft, calls: 1, entries: 2 },
     root: opened("c1")
@@ -509,7 +509,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-behind",
-    about: "a server that hasn't learnt of a session's use takes a request",
+    about: "a server that has not seen a session's latest use accepts a request",
     clock: [0, 4],
     left: { ...nothingLeft, calls: 1, retries: 1, entries: 3 },
     root: opened("c1")
@@ -517,7 +517,7 @@ const kvModels: ReadonlyArray<KVSpec> = [
   {
     ...kvDefaults,
     name: "zoo-late-session",
-    about: "a client had its session and an answer; copies of all replies are still under way",
+    about: "a client has a session and a reply; duplicates of all replies are still in flight",
     clock: [0, 9],
     left: { ...nothingLeft, calls: 2, entries: 1 },
     root: [...opened("c1").slice(0, -1), "CallAction_c1", "DecideAction_s1", "LearnAction_s1", "HearAction_c1"]

@@ -9,7 +9,7 @@ const isStep = "/\\ stepsOf(server(r[1]), r[2], argumentOf(r)) = Step(server(r[4
 export const watchers: ReadonlyArray<Watcher> = [
   {
     id: "W01",
-    title: "the trace checker never looks at the last line",
+    title: "trace validation skips the last line",
     edits: [
       { file: "check/runs/trace/TraceModule.ts", from: "row([first, taken.length, ", to: "row([first, taken.length - 1, " },
       {
@@ -24,7 +24,7 @@ export const watchers: ReadonlyArray<Watcher> = [
   },
   {
     id: "W02",
-    title: "the trace checker passes an empty trace",
+    title: "trace validation accepts an empty trace",
     edits: [{
       file: "check/runs/trace/TraceReader.ts",
       from: `  if (drafts.length === 0) fail(1, "no steps after the header")\n`,
@@ -35,7 +35,7 @@ export const watchers: ReadonlyArray<Watcher> = [
   },
   {
     id: "W03",
-    title: "of the log after a step only the length is compared",
+    title: "trace validation compares logs by length only",
     edits: [{
       file: trace,
       from: isStep,
@@ -44,31 +44,31 @@ export const watchers: ReadonlyArray<Watcher> = [
           /\\ step.sends = sends
           /\\ step.resetElectionTimer = r[6]`
     }],
-    noticedBy: "trace: another term of an entry",
+    noticedBy: "trace: term of an entry altered",
     needsTlc: true
   },
   {
     id: "W04",
-    title: "a line on which nothing changes is accepted, whatever happens on it",
+    title: "trace validation accepts any step that leaves the state unchanged",
     edits: [{ file: trace, from: isStep, to: `/\\ \\/ r[1] = r[4]\n        \\/ ${isStep.slice(3)}` }],
     noticedBy: "trace: one event deleted",
     needsTlc: true
   },
   {
     id: "W05",
-    title: "edges that TLC's graph alone has aren't looked for",
+    title: "the graph comparison ignores edges that only TLC's graph has",
     edits: [
       { file: matcher, from: `return { kind: "specification", edge }`, to: "continue" },
       { file: matcher, from: "inSpec !== inCode", to: "inSpec < inCode" }
     ],
-    noticedBy: "graphs: an edge or a state more on either side",
+    noticedBy: "graphs: an extra edge or state on either side",
     needsTlc: false
   },
   {
     id: "W05b",
-    title: "edges and states that TypeScript's graph alone has aren't looked for",
+    title: "the graph comparison ignores edges and states that only the TypeScript graph has",
     edits: [{ file: matcher, from: `return { kind: "code", step }`, to: "continue" }],
-    noticedBy: "graphs: an edge or a state more on either side",
+    noticedBy: "graphs: an extra edge or state on either side",
     needsTlc: false
   },
   {
@@ -84,7 +84,7 @@ export const watchers: ReadonlyArray<Watcher> = [
   },
   {
     id: "W13",
-    title: "the explorer takes worlds for one that differ in a vote",
+    title: "the explorer merges states that differ in votedFor",
     edits: [
       {
         file: "check/tools/explorer/Intern.ts",
@@ -92,12 +92,12 @@ export const watchers: ReadonlyArray<Watcher> = [
         to: `const field = key === "votedFor" ? null : value[key]`
       }
     ],
-    noticedBy: "explorer: worlds told apart",
+    noticedBy: "explorer: distinct states",
     needsTlc: false
   },
   {
     id: "W14",
-    title: "the mapping to the map that clients are promised stands still, whatever happens",
+    title: "the refinement mapping to the key-value store is constant",
     edits: [
       { file: "check/models/kv/Properties.ts", from: "data: ghost.kv.data,", to: "data: InitKV.data," },
       { file: "check/models/kv/Properties.ts", from: "calls: Object.fromEntries(each.map(([id, c]) => [id, callsOf(c, answerInLog)])),", to: "calls: {}," },
@@ -114,7 +114,7 @@ export const vacuous = {
   property: "StateMachineSafety",
   code: {
     id: "W10",
-    title: "an invariant of the TypeScript says nothing",
+    title: "an invariant in TypeScript is vacuous",
     edits: [{
       file: "check/models/raft/Properties.ts",
       from: "throughout(s.log.lastIncludedIndex + 1, s.commitIndex, (k) =>",
@@ -123,7 +123,7 @@ export const vacuous = {
   },
   spec: {
     id: "W10s",
-    title: "an invariant of the specification says nothing",
+    title: "an invariant of the specification is vacuous",
     edits: [{
       file: "spec/Properties.tla",
       from: "\\A k \\in s.log.lastIncludedIndex + 1 .. s.commitIndex :",

@@ -221,8 +221,8 @@ const system = (asked: Asked, signal: AbortSignal) => {
 const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>): ReadonlyArray<string> => [
   endingOf(failure)[1],
   ...(isReproducible || isUndecided(failure) ? [] : [
-    "This run isn't reproducible: done again, it violates nothing. Something in it depends on more than its seed,",
-    "such as a clock, chance of its own, or what an earlier run has left behind."
+    "This run is not reproducible: a second run found no violation. The run depends on more than its seed,",
+    "such as a clock, another source of randomness, or state from an earlier run."
   ]),
   ...(again === undefined ? [] : [`again: ${again}`]),
   ...account

@@ -229,8 +229,8 @@ const text = (run: Tormented, validated: Validated | undefined, { failovers, fel
     `faults with an effect: ${Object.entries(felt).map(([name, times]) => `${name} ${times}`).join(", ") || "nothing"}`,
     ...migrations === undefined ? [] : [`shards moved ${amount(migrations.all, "time")}, ${migrations.underLoad} of them under load`],
     `${amount(all, "operation")}: ${grouped(answered)} completed (median ${median.toFixed(1)} ms, 99 % within ${slow.toFixed(0)} ms), `
-    + `${grouped(refused)} without effect, ${grouped(unknown)} unknown (${(100 * unknown / all).toFixed(1)} %); the median one met ${amount(overlap, "other")} on its key`,
-    `history: ${verdictWords[verdict]}, ${amount(keys.length, "key")}, all read again in the end`,
+    + `${grouped(refused)} without effect, ${grouped(unknown)} unknown (${(100 * unknown / all).toFixed(1)} %); the median operation overlapped ${amount(overlap, "other")} on its key`,
+    `history: ${verdictWords[verdict]}, ${amount(keys.length, "key")}, all read again at the end`,
     ...run.reads === undefined ? [] : [`reads: ${run.reads.map(([mode, count]) => `${grouped(count)} ${mode}`).join(", ")}`],
     ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, because another client had taken the lock`],
     ...run.transactions === undefined ? [] : transactionLines(run.transactions),

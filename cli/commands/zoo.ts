@@ -14,7 +14,7 @@ import { json, result } from "../common/results.ts"
 import { withZ3 } from "../common/withZ3.ts"
 
 const only = Flag.String("only").pipe(
-  Flag.withDescription("ID of a mutant or watcher to run; repeatable (default: all)"),
+  Flag.withDescription("ID of a mutant to run; repeatable (default: all)"),
   Flag.between(0, Infinity)
 )
 
@@ -33,7 +33,7 @@ const proofAlone = Effect.fnUntraced(function*(ids: ReadonlyArray<string>, asJso
     withZ3(() => proveMutants(wanted, { all: ids.length > 0, signal, onProgress: progress, onRow }))
   )
   progress("")
-  if (rows.length === 0 && !wasInterrupted) return yield* badInput(`the proof reads nothing of ${ids.join(", ")}`)
+  if (rows.length === 0 && !wasInterrupted) return yield* badInput(`the proof covers no file changed by ${ids.join(", ")}`)
   const faults = rows.flatMap(proofFaults)
   yield* result(asJson, { rows, faults, interrupted: wasInterrupted }, proofColumnText(rows))
   if (faults.length > 0) return yield* violated
@@ -44,7 +44,7 @@ export const zoo = Command.make("zoo", { only, proof, json }, (flags) =>
   Effect.gen(function*() {
     if (!zooAvailable) return yield* badInput("the zoo mutates the sources: run it in a clone")
     const unknown = flags.only.find((id) => !zooIds.includes(id))
-    if (unknown !== undefined) return yield* badInput(`no mutant or watcher ${unknown} (there are ${zooIds.join(", ")})`)
+    if (unknown !== undefined) return yield* badInput(`no mutant ${unknown} (there are ${zooIds.join(", ")})`)
     if (flags.proof) return yield* proofAlone(flags.only, flags.json)
     const { value: matrix, wasInterrupted } = yield* honouringInterrupts((signal) =>
       Effect.promise(() =>

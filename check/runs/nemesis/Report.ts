@@ -66,7 +66,7 @@ export const reportOf = (
       ...missing({ ...operations, struck, areTransactions: transactions !== undefined, underLoad: migrations?.underLoad, refused }, asked, seconds),
       ...linearizable.verdict === "unknown" ? ["whether all keys are linearizable is undecided"] : [],
       ...transactions?.verdict === "unknown" ? [`whether the transactions are strictly serializable is undecided: ${transactions.nothing}`] : [],
-      ...operations.overlap < fewestMet ? [`the median operation met ${operations.overlap} others, not ${fewestMet}`] : []
+      ...operations.overlap < fewestMet ? [`the median operation overlapped ${operations.overlap} others, not ${fewestMet}`] : []
     ]
   }
 }

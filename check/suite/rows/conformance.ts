@@ -17,14 +17,14 @@ const most = 100_000
 export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
   row(
     "models",
-    "seen as any Raft's",
+    "conformance to Raft's rules",
     Effect.promise(async () => {
       const models = loadModels().filter((spec): spec is RaftSpec =>
         spec.layer === "raft" && (deep || (spec.pinned?.distinct ?? 0) <= most)
       )
       let states = 0
       for (const spec of models) {
-        onProgress(`${spec.name}, seen as any Raft`)
+        onProgress(`${spec.name}, conformance`)
         const { result } = await explore(watched(spec), { signal })
         if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
         const alarm = alarmOf(result)
@@ -38,7 +38,7 @@ export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
       }
       return {
         status: "ran" as const,
-        found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out`
+        found: `${grouped(states)} states of ${grouped(models.length)} models, also with events omitted`
       }
     })
   )
@@ -47,7 +47,7 @@ export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
 export const conformanceRow = (traces: () => ReadonlyArray<Trace>) =>
   row(
     "traces",
-    "seen as any Raft's",
+    "conformance to Raft's rules",
     Effect.sync(() => {
       const all = traces()
       for (const trace of all) {

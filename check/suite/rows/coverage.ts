@@ -38,12 +38,12 @@ const modelsToCover = (options: SuiteOptions): ReadonlyArray<RaftSpec> => {
 }
 
 export const specCoverageRow = (options: SuiteOptions) =>
-  row("coverage", "guards of the rules", Effect.gen(function*() {
+  row("coverage", "guards of the specification", Effect.gen(function*() {
     const found = yield* specCoverage(modelsToCover(options), { all: options.deep, jar: yield* projectJar })
       .pipe(Effect.raceFirst(Effect.as(aborted(options.signal), undefined)))
     if (found === undefined) return { status: "stopped", found: "interrupted" }
     const { bothWays, executed, guards, hidden, missing, modelled } = found
-    const figures = `${bothWays} of ${guards} guards both ways, all that models reach (${hidden.length} TLC doesn't show); `
+    const figures = `${bothWays} of ${guards} guards both true and false, all that models reach (${hidden.length} not reported by TLC); `
       + `${grouped(executed)} steps of executions, ${grouped(modelled)} of models`
     return missing.length === 0
       ? { status: "ran", found: figures }

@@ -24,7 +24,7 @@ export const refinementRow = ({ deep, seed, signal }: SuiteOptions) =>
     if (missed !== undefined) return { status: "failed" as const, found: missed }
     const rich = ["powerCuts", "kills", "unacknowledgedLost", "unacknowledgedKept", "refused"]
       .map((name) => `${name} ${grouped(counts[name]!)}`).join(", ")
-    return { status: "ran" as const, found: `${grouped(counts["operations"]!)} operations of the disk, each a step; ${rich}` }
+    return { status: "ran" as const, found: `${grouped(counts["operations"]!)} disk operations, each a valid step; ${rich}` }
   }))
 
 /** Events of the runs in which servers crash everywhere; one more makes them about twice as many. */
@@ -47,7 +47,7 @@ export const crashRow = ({ signal }: SuiteOptions) =>
     const { recordKept, recordLost, someSent } = found.kinds
     return {
       status: "ran" as const,
-      found: `${grouped(found.crashStates)} different crash states of ${grouped(found.crashes)} crashes, ${grouped(found.worlds)} global states; `
+      found: `${grouped(found.crashStates)} distinct crash states from ${grouped(found.crashes)} crashes, ${grouped(found.worlds)} global states; `
         + `record lost ${grouped(recordLost)}, kept ${grouped(recordKept)}, some messages sent ${grouped(someSent)}`
     }
   }))

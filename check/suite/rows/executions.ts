@@ -107,13 +107,13 @@ export const runtimeRow = (servers: number, runs: number, traces: Array<Trace>, 
   }))
 
 export const shardsRow = (runs: number, traces: Array<Trace>, options: SuiteOptions) =>
-  row("real replicas", "3 groups of 3, with shards", Effect.promise(async () => {
+  row("real replicas", "3 groups of 3, sharded", Effect.promise(async () => {
     const result = await fuzzShards({
       servers: 3,
       runs,
       seed: options.seed,
       signal: options.signal,
-      onProgress: (p) => options.onProgress(`real replicas with shards: ${grouped(p.steps)} steps`),
+      onProgress: (p) => options.onProgress(`real replicas, sharded: ${grouped(p.steps)} steps`),
       onRun: ({ logs, settings, violation }, number) => {
         // Each group of one run: there is little in them that other traces haven't got.
         if (number > 0 || violation !== undefined) return

@@ -11,12 +11,12 @@ import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
 
 export const historyRow = ({ signal }: SuiteOptions) =>
-  row("histories", "of etcd, and generated ones", Effect.gen(function*() {
+  row("histories", "recorded from etcd, and generated", Effect.gen(function*() {
     const report = yield* Effect.promise(() => verifyFiles([fixtures], { signal, explanations: false }))
     const wrong = disagreements(report)
     const count = (verdict: string) => report.histories.filter((h) => h.verdict === verdict).length
     return wrong.length === 0 && report.histories.length > 0
-      ? { status: "ran", found: `${report.histories.length}: ${count("ok")} linearizable, ${count("illegal")} not, as known` }
+      ? { status: "ran", found: `${report.histories.length} histories: ${count("ok")} linearizable, ${count("illegal")} not, as expected` }
       : {
         status: wrong.length > 0 && wrong.every((line) => line.includes(": unknown, known: ")) ? "undecided" : "failed",
         found: wrong[0] ?? "no histories",
@@ -28,12 +28,12 @@ export const historyRow = ({ signal }: SuiteOptions) =>
 const each = { minutes: 3_000, ci: 8_000, hours: 1_000_000 }
 
 export const bruteForceRow = (options: SuiteOptions) =>
-  row("histories", "random small ones, against brute force", Effect.gen(function*() {
+  row("histories", "small random histories, against brute force", Effect.gen(function*() {
     const { onProgress, seed, signal } = options
     let [ok, illegal] = [0, 0]
     const models = Object.keys(vocabularies)
     for (const model of models) {
-      onProgress(`histories: random ones of model ${model}`)
+      onProgress(`histories: random, model ${model}`)
       // It holds the thread: let a signal in between.
       yield* Effect.promise(() => setImmediate())
       const procedures = proceduresOf(model, isQuick)
@@ -45,14 +45,14 @@ export const bruteForceRow = (options: SuiteOptions) =>
       return { status: "failed", found: `${model}, ${procedure}: ${reason}`, detail: history.map(show).join("\n") }
     }
     if (signal.aborted) return { status: "stopped", found: `${ok + illegal} decided` }
-    return { status: "ran", found: `${models.length} models, ${ok + illegal}: ${ok} linearizable, ${illegal} not, procedures agree` }
+    return { status: "ran", found: `${models.length} models, ${ok + illegal} histories: ${ok} linearizable, ${illegal} not; all algorithms agree` }
   }))
 
 /** Of each kind. `check/runs/histories/transactions/campaign.ts` does as many as one likes. */
 const transactions = { minutes: 5_000, ci: 20_000, hours: 1_000_000 }
 
 export const transactionsRow = (options: SuiteOptions) =>
-  row("histories", "of transactions, against brute force", Effect.gen(function*() {
+  row("histories", "transactions, against brute force", Effect.gen(function*() {
     const { onProgress, seed, signal } = options
     let [histories, ok, illegal] = [0, 0, 0]
     for (const workload of ["append", "register"] as const) {
@@ -67,5 +67,5 @@ export const transactionsRow = (options: SuiteOptions) =>
       return { status: "failed", found: reason, detail: history.map((x) => JSON.stringify(x)).join("\n") }
     }
     if (signal.aborted) return { status: "stopped", found: `${histories} decided` }
-    return { status: "ran", found: `${histories} on 4 levels: ${ok} verdicts ok, ${illegal} not, as known` }
+    return { status: "ran", found: `${histories} histories at 4 isolation levels: ${ok} verdicts ok, ${illegal} not, as expected` }
   }))

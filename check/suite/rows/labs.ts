@@ -11,8 +11,8 @@ import { grouped } from "../../tools/support/figures.ts"
 
 /** What each kind is called, and with how many seeds it runs. */
 const kinds = {
-  rules: { what: "scenarios on virtual time", minutes: 3, ci: 10, hours: 1_000 },
-  replicas: { what: "replicas at work", minutes: 1, ci: 1, hours: 100 },
+  rules: { what: "Raft core on virtual time", minutes: 3, ci: 10, hours: 1_000 },
+  replicas: { what: "key-value service on real replicas", minutes: 1, ci: 1, hours: 100 },
   statistic: { what: "election times", minutes: 1, ci: 1, hours: 10 }
 } as const satisfies Readonly<Record<Lab["kind"], unknown>>
 
@@ -60,7 +60,7 @@ export const labsRow = (kind: Lab["kind"], options: SuiteOptions) =>
   }))
 
 export const recoveryRow = ({ deep, onProgress, seed, signal }: SuiteOptions) =>
-  row("labs", "progress after trouble", Effect.promise(async () => {
+  row("labs", "recovery after faults", Effect.promise(async () => {
     const runs = deep ? 10_000 : 300
     const measured = await progress({ runs, seed, signal, onProgress: (done) => onProgress(`progress: ${done} of ${runs} seeds`) })
     if (measured.failures.length > 0) {

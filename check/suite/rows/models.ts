@@ -26,7 +26,7 @@ const faultOf = (comparison: Comparison): Outcome | undefined => {
   const failed = (found: string): Outcome => ({ status: "failed", found, detail: `lockstep equal ${model}` })
   if (violated.length > 0) return failed(`violated: ${violated.join(", ")}`)
   if (first !== undefined) return failed(`${first.what}: TLC ${first.tlc}, TypeScript ${first.typescript}`)
-  return tlc?.outcome === "error" ? failed(tlc.message ?? "TLC ends with an error") : undefined
+  return tlc?.outcome === "error" ? failed(tlc.message ?? "TLC failed with an error") : undefined
 }
 
 const compared = (comparison: Comparison): Outcome => {
@@ -53,7 +53,7 @@ const asPinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned) {
 export const explorerRow = (spec: ModelSpec) =>
   row("models", spec.name, Effect.gen(function*() {
     const outcome = spec.pinned === undefined ? undefined : yield* asPinned(spec, spec.pinned)
-    return outcome ?? { status: "undecided", found: "not what is pinned: TLC has yet to look at it", detail: renewCommand }
+    return outcome ?? { status: "undecided", found: "no current pin: TLC must check this model", detail: renewCommand }
   }))
 
 /** Whether TLC explores the model even where its last result would do. */

@@ -22,10 +22,10 @@ const named = (...names: ReadonlyArray<string>) => faults.filter(({ name }) => n
 /** What befalls the cluster, and what its clients do. */
 const kinds = {
   members: { name: "", faults: ownFaults },
-  shards: { name: ", shards move", faults: shardedFaults, sharded: true },
-  transactions: { name: ", transactions while shards move", faults: shardedFaults, sharded: true, groups: 3, workload: "bank" },
-  clocks: { name: ", clocks lie", faults: [...named("kill-leader", "isolate-leader"), ...clockFaults] },
-  locks: { name: ", writes under locks while clocks lie", faults: [...named("kill-leader", "stop-leader"), ...clockFaults], workload: "lock" }
+  shards: { name: ", shard migrations", faults: shardedFaults, sharded: true },
+  transactions: { name: ", transactions during migrations", faults: shardedFaults, sharded: true, groups: 3, workload: "bank" },
+  clocks: { name: ", clock faults", faults: [...named("kill-leader", "isolate-leader"), ...clockFaults] },
+  locks: { name: ", locks with clock faults", faults: [...named("kill-leader", "stop-leader"), ...clockFaults], workload: "lock" }
 } as const
 
 /** All of them take more than the minutes that there are. */

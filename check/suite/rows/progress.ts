@@ -32,25 +32,25 @@ export const progressRow = (
   row("progress", spec.name, Effect.gen(function*() {
     const comparison = yield* compareLiveness(spec, {
       stop: aborted(signal),
-      onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on progress in ${spec.name}: ${grouped(distinct)} states`))
+      onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on liveness in ${spec.name}: ${grouped(distinct)} states`))
     })
     const { calm, chaos, complete } = comparison.typescript
     const [fault] = livenessFaults(comparison)
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
     if (fault === undefined && onEqual !== undefined) yield* onEqual(comparison.tlc.distinct)
-    if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; as in TLC` }
+    if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; TLC agrees` }
     const undecided = !complete || comparison.tlc.outcome === "stopped"
     return { status: undecided ? "undecided" : "failed", found: fault, detail: `lockstep equal ${spec.name} --liveness` }
   }))
 
 /** The explorer alone: what TLC has no time for, or can't do here. */
 export const progressAloneRow = (specs: ReadonlyArray<RaftSpec>, { onProgress, signal }: SuiteOptions) =>
-  row("progress", "the other models, by the explorer", Effect.promise(async () => {
+  row("progress", "other models, explorer only", Effect.promise(async () => {
     let [calm, pinned] = [0, 0]
     const missed = new Set<string>()
     const stale = specs.filter((spec) => hasStaleLivenessPin(spec))
     for (const spec of specs) {
-      onProgress(`progress in ${spec.name}`)
+      onProgress(`liveness in ${spec.name}`)
       const found = await exploreLiveness(spec, { signal })
       if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
       const expected = stale.includes(spec) ? undefined : spec.liveness?.distinct
@@ -76,5 +76,5 @@ export const progressAloneRow = (specs: ReadonlyArray<RaftSpec>, { onProgress, s
     }
     return never.length === 0
       ? { status: "ran" as const, found: `${specs.length} models, ${grouped(calm)} states with a stable network; ${pinned} as pinned` }
-      : { status: "failed" as const, found: `no model ever misses ${never.join(", ")}` }
+      : { status: "failed" as const, found: `vacuous in every model: ${never.join(", ")}` }
   }))

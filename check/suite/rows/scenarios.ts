@@ -12,7 +12,7 @@ import { grouped } from "../../tools/support/figures.ts"
 
 const scenarios = fileURLToPath(new URL("../../models/scenarios/", import.meta.url))
 
-export const scenarioRow = row("scenarios", "stories with golden output", Effect.sync(() => {
+export const scenarioRow = row("scenarios", "expected output", Effect.sync(() => {
   const files = readdirSync(scenarios).filter((file) => file.endsWith(".txt"))
   const failed = files.filter((file) => {
     const { differences, violations } = runScenario(readFileSync(scenarios + file, "utf8"), file)

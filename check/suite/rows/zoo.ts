@@ -8,7 +8,7 @@ import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
 
 export const zooRow = (options: SuiteOptions, withTlc: boolean) =>
-  row("zoo", withTlc ? "mutants, pairs and watchers" : "mutants and watchers", Effect.promise(async () => {
+  row("zoo", withTlc ? "mutants of code, specification and checkers" : "mutants of code and checkers", Effect.promise(async () => {
     if (!zooAvailable) return { status: "skipped" as const, found: "needs the sources" }
     const { deep, onProgress, signal } = options
     const matrix = await runZoo({
@@ -22,8 +22,8 @@ export const zooRow = (options: SuiteOptions, withTlc: boolean) =>
       onProgress: ({ done, id, of }) => onProgress(`zoo: ${done} of ${of}, ${id}`)
     })
     const pairs = matrix.rows.filter((r) => r.cells.pair?.status === "killed").length
-    const found = `${matrix.rows.length} mutants killed${withTlc ? `, ${pairs} of them as pairs too` : ""}, `
-      + `${matrix.watchers.length} watchers noticed`
+    const found = `${matrix.rows.length} mutants killed${withTlc ? `, ${pairs} also in the specification` : ""}, `
+      + `${matrix.watchers.length} checker mutants killed`
     if (matrix.interrupted) return { status: "stopped" as const, found: "interrupted" }
     const [flaw] = [...matrix.faults, ...matrix.undecided]
     return flaw === undefined

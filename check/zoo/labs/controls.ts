@@ -31,12 +31,12 @@ export const controls: ReadonlyArray<Control> = [
   ...livenessMutants.filter(({ id }) => ofTheZoo.includes(id)),
   {
     id: "E15",
-    title: "all election timeouts are the same",
+    title: "election timeouts are not randomized",
     edits: [{ file: "check/runs/simulation/rules/Simulation.ts", from: "this.#timing.between(min, max)", to: "max" }]
   },
   {
     id: "E19",
-    title: "a PreVote of an earlier term isn't answered",
+    title: "a server ignores a PreVote of an earlier term",
     given: { code: preVoteTeachesNothing },
     edits: [{
       file: election,

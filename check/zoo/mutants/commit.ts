@@ -6,7 +6,7 @@ export const commitMutants: ReadonlyArray<Mutant> = [
   {
     id: "C01",
     rule: "Fig2.L4",
-    title: "entries of earlier terms are committed by counting",
+    title: "a leader commits entries of earlier terms by counting replicas",
     edits: [{ file: commit, from: "n > s.commitIndex && termAt(s.log, n) === s.currentTerm", to: "n > s.commitIndex" }],
     spec: [{ file: specCommit, from: "/\\ termAt(s.log, n) = s.currentTerm\n", to: "\n" }],
     expected: [{ model: "figure-8", name: "LeaderCompleteness" }]
@@ -14,7 +14,7 @@ export const commitMutants: ReadonlyArray<Mutant> = [
   {
     id: "C02",
     rule: "Fig2.L4",
-    title: "an uncommitted entry of an earlier term stops the search for what can be committed",
+    title: "an uncommitted entry of an earlier term blocks all later commits",
     edits: [{
       file: commit,
       from: "n > s.commitIndex && termAt(s.log, n) === s.currentTerm",
@@ -33,7 +33,7 @@ export const commitMutants: ReadonlyArray<Mutant> = [
   {
     id: "C03",
     rule: "Fig2.AE5",
-    title: "commitIndex falls when an older AppendEntries arrives late",
+    title: "a late AppendEntries lowers commitIndex",
     edits: [{ ...newCommit, to: "Math.min(m.leaderCommit, lastNew)" }],
     spec: [{ ...specNewCommit, to: "Min({m.leaderCommit, lastNew})" }],
     expected: [{ model: "replication", name: "CommitMonotone" }]
@@ -41,7 +41,7 @@ export const commitMutants: ReadonlyArray<Mutant> = [
   {
     id: "C04",
     rule: "Fig2.L4",
-    title: "of an even number of servers, half are enough to commit",
+    title: "a leader commits an entry that exactly half of the servers store",
     edits: [{
       file: commit,
       from: "IsQuorum(s, s.members.filter((j) => s.matchIndex[j]! >= n))",
@@ -57,7 +57,7 @@ export const commitMutants: ReadonlyArray<Mutant> = [
   {
     id: "C06",
     rule: "Fig2.A1",
-    title: "entries are applied before they are committed",
+    title: "a server applies entries before they are committed",
     edits: [
       { file: commit, from: "import { IsQuorum, termAt }", to: "import { IsQuorum, lastIndex, termAt }" },
       { file: commit, from: "s.lastApplied >= s.commitIndex", to: "s.lastApplied >= lastIndex(s.log)" }

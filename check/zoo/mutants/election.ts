@@ -18,7 +18,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E01",
     rule: "Fig2.State",
-    title: "the vote is forgotten in a restart",
+    title: "votedFor is lost in a restart",
     edits: [{ file: raft, from: "votedFor: s.votedFor,", to: "votedFor: null," }],
     spec: [{ file: specRaft, from: "!.votedFor = s.votedFor, ", to: "" }],
     expected: [
@@ -30,7 +30,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E02",
     rule: "Fig2.State",
-    title: "the term is forgotten in a restart",
+    title: "currentTerm is lost in a restart",
     edits: [{ file: raft, from: "currentTerm: s.currentTerm,", to: "currentTerm: 0," }],
     spec: [{ file: specRaft, from: "!.currentTerm = s.currentTerm, ", to: "" }],
     expected: [
@@ -41,7 +41,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E03",
     rule: "diss. 3.8",
-    title: "messages are sent before the state that they promise is saved",
+    title: "messages are sent before the state that they depend on is persisted",
     edits: [{
       file: "src/shell/replica/Perform.ts",
       from: `  { type: "save", state: persistent(step.server) },
@@ -55,7 +55,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "P13",
     rule: "Fig2.State",
-    title: "a server comes back from a restart with nothing, as who it was",
+    title: "a server restarts with an empty state under its old id",
     edits: [{
       file: raft,
       from: `s.settings),
@@ -84,7 +84,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E04",
     rule: "Fig2.RV2",
-    title: "logs are compared by length only",
+    title: "a voter compares logs by length only",
     edits: [{ ...logOk, to: "m.lastLogIndex >= lastIndex(s.log)" }],
     spec: [{ ...specLogOk, to: "m.lastLogIndex >= lastIndex(s.log)" }],
     expected: [{ model: "zoo-longer-log", name: "LeaderCompleteness" }]
@@ -92,7 +92,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E05",
     rule: "Fig2.RV2",
-    title: "logs are compared by last term only",
+    title: "a voter compares logs by last term only",
     edits: [{ ...logOk, to: "m.lastLogTerm >= lastTerm(s.log)" }],
     spec: [{ ...specLogOk, to: "m.lastLogTerm >= lastTerm(s.log)" }],
     expected: [{ model: "zoo-second-request", name: "LeaderCompleteness" }]
@@ -100,7 +100,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E06",
     rule: "Fig2.RV2",
-    title: "the voter compares with what it has committed, not with its last entry",
+    title: "a voter compares the candidate's log with its last committed entry instead of its last entry",
     edits: [
       { file: election, from: "  lastTerm,\n", to: "  termAt,\n" },
       {
@@ -119,7 +119,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "RV1",
     rule: "Fig2.RV1",
-    title: "a request of an earlier term gets a vote of this one",
+    title: "a voter grants its vote to a RequestVote of an earlier term",
     // No property forbids it: such a vote is one of this term, for somebody who asked for it in this term or gets it in
     // vain. So there is no pair.
     edits: [{ file: election, from: "const termOk = m.term === s.currentTerm", to: "const termOk = true" }],
@@ -128,7 +128,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E07",
     rule: "Fig2.RV2",
-    title: "the voter doesn't look whether it has voted",
+    title: "a voter does not check whether it has already voted",
     edits: [{ file: election, from: "s.votedFor === null || s.votedFor === m.source", to: "true" }],
     spec: [{ file: specElection, from: "s.votedFor = Nil \\/ s.votedFor = m.source", to: "TRUE" }],
     expected: [
@@ -140,7 +140,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E08",
     rule: "Fig2.C3",
-    title: "an AppendEntries of the same term clears the vote",
+    title: "an AppendEntries of the current term clears votedFor",
     edits: [{
       file: election,
       from: "  leaderContact: s.settings.preVote || s.settings.checkQuorum",
@@ -159,7 +159,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E09",
     rule: "Fig2.C2",
-    title: "votes of an earlier term count",
+    title: "a candidate counts votes of an earlier term",
     edits: [{
       file: election,
       from: `m.term < s0.currentTerm || s0.role !== "candidate" || !m.voteGranted`,
@@ -178,7 +178,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E10",
     rule: "Fig2.C2",
-    title: "a vote that comes twice counts twice",
+    title: "a candidate counts a duplicated vote twice",
     edits: [{
       file: election,
       from: `  // Votes are a set: the same one may arrive twice.
@@ -205,7 +205,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E11",
     rule: "Fig2.C1",
-    title: "votes are kept for the next campaign",
+    title: "a candidate keeps its votes for the next election",
     edits: [{
       file: election,
       from: `    role: "candidate",
@@ -228,7 +228,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E13",
     rule: "Fig2.A2",
-    title: "a leader that learns a later term from an answer goes on leading, in that term",
+    title: "a leader adopts a higher term from a reply and does not step down",
     edits: [{
       file: replication,
       from: "if (m.term > s0.currentTerm) return { server: UpdateTerm(s0, m.term),",
@@ -244,7 +244,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E22",
     rule: "Fig2.C2",
-    title: "half of the servers are a majority",
+    title: "exactly half of the servers count as a majority",
     edits: [{
       file: server,
       from: "2 * ids.filter((j) => voters.includes(j)).length > voters.length",
@@ -263,7 +263,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E24",
     rule: "Fig2.F2",
-    title: "a leader's election timer goes on",
+    title: "a leader's election timer keeps running",
     edits: [{
       file: election,
       from: `s.role === "leader" || !Eligible(s)`,
@@ -279,7 +279,7 @@ export const electionMutants: ReadonlyArray<Mutant> = [
   {
     id: "E25",
     rule: "Fig2.L1",
-    title: "a deposed leader's heartbeat timer goes on, with the new term",
+    title: "a deposed leader keeps sending heartbeats, with the new term",
     edits: [{
       file: replication,
       from: `if (s.role !== "leader") return undefined

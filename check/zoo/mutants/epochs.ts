@@ -10,7 +10,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   {
     id: "EP1",
     rule: "Epoch.Clock",
-    title: "no epoch: a restored cluster continues its ids and tokens from the backup",
+    title: "a restore starts no new epoch, so ids and tokens continue from the backup",
     edits: [{ file: rules, from: "Math.floor(unixMs) * numbersPerMs", to: "0" }],
     spec: [{ file: spec, from: "unixMs * numbersPerMs", to: "0" }],
     expected: [unsharded, sharded]
@@ -18,7 +18,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   {
     id: "EP2",
     rule: "Epoch.Clock",
-    title: "the epoch is the backup's plus a constant: two restores of one backup issue the same numbers",
+    title: "the epoch is the backup's plus a constant, so two restores issue the same ids",
     edits: [{ file: rules, from: "Math.max(proposed, sessionIdAt(kv, index))", to: "epochOf(kv) + 1000" }],
     spec: [{ file: spec, from: "Max(proposed, sessionIdAt(kv, index))", to: "kv.epoch + 1000" }],
     expected: [unsharded]
@@ -26,7 +26,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   {
     id: "EP3",
     rule: "Epoch.Checked",
-    title: "a token that was computed before a restore is handed out after it",
+    title: "a token that was computed before a restore is issued after it",
     edits: [{ file: rules, from: "boolean => token > epoch", to: "boolean => true" }],
     spec: [{ file: spec, from: "== token > epoch", to: "== TRUE" }],
     expected: [sharded]
@@ -34,7 +34,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   {
     id: "EP4",
     rule: "Epoch.Sessions",
-    title: "a session's id is its index in the log, also after a restore",
+    title: "a session's id is its log index, even after a restore",
     edits: [{ file: rules, from: "index + (kv.restored?.offset ?? 0)", to: "index" }],
     spec: [{ file: spec, from: "index + kv.offset", to: "index" }],
     expected: [unsharded]
@@ -42,7 +42,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   {
     id: "EP5",
     rule: "Epoch.Reissue",
-    title: "an owner that holds a lock in the backup keeps its token, though later tokens were issued",
+    title: "a lock holder keeps its token from the backup, although later tokens were issued",
     edits: [{ file: rules, from: "isCurrent(keep.token, epoch) ? keep : takeIf(keep.swap)", to: "keep" }],
     spec: [{ file: spec, from: "IF isCurrent(greatest, epoch) THEN keep ELSE takeIf(keep.from)", to: "keep" }],
     expected: [unsharded]

@@ -30,7 +30,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K01",
     rule: "KV.SameSeq",
-    title: "a command that comes again is executed again",
+    title: "a retried command is executed again",
     edits: [{ ...known, to: "if (false) {" }],
     spec: [{ ...specKnown, to: "IF FALSE" }],
     expected: [{ model: "kv-retry", name: "RefinesKV" }]
@@ -38,7 +38,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K02",
     rule: "KV.SameSeq",
-    title: "what any client has asked under the same number passes for a copy",
+    title: "deduplication compares the sequence number and ignores the session",
     edits: [
       {
         ...known,
@@ -59,7 +59,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K03",
     rule: "KV.SameSeq",
-    title: "copies are looked for only where they go into the log",
+    title: "duplicates are detected when a command is proposed instead of when it is applied",
     edits: [
       { ...known, to: "if (false) {" },
       {
@@ -93,7 +93,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K04",
     rule: "KV.OldSeq",
-    title: "a late copy of what the client has long heard the answer of is executed",
+    title: "a late duplicate of an acknowledged command is executed",
     edits: [{ file: sessions, from: "if (seq < s.first) return", to: "if (false) return" }],
     spec: [{ file: specSessions, from: "IF seq < s.first THEN", to: "IF FALSE THEN" }],
     expected: [{ model: "kv-window", name: "RefinesKV" }]
@@ -101,7 +101,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K05",
     rule: "KV.SameSeq",
-    title: "whatever is asked again, the latest command's answer is given",
+    title: "a retry gets the reply to the session's latest command",
     edits: [{ ...cached, to: "response: Table.entries(s.replies).at(-1)![1] }" }],
     spec: [{ ...specCached, to: "ok(s.replies[Max(DOMAIN s.replies)])" }],
     expected: [{ model: "zoo-two-cas", name: "RefinesKV" }]
@@ -109,7 +109,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K06",
     rule: "KV.CacheReply",
-    title: "that a command was executed is replicated, and its answer isn't: who asks again is told how it would end now",
+    title: "a retry gets a recomputed reply instead of the cached one",
     edits: [{
       ...cached,
       to: "response: executeAt(kv.time, kv.ends ?? Table.empty, kv.data, operation).response }"
@@ -120,7 +120,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K08",
     rule: "KV.Expired",
-    title: "a session that has expired is taken for a new one",
+    title: "an expired session is treated as a new one",
     edits: [{
       file: sessions,
       from: "const s = Table.get(kv.sessions, session)\n",
@@ -148,7 +148,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K09",
     rule: "KV.Expire",
-    title: "who starts from a snapshot takes its sessions for just used, and lets them live longer than others do",
+    title: "loading a snapshot renews its sessions, so they expire later than on other servers",
     edits: [
       {
         file: encoding,
@@ -183,7 +183,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K10",
     rule: "KV.Cas",
-    title: "whether a Cas applies is decided where it goes into the log",
+    title: "a Cas is evaluated when it is proposed instead of when it is applied",
     edits: [
       { file: map, from: "return valueOf(data, key) === operation.from\n", to: `return operation.from === "*" || valueOf(data, key) === operation.from\n` },
       {
@@ -227,7 +227,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K11",
     rule: "KV.LogTime",
-    title: "each server reads its own clock when it applies an entry",
+    title: "each server reads its local clock when it applies an entry",
     // The specification has no clock that apply could read: so there is no pair.
     edits: [{ file: sessions, from: "const time = Math.max(kv.time, reading)", to: "const time = Math.max(kv.time, reading, Date.now())" }],
     expected: []
@@ -235,7 +235,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K13",
     rule: "KV.CacheReply",
-    title: "refusals aren't remembered: a Cas that comes again may succeed",
+    title: "the reply to a failed Cas is not cached, so a retry may succeed",
     edits: [{
       file: sessions,
       from: "become(data, Table.set(Table.removeBelow(s.replies, first), seq, response, seq))",
@@ -251,7 +251,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K14",
     rule: "KV.SameSeq",
-    title: "a command below the latest executed passes for executed, though several may be under way",
+    title: "a command that arrives after one with a higher sequence number is treated as a duplicate",
     edits: [
       { ...known, to: "if (Table.keys(s.replies).some((n) => n >= seq)) {" },
       { ...cached, to: "response: known ?? null }" }
@@ -265,7 +265,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K15",
     rule: "KV.LogTime",
-    title: "log time falls when a leader's clock is behind",
+    title: "log time goes backwards when a leader's clock is behind",
     edits: [{ file: sessions, from: "const time = Math.max(kv.time, reading)", to: "const time = reading" }],
     spec: [{ file: specSessions, from: "time == Max({kv.time, reading})", to: "time == reading" }],
     expected: [{ model: "zoo-behind", name: "ExpiryIsByLogTime" }]
@@ -273,7 +273,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K17",
     rule: "KV.Reading",
-    title: "a leader's clock doesn't go on from the log time that it knows",
+    title: "a leader's clock does not continue from the current log time",
     edits: [{ file: sessions, from: "kv.time + elapsed", to: "elapsed" }],
     spec: [{ file: specSessions, from: "kv.time + elapsed", to: "elapsed" }],
     expected: [{ model: "kv-expiry", name: "ReadingsGoOn" }]
@@ -281,7 +281,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K16",
     rule: "KV.Expire",
-    title: "a session expires so long after its opening, used or not",
+    title: "using a session does not renew its timeout",
     edits: [{ file: sessions, from: "{ ...s, used: kv.time, first,", to: "{ ...s, first," }],
     spec: [{ file: specSessions, from: "[s EXCEPT !.used = kv.time, !.first = first,", to: "[s EXCEPT !.first = first," }],
     expected: [{ model: "zoo-used-in-time", name: "ExpiryIsByLogTime" }]
@@ -289,7 +289,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K18",
     rule: "KV.End",
-    title: "a key is still there after its time",
+    title: "a key remains after its TTL has expired",
     edits: [{ file: sessions, from: "Table.removeBelow(kv.ends, time)", to: "Table.removeBelow(kv.ends, time - 2)" }],
     spec: [{ file: specSessions, from: "kv.ends[key] < time", to: "kv.ends[key] < time - 2" }],
     expected: [{ model: "kv-ends", name: "KeysEndByLogTime" }]
@@ -297,7 +297,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "K19",
     rule: "KV.Until",
-    title: "a swap is done though a key has got an end that it wasn't to have",
+    title: "a swap ignores its condition on a key's expiry time",
     edits: [{
       file: sessions,
       from: "executeAt(kv.time, before, kv.data, operation)",
@@ -313,7 +313,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "S04",
     rule: "diss. 6.3",
-    title: "a snapshot has the map without the sessions",
+    title: "a snapshot omits the client sessions",
     edits: [
       { file: encoding, from: "  yield `${sessions.size} `\n  for (const [id, session] of Table.walk(sessions)) yield* sessionParts(`${id} `, session)\n", to: "  yield \"0 \"\n" },
       { file: world, from: "snapshot: { index: s.applied, kv: s.kv } }", to: "snapshot: { index: s.applied, kv: { ...s.kv, sessions: InitKV.sessions } } }" }
@@ -328,7 +328,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "L01",
     rule: "Client.SameSeq",
-    title: "who asks again asks under a new number",
+    title: "a client retries a command with a new sequence number",
     edits: [
       {
         file: world,
@@ -382,7 +382,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "L02",
     rule: "Client.Expired",
-    title: "SESSION_EXPIRED is taken for \"not executed\": the calls go on in the next session",
+    title: `a client treats SESSION_EXPIRED as "not executed" and retries in its next session`,
     edits: [
       { file: client, from: "{ ...c, session, open: true, seq: 0 }", to: "{ ...c, session, open: true }" },
       {
@@ -408,7 +408,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "L02b",
     rule: "history",
-    title: "calls that a client has given up are recorded as if they had done nothing",
+    title: "the history records abandoned calls as having no effect",
     // It is how a history is written, and no step of anybody.
     edits: [{
       file: clients,
@@ -422,7 +422,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "L04",
     rule: "Client.NewSeq",
-    title: "when all calls have returned, numbers are used again",
+    title: "a client reuses sequence numbers once all of its calls have returned",
     edits: [{ file: client, from: "const seq = c.seq + 1\n", to: "const seq = (outstanding(c).at(-1) ?? 0) + 1\n" }],
     spec: [{
       file: specClient,
@@ -434,7 +434,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
   {
     id: "L06",
     rule: "Client.NewSession",
-    title: "a late copy of the answer brings back a session that the client had, and its numbers",
+    title: "a late duplicate reply reopens an old session and resets its sequence numbers",
     edits: [{ file: client, from: "return c.open || session <= c.session ? undefined", to: "return c.open ? undefined" }],
     spec: [{ file: specClient, from: "IF c.open \\/ reply.session <= c.session THEN", to: "IF c.open THEN" }],
     expected: [{ model: "zoo-late-session", name: "RefinesKV" }]

@@ -17,7 +17,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "E12",
     rule: "Fig2.C3",
-    title: "who asks for votes, or whether it would get them, ignores a leader of its term",
+    title: "a candidate or pre-candidate ignores the leader of its term",
     edits: [{
       file: replication,
       from: "  const s = Follow(s1)\n",
@@ -37,7 +37,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "E14",
     rule: "Fig2.F2",
-    title: "also a vote that is refused keeps the voter quiet",
+    title: "a voter resets its election timer even when it refuses the vote",
     edits: [{ file: election, from: "resetElectionTimer: voteGranted", to: "resetElectionTimer: true" }],
     spec: [{
       file: specElection,
@@ -50,7 +50,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "E16",
     rule: "Fig2.C4",
-    title: "a candidate doesn't time out",
+    title: "a candidate never times out",
     edits: [{
       file: election,
       from: "s.role === \"leader\" || !Eligible(s)",
@@ -66,7 +66,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "E19b",
     rule: "diss. 9.6",
-    title: "a PreVote of an earlier term isn't answered, and the term of a later one isn't learnt",
+    title: "a server ignores a PreVote of an earlier term, and does not adopt a later term from one",
     edits: [
       { file: election, from: "if (HearsLeader(s0))", to: "if (HearsLeader(s0) || m.term < s0.currentTerm)" },
       {
@@ -96,7 +96,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "M11",
     rule: "diss. 4.1",
-    title: "a server listens only to leaders of its own configuration",
+    title: "a server ignores a leader that is not in its configuration",
     edits: [{
       file: replication,
       from: "  const s = Follow(s1)\n",
@@ -112,7 +112,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "M13",
     rule: "diss. 4.3",
-    title: "a leader ends only the changes that it has begun",
+    title: "a leader does not complete a membership change of an earlier term",
     edits: [{
       file: membership,
       from: "  if (now.voters.length === 2) return Configure(",
@@ -125,7 +125,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "M19",
     rule: "diss. 4.2.2",
-    title: "only voters of the configuration in force campaign",
+    title: "a removed server does not campaign, even before its removal is committed",
     edits: [{
       file: election,
       from: "Voters(InForce(s)).includes(s.id) || Voters(configurationAt(s, s.commitIndex)).includes(s.id)",
@@ -144,7 +144,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "R13",
     rule: "Fig2.L3b",
-    title: "a rejection names the end of what conflicts, and the leader tries there again",
+    title: "a rejection names the end of the conflicting entries, so the leader retries the same index",
     edits: [{
       file: replication,
       from: "firstOfTerm(s.log, m.prevLogIndex),\n",
@@ -156,7 +156,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "R17",
     rule: "Fig2.L3b",
-    title: "what was sent ahead of the answers and lost isn't sent again",
+    title: "a leader does not resend pipelined entries that were lost",
     edits: [{
       file: replication,
       from: "!s0.pipelined.includes(j) && m.rejectedIndex !== next - 1",
@@ -172,7 +172,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "R19",
     rule: "Fig2.L3b",
-    title: "a rejection doesn't free the window: what it held counts as under way still",
+    title: "a rejection does not reset the window of entries in flight",
     edits: [{
       file: replication,
       from: "    pipelined: s1.pipelined.filter((i) => i !== j)\n",
@@ -188,7 +188,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "S17",
     rule: "Fig2.L3a",
-    title: "that the snapshot has arrived moves neither nextIndex nor matchIndex",
+    title: "a completed snapshot transfer advances neither nextIndex nor matchIndex",
     edits: [{
       file: snapshot,
       from: "  if (m.done) return m.lastIncludedIndex <= s0.matchIndex[j]! ? heard : Matched(s1, j, m.lastIncludedIndex)",
@@ -204,7 +204,7 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
   {
     id: "S18",
     rule: "Fig13.IS4",
-    title: "who has fewer pieces of the snapshot than it had acknowledged isn't believed",
+    title: "a leader ignores a follower that reports fewer snapshot chunks than before",
     edits: [{
       file: snapshot,
       from: "  if (m.offset === s0.snapshotOffset[j]) return heard\n",

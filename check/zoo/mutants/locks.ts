@@ -9,8 +9,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK1",
     rule: "Lock.Fence",
-    title:
-      "a write under a lock doesn't say the token: one that comes after the lock's time undoes what the next holder has written",
+    title: "a write omits its fencing token, so an expired holder overwrites the next holder's data",
     edits: [{
       file: rules,
       from: "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})",
@@ -22,7 +21,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK2",
     rule: "Lock.Greater",
-    title: "a lock is taken by a token that somebody else has had meanwhile",
+    title: "a lock is acquired with a fencing token that another client has already used",
     edits: [{ file: rules, from: "from: [[name, null], [tokenKey(name), greatest]]", to: "from: [[name, null]]" }],
     spec: [{
       file: spec,
@@ -34,7 +33,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK3",
     rule: "Lock.Free",
-    title: "a lock is taken from its holder",
+    title: "a lock is acquired while another client holds it",
     edits: [{
       file: rules,
       from: "from: [[name, null], [tokenKey(name), greatest]]",
@@ -50,7 +49,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK4",
     rule: "Lock.Mine",
-    title: "who releases a lock after its time frees the next holder's",
+    title: "an expired holder releases the next holder's lock",
     edits: [{
       file: rules,
       from: "from: [isMine(name, token)],\n  to: [[name, null]]",
@@ -66,7 +65,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK5",
     rule: "Lock.Ends",
-    title: "a lock lasts for ever: whose holder dies is never free",
+    title: "a lock has no TTL, so a dead holder blocks it forever",
     edits: [{ file: rules, from: ",\n    lives: [[name, lease]]\n  }\n}", to: "\n  }\n}" }],
     spec: [{ file: spec, from: ',\n      lives |-> <<<<"lock", Lease>>>>]', to: "]" }],
     expected: [{ model, name: "LocksEnd" }]
@@ -74,7 +73,7 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK6",
     rule: "Lock.Owner",
-    title: "the owner's key doesn't say the token: who has released the lock and asks again has the next holder's",
+    title: "the owner's key omits the token, so a former holder's retry returns the next holder's token",
     edits: [
       { file: rules, from: "`${tokenAfter(greatest)} ${owner}`", to: "owner" },
       { file: rules, from: "`${greatest} ${owner}`", to: "owner" }

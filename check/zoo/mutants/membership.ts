@@ -64,7 +64,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M01",
     rule: "diss. 4.3",
-    title: "a majority of all voters decides, whichever half they are in",
+    title: "joint consensus uses one majority of all voters instead of a majority of each configuration",
     edits: [{
       ...majorities,
       to: "[Voters(InForce(s))].every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)"
@@ -78,7 +78,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M01b",
     rule: "diss. 4.3",
-    title: "C_new decides alone",
+    title: "joint consensus needs a majority of C_new only",
     edits: [{ ...majorities, to: majorities.from.replace(".voters.every", ".voters.slice(-1).every") }],
     spec: [{ ...specMajorities, to: specMajorities.from.replace("DOMAIN voters :", "{Len(voters)} :") }],
     expected: [{ model: "one-to-three", name: "CommittedIsDurable" }, {
@@ -89,7 +89,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M01c",
     rule: "diss. 4.3",
-    title: "C_old decides alone",
+    title: "joint consensus needs a majority of C_old only",
     edits: [{ ...majorities, to: majorities.from.replace(".voters.every", ".voters.slice(0, 1).every") }],
     spec: [{ ...specMajorities, to: specMajorities.from.replace("DOMAIN voters :", "{1} :") }],
     expected: [{ model: "one-to-three", name: "CommittedIsDurable" }]
@@ -97,7 +97,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M02",
     rule: "diss. 4.1",
-    title: "a configuration is in force when it is committed, which a restarted server doesn't know",
+    title: "a configuration takes effect on commit, and a restart forgets that commit",
     edits: [
       { file: server, from: "configurationAt(s, lastIndex(s.log))", to: "configurationAt(s, s.commitIndex)" },
       { file: commit, from: "import { IsQuorum,", to: "import { IsQuorum, Meet," },
@@ -120,7 +120,8 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M02b",
     rule: "diss. 4.1",
-    title: "single changes in force when applied, and who has some to apply campaigns all the same (etcd-io/raft #456)",
+    title:
+      "single-server changes take effect when applied, and a server campaigns with unapplied ones (etcd-io/raft #456)",
     edits: [single, ...onApply],
     spec: [specSingle, ...specOnApply],
     expected: [{ model: "zoo-unapplied", name: "ElectionSafety" }]
@@ -128,8 +129,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M02c",
     rule: "diss. 4.1",
-    title:
-      "the same, but who knows of a committed change that it has to apply doesn't campaign; a restart forgets what is committed",
+    title: "as M02b, but a committed, unapplied change prevents a campaign until a restart resets commitIndex",
     edits: [
       single,
       ...onApply,
@@ -158,7 +158,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M03",
     rule: "diss. 4.1",
-    title: "a change begins before the last one is committed",
+    title: "a membership change starts before the previous one is committed",
     edits: [{
       file: membership,
       from: `s.role !== "leader" || !ConfigurationIsCommitted(s) || now.voters.length === 2`,
@@ -174,7 +174,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M04",
     rule: "diss. 4.1",
-    title: "one voter more or less at once, by a leader that has nothing of its own term committed (the bug of 2015)",
+    title: "a leader makes a single-server change before it has committed an entry of its term (the bug of 2015)",
     edits: [single],
     spec: [specSingle],
     expected: [{ model: "zoo-two-removals", name: "LeaderCompleteness" }, {
@@ -185,7 +185,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M06",
     rule: "diss. 4.2.2",
-    title: "a leader that C_new leaves out counts itself",
+    title: "a leader that is not in C_new counts itself in the majority",
     edits: [{ ...majorities, to: majorities.from.replace("voters.includes(j)", "(voters.includes(j) || j === s.id)") }],
     spec: [{
       ...specMajorities,
@@ -199,7 +199,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M07",
     rule: "diss. 4.2.2",
-    title: "a leader that C_new leaves out steps down before that is committed",
+    title: "a leader that is not in C_new steps down before C_new is committed",
     edits: [{
       file: membership,
       from: `  if (s.role !== "leader" || !ConfigurationIsCommitted(s)) return undefined
@@ -231,7 +231,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M12",
     rule: "diss. 4.3",
-    title: "C_new follows before C_old,new is committed",
+    title: "a leader appends C_new before C_old,new is committed",
     edits: [{
       file: membership,
       from: `  if (s.role !== "leader" || !ConfigurationIsCommitted(s)) return undefined
@@ -254,7 +254,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M14",
     rule: "Fig13.IS8",
-    title: "who installs a snapshot keeps the configuration of its own",
+    title: "installing a snapshot keeps the follower's old configuration",
     edits: [{
       file: snapshot,
       from: "snapshot: { ...namedBy(configurationOf(m)), data },",
@@ -270,7 +270,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M17",
     rule: "diss. 4.3",
-    title: "a change begins while C_old,new is in force",
+    title: "a membership change starts during joint consensus",
     edits: [{
       file: membership,
       from: "!ConfigurationIsCommitted(s) || now.voters.length === 2) return undefined",
@@ -286,7 +286,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M18",
     rule: "diss. 4.3",
-    title: "a vote counts in both halves, wherever it comes from",
+    title: "joint consensus counts every vote in both configurations",
     edits: [{ ...majorities, to: majorities.from.replace("voters.includes(j)", "Voters(InForce(s)).includes(j)") }],
     spec: [{
       ...specMajorities,
@@ -297,7 +297,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M20",
     rule: "diss. 4.3",
-    title: "a server that is in the old half of a change goes on alone",
+    title: "a server forces a single-server configuration during joint consensus",
     edits: [{ file: alone, from: "now.voters.length === 1 && ", to: "" }],
     spec: [{ file: specAlone, from: " /\\ Len(now.voters) = 1", to: "" }],
     expected: [{ model: "one-of-two", name: "LacksNothing" }]
@@ -305,7 +305,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "S05",
     rule: "Fig13.IS8",
-    title: "a snapshot has the configuration of the one before",
+    title: "a snapshot keeps the configuration of the previous snapshot",
     edits: [{ file: snapshot, from: "namedBy(configurationAt(s, index))", to: "namedBy(configurationOf(s.snapshot))" }],
     spec: [{
       file: specSnapshot,
@@ -317,7 +317,7 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "S05b",
     rule: "Fig13.IS8",
-    title: "a snapshot has the configuration in force, and not that at its index",
+    title: "a snapshot stores the latest configuration instead of the one at its index",
     edits: [{
       file: snapshot,
       from: "namedBy(configurationAt(s, index))",

@@ -6,7 +6,7 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E17",
     rule: "diss. 9.6",
-    title: "who asks before it campaigns begins a new term already",
+    title: "a server increments its term when it starts a PreVote",
     edits: [{
       file: election,
       from: `{ ...s, role: "preCandidate",`,
@@ -22,7 +22,7 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E18",
     rule: "diss. 9.6",
-    title: "who hears a leader answers a PreVote all the same",
+    title: "a follower with a live leader replies to a PreVote",
     edits: [{ file: election, from: "if (HearsLeader(s0))", to: `if (s0.role === "leader")` }],
     spec: [{ file: specElection, from: "IF HearsLeader(s0) THEN", to: `IF s0.role = "leader" THEN` }],
     expected: [{ model: "zoo-beside-leader", name: "LeaderIsKept" }]
@@ -30,14 +30,14 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E19",
     rule: "diss. 9.6",
-    title: "a PreVote of an earlier term isn't answered",
+    title: "a server ignores a PreVote of an earlier term",
     edits: [{ file: election, from: "if (HearsLeader(s0))", to: "if (HearsLeader(s0) || m.term < s0.currentTerm)" }],
     expected: [{ model: "pre-vote", name: "PreVoteOfLowerTermAnswered" }]
   },
   {
     id: "E21",
     rule: "diss. 9.6",
-    title: "a leader answers a PreVote",
+    title: "a leader replies to a PreVote",
     edits: [{ file: election, from: "if (HearsLeader(s0))", to: "if (s0.leaderContact)" }],
     spec: [{ file: specElection, from: "IF HearsLeader(s0) THEN", to: "IF s0.leaderContact THEN" }],
     expected: [{ model: "zoo-beside-leader", name: "LeaderIsKept" }]
@@ -45,7 +45,7 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E26",
     rule: "diss. 4.2.3",
-    title: "with CheckQuorum, who hears a leader votes for another all the same",
+    title: "with CheckQuorum, a server with a live leader still votes for a candidate",
     edits: [{ file: election, from: "if (s0.settings.checkQuorum && HearsLeader(s0) && m.transfer !== true) return undefined", to: "" }],
     spec: [{ file: specElection, from: "IF Settings.checkQuorum /\\ HearsLeader(s0) /\\ ~ m.transfer THEN None ELSE\n", to: "\n" }],
     expected: [{ model: "zoo-kept-leader", name: "LeaderIsKept" }]
@@ -53,7 +53,7 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E27",
     rule: "diss. 6.2",
-    title: "a leader that nobody answers doesn't step down",
+    title: "a leader that gets no replies does not step down",
     edits: [{ file: replication, from: "if (IsQuorum(s, [...s.recentActive, s.id])) {", to: "if (true) {" }],
     spec: [{ file: specReplication, from: "IF IsQuorum(s, s.recentActive \\cup {s.id})", to: "IF TRUE" }],
     expected: [
@@ -64,7 +64,7 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E28",
     rule: "diss. 6.2",
-    title: "a leader counts itself twice among those who answer",
+    title: "a leader counts itself twice in CheckQuorum",
     edits: [{
       file: replication,
       from: "IsQuorum(s, [...s.recentActive, s.id])",
@@ -83,14 +83,14 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
   {
     id: "E29",
     rule: "diss. 6.2",
-    title: "who has answered once counts for ever",
+    title: "CheckQuorum counts a follower as active forever after one reply",
     edits: [{ file: replication, from: "{ server: { ...s, recentActive: [] }, sends", to: "{ server: s, sends" }],
     expected: [{ model: "zoo-answered", name: "LeaderStepsDown" }]
   },
   {
     id: "E30",
     rule: "diss. 6.2",
-    title: "an answer that says nothing new doesn't count",
+    title: "CheckQuorum ignores a reply that does not advance matchIndex",
     edits: [{
       file: replication,
       from: "s1 === s0 ? undefined : { server: s1, sends: [], resetElectionTimer: false }",

@@ -25,7 +25,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q01",
     rule: "diss. 6.4",
-    title: "a read begins before the leader knows what is committed",
+    title: "a new leader serves a read before it has committed an entry of its term",
     edits: [{ file: read, from: `s.role !== "leader" || !KnowsCommitted(s)`, to: `s.role !== "leader"` }],
     spec: [{
       file: specRead,
@@ -37,7 +37,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q01b",
     rule: "diss. 6.4.1",
-    title: "a leader has a lease before it knows what is committed",
+    title: "a new leader uses a lease before it has committed an entry of its term",
     edits: [{ file: read, from: "!s.handedOver && KnowsCommitted(s)", to: "!s.handedOver" }],
     spec: [{ file: specRead, from: "  /\\ KnowsCommitted(s)\n", to: "" }],
     expected: [{ model: "lease-new-leader", name: "LeasesAreFresh" }]
@@ -45,7 +45,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q02",
     rule: "diss. 6.4",
-    title: "a read is answered without asking anybody whether its leader still leads",
+    title: "a leader serves a read without confirming its leadership",
     edits: [{
       file: read,
       from: "s.currentTerm === read.term && IsQuorum(s, answering(s, (round) => round > read.round))",
@@ -61,7 +61,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q06",
     rule: "diss. 6.4",
-    title: "a read is confirmed by answers to a round that had begun before it (etcd #20418)",
+    title: "replies to an earlier heartbeat round confirm a read (etcd #20418)",
     edits: [{ file: read, from: "round > read.round", to: "round >= read.round" }],
     spec: [{ file: specRead, from: "s.answered[j] > read.round", to: "s.answered[j] >= read.round" }],
     expected: [{ model: "read", name: "ReadsAreFresh" }]
@@ -69,7 +69,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q07",
     rule: "diss. 6.4.1",
-    title: "a lease is counted from when the answer came",
+    title: "a lease starts when the reply arrives instead of when the request was sent",
     edits: [{
       file: clocks,
       from: "handle(w.servers[i]!, m)",
@@ -85,7 +85,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q08",
     rule: "diss. 6.4.1",
-    title: "a lease lasts one tick longer than clocks allow",
+    title: "a lease lasts one tick longer than the clock drift allows",
     edits: [{
       file: read,
       from: "now < round + (s.settings.lease ?? 0)",
@@ -101,7 +101,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q09",
     rule: "diss. 4.2.3",
-    title: "a lease counts on servers that vote for others all the same",
+    title: "a follower votes for a candidate during its leader's lease",
     edits: [{
       file: election,
       from: "if (s0.settings.checkQuorum && HearsLeader(s0) && m.transfer !== true) return undefined",
@@ -117,7 +117,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q09b",
     rule: "diss. 6.4.1",
-    title: "a restarted server isn't silent, though a lease may count on it",
+    title: "a restarted server votes at once, although a lease may depend on it",
     edits: [{ file: raft, from: "leaderContact: HasLeases(s)", to: "leaderContact: false" }],
     spec: [{ file: specRaft, from: "!.leaderContact = HasLeases(s)", to: "!.leaderContact = FALSE" }],
     expected: [{ model: "lease-restart", name: "LeasesAreFresh" }]
@@ -125,7 +125,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q09c",
     rule: "diss. 6.4.1",
-    title: "a late answer of a higher term ends a server's silence",
+    title: "a late reply with a higher term lets a follower vote during a lease",
     edits: [{ file: election, from: "leaderContact: s.leaderContact && HasLeases(s)", to: "leaderContact: false" }],
     spec: [{
       file: specElection,
@@ -137,7 +137,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q09d",
     rule: "diss. 4.3",
-    title: "C_new alone is enough for a lease",
+    title: "during joint consensus, a majority of C_new alone grants a lease",
     edits: [
       { file: read, from: "import { IsQuorum }", to: "import { InForce, IsQuorum }" },
       {
@@ -164,7 +164,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q13",
     rule: "diss. 6.4",
-    title: "a read outlives its leader's term, and is confirmed when the same server leads again",
+    title: "a read of an earlier term is confirmed when the same server leads again",
     edits: [{ file: read, from: "s.currentTerm === read.term && ", to: "" }],
     spec: [{ file: specRead, from: "  /\\ s.currentTerm = read.term\n", to: "" }],
     expected: [{ model: "zoo-read-outlives", name: "ReadsAreFresh" }]
@@ -172,7 +172,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q14",
     rule: "diss. 6.4",
-    title: "a server vouches for a leader though it has voted for a later one",
+    title: "a server confirms a leader although it has moved to a later term",
     edits: [{ file: vouch, from: "s.currentTerm === term", to: "s.currentTerm >= term" }],
     spec: [{
       file: specVouch,
@@ -184,7 +184,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q15",
     rule: "diss. 3.8",
-    title: "all that a server says leaves while it saves, as a vouch may",
+    title: "all messages, not only leadership confirmations, are sent before the state is persisted",
     edits: [{ file: saving, from: "held.length === 0 && same(Found(s), found)", to: "true" }],
     spec: [{ file: specSaving, from: "isSaved == held[i] = {} /\\ Found(s) = disk[i]", to: "isSaved == TRUE" }],
     expected: [{ model: "save-then-send", name: "CommittedIsSaved" }]
@@ -192,7 +192,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q16",
     rule: "diss. 4.3",
-    title: "C_new alone confirms a read under joint consensus",
+    title: "during joint consensus, a majority of C_new alone confirms a read",
     edits: [
       { file: vouch, from: "import { IsQuorum }", to: "import { InForce }" },
       {
@@ -218,7 +218,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q17",
     rule: "diss. 6.4",
-    title: "a leader and the follower that asks it count as a quorum, as they are in a fixed group of three",
+    title: "a leader and the follower that requests a read index count as a quorum in a cluster of any size",
     edits: [{ file: vouch, from: " && ConfirmedBy(s, read, [j])", to: "" }],
     spec: [{ file: specVouch, from: " /\\ ConfirmedBy(s, r, {j})", to: "" }],
     expected: [{ model: "served-read-joint", name: "ServedReadsAreFresh" }]
@@ -242,7 +242,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q20",
     rule: "diss. 6.4",
-    title: "a follower reads at the index that its leader gave an earlier round",
+    title: "a follower reads at the read index of an earlier round",
     edits: [{ file: readRound, from: "round.read !== null || round.number !== number", to: "round.read !== null" }],
     spec: [{ file: specReadRound, from: "round.read # Nil \\/ round.number # number", to: "round.read # Nil" }],
     expected: [{ model: "served-read-rounds", name: "ServedReadsAreFresh" }]
@@ -250,7 +250,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q21",
     rule: "diss. 6.4",
-    title: "the rejection of a chunk of an earlier term repeats the chunk's round",
+    title: "the rejection of a snapshot chunk of an earlier term echoes its round, and so confirms a read",
     edits: [{ file: snapshot, from: "0, 0, false, 0)", to: "0, 0, false, m.round)" }],
     spec: [{ file: specSnapshot, from: "0, 0, FALSE, 0)", to: "0, 0, FALSE, m.round)" }],
     expected: [{ model: "read-late-chunk", name: "ReadsAreFresh" }]
@@ -258,7 +258,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "T03",
     rule: "diss. 6.4.1",
-    title: "a leader keeps its lease when it has told another to campaign",
+    title: "a leader keeps its lease after it starts a leadership transfer",
     edits: [{ file: read, from: "!s.handedOver && ", to: "" }],
     spec: [{ file: specRead, from: "  /\\ ~ s.handedOver\n", to: "" }],
     expected: [{ model: "lease-transfer", name: "LeasesAreFresh" }]
@@ -266,7 +266,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "T04",
     rule: "diss. 3.10",
-    title: "who is told to campaign does so in a later term, too",
+    title: "a TimeoutNow of another term starts an election",
     // No property forbids it: it is a campaign like any other, too soon.
     edits: [{ file: transfer, from: "m.term !== s.currentTerm || ", to: "" }],
     expected: [{ model: "hand-over", name: "Dead" }]
@@ -274,7 +274,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "T05",
     rule: "diss. 4.2.3",
-    title: "every campaign says that the leader wants it",
+    title: "every RequestVote claims to be part of a leadership transfer",
     edits: [{ file: election, from: "RequestVote(c, j, transfer)", to: "RequestVote(c, j, true)" }],
     spec: [{ file: specElection, from: "RequestVote(c, j, transfer)", to: "RequestVote(c, j, TRUE)" }],
     expected: [{ model: "lease-late-answer", name: "LeasesAreFresh" }]

@@ -42,7 +42,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R01",
     rule: "Fig2.AE2",
-    title: "a heartbeat is answered with success unseen",
+    title: "a follower accepts a heartbeat without the consistency check",
     edits: [
       {
         file: replication,
@@ -69,7 +69,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R02",
     rule: "Fig2.AE3",
-    title: "the log is cut at every AppendEntries, conflict or not",
+    title: "a follower truncates its log on every AppendEntries, even without a conflict",
     edits: [{ ...newLog, to: "replaceAfter(s.log, m.prevLogIndex, m.entries)" }],
     spec: [{ ...specNewLog, to: "replaceAfter(@, m.prevLogIndex, m.entries)" }],
     expected: [
@@ -80,7 +80,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R03",
     rule: "Fig2.AE3",
-    title: "the conflicting entry is overwritten, and those that follow it are kept",
+    title: "a follower overwrites a conflicting entry but keeps the entries after it",
     edits: [{
       ...newLog,
       to: `first > lastNew ? s.log : replaceAfter(s.log, first - 1, [
@@ -99,7 +99,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R04",
     rule: "Fig2.AE5",
-    title: "commitIndex follows the leader's, past the last entry that is known to agree",
+    title: "a follower copies leaderCommit, even past the last entry known to match",
     edits: [{ ...newCommit, to: "Math.max(s.commitIndex, m.leaderCommit)" }],
     spec: [{ ...specNewCommit, to: "Max({@, m.leaderCommit})" }],
     expected: [
@@ -110,7 +110,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "C10",
     rule: "Fig2.AE5",
-    title: "by a heartbeat, commitIndex follows the leader's up to the end of the own log",
+    title: "a heartbeat advances commitIndex as far as the end of the follower's log",
     given: emptyHeartbeats,
     edits: [
       {
@@ -129,7 +129,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R05",
     rule: "Fig2.AE2",
-    title: "a log that is too short counts as one that agrees",
+    title: "the consistency check accepts a log that ends before prevLogIndex",
     edits: [
       { file: replication, from: "if (m.prevLogIndex > lastIndex(s.log)) {", to: "if (false) {" },
       {
@@ -157,7 +157,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R06",
     rule: "Fig2.AE2",
-    title: "the term at prevLogIndex isn't compared",
+    title: "the consistency check does not compare prevLogTerm",
     edits: [{ file: replication, from: "termAt(s.log, m.prevLogIndex) !== m.prevLogTerm", to: "false" }],
     spec: [{ file: specReplication, from: "termAt(s.log, m.prevLogIndex) # m.prevLogTerm", to: "FALSE" }],
     expected: [
@@ -168,7 +168,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R07",
     rule: "Fig2.L3a",
-    title: "an answer counts for the log as it is when the answer comes, not as it was when the request left",
+    title: "a leader sets matchIndex to its current last index instead of the index that the reply acknowledges",
     edits: [{ file: replication, from: "Matched(s1, j, m.matchIndex)", to: "Matched(s1, j, lastIndex(s0.log))" }],
     spec: [{ file: specReplication, from: "Matched(s1, j, m.matchIndex)", to: "Matched(s1, j, lastIndex(s0.log))" }],
     expected: [
@@ -179,7 +179,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R08",
     rule: "Fig2.L3a",
-    title: "matchIndex is set to what the answer says, also when that is less",
+    title: "a late reply lowers matchIndex",
     edits: [{ file: replication, from: "m.matchIndex <= s0.matchIndex[j]! ? heard : Matched", to: "Matched" }],
     spec: [{ file: specReplication, from: "IF m.matchIndex <= s0.matchIndex[j] THEN heard ELSE Matched", to: "Matched" }],
     expected: [
@@ -190,7 +190,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R09",
     rule: "Fig2.L3a",
-    title: "answers to an earlier term's AppendEntries count",
+    title: "a leader accepts AppendEntries replies of an earlier term",
     edits: [{
       file: replication,
       from: `m.term < s0.currentTerm || s0.role !== "leader"`,
@@ -210,7 +210,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R10",
     rule: "Fig2.L3b",
-    title: "a late rejection takes nextIndex back to where it is known to match",
+    title: "a late rejection lowers nextIndex into the part of the log that already matches",
     edits: [
       {
         file: replication,
@@ -272,7 +272,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R12",
     rule: "Fig2.L3a",
-    title: "a heartbeat is acknowledged with the end of the own log",
+    title: "a follower acknowledges a heartbeat with the last index of its own log",
     given: emptyHeartbeats,
     edits: [
       { file: replication, from: "Accept(f, m.source, lastNew, m.round)", to: "Accept(f, m.source, lastIndex(f.log), m.round)" }
@@ -288,7 +288,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R15",
     rule: "Fig3.LeaderAppendOnly",
-    title: "the leader cuts its own log back to where the follower's agrees",
+    title: "a leader truncates its own log to match a follower's",
     // To the entry after it, so that there is one to send.
     edits: [{
       file: replication,
@@ -305,7 +305,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R16",
     rule: "Fig2.AE4",
-    title: "entries are appended without looking whether they are there already",
+    title: "a follower appends entries that are already in its log",
     edits: [{ ...newLog, to: "replaceAfter(s.log, lastIndex(s.log), m.entries)" }],
     spec: [{ ...specNewLog, to: "[@ EXCEPT !.entries = @ \\o m.entries]" }],
     expected: [{ model: "zoo-two-answers", name: "LogMatching" }]
@@ -313,7 +313,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R18",
     rule: "Fig2.AE1",
-    title: "who gets an AppendEntries of an earlier term counts it as word from its leader",
+    title: "an AppendEntries of an earlier term resets the election timer",
     edits: [{
       file: replication,
       from: "return { server: s1, sends: [Refuse(s1, m.source)], resetElectionTimer: false }",
@@ -333,7 +333,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R20",
     rule: "Fig2.L3a",
-    title: "an answer counts for all that was sent, also for what is still under way",
+    title: "a reply acknowledges all entries sent, including those still in flight",
     edits: [{
       file: replication,
       from: "Matched(s1, j, m.matchIndex)",
@@ -352,7 +352,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R21",
     rule: "Fig2.AE3",
-    title: "an entry counts as there when its index is, whatever its term",
+    title: "a follower detects existing entries by index and ignores their terms",
     edits: [{
       file: replication,
       from: "k <= lastIndex(log) && termAt(log, k) === entries[k - prev - 1]!.term) k++",
@@ -371,7 +371,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R22",
     rule: "Fig2.AE2",
-    title: "only what begins where the own log ends is accepted",
+    title: "a follower rejects entries that do not start at the end of its log",
     // Nothing wrong is ever accepted, so there is no pair.
     edits: [{
       file: replication,
@@ -389,7 +389,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R23",
     rule: "Fig2.L1",
-    title: "what matched in an earlier reign counts in the next",
+    title: "a new leader keeps matchIndex from an earlier term",
     edits: [
       { file: election, from: "  matchIndex: forAll(s.members, 0),\n", to: "" },
       { file: election, from: "{ ...forAll(s.members, 0), [s.id]: last + 1 }", to: "{ ...s.matchIndex, [s.id]: last + 1 }" },
@@ -409,7 +409,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "R25",
     rule: "Fig2.AE1",
-    title: "an AppendEntries of an earlier term is answered with success, and forgotten",
+    title: "a follower acknowledges an AppendEntries of an earlier term without storing it",
     edits: [{
       file: replication,
       from: "sends: [Refuse(s1, m.source)]",
@@ -425,7 +425,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "F01",
     rule: "Fig2.L3",
-    title: "the window is never full",
+    title: "a leader ignores the limit on entries in flight",
     edits: [{
       file: replication,
       from: "Math.min(lastIndex(s.log), s.matchIndex[j]! + s.settings.maxInflight)",
@@ -441,7 +441,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "F02",
     rule: "Fig2.L2",
-    title: "a leader takes commands however much isn't committed",
+    title: "a leader ignores the limit on uncommitted bytes",
     edits: [{ file: replication, from: `s.role !== "leader" || Full(s, log)`, to: `s.role !== "leader"` }],
     spec: [{ file: specReplication, from: `s.role # "leader" \\/ Full(s, log)`, to: `s.role # "leader"` }],
     expected: [{ model: "window", name: "UncommittedIsBounded" }]
@@ -449,7 +449,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "F03",
     rule: "Fig2.L3",
-    title: "a probe carries more than the window lets through",
+    title: "a probe carries more entries than the in-flight limit allows",
     edits: [{
       file: replication,
       from: "const last = Math.min(lastIndex(s.log), next - 1 + s.settings.maxInflight)",
@@ -465,7 +465,7 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
   {
     id: "F04",
     rule: "Fig2.L3",
-    title: "a batch measures what it likes",
+    title: "a batch of entries ignores the size limit maxBatchBytes",
     edits: [{ file: replication, from: "(size += Size(entryAt(s.log, end + 1))) <= s.settings.maxBatchBytes", to: "true" }],
     spec: [{ file: specReplication, from: "sizeOf(s.log, next, k) <= Settings.maxBatchBytes", to: "TRUE" }],
     expected: [{ model: "replication", name: "BatchIsBounded" }]

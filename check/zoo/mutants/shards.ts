@@ -43,7 +43,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G01",
     rule: "SKV.AtApply",
-    title: "ownership is checked when a command is proposed: applied after the configuration, it still finds the data",
+    title: "shard ownership is checked when a command is proposed instead of when it is applied",
     edits: [{
       ...refused,
       to: `if (content === undefined || !serves(g, i, entry.shard)) {
@@ -68,7 +68,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G02",
     rule: "SKV.AtApply",
-    title: "each server of a group takes the next configuration when it hears of it, not when the log has it",
+    title: "each server of a group adopts a configuration when it learns of it, bypassing the log",
     edits: [{
       file: executions,
       from: 'this.ask({ type: "reconfigure", config }, 0)',
@@ -81,7 +81,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G03",
     rule: "SKV.OneByOne",
-    title: "a group jumps to the latest configuration",
+    title: "a group skips configurations and adopts the latest one",
     edits: [{ ...turn, to: "if (config.num <= g.config.num || awaited(g, i).length > 0)" }],
     spec: [{ ...specTurn, to: "config.num <= g.config.num \\/ awaited(g, i) # {}" }],
     expected: [{ model: "shards-there-and-back", name: "RefinesKV" }]
@@ -89,7 +89,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G03b",
     rule: "SKV.OneByOne",
-    title: "a group goes on to the next configuration while a shard is still under way to it",
+    title: "a group applies the next configuration before its incoming shards have arrived",
     edits: [{ ...turn, to: "if (config.num !== g.config.num + 1)" }],
     spec: [{ ...specTurn, to: "config.num # g.config.num + 1" }],
     expected: [{ model: "shards-there-and-back", name: "RefinesKV" }, {
@@ -100,7 +100,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G04",
     rule: "SKV.Freeze",
-    title: "the map moves without its sessions",
+    title: "a shard migrates without its sessions",
     edits: [{
       ...installed,
       to: "Table.set(g.shards, s, { ...content, kv: { ...content.kv, sessions: Table.empty } })"
@@ -111,7 +111,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G04b",
     rule: "SKV.Freeze",
-    title: "sessions move without their answers",
+    title: "sessions migrate without their cached replies",
     edits: [{
       ...installed,
       to: `Table.set(g.shards, s, {
@@ -135,7 +135,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G05",
     rule: "SKV.Forget",
-    title: "the source deletes its copy once it has sent it",
+    title: "the source deletes a shard as soon as it has sent it",
     edits: [{ file: world, from: `m.type === "Arrived" ? Apply`, to: `m.type === "Offer" ? Apply` }],
     spec: [{ file: specWorld, from: `m.type = "Arrived" /\\ Apply`, to: `m.type = "Offer" /\\ Apply` }],
     expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
@@ -143,7 +143,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G05b",
     rule: "SKV.NotYet",
-    title: "the target says that a shard has arrived when it has received it, not when its log has it",
+    title: "the target acknowledges a shard that it has received but not installed",
     edits: [{
       file: group,
       from: "num > g.config.num) return Done(g, [])",
@@ -159,7 +159,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G05c",
     rule: "SKV.Forget",
-    title: "the news that a shard has arrived names no configuration",
+    title: "the acknowledgement of a shard is not matched to its configuration number",
     edits: [{ file: group, from: "l.shard !== shard || l.num !== num", to: "l.shard !== shard" }],
     spec: [{ file: specGroup, from: "l.shard # shard \\/ l.num # num", to: "l.shard # shard" }],
     expected: [{ model: "shards-there-and-back", name: "DeletedAfterArrival" }]
@@ -167,7 +167,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G05d",
     rule: "SKV.InOrder",
-    title: "the target says that a shard has arrived when its first piece has",
+    title: "the target acknowledges a shard after its first chunk",
     edits: [{
       file: group,
       from: "pieces: before.pieces + 1, content }) }, [])",
@@ -183,7 +183,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G06",
     rule: "SKV.InOrder",
-    title: "pieces are taken in any order, and the last one makes the shard whole",
+    title: "the target accepts chunks in any order, and the last chunk completes the shard",
     edits: [{ ...wanted, to: "if (copy !== before.copy)" }],
     spec: [{ ...specWanted, to: "IF piece.copy # before.copy" }],
     expected: [{ model: "shards-move", name: "RefinesKV" }]
@@ -191,7 +191,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G07",
     rule: "SKV.InstallOnce",
-    title: "a late copy of a shard is installed again",
+    title: "a late duplicate of a shard is installed again",
     edits: [{ ...late, to: "num < g.config.num" }],
     spec: [{ ...specLate, to: "num < g.config.num" }],
     expected: [{ model: "shards-move", name: "RefinesKV" }]
@@ -199,7 +199,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G07b",
     rule: "SKV.InstallOnce",
-    title: "a copy of an earlier configuration is taken for the one awaited",
+    title: "the target installs a shard that was sent for an earlier configuration",
     edits: [{ ...late, to: "num <= g.config.num && !awaited(g, i).includes(s)" }],
     spec: [{ ...specLate, to: "num <= g.config.num /\\ s \\notin awaited(g, i)" }],
     expected: [{ model: "shards-there-and-back", name: "RefinesKV" }]
@@ -223,8 +223,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G09",
     rule: "SKV.Freeze",
-    title:
-      "a group copies what it hands on before it stops serving it (and so does one that copies from a server that lags)",
+    title: "the source sends the final copy of a shard before it stops serving it",
     edits: [{
       file: world,
       from: "...Handing(bounds, group, w.terms[i - 1]!)]",
@@ -246,7 +245,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G20",
     rule: "SKV.Look",
-    title: "a read sees a shard that the group hands on, though another one has changed it",
+    title: "the source serves reads of a shard that has migrated",
     edits: [{
       file: group,
       from: "Table.get(g.shards, s)!.kv : undefined",
@@ -262,7 +261,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G21",
     rule: "SKV.Owner",
-    title: "a group is only its number: one that starts again empty takes the configurations from 1",
+    title: "a group is identified by its number alone, so an empty restart replays the configurations from 1",
     edits: [{ file: identity, from: "!joins(g.config, config, i) || owner === identity", to: "true" }],
     spec: [{ file: specIdentity, from: "~ joins(g.config, config, i) \\/ owner = identity", to: "TRUE" }],
     expected: [{ model: "shards-recreate", name: "OneServes" }]
@@ -270,7 +269,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G22",
     rule: "SKV.Claim",
-    title: "the latest claim of a tenure wins",
+    title: "a later claim of a tenure replaces the first one",
     edits: [{ file: identity, from: "owner ?? identity", to: "identity" }],
     spec: [{ file: specIdentity, from: "IF owner = Nil THEN identity ELSE owner", to: "identity" }],
     expected: [{ model: "shards-recreate", name: "OneServes" }]
@@ -278,7 +277,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G23",
     rule: "SKV.Since",
-    title: "a log reports the arrival of a shard that was sent to its predecessor",
+    title: "a recreated group acknowledges a shard that was sent to its predecessor",
     edits: [{ file: identity, from: "since === 0 || num > since", to: "true" }],
     spec: [{ file: specIdentity, from: "since = 0 \\/ num > since", to: "TRUE" }],
     expected: [{ model: "shards-recreate-later", name: "DeletedAfterArrival" }]
@@ -286,7 +285,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G24",
     rule: "SKV.Skip",
-    title: "a log keeps the chunks that were copied ahead for a tenure which it skips",
+    title: "a group keeps chunks that were copied ahead for a tenure that it skips",
     edits: [{ file: identity, from: "{ ...g, config, arriving: Table.empty }", to: "{ ...g, config }" }],
     spec: [{ file: specIdentity, from: "!.config = config, !.arriving = NoTable", to: "!.config = config" }],
     expected: [{ model: "shards-recreate-later", name: "HasOnlyItsOwn" }]
@@ -294,21 +293,21 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G09b",
     rule: "SKV.CopyAhead",
-    title: "a leader says that a copy is whole while its group still serves the shard",
+    title: "a leader marks a copy as complete while its group still serves the shard",
     edits: [{ file: pieces, from: "this.#isLast = frozen", to: "this.#isLast = true" }],
     expected: []
   },
   {
     id: "G12",
     rule: "SKV.Forget",
-    title: "a snapshot doesn't have what the group hands on",
+    title: "a snapshot omits the outgoing shards",
     edits: [{ file: "src/shards/Encoding.ts", from: "yield `${leaving.length} `", to: 'yield "0 "; return' }],
     expected: []
   },
   {
     id: "G12b",
     rule: "SKV.InOrder",
-    title: "a snapshot doesn't have what has arrived of a shard, only how many pieces",
+    title: "a snapshot keeps the chunk count of an incoming shard but not its data",
     edits: [{
       file: "src/shards/Encoding.ts",
       from: "contentText(`${s} ${copy} ${pieces}`, content)",
@@ -319,7 +318,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G13",
     rule: "SKV.Freeze",
-    title: "a group hands on only when it has all of its own: two that exchange shards wait for each other",
+    title: "a group sends shards only after its own have arrived, so an exchange deadlocks",
     edits: [
       { file: world, from: "import { Forget, InitGroup,", to: "import { awaited, Forget, InitGroup," },
       {
@@ -338,7 +337,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G13b",
     rule: "SKV.OneByOne",
-    title: "a group waits for what leaves, and says that a shard has arrived only in the next configuration",
+    title: "a group waits for its outgoing shards, and acknowledges incoming ones only in the next configuration",
     edits: [
       { ...turn, to: "if (config.num !== g.config.num + 1 || awaited(g, i).length > 0 || g.leaving.length > 0)" },
       { file: group, from: "return Done(g, arrived)", to: "return Done(g, num < g.config.num ? arrived : [])" },
@@ -358,7 +357,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G13c",
     rule: "SKV.OneByOne",
-    title: "the next configuration waits for what leaves, too: one dead target stops a move between two others",
+    title: "the next configuration waits for outgoing shards, so a dead target blocks unrelated migrations",
     edits: [{
       ...turn,
       to: "if (config.num !== g.config.num + 1 || awaited(g, i).length > 0 || g.leaving.length > 0)"
@@ -369,7 +368,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G15",
     rule: "SKV.WrongGroup",
-    title: "a refusal is remembered in the session, and goes along with the shard",
+    title: "a WRONG_GROUP reply is cached in the session and migrates with the shard",
     edits: [{
       ...refused,
       to: `if (content === undefined || !serves(g, i, entry.shard)) {
@@ -398,7 +397,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G16",
     rule: "SKV.Freeze",
-    title: "sessions are numbered anew where a shard arrives, as by the index in the log of its group",
+    title: "session ids restart when a shard migrates",
     edits: [{ ...installed, to: "Table.set(g.shards, s, { ...content, opened: 0 })" }],
     spec: [{ ...specInstalled, to: "!.shards = with(@, s, [content EXCEPT !.opened = 0])" }],
     expected: [{ model: "shards-open", name: "RefinesKV" }]
@@ -406,7 +405,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G17",
     rule: "SKV.NewCopy",
-    title: "what has changed since one leader's copy is added to another's",
+    title: "the target applies the changes since one leader's copy to another leader's copy",
     edits: [
       { ...wanted, to: "if (offset !== before.pieces)" },
       { file: group, from: "|| copy > here.copy ?", to: "?" }
@@ -420,7 +419,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G17b",
     rule: "SKV.NewCopy",
-    title: "a new leader goes on where the last one was, as if it knew what that one had sent",
+    title: "a new leader resumes its predecessor's copy of a shard instead of restarting it",
     edits: [{
       file: group,
       from: "copy > here.copy ? { copy, pieces: 0, content: InitShard } : here",
@@ -436,7 +435,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G18",
     rule: "SKV.CopyAhead",
-    title: "keys that are gone since a shard was copied aren't mentioned",
+    title: "a migration omits the keys that were deleted after the shard was copied ahead",
     edits: [{
       file: changes,
       from: "values = Table.set(values, key, value ?? null)",
@@ -452,7 +451,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G19",
     rule: "SKV.CopyAhead",
-    title: "a group serves what was copied to it as soon as it is in the configuration",
+    title: "a group serves a shard that was copied ahead without waiting for the final changes",
     edits: [{
       file: group,
       from: "return Done({ config, shards, arriving: g.arriving, leaving }, [])",
@@ -476,7 +475,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H07",
     rule: "SKV.OneByOne",
-    title: "asked for a configuration that isn't there yet, the controller gives the latest under its number",
+    title: "the controller returns its latest configuration under a number that does not exist yet",
     edits: [
       {
         file: world,
@@ -507,7 +506,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H02",
     rule: "SC.OneWinner",
-    title: "the next configuration is written whether or not there is one by now",
+    title: "the controller writes the next configuration without a compare-and-swap",
     edits: [{ file: controller, from: `op: "cas", key, from: null, to:`, to: `op: "put", key, value:` }],
     spec: [{
       file: specController,
@@ -539,7 +538,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H03",
     rule: "SC.Once",
-    title: "after a lost reply to its write, a request starts over",
+    title: "an admin request starts over after the reply to its write is lost",
     edits: [{ file: controller, from: `? "unknown" : "notDone"`, to: `? "read" : "notDone"` }],
     spec: [{ file: specController, from: `THEN "unknown" ELSE`, to: `THEN "read" ELSE` }],
     expected: [{ model: "shards-controller", name: "OnceEach" }]
@@ -555,7 +554,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H06",
     rule: "SC.Latest",
-    title: "a request is decided by the server's cached configuration",
+    title: "an admin request is decided on the server's cached configuration",
     edits: [{ file: controller, from: "if (event.response !== null) return", to: "if (false) return" }],
     spec: [{ file: specController, from: "ELSE IF event.response # Nil THEN", to: "ELSE IF FALSE THEN" }],
     expected: [{ model: "shards-controller", name: "OutcomesAreFresh" }]
@@ -563,7 +562,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H04",
     rule: "SC.Minimal",
-    title: "shards are spread from scratch",
+    title: "rebalancing reassigns all shards from scratch",
     edits: [{ file: configs, from: "slice(0, quota)", to: "slice(0, 0)" }],
     spec: [{
       file: specConfigs,
@@ -576,7 +575,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H04b",
     rule: "SC.Minimal",
-    title: "what is left over after an even share goes to the groups with the lowest numbers",
+    title: "rebalancing gives the remaining shards to the lowest group numbers, and so moves too many",
     edits: [{ file: configs, from: "had.get(h)!.length - had.get(g)!.length || g - h", to: "g - h" }],
     spec: [{
       file: specConfigs,

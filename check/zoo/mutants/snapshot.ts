@@ -17,7 +17,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S01",
     rule: "Fig13.IS5",
-    title: "a snapshot that is behind is installed all the same",
+    title: "a follower installs a snapshot that is older than its committed state",
     edits: [
       { file: snapshot, from: "if (index <= s.commitIndex) {", to: "if (false) {" },
       {
@@ -39,7 +39,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S02",
     rule: "Fig13.IS6",
-    title: "the whole log gives way to a snapshot, also what agrees with it",
+    title: "installing a snapshot discards the matching entries that follow it",
     edits: [{
       file: snapshot,
       from: "log: m.lastIncludedIndex <= lastIndex(s.log) && termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm",
@@ -55,7 +55,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S03",
     rule: "Fig13.IS7",
-    title: "what follows a snapshot in the log is kept, also when the log contradicts it",
+    title: "installing a snapshot keeps the later entries of a conflicting log",
     edits: [{
       file: snapshot,
       from: "lastIncludedTerm: m.lastIncludedTerm, pages: [] }",
@@ -73,7 +73,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S06",
     rule: "7",
-    title: "a snapshot stands for all that is committed, and has the state of what is applied",
+    title: "compaction discards the log up to commitIndex, but the snapshot covers only lastApplied",
     edits: [{ file: snapshot, from: "log: compact(s.log, index),", to: "log: compact(s.log, s.commitIndex)," }],
     spec: [{ file: specSnapshot, from: "!.log = compact(@, index)", to: "!.log = compact(@, s.commitIndex)" }],
     expected: [
@@ -84,7 +84,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S07",
     rule: "Fig13.IS6",
-    title: "a snapshot says the log's last term, not that of its own last entry",
+    title: "a snapshot records the log's last term instead of the term of its last included entry",
     edits: [{ file: server, from: "lastIncludedTerm: termAt(log, k),", to: "lastIncludedTerm: lastTerm(log)," }],
     spec: [{ file: specServer, from: "lastIncludedTerm |-> termAt(log, k),", to: "lastIncludedTerm |-> lastTerm(log)," }],
     expected: [{ model: "snapshot", name: "SnapshotIsCommitted" }]
@@ -92,7 +92,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S08",
     rule: "Fig2.A2",
-    title: "with a snapshot, a server takes over the term of its last entry",
+    title: "installing a snapshot sets currentTerm to the snapshot's last term",
     edits: [{
       file: snapshot,
       from: "  commitIndex: m.lastIncludedIndex,",
@@ -108,7 +108,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S09",
     rule: "7",
-    title: "who needs just the snapshot's last entry gets a heartbeat from beyond it",
+    title: "a follower that needs the snapshot's last entry gets a heartbeat instead of the snapshot",
     edits: [{
       file: replication,
       from: "if (next <= s.log.lastIncludedIndex) return InstallSnapshot(s, j)",
@@ -126,7 +126,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S10",
     rule: "Fig2.AE4",
-    title: "what begins inside the snapshot is appended at the end",
+    title: "a follower appends entries that overlap its snapshot at the end of its log",
     edits: [{
       ...newLog,
       to: `m.prevLogIndex < s.log.lastIncludedIndex
@@ -143,7 +143,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S11",
     rule: "Fig13.IS4",
-    title: "any answer to a chunk counts as if the whole snapshot had arrived",
+    title: "a leader treats the reply to any chunk as an acknowledgement of the whole snapshot",
     edits: [{ file: snapshot, from: "if (m.done) return m.lastIncludedIndex", to: "if (true) return m.lastIncludedIndex" }],
     spec: [{ file: specSnapshot, from: "IN IF m.done\n", to: "IN IF TRUE\n" }],
     expected: [{ model: "chunks", name: "MatchIndexIsTrue" }]
@@ -151,7 +151,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S13",
     rule: "Fig13.IS8",
-    title: "after a snapshot, entries are applied from where they were",
+    title: "installing a snapshot does not advance lastApplied",
     edits: [{ file: snapshot, from: "  lastApplied: m.lastIncludedIndex,\n", to: "" }],
     spec: [{ file: specSnapshot, from: "!.lastApplied = m.lastIncludedIndex,", to: "" }],
     expected: [{ model: "zoo-arriving-snapshot", name: "WellFormed" }]
@@ -159,7 +159,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S14",
     rule: "7",
-    title: "a snapshot takes the place of the whole log, committed or not",
+    title: "compaction discards the whole log, including uncommitted entries",
     edits: [{ file: snapshot, from: "log: compact(s.log, index),", to: "log: compact(s.log, lastIndex(s.log))," }],
     spec: [{ file: specSnapshot, from: "!.log = compact(@, index)", to: "!.log = compact(@, lastIndex(s.log))" }],
     expected: [{ model: "zoo-uncommitted", name: "SnapshotIsCommitted" }]
@@ -167,7 +167,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "S15",
     rule: "Fig2.C3",
-    title: "a candidate takes a snapshot from the leader of its term, and goes on campaigning",
+    title: "a candidate accepts a snapshot from the leader of its term and remains a candidate",
     edits: [{ file: snapshot, from: "const s = Follow(s1)", to: `const s = s1.role === "candidate" ? s1 : Follow(s1)` }],
     spec: [{ file: specSnapshot, from: "s == Follow(s1)", to: `s == IF s1.role = "candidate" THEN s1 ELSE Follow(s1)` }],
     expected: [{ model: "zoo-arriving-snapshot", name: "AnswersAsFollower" }]
@@ -175,7 +175,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "R14",
     rule: "7",
-    title: "where the log lacks what a follower needs, the entries that are left are sent in its place",
+    title: "a leader sends its remaining entries instead of a snapshot to a follower that needs compacted ones",
     edits: [{
       file: replication,
       from: "if (next <= s.log.lastIncludedIndex) return InstallSnapshot(s, j)",
@@ -202,7 +202,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "P09",
     rule: "7",
-    title: "after a restart everything is applied from the first entry on, snapshot or not",
+    title: "a restart resets lastApplied to 0 despite a snapshot",
     edits: [{
       file: raft,
       from: `    commitIndex: s.log.lastIncludedIndex,
@@ -216,7 +216,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "IS1",
     rule: "Fig13.IS1",
-    title: "a snapshot of an earlier term's leader is taken all the same",
+    title: "a follower accepts a snapshot from the leader of an earlier term",
     edits: [{ file: snapshot, from: "  if (m.term < s1.currentTerm) {", to: "  if (false) {" }],
     spec: [{
       file: specSnapshot,
@@ -228,7 +228,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "IS2",
     rule: "Fig13.IS2",
-    title: "chunks of a snapshot are put after those of another",
+    title: "a follower appends chunks of one snapshot to those of another",
     // The models' machine only appends: there, another snapshot's first pieces are the same. So there is no pair.
     edits: [{
       file: snapshot,
@@ -240,7 +240,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
   {
     id: "IS3",
     rule: "Fig13.IS3",
-    title: "a chunk is appended wherever it belongs",
+    title: "a follower appends a snapshot chunk without checking its offset",
     edits: [{
       file: snapshot,
       from: "if (m.offset !== held.length || index < s.partial.lastIncludedIndex) {",

@@ -20,7 +20,7 @@ export const timeMutants: ReadonlyArray<Mutant> = [
   {
     id: "LT1",
     rule: "T1",
-    title: "a server keeps its highest reading, so log time jumps when it leads again",
+    title: "a server keeps its highest clock reading, so log time jumps when it leads again",
     edits: [{ ...resets, to: "ReadingAt(anchor, clock) < time ?" }],
     spec: [{ ...specResets, to: "IF anchor.time + (clock - anchor.clock) < time THEN" }],
     expected: [{ model: "time-failover", name: "NeverEarly" }]
@@ -52,7 +52,7 @@ export const timeMutants: ReadonlyArray<Mutant> = [
   {
     id: "LT5",
     rule: "T4",
-    title: "a leader proposes no pulse",
+    title: "an idle leader proposes no entry to advance log time",
     edits: [{ ...pulses, to: "[]" }],
     spec: [{ ...specPulses, to: "<<>>" }],
     expected: [{ model: "time-checkpoint", name: "NeverLate" }, { model: "time-failover", name: "EventuallyGone" }]
@@ -68,7 +68,7 @@ export const timeMutants: ReadonlyArray<Mutant> = [
   {
     id: "LT7",
     rule: "T3",
-    title: "a shard migrates with the time of its own last entry",
+    title: "a shard migrates with the time of its last entry instead of the current log time",
     edits: [{
       file: "src/shards/Expiry.ts",
       from: "Math.max(content.kv.time, Carried(state.time, aheadOf(state, shard)))",

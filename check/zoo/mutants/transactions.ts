@@ -33,8 +33,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX3",
     rule: "Txn.ForgetLast",
-    title:
-      "a recovery that has committed one shard's intent forgets the record, while another shard still has an intent",
+    title: "a recovery deletes the transaction record while another shard still has an intent",
     edits: coordinator(`m.phase === "commit" && m.knowsAll`, `m.phase === "commit"`),
     spec: specCoordinator(`m.phase = "commit" /\\ m.knowsAll`, `m.phase = "commit"`),
     expected: [{ model: "transactions-three", name: "Atomic" }]
@@ -53,7 +52,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX5",
     rule: "Txn.Locked",
-    title: "a shard that is not converted takes commands on keys that are locked",
+    title: "a shard that still uses the lock protocol accepts commands on locked keys",
     edits: access("const taken = takenAmong(kv.data, keys)", "const taken = takenAmong(kv.data, [])"),
     spec: edit("spec/Group.tla")("ELSE IF isLocked(content.kv, entry.request) THEN", "ELSE IF FALSE THEN"),
     expected: [{ model: "shards-locked", name: "LockedStays" }]
@@ -61,7 +60,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX6",
     rule: "Txn.Once",
-    title: "a late copy of a prepare writes its intent again",
+    title: "a late duplicate of a prepare writes its intent again",
     edits: intents(`return Cast({ kv, ledger }, slot, "yes")`, `return { store: { kv, ledger }, reply: "yes" }`),
     spec: specIntents(
       `Cast([store EXCEPT !.kv.ends = only(@, DOMAIN @ \\ keys), !.ledger.intents = @ \\cup {intent}], request.slot, "yes")`,
@@ -72,7 +71,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX7",
     rule: "Txn.Unknown",
-    title: "a caller is told that nothing happened when the home no longer knows",
+    title: "a transaction is reported as aborted when the home shard no longer knows its outcome",
     edits: coordinator(`"abort" : "done", "unknown")`, `"abort" : "done", type === "unknown" ? "aborted" : "unknown")`),
     spec: specCoordinator(`ELSE "done", "unknown")`, `ELSE "done", IF type = "unknown" THEN "aborted" ELSE "unknown")`),
     expected: [{ model: "transactions-faults", name: "TellsTruth" }]
@@ -88,7 +87,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX9",
     rule: "Txn.Unconditional",
-    title: "a commit takes an absent key for expired, and drops a write that keeps the TTL",
+    title: "a commit treats an absent key as expired, and drops a write that keeps the TTL",
     edits: intents(
       "  return swapped(Abort(store, id), {",
       `  if (intent.lives.some(([key]) => valueOf(store.kv.data, key) === null)) return Abort(store, id)
@@ -131,7 +130,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX13",
     rule: "Txn.ForgetLast",
-    title: "a record is never forgotten",
+    title: "a transaction record is never deleted",
     edits: coordinator(`m.knowsAll ? "forget" : "done"`, `m.knowsAll ? "done" : "done"`),
     spec: specCoordinator(`THEN "forget" ELSE "done"`, `THEN "done" ELSE "done"`),
     expected: [{ model: "transactions-faults", name: "RecoveryCleans" }]

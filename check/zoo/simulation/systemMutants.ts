@@ -43,13 +43,13 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
   },
   "keepttl-locks": {
-    title: "the lock protocol takes an absent key with KEEPTTL for an expired one",
+    title: "the lock protocol treats an absent key with KEEPTTL as expired",
     profile: "contention",
     properties: wrongReply,
     edits: [edit(lockProtocol, "before.get(key) === null || !given.has(key)", "!given.has(key)")]
   },
   "keepttl-intents": {
-    title: "a commit takes an absent key with KEEPTTL for an expired one",
+    title: "a commit treats an absent key with KEEPTTL as expired",
     profile: "contention",
     properties: wrongReply,
     edits: [
@@ -122,7 +122,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit(epochs, "isToken(value) ? Number(value) : 0", "0")]
   },
   "stale-file": {
-    title: "a backup has the groups of the administrator's file only",
+    title: "a backup includes only the groups in the administrator's cluster file",
     profile: "restore",
     properties: ["Linearizability", "MigrationsEnd", "Available"],
     edits: [
@@ -242,7 +242,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ]
   },
   "recreated-group": {
-    title: "a group that starts again empty takes the shards of the former group with its number",
+    title: "a group that restarts empty takes the shards of the former group with its number",
     profile: "recreation",
     properties: [...wrongReply, "NeverAgain", "MigrationsEnd"],
     edits: [edit("src/shards/GroupIdentity.ts", "!joins(g.config, config, i) || owner === identity", "true")]

@@ -68,7 +68,7 @@ test("a row that held does not run again, and the summary says so", async () => 
   expect(await check({ name: "other" })).toMatchObject({ ran: true })
   const again = await check()
   expect(again).toMatchObject({ ran: false, status: "pinned", found: "earlier: 3 runs", reused: true })
-  expect(summary([again], 1, 100)).toContain("the check didn't run now")
+  expect(summary([again], 1, 100)).toContain("the check did not run")
 })
 
 test.each([...inputs, "src/New.ts"])("a change to %s makes the row run, and drops the other pins", async (path) => {

@@ -48,7 +48,7 @@ describe("A model whose result of TLC is pinned", () => {
     for (const stale of [{ reads: "0" }, { graph: "0" }]) {
       expect(await outcome({ ...pinned, ...stale })).toMatchObject({
         status: "undecided",
-        found: expect.stringContaining("not what is pinned")
+        found: expect.stringContaining("no current pin")
       })
     }
   })
@@ -95,7 +95,7 @@ test("The summary has at most 100 columns, and says what pinned means where some
   ]
   const text = summary(rows, 1300, 100)
   expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100)
-  expect(text).toContain("as pinned: TLC didn't run")
+  expect(text).toContain("as pinned: TLC did not run")
   expect(text).toContain("2 of 3 hold, 1 of them as pinned, 1 undecided")
   expect(text).toContain("UNDECIDED models: restart: TLC was stopped\nlockstep equal restart")
   expect(summary(rows.slice(0, 1), 1, 100)).not.toContain("pinned")

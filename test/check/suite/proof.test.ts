@@ -49,7 +49,7 @@ const outcome = async (pin: ProofPin, report: ProofReport | Error, requireTlc = 
 test("plain check accepts a current pin and says so; --require-tlc runs the proof", async () => {
   const row = await outcome(current, open)
   expect(row.status).toBe("pinned")
-  expect(summary([row], 1, 100)).toContain("proof as pinned: Z3 didn't run")
+  expect(summary([row], 1, 100)).toContain("proof as pinned: Z3 did not run")
   expect(await outcome(current, open, true)).toMatchObject({ status: "undecided" })
 })
 

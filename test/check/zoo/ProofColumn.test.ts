@@ -24,7 +24,7 @@ test("an unsafe mutant must not be proved, and a safe one must", () => {
 })
 
 test("a failed proof kills no mutant", () => {
-  expect(faults("not proved", "not proved", { status: "silent", seconds: 1 })).toEqual(["E01 is unkilled (a bug)"])
+  expect(faults("not proved", "not proved", { status: "silent", seconds: 1 })).toEqual(["E01 survives (a bug)"])
 })
 
 test("the column has the unsafe mutants of the Raft core, and three safe ones", () => {

@@ -6,7 +6,7 @@ import { verdictOf } from "../../../check/zoo/Verdict.ts"
 
 const killed: Cell = { status: "killed", name: "VoteOnce", where: "election", names: ["VoteOnce"], seconds: 1 }
 const silent: Cell = { status: "silent", seconds: 1 }
-const open: Cell = { status: "failed", reason: "not done after 240 s of computing", seconds: 240, undecided: true }
+const open: Cell = { status: "failed", reason: "timed out after 240 s of CPU time", seconds: 240, undecided: true }
 const threw: Cell = { status: "failed", reason: "TypeError", seconds: 1 }
 
 const row = (id: string, cells: Partial<Record<Column, Cell>>, missing: ReadonlyArray<string> = []): MutantRow => ({
@@ -35,11 +35,11 @@ describe("A mutant", () => {
 
   test("that nobody noticed is unkilled when all had their say, and undecided when one hadn't", () => {
     expect(verdict([row("E01", { explorer: silent, fuzz: threw })]))
-      .toEqual({ faults: ["E01 is unkilled (mistake E01); fuzz: TypeError"], undecided: [] })
+      .toEqual({ faults: ["E01 survives (mistake E01); fuzz: TypeError"], undecided: [] })
     expect(verdict([row("E01", { explorer: silent, fuzz: open })]))
       .toEqual({
         faults: [],
-        undecided: ["whether E01 is killed (mistake E01); fuzz: not done after 240 s of computing"]
+        undecided: ["whether E01 is killed (mistake E01); fuzz: timed out after 240 s of CPU time"]
       })
   })
 
@@ -50,7 +50,7 @@ describe("A mutant", () => {
 
   test("as a pair is undecided when TLC was, and a fault when TLC finds nothing", () => {
     expect(verdict([row("E01", { explorer: killed, pair: open })]).undecided).toHaveLength(1)
-    expect(verdict([row("E01", { explorer: killed, pair: silent })]).faults).toEqual(["E01 as a pair: unnoticed"])
+    expect(verdict([row("E01", { explorer: killed, pair: silent })]).faults).toEqual(["E01 as a pair: not detected"])
   })
 })
 
@@ -75,6 +75,6 @@ test("A watcher whose check was ended before its time is undecided", () => {
     skipped: false,
     seconds: 1
   }
-  expect(verdict([], [], [watcher]).faults).toEqual(["W01 is not noticed (a mistake): a check"])
+  expect(verdict([], [], [watcher]).faults).toEqual(["W01 is not detected (a mistake): a check"])
   expect(verdict([], [], [{ ...watcher, undecided: "out of memory" }]).undecided).toHaveLength(1)
 })

@@ -124,7 +124,7 @@ describe("who notices", () => {
     expect(rows[0]!.cells.graph).toMatchObject({ status: "killed", name: "ReceiveAppendEntriesRequest" })
     expect(rows[0]!.cells.fuzz).toMatchObject({ status: "killed", name: "VoteOnce" })
     expect(rows[1]!.cells.scenarios).toMatchObject({ status: "killed", name: "CommitMonotone" })
-    expect(faults).toEqual(["C03: the explorer doesn't find LogMatching"])
+    expect(faults).toEqual(["C03: the explorer does not find LogMatching"])
   })
 
   test("one that only throws, and one that changes nothing, are unkilled", async () => {
@@ -139,10 +139,10 @@ describe("who notices", () => {
       [scenarios, explorer, graph, fuzz].map(({ status }) => status)
     )).toEqual([Array(4).fill("failed"), Array(4).fill("silent"), Array(4).fill("failed")])
     expect(faults.map((fault) => fault.split(" (")[0])).toEqual([
-      "throws is unkilled",
-      "comment is unkilled",
-      "comment: the explorer doesn't find LogMatching",
-      "unreadable is unkilled"
+      "throws survives",
+      "comment survives",
+      "comment: the explorer does not find LogMatching",
+      "unreadable survives"
     ])
   })
 

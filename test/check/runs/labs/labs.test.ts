@@ -159,7 +159,7 @@ describe("A mistake in the core", () => {
     expect(stdout).toMatch(/RC-4 Figure8.*\n {2}fails with seed (\d+): LeaderCompleteness\n {2}again: lockstep labs --only RC-4 --seed \1\n/)
   })
 
-  test("or around it, too: a command that is asked again is another one (X20)", () => {
+  test("or around it, too: the client library sends each retry as a new command (X20)", () => {
     const { status, stderr, stdout } = labsWith("X20", "--only", "KA-4", "--runs", "3")
     expect(status, stderr).toBe(1)
     expect(stdout).toMatch(/KA-4 Unreliable.*\n {2}fails with seed \d: c\d reads what it has appended\n/)
