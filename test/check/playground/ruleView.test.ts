@@ -1,10 +1,13 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { compile } from "../../../check/playground/page/engine/compile.ts"
+import { branches } from "../../../check/playground/page/why/branches.ts"
 import { conditionPairs } from "../../../check/playground/page/why/conditionPairs.ts"
 import { counterpartsOf, oneLine } from "../../../check/playground/page/why/conditions.ts"
+import { ruleSentences } from "../../../check/playground/page/why/ruleSentences.ts"
 import { observationsOf, rulesIn, ruleView } from "../../../check/playground/page/why/ruleView.ts"
 import type { Sources } from "../../../check/playground/page/why/ruleView.ts"
+import { sentencesFor, sentencesOf } from "../../../check/playground/page/why/sentencesOf.ts"
 import { explanationOf } from "../../../check/playground/page/why/tlaSymbols.ts"
 import { operatorIn, tlaTokens } from "../../../check/playground/page/why/tlaTokens.ts"
 import { ruleFiles, specFileOf } from "../../../check/playground/ruleFiles.ts"
@@ -64,6 +67,47 @@ describe("conditions in both languages", () => {
 
   it("conditions with the same wording get successive occurrences", () => {
     expect(paired(["a > 1", "a > 1"], "IF a > 1 THEN 0 ELSE a > 1")).toEqual(["3: a > 1", "21: a > 1"])
+  })
+})
+
+describe("rules in plain words", () => {
+  // A bug can make the panel show any function that exists in both languages.
+  const showable = ruleFiles.flatMap((file) =>
+    Object.keys(compiled.get(file)!.functions)
+      .filter((name) => operatorIn(texts[specFileOf(file)]!, name) !== undefined)
+      .map((name) => ({ file, name }))
+  )
+
+  it("every rule that the panel can show has a sentence", () => {
+    expect(showable.length).toBeGreaterThan(rules.length)
+    expect(showable.filter((rule) => sentencesOf(rule).length === 0)).toEqual([])
+  })
+
+  it("every sentence belongs to such a rule", () => {
+    const stale = Object.entries(ruleSentences).flatMap(([module, sentences]) =>
+      Object.keys(sentences).filter((key) => !showable.some((r) => r.name === key && r.file.endsWith(`/${module}.ts`)))
+    )
+    expect(stale).toEqual([])
+  })
+
+  it("a call is explained by the rules of Figure 2 that fired, or else by the rule's own sentence", () => {
+    const all = sentencesOf({ file: "src/raft/Replication.ts", name: "HandleAppendEntriesRequest" })
+    expect(sentencesFor(all, new Set(["A2", "AE2"])).map(({ id }) => id)).toEqual(["AE2"])
+    expect(sentencesFor(all, new Set(["A2"])))
+      .toEqual([{ text: ruleSentences["Replication"]!["HandleAppendEntriesRequest"] }])
+  })
+})
+
+describe("branches of extensions", () => {
+  it.each(Object.entries(branches))("each one of %s is found in both languages, with whole brackets", (name, parts) => {
+    const rule = rules.find((rule) => rule.name === name)!
+    const { tla, typescript } = ruleView(sources, rule, { unused: parts.flatMap(([extensions]) => extensions) })
+    for (const { folds, text } of [typescript, tla]) {
+      expect(folds).toHaveLength(parts.length)
+      for (const part of folds.map(({ end, start }) => text.slice(start, end))) {
+        expect(part.split(/[([{]/).length, part).toBe(part.split(/[)\]}]/).length)
+      }
+    }
   })
 })
 

@@ -1,9 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
+import type { RaftMoment } from "../../../check/models/story/Moment.ts"
+import { messageGroups, stateGroups } from "../../../check/playground/figure2/fields.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import type { RuleChanges } from "../../../check/playground/page/engine/Rules.ts"
+import { messageSections, serverSections } from "../../../check/playground/page/inspector/fields.ts"
+import type { Section } from "../../../check/playground/page/inspector/fields.ts"
 import { Node, pathTo } from "../../../check/playground/page/session/Node.ts"
 import { listedCalls, openedCall } from "../../../check/playground/page/why/chooseCall.ts"
+import { commitStatus } from "../../../check/playground/page/why/commitStatus.ts"
+import { unusedExtensions } from "../../../check/playground/page/why/extensions.ts"
 import { lineChanges } from "../../../check/playground/page/why/lineChanges.ts"
 import { ruleView } from "../../../check/playground/page/why/ruleView.ts"
 import type { Listing } from "../../../check/playground/page/why/ruleView.ts"
@@ -17,18 +23,19 @@ const load = (changes: RuleChanges = {}) => {
   const sources = { texts: rules.texts, sitesOf: rules.sitesOf, originals: data.texts }
   const run = (setup: string, ...commands: ReadonlyArray<string>): Node =>
     commands.reduce((node, command) => node.after(command), new Node(rules, rules.engine.begin(setup.split("; "))))
-  const view = (node: Node, hints?: Parameters<typeof openedCall>[2]) => {
+  const unusedAt = ({ moment }: Node) => moment.kind === "raft" ? unusedExtensions(moment, rules.engine.figure2) : []
+  const view = (node: Node, hints?: Parameters<typeof openedCall>[2], unused = unusedAt(node)) => {
     const call = openedCall(sources, listedCalls(sources, node.calls), hints)
-    return call && { name: call.name, ...ruleView(sources, call, { call, calls: node.calls }) }
+    return call && { name: call.name, ...ruleView(sources, call, { call, calls: node.calls, unused }) }
   }
   const sentence = ({ moment }: Node): string => moment.kind === "raft" ? sentenceOf(moment, rules.engine) : ""
-  return { rules, run, view, sentence }
+  return { rules, run, view, sentence, unusedAt }
 }
 
 const marked = ({ marks, text }: Listing): ReadonlyArray<string> =>
   marks.flatMap((mark) => mark.kind === "condition" ? [`${mark.value}: ${text.slice(mark.start, mark.end)}`] : [])
 
-const { rules, run, sentence, view } = load()
+const { rules, run, sentence, unusedAt, view } = load()
 const secondCandidate = [
   "timeout s1",
   "timeout s2",
@@ -103,6 +110,102 @@ describe("the rule of a step", () => {
       expect(tla.text.startsWith(name, tla.start)).toBe(true)
     }
     expect(pending.length).toBeGreaterThan(500)
+  })
+})
+
+describe("folded extensions", () => {
+  const folded = ({ folds }: Listing): ReadonlyArray<string> => folds.map(({ extension }) => extension)
+
+  it("a setting or a step puts an extension in use", () => {
+    const all = unusedAt(run("servers 3"))
+    const used = (node: Node) => all.filter((extension) => !unusedAt(node).includes(extension))
+    const committed = ["elect s1 by s2", "replicate s1 to s2"]
+    expect(all).toHaveLength(7)
+    expect(used(run("servers 3", ...committed))).toEqual([])
+    expect(used(run("servers 3; pre-vote"))).toEqual(["PreVote"])
+    expect(used(run("servers 3; check-quorum"))).toEqual(["CheckQuorum"])
+    expect(used(run("servers 3; in-flight 1"))).toEqual(["flow control"])
+    expect(used(run("servers 3", ...committed, "snapshot s1"))).toEqual(["snapshots"])
+    expect(used(run("servers 3", ...committed, "transfer s1 to s2"))).toEqual(["transfer"])
+    expect(used(run("servers 3", ...committed, "change s1 to s1 s2"))).toEqual(["membership"])
+  })
+
+  it("a branch is folded in both languages only while its extension is off", () => {
+    const off = view(run("servers 3", ...secondCandidate))!
+    expect([folded(off.typescript), folded(off.tla)]).toEqual([["CheckQuorum"], ["CheckQuorum"]])
+    const on = view(run("servers 3; check-quorum", ...secondCandidate))!
+    expect([folded(on.typescript), folded(on.tla)]).toEqual([[], []])
+  })
+
+  it("a branch that ran is not folded, even if its extension counts as unused", () => {
+    const foldsIn = (setup: string) =>
+      folded(view(run(setup, "timeout s1"), { suggested: "Timeout" }, ["PreVote"])!.typescript)
+    expect([foldsIn("servers 3"), foldsIn("servers 3; pre-vote")]).toEqual([["PreVote"], []])
+  })
+
+  it("an edited rule is not folded", () => {
+    const file = "src/raft/Election.ts"
+    const edited = load({ edits: { [file]: data.texts[file]!.replace("m.transfer !== true", "true") } })
+    const { name, tla, typescript } = edited.view(edited.run("servers 3", ...secondCandidate))!
+    expect([name, folded(typescript), folded(tla)]).toEqual(["HandleRequestVoteRequest", [], []])
+  })
+})
+
+describe("whether an entry is committed", () => {
+  const statuses = (...commands: ReadonlyArray<string>): ReadonlyArray<string> => {
+    const m = run("servers 3", "elect s1 by s2", ...commands).moment as RaftMoment
+    return [...m.servers.values()].map((s) =>
+      rules.engine.entriesOf(s.log).map((entry, n) => commitStatus(m, s, n + 1, entry)).join(" ")
+    )
+  }
+
+  it("the leader knows first, and a follower learns it from the next request", () => {
+    expect(statuses("deliver AppendEntriesRequest s1->s2")).toEqual(["no", "no", ""])
+    expect(statuses("replicate s1 to s2")).toEqual(["known", "unknown", ""])
+    expect(statuses("replicate s1 to s2", "propose s1 a", "deliver AppendEntriesRequest s1->s2"))
+      .toEqual(["known no", "known no", ""])
+  })
+
+  it("an entry stays committed when the only server that knew it crashes and restarts", () => {
+    expect(statuses("replicate s1 to s2", "crash s1")).toEqual(["unknown", "unknown", ""])
+    expect(statuses("replicate s1 to s2", "crash s1", "restart s1")).toEqual(["unknown", "unknown", ""])
+  })
+
+  it("a deposed leader's entry at a committed index is not committed", () => {
+    expect(statuses("elect s2 by s3", "replicate s2 to s3")).toEqual(["no", "known", "unknown"])
+  })
+})
+
+describe("the inspector", () => {
+  const valuesOf = (sections: ReadonlyArray<Section>) =>
+    Object.fromEntries(sections.flatMap(({ fields }) => fields.map(([name, value]) => [name, value])))
+  const m = run("servers 3", "elect s1 by s2", "replicate s1 to s2", "propose s1 a").moment as RaftMoment
+  const leader = m.servers.get("s1")!
+
+  it("an AppendEntries has the six arguments of Figure 2", () => {
+    expect(valuesOf(messageSections(m.sent.at(-1)!))).toEqual({
+      term: 1,
+      leaderId: "s1",
+      prevLogIndex: 1,
+      prevLogTerm: 1,
+      entries: { first: 2, entries: [{ term: 1, type: "command", value: "a" }] },
+      leaderCommit: 1
+    })
+  })
+
+  it("every field of Figure 2's source is shown", () => {
+    const named = ({ fields }: { readonly fields: object }) =>
+      Object.keys(fields).filter((name) => name !== "source" && name !== "role")
+    for (const group of messageGroups) {
+      const shown = valuesOf(messageSections(m.sent.find(({ type }) => type === group.type)!))
+      expect(Object.keys(shown)).toEqual(expect.arrayContaining(named(group)))
+    }
+    expect(Object.keys(valuesOf(serverSections(rules.engine, leader, false)))).toEqual(stateGroups.flatMap(named))
+  })
+
+  it("a crashed server has only its persistent state", () => {
+    expect(Object.keys(valuesOf(serverSections(rules.engine, leader, true))))
+      .toEqual(["currentTerm", "votedFor", "log"])
   })
 })
 

@@ -13,13 +13,16 @@ const keywords =
 interface Props {
   readonly listing: Listing
   readonly label: string
+  /** Shows the listing's folds in full. Without it, nothing is folded. */
+  readonly onUnfold?: (() => void) | undefined
   /** Draws a token that has an explanation. */
   readonly explained?: (token: Token) => JSX.Element | undefined
   readonly onKeyDown?: (event: KeyboardEvent) => void
 }
 
-export const Verdict = ({ value }: { readonly value: boolean }): JSX.Element => (
-  <span class={`why-verdict why-${value}`} role="img" aria-label={String(value)}>{value ? "✓" : "✗"}</span>
+/** The value of a condition. Neither value is an error, so neither has the colour or the sign of an invariant. */
+export const Truth = ({ value }: { readonly value: boolean }): JSX.Element => (
+  <span class={`why-truth why-${value}`}>{String(value)}</span>
 )
 
 const overlaps = (a: Range, b: Range): boolean => a.start < b.end && b.start < a.end
@@ -67,8 +70,9 @@ const RemovedLine = ({ line, successor }: { readonly line: string; readonly succ
   )
 }
 
-export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JSX.Element => {
+export const CodeListing = ({ explained, label, listing, onKeyDown, onUnfold }: Props): JSX.Element => {
   const { end, file, marks, original, start, text } = listing
+  const folds = onUnfold === undefined ? [] : listing.folds
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     const view = box.current!
@@ -79,16 +83,31 @@ export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JS
     const { clientHeight: lineHeight } = view.querySelector(".why-line > i")!
     const bottom = target ? target.offsetTop + target.offsetHeight + 2 * lineHeight : 0
     view.scrollTop = Math.ceil((bottom - view.clientHeight) / lineHeight) * lineHeight
-  }, [listing])
+  }, [listing, folds.length])
+
+  const unfold = (): void => {
+    box.current!.focus({ preventScroll: true })
+    onUnfold?.()
+  }
 
   const tokens = file.endsWith(".tla") ? tlaTokens(text, listing) : tokensBy(typescriptGrammar, text, listing)
   const codeOf = (line: Range): ComponentChildren => {
     const [lineTokens, lineMarks] = [tokens.filter((t) => overlaps(t, line)), marks.filter((m) => overlaps(m, line))]
-    const cuts = [...new Set([line, ...lineTokens, ...lineMarks].flatMap((range) => [range.start, range.end]))]
+    const cuts = [
+      ...new Set([line, ...lineTokens, ...lineMarks, ...folds].flatMap((range) => [range.start, range.end]))
+    ]
       .filter((cut) => line.start <= cut && cut <= line.end)
       .sort((a, b) => a - b)
     const pieces = cuts.slice(1).map((cut, n) => {
       const piece = { start: cuts[n]!, end: cut }
+      const fold = folds.find((fold) => overlaps(fold, piece))
+      if (fold !== undefined) {
+        return fold.start === piece.start && (
+          <button class="why-fold" title={`Unfold: this run does not use ${fold.extension}`} onClick={unfold}>
+            ⋯ {fold.extension}
+          </button>
+        )
+      }
       const token = lineTokens.find((token) => overlaps(token, piece))
       const around = lineMarks.filter((mark) => overlaps(mark, piece))
       const innermost = around.findLast((mark) => mark.kind !== "value")
@@ -97,7 +116,7 @@ export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JS
           <span class={`${token ? styleOf(token, text) : ""} ${innermost ? markStyle(innermost) : ""}`}>
             {(token && explained?.(token)) ?? text.slice(piece.start, piece.end)}
           </span>
-          {around.map((mark) => mark.kind === "condition" && mark.end === cut && <Verdict value={mark.value} />)}
+          {around.map((mark) => mark.kind === "condition" && mark.end === cut && <Truth value={mark.value} />)}
         </>
       )
     })
@@ -124,6 +143,7 @@ export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JS
       {lines.map((line, n) => {
         const range = { start: at, end: at + line.length }
         at = range.end + 1
+        if (folds.some((fold) => fold.start < range.start && range.end <= fold.end)) return null
         return (
           <>
             {removedBefore(n)}

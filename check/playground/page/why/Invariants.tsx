@@ -4,7 +4,12 @@ import { useState } from "preact/hooks"
 import { figure3Invariants, invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { pathTo, useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
-import { Verdict } from "./CodeListing.tsx"
+
+const Verdict = ({ value }: { readonly value: boolean }): JSX.Element => (
+  <span class="invariants-verdict" data-holds={value} role="img" aria-label={value ? "holds" : "violated"}>
+    {value ? "✓" : "✗"}
+  </span>
+)
 
 export const Invariants = (): JSX.Element => {
   const { engine, goTo, node } = useSession()

@@ -15,7 +15,13 @@ const moveFocus = (event: KeyboardEvent): void => {
   event.stopPropagation()
 }
 
-export const TlaPane = ({ note, view }: { readonly note: string; readonly view: RuleView }): JSX.Element => {
+interface Props {
+  readonly note: string
+  readonly view: RuleView
+  readonly onUnfold: (() => void) | undefined
+}
+
+export const TlaPane = ({ note, onUnfold, view }: Props): JSX.Element => {
   const [shown, show] = useState<{ readonly token: Token; readonly view: RuleView }>()
   const token = shown?.view === view ? shown.token : undefined
   const explain = (token: Token) => explanationOf(token, view.typescript.file)
@@ -41,7 +47,7 @@ export const TlaPane = ({ note, view }: { readonly note: string; readonly view: 
         <code class="muted">{view.tla.file}</code>
         <span class="why-note muted">{note}</span>
       </header>
-      <CodeListing listing={view.tla} label="The rule in TLA+" explained={explained} onKeyDown={moveFocus} />
+      <CodeListing listing={view.tla} label="The rule in TLA+" {...{ explained, onUnfold }} onKeyDown={moveFocus} />
       {token !== undefined && (
         <p id="why-explanation" role="tooltip">
           <code>{token.text}</code>

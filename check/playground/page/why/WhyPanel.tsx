@@ -6,14 +6,16 @@ import { bugActsAt } from "../checker/index.ts"
 import { data } from "../engine/data.ts"
 import type { Call } from "../engine/Rules.ts"
 import { suggestedRule } from "../lessons/position.ts"
-import { useSession } from "../session/session.ts"
+import { endOf, useSession } from "../session/session.ts"
 import type { Node, Session } from "../session/session.ts"
 import { listedCalls, openedCall } from "./chooseCall.ts"
-import { CodeListing, Verdict } from "./CodeListing.tsx"
+import { CodeListing, Truth } from "./CodeListing.tsx"
+import { unusedExtensions } from "./extensions.ts"
 import { useRuleRequests } from "./openRule.ts"
 import { RuleEditor } from "./RuleEditor.tsx"
 import { isChanged, isShown, rulesIn, ruleView } from "./ruleView.ts"
 import type { RuleName, RuleView, Sources } from "./ruleView.ts"
+import { Sentences } from "./Sentences.tsx"
 import { StepSummary } from "./StepSummary.tsx"
 import { TlaPane } from "./TlaPane.tsx"
 
@@ -74,7 +76,7 @@ const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => 
 
 export const WhyPanel = (): JSX.Element => {
   const session = useSession()
-  const { edits, node, rules, setPlaying, setRules } = session
+  const { edits, engine, node, rules, setPlaying, setRules } = session
   const sources = useMemo(() => ({ texts: rules.texts, sitesOf: rules.sitesOf, originals: data.texts }), [rules])
   const calls = useMemo(() => listedCalls(sources, node.calls), [node])
   // A choice lasts for one step, and survives the replay after an edit.
@@ -82,6 +84,9 @@ export const WhyPanel = (): JSX.Element => {
   const [choice, setChoice] = useState<{ readonly step: string; readonly rule: RuleName | Call }>()
   const [editing, setEditing] = useState<{ readonly name: string; readonly view: RuleView }>()
   const [isEnlarged, setEnlarged] = useState(false)
+  const [isUnfolded, setUnfolded] = useState(false)
+  const { moment: end } = endOf(node)
+  const unused = useMemo(() => end.kind === "raft" ? unusedExtensions(end, engine.figure2) : [], [end])
 
   const chosen = choice?.step === step && isShown(sources, choice.rule) ? choice.rule : undefined
   const call = chosen === undefined
@@ -92,10 +97,11 @@ export const WhyPanel = (): JSX.Element => {
     .find((rule) => rule !== undefined && isShown(sources, rule)) ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
   const isEdited = Object.keys(edits).length > 0
   const view = useMemo(
-    () => ruleView(sources, rule, { call, calls: node.calls, marksTla: !isEdited }),
-    [sources, rule.file, rule.name, call]
+    () => ruleView(sources, rule, { call, calls: node.calls, marksTla: !isEdited, unused }),
+    [sources, rule.file, rule.name, call, unused]
   )
-  const { decision, summary, typescript } = view
+  const { decision, typescript } = view
+  const onUnfold = isUnfolded ? undefined : () => setUnfolded(true)
 
   const tabs = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
@@ -144,7 +150,7 @@ export const WhyPanel = (): JSX.Element => {
           )}
           {decision !== undefined && (
             <>
-              <Verdict value={decision.value} /> <code>{decision.condition}</code> is <b>{String(decision.value)}</b>
+              <code>{decision.condition}</code> is <Truth value={decision.value} />
               {decision.operands !== "" && (
                 <span class="muted">
                   , with <code>{decision.operands}</code>
@@ -154,19 +160,21 @@ export const WhyPanel = (): JSX.Element => {
           )}
         </p>
       </div>
-      <p class="why-summary" title={summary}>{summary || "\u00a0"}</p>
+      <Sentences rule={rule} isCalled={call !== undefined} isChanged={typescript.original !== undefined} />
       <div class="why-panes">
         <section class="why-pane why-typescript">
           <header>
             <h3>TypeScript</h3>
             <code class="muted">{typescript.file}</code>
-            <span class="why-note muted" aria-hidden="true">
-              {!isEdited && (
-                <>
-                  <Verdict value={true} />true <Verdict value={false} />false&ensp;<i>not reached</i>
-                </>
-              )}
-            </span>
+            <i class="why-note muted" aria-hidden="true">{call !== undefined && "italics: not reached"}</i>
+            {typescript.folds.length > 0 && (
+              <button
+                title="The branches of extensions that this run does not use"
+                onClick={() => setUnfolded(!isUnfolded)}
+              >
+                {isUnfolded ? "Fold" : "Unfold"} extensions
+              </button>
+            )}
             <RulePicker sources={sources} onPick={(rule) => setChoice({ step, rule })} />
             {isEdited && <button onClick={() => setRules({ edits: {} })}>Undo all edits</button>}
             <button aria-keyshortcuts="u" onClick={edit}>Edit this rule</button>
@@ -179,9 +187,9 @@ export const WhyPanel = (): JSX.Element => {
               Enlarge
             </button>
           </header>
-          <CodeListing listing={typescript} label="The rule in TypeScript" />
+          <CodeListing listing={typescript} label="The rule in TypeScript" onUnfold={onUnfold} />
         </section>
-        <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} />
+        <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} onUnfold={onUnfold} />
       </div>
       {editing !== undefined && (
         <RuleEditor

@@ -35,8 +35,10 @@ export const openedCall = (
   hints: { readonly suggested?: string | undefined; readonly bugActs?: boolean } = {}
 ): Call | undefined => {
   const named = (name: string | undefined) => calls.find((call) => call.name === name)
+  // Of several calls of a lesson's rule, the one that got furthest did the work.
+  const [suggested] = calls.filter(({ name }) => name === hints.suggested).sort((a, b) => b.seen.size - a.seen.size)
   return calls.find((call) => hints.bugActs === true && isChanged(sources, call))
-    ?? named(hints.suggested)
+    ?? suggested
     ?? named(decisive.find((names) => names.every(named))?.at(-1))
     ?? calls.find(({ name }) => /^[A-Z]/.test(name))
     ?? calls[0]

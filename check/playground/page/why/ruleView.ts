@@ -2,7 +2,9 @@
 import type { Texts } from "../../Data.ts"
 import { specFileOf } from "../../ruleFiles.ts"
 import type { Call, Rules, Site } from "../engine/Rules.ts"
+import { branches, placeOf } from "./branches.ts"
 import { counterpartsOf, definitionOf, oneLine } from "./conditions.ts"
+import type { Extension } from "./extensions.ts"
 import { operatorIn } from "./tlaTokens.ts"
 import type { Range } from "./tlaTokens.ts"
 
@@ -24,11 +26,17 @@ export type Mark =
     | { readonly kind: "skipped" }
   )
 
+/** A part of a rule that belongs to an unused extension. */
+export interface Fold extends Range {
+  readonly extension: Extension
+}
+
 /** A range of a file's text, with marks in it. */
 export interface Listing extends Range {
   readonly file: string
   readonly text: string
   readonly marks: ReadonlyArray<Mark>
+  readonly folds: ReadonlyArray<Fold>
   /** The lines of the correct rule, if a bug or an edit has changed it. */
   readonly original: ReadonlyArray<string> | undefined
 }
@@ -36,8 +44,6 @@ export interface Listing extends Range {
 export interface RuleView {
   readonly typescript: Listing
   readonly tla: Listing
-  /** The beginning of the rule's comment. */
-  readonly summary: string
   /** The condition that was evaluated last, with the operands whose values are known. */
   readonly decision: { readonly condition: string; readonly value: boolean; readonly operands: string } | undefined
 }
@@ -93,15 +99,11 @@ export const observationsOf = (sources: Sources, { file, name }: RuleName, call?
   return own.map((site) => ({ ...site, code: text.slice(site.start, site.end) })).sort((a, b) => a.start - b.start)
 }
 
-const summaryBefore = (text: string, start: number): string => {
-  const before = text.slice(0, start).trimEnd()
-  if (!before.endsWith("*/")) return ""
-  const comment = before.slice(before.lastIndexOf("/**") + 3, -2).replaceAll(/^ *\* ?/gm, "")
-  const [first = "", second = ""] = comment.trim().split("\n\n")
-  return oneLine(first.length < 70 ? `${first} ${second}` : first).trim().replaceAll("`", "")
-    .replace(/^Fig(\d+)\.\w+(?:(?:,| to) Fig\d+\.\w+)*:/, "Figure $1 of the Raft paper:")
-    .replace(/^Diss\. /, "Ongaro's dissertation, ")
-}
+const isWithin = (inner: Range, outer: Range): boolean => outer.start <= inner.start && inner.end <= outer.end
+
+/** Whether the site shows that its branch was taken. To reach an `if` or a loop is not yet to take it. */
+const hasRun = ({ code, isSeen, kind, value }: Observation): boolean =>
+  isSeen && (kind === "test" ? Boolean(value) : !/^(if|for) \(/.test(code))
 
 /** A value as short text; `undefined` for records and long values. */
 const shortText = (value: unknown): string | undefined => {
@@ -147,11 +149,13 @@ export interface Observed {
   /** All calls of the step. */
   readonly calls?: ReadonlyArray<Call>
   readonly marksTla?: boolean
+  /** The extensions whose branches are folded, unless they ran or the rule is changed. */
+  readonly unused?: ReadonlyArray<Extension>
 }
 
 /** The specification is not evaluated: its marks are the TypeScript's, so a changed rule gets none. */
 export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = {}): RuleView => {
-  const { call, calls = [], marksTla = true } = observed
+  const { call, calls = [], marksTla = true, unused = [] } = observed
   const { file, name } = rule
   const specFile = specFileOf(file)
   const [text, spec] = [sources.texts[file]!, sources.texts[specFile]!]
@@ -162,7 +166,13 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
   const own = call === undefined ? [] : observationsOf(sources, rule, call)
   const conditions = own.filter(({ kind }) => kind === "test")
   const counterparts = counterpartsOf(name, conditions.map(({ code }) => code), spec, operator)
-  const evaluated = conditions.filter(({ isSeen }) => isSeen)
+  const folds = (original ?? originalTla ? [] : branches[name] ?? []).flatMap(([needing, inTypescript, inTla]) => {
+    const [typescript, tla] = [placeOf(inTypescript, text, { start, end }), placeOf(inTla, spec, operator)]
+    if (typescript === undefined || tla === undefined || !needing.every((one) => unused.includes(one))) return []
+    if (own.some((site) => isWithin(site, typescript) && hasRun(site))) return []
+    return [{ typescript: { ...typescript, extension: needing[0]! }, tla: { ...tla, extension: needing[0]! } }]
+  })
+  const evaluated = conditions.filter((site) => site.isSeen && !folds.some((fold) => isWithin(site, fold.typescript)))
   // A bare name only repeats the conditions that define it.
   const deciding = evaluated.findLast(({ code }) => !/^!?\w+$/.test(code)) ?? evaluated.at(-1)
   const marks: Array<Mark> = []
@@ -190,9 +200,15 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
     }
   }
   return {
-    typescript: { file, text, start, end, marks, original },
-    tla: { file: specFile, text: spec, ...operator, marks: [...tlaMarks.values()], original: originalTla },
-    summary: summaryBefore(text, start),
+    typescript: { file, text, start, end, marks, folds: folds.map((fold) => fold.typescript), original },
+    tla: {
+      file: specFile,
+      text: spec,
+      ...operator,
+      marks: [...tlaMarks.values()],
+      folds: folds.map((fold) => fold.tla),
+      original: originalTla
+    },
     decision: deciding && {
       condition: oneLine(deciding.code),
       value: Boolean(deciding.value),

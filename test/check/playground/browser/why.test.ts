@@ -35,8 +35,13 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
       const [inner, outer] = [(await line.boundingBox())!, (await page.locator(`${pane} .why-code`).boundingBox())!]
       expect(inner.y).toBeGreaterThanOrEqual(outer.y)
       expect(inner.y + inner.height).toBeLessThanOrEqual(Math.min(768, outer.y + outer.height))
-      expect(await line.getByRole("img", { name: "false" }).allInnerTexts()).toEqual(["✗", "✗"])
+      expect(await line.locator(".why-truth").allInnerTexts()).toEqual(["false", "false"])
     }
+    expect(await text(page, ".why-summary")).toContain("RV2")
+    expect(await page.locator(".why-fold").allInnerTexts()).toEqual(["⋯ CheckQuorum", "⋯ CheckQuorum"])
+    expect(await text(page, ".why-panes")).not.toContain("HearsLeader")
+    await page.getByRole("button", { name: "Unfold extensions" }).click()
+    for (const pane of [".why-typescript", ".why-tla"]) expect(await text(page, pane)).toContain("HearsLeader")
     expect(await text(page, ".why-tla header")).toContain("copied from the TypeScript")
 
     await page.locator(".why-tla .why-line:has(.why-decides) .why-notation", { hasText: "\\/" }).hover()
@@ -49,6 +54,22 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     await settled(page)
     expect(await text(page, "#why-explanation")).toContain(tlaSymbols["IF"])
     expect(await text(page, ".why-depth")).toBe("Step 4")
+  })
+
+  it("the keyboard opens the inspector for a delivered message and a server, and the panel follows the run", async () => {
+    const page = await openAtRefusal()
+    const inspector = page.getByRole("dialog", { name: "Inspector" })
+    await page.getByRole("button", { name: "Just delivered" }).press("Enter")
+    expect(await inspector.innerText()).toMatch(/^RequestVote from s2 to s3 delivered[^]*candidateId\s+s2/)
+    await page.keyboard.press("Escape")
+    await inspector.waitFor({ state: "detached" })
+    expect(await text(page, ":focus")).toContain("Just delivered")
+
+    await page.locator(".cluster-logs").getByRole("button", { name: "Inspect s3" }).press("Enter")
+    expect(await inspector.innerText()).toMatch(/votedFor\s+s1/)
+    await page.keyboard.press("Home")
+    await settled(page)
+    expect(await inspector.innerText()).toMatch(/votedFor\s+null/)
   })
 
   it("a bad edit gives one line; a good one replays the run, violates an invariant and can be undone", async () => {

@@ -1,0 +1,23 @@
+/** The sentences that the panel shows above a rule. */
+import { rulesOf } from "../../figure2/rules.ts"
+import { ruleSentences } from "./ruleSentences.ts"
+import type { RuleName } from "./ruleView.ts"
+
+export interface Sentence {
+  /** The id of the rule in Figure 2. */
+  readonly id?: string
+  /** Backticks mark names of the code. */
+  readonly text: string
+}
+
+/** The rule's own sentence, if it has one, and then those of Figure 2. */
+export const sentencesOf = ({ file, name }: RuleName): ReadonlyArray<Sentence> => {
+  const text = ruleSentences[file.replaceAll(/^.*\/|\.ts$/g, "")]?.[name]
+  const figure = file.startsWith("src/raft/") ? rulesOf(name) : []
+  return [...text === undefined ? [] : [{ text }], ...figure.map(({ id, sentence }) => ({ id, text: sentence }))]
+}
+
+/** The sentences that explain one call: those of the rules that fired, or else the rule's own, or else all. */
+export const sentencesFor = (all: ReadonlyArray<Sentence>, fired: ReadonlySet<string>): ReadonlyArray<Sentence> =>
+  [all.filter(({ id }) => id !== undefined && fired.has(id)), all.filter(({ id }) => id === undefined)]
+    .find((some) => some.length > 0) ?? all
