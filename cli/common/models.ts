@@ -27,7 +27,7 @@ export const summary = (violation: Violation): string => {
     case "crash":
       return `${violation.name} throws after ${amount(violation.trace.length - 1, "step")}: ${violation.error}`
     case "dead":
-      return `Dead calls a message dead that isn't: at ${violation.actor}, ${JSON.stringify(violation.message)}`
+      return `Dead prunes a message that still has an effect: at ${violation.actor}, ${JSON.stringify(violation.message)}`
     case "unreached":
       return `never reaches ${violation.name}`
   }

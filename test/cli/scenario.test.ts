@@ -58,5 +58,5 @@ test("--tlc accepts a run of the correct rules, and names the line at which a mu
   if (correct.status === 4) skip(correct.stderr)
   expect(correct).toMatchObject({ status: 0, lines: ["ok  s.txt", "  TLC accepts all steps (2)"] })
   expect(scenario(restart, "--tlc", "--mutant", "E01").lines.at(-1))
-    .toBe("  s.txt:3: TLC: RestartAction of s1 isn't a step of the specification")
+    .toBe("  s.txt:3: TLC: RestartAction of s1 is not a step of the specification")
 })

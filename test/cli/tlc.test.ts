@@ -66,7 +66,7 @@ it("--save keeps what is there: a second model's modules, and a file of somebody
   expect(text).toContain("MCKvRetry")
   expect(await begin("window", "--save", folder).ended).toEqual({
     status: 2,
-    text: expect.stringMatching(/Raft.tla is there already.*\n$/)
+    text: expect.stringMatching(/Raft.tla already exists.*\n$/)
   })
   expect([readFileSync(join(folder, "Raft.tla"), "utf8"), readdirSync(folder).includes("MCWindow.tla")]).toEqual([
     "my own",

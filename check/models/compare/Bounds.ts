@@ -198,7 +198,7 @@ export const withBounds = (spec: ModelSpec, bounds: Readonly<Record<string, numb
   const own: ModelSpec = { ...rest, edges: false }
   const given = Object.entries(bounds).map(([name, to]) => `--${name} ${to}`).join(" ")
   if (Object.values(own.left).reduce((product, n) => product * (n + 1), 1) > mostCombinations) {
-    throw new BoundsRefused({ message: `${given}: together too much may happen in ${spec.name} to be explored` })
+    throw new BoundsRefused({ message: `${given}: these bounds together are too large to explore ${spec.name}` })
   }
   if (successorsOfRoot(own, given) === 0) {
     throw new BoundsRefused({ message: `${given}: within these bounds nothing can happen in ${spec.name}` })

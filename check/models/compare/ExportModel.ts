@@ -56,7 +56,7 @@ export const saveModel = Effect.fnUntraced(function*(spec: ModelSpec, dir: strin
   for (const { path, text } of texts) {
     if ((yield* files.exists(path)) && (yield* files.readFileString(path)) !== text) {
       return yield* new ConflictingFile({
-        message: `${path} is there already, and is another: take another folder, or remove it`
+        message: `${path} already exists with different content: choose another directory, or remove the file`
       })
     }
   }

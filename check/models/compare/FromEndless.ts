@@ -12,7 +12,7 @@ export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: E
   if (chaotic.missing !== undefined) return chaotic
   const cluster = runScenario(chaotic.text, name).cluster!
   const lines = [
-    "# It becomes calm: what was under way is lost, from now on everything arrives, and no timer runs out before."
+    "# The network becomes stable: messages in flight are lost, and each later one arrives before any timer fires."
   ]
   const end = (): void => void lines.push("----", "")
   for (const server of gone) {
@@ -21,7 +21,7 @@ export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: E
   }
   if (gone.length > 0) end()
   for (const [n, step] of [...stem, ...loop].entries()) {
-    if (n === stem.length) lines.push("# From here on, again and again:")
+    if (n === stem.length) lines.push("# The following steps repeat forever:")
     const event = eventOf(cluster, step)
     lines.push(commandOf(cluster, event))
     cluster.execute(event)
@@ -31,8 +31,8 @@ export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: E
   const first = chaotic.story.steps.length + stem.length + 1
   const last = first + loop.length - 1
   const title = loop.length === 0
-    ? `violates ${name}: then nothing happens any more`
-    : `violates ${name}: steps ${first} to ${last} for ever`
+    ? `violates ${name}: no further step is possible`
+    : `violates ${name}: steps ${first} to ${last} repeat forever`
   return {
     text: runScenario(`${chaotic.text.trimEnd()}\n\n${lines.join("\n").trimEnd()}\n`, name).text,
     story: { ...chaotic.story, title, steps: [...chaotic.story.steps, ...stem, ...loop] }

@@ -27,7 +27,7 @@ export const toldText = ({ missing, story, text }: Told): string => {
 const refuted = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, property: string): string | undefined => {
   const { missing, text } = fromBehaviour(spec, worlds, `violates ${property}`)
   if (missing !== undefined) return `step ${missing.step}: ${missing.reason}`
-  return text.includes(`\nviolates ${property}: `) ? undefined : "replayed, it doesn't violate it"
+  return text.includes(`\nviolates ${property}: `) ? undefined : "its replay does not violate the property"
 }
 
 export const raftLayer = (spec: RaftSpec): Layer<Server, Message, Ghost> => {

@@ -29,7 +29,7 @@ export const refuted = <A, M, G>(
 ): string | undefined => {
   const steps = worlds.slice(1).map((world, n) => stepBetween(model, worlds[n]!, world))
   const missing = steps.indexOf(undefined)
-  if (missing >= 0) return `step ${missing + 1} isn't one of the code`
+  if (missing >= 0) return `step ${missing + 1} is not a step of the code`
   const predicate = model.properties.find(({ name }) => name === property)
   const last = worlds.at(-1)!
   const holds = predicate?.reads === "step"

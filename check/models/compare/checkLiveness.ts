@@ -62,23 +62,23 @@ export const endlessOf = async (
     started: plain(variables["started"]!) as unknown as ReadonlyArray<ServerId>
   }))
   const begins = worlds.findIndex((each) => each.calm)
-  if (begins < 0) return "the calm never begins"
+  if (begins < 0) return "the network never becomes stable"
   const numbers = worlds.slice(begins).map(({ started, world }) =>
     calm.find({ up: world.actors, messages: world.messages, requests: world.left["requests"]!, started })
   )
   const path = [...numbers, ...(loop === undefined ? [] : [numbers[loop - begins]])]
   const edges: Array<number> = []
   for (const [n, number] of path.entries()) {
-    if (number === undefined) return `state ${begins + n + 1} is none of the TypeScript`
+    if (number === undefined) return `state ${begins + n + 1} is not a state of the TypeScript`
     const before = path[n - 1]
     if (before === undefined || before === number) continue
     const edge = calm.edge(before, number)
-    if (edge === undefined) return `the step to state ${begins + n + 1} is none of the TypeScript`
+    if (edge === undefined) return `the step to state ${begins + n + 1} is not a step of the TypeScript`
     edges.push(edge)
   }
   const repeated = loop === undefined ? [] : path.slice(loop - begins)
   if (name !== withinHorizon && !repeated.some((number) => calm.missing(name)(number!))) {
-    return `${name} is not missed by what repeats`
+    return `${name} holds throughout the cycle`
   }
   const stem = edges.length - Math.max(repeated.length - 1, 0)
   const still = repeated.length === 2 && repeated[0] === repeated[1]

@@ -123,6 +123,6 @@ export const endlessFrom = (
 /** What is wrong in the code alone, a line each. */
 export const livenessViolations = ({ complete, missed, violations }: LivenessResult): ReadonlyArray<string> => [
   ...violations.map(({ name }) => `violates ${name}`),
-  ...(complete && missed.length === 0 ? ["there was nothing to wait for"] : []),
+  ...(complete && missed.length === 0 ? ["vacuous: every goal holds from the start"] : []),
   ...(complete ? [] : ["incomplete"])
 ]

@@ -127,7 +127,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
     `# ${title}`,
     `# Model ${spec.name}: ${spec.about}.`,
     ...setupOf(spec),
-    ...spec.root.map((command) => command === "lose" ? "# What was sent so far never arrives." : command),
+    ...spec.root.map((command) => command === "lose" ? "# All messages sent so far are lost." : command),
     "----"
   ]
   const steps: Array<LocalStep<Server, Message>> = []
@@ -135,7 +135,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
   // Dead messages may have been dropped from the root, or not yet.
   const root = [model.root, settled(model, model.root)].find((w) => worlds[0] && textOf(w) === textOf(worlds[0]))
   if (root === undefined) {
-    missing = { step: 0, reason: "the first world isn't the root of the model" }
+    missing = { step: 0, reason: "the first state is not the initial state of the model" }
   } else {
     let world = root
     for (const wanted of worlds.slice(1)) {
@@ -162,7 +162,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
       world = found.world
     }
   }
-  if (missing !== undefined) lines.push("", `# Step ${missing.step} isn't one of the core: ${missing.reason}`)
+  if (missing !== undefined) lines.push("", `# Step ${missing.step} is not a step of the Raft core: ${missing.reason}`)
   return {
     text: runScenario(`${lines.join("\n")}\n`, title).text,
     story: { title, servers: model.root.actors, steps },

@@ -188,7 +188,7 @@ export const replayInTlc = Effect.fnUntraced(function*(
         const done = reached.get(n + 1) ?? 0
         const step = course.steps[done]
         if (step === undefined) return
-        const reason = `${step.label} of ${step.after.id} isn't a step of the specification`
+        const reason = `${step.label} of ${step.after.id} is not a step of the specification`
         stuck.push({ course: position, step: done + 1, reason })
       })
       return

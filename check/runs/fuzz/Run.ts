@@ -290,13 +290,13 @@ export class Run {
     const inFull = violatedNow(this.cluster)
     const property = inFull[0] ?? history ?? state!
     if (state === undefined || inFull.includes(state)) this.#violate(property)
-    else this.#violate(property, `${state} was noticed incrementally, though its definition holds`)
+    else this.#violate(property, `${state} failed its incremental check, although its definition holds`)
   }
 
   #checkInFull(): void {
     const [violated] = violatedNow(this.cluster)
     if (violated !== undefined) {
-      this.#violate(violated, "not noticed by its incremental check")
+      this.#violate(violated, "not detected by its incremental check")
       return
     }
     for (const [id, { state }] of this.#machines) {

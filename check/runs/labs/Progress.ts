@@ -180,5 +180,5 @@ export const distribution = ({ times }: Progress): ReadonlyArray<string> =>
   measures.map((measure) => {
     const at = (percent: number) => percentile(times[measure], percent).toFixed(1)
     const { always, most } = bounds[measure]
-    return `${measureNames[measure]} median ${at(50)}, 9 of 10 within ${at(90)} (${most}), all within ${at(100)} (${always})`
+    return `${measureNames[measure]} median ${at(50)}, p90 ${at(90)} (limit ${most}), max ${at(100)} (limit ${always})`
   })

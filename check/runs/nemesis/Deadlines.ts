@@ -36,7 +36,7 @@ export class Deadlines {
       ([keepsTime]) => {
         const line = `${late} within ${within / 1000} s`
         if (keepsTime) this.missed.push(line)
-        else this.undecided.push(`${line}, but the machine was too busy to say whose fault that is`)
+        else this.undecided.push(`${line}, but the machine was overloaded, so the cause is unknown`)
         return undefined
       }
     )

@@ -138,7 +138,7 @@ const loss = (
       const reason = refusals.flatMap((pattern) => pattern.exec(text)?.[1] ?? [])[0]
       return {
         bit: reason !== undefined,
-        evidence: reason === undefined ? `nobody has refused ${id}` : `refused: ${reason.replaceAll(/\\?"/g, "")}`
+        evidence: reason === undefined ? `no server refused ${id}` : `refused: ${reason.replaceAll(/\\?"/g, "")}`
       }
     }
     let by: ServerId | undefined

@@ -64,7 +64,7 @@ export interface FaultLoopResult {
 const recoveryLimit = 180_000
 /** Milliseconds for the last read of a key, and what it is when there is none. */
 const readLimit = 120_000
-const unread = "a key can't be read any more"
+const unread = "a key is no longer readable"
 /** Milliseconds that a fault may take to be felt, and a run beyond its time to have felt enough of them. */
 const biteLimit = 30_000
 const overtimeLimit = 300_000
@@ -85,7 +85,11 @@ export const play = Effect.fnUntraced(
     const becomesWell = Effect.fnUntraced(function*(since: number) {
       const isServed = () => clients.during(since, scene.now()).answered > 0
       const well = watch.comes(() => ended().length > 0 || (watch.isWell && isServed()))
-      const isWell = yield* deadlines.meets(well, recoveryLimit, `at ${(now() / 1000).toFixed(1)} s: not well again`)
+      const isWell = yield* deadlines.meets(
+        well,
+        recoveryLimit,
+        `at ${(now() / 1000).toFixed(1)} s: the cluster has not recovered`
+      )
       wrong.push(...ended())
       return ended().length === 0 && isWell === true
     })
@@ -93,7 +97,7 @@ export const play = Effect.fnUntraced(
     for (const server of servers.values()) server.start()
     yield* Effect.forkScoped(watch.look)
     const struck: Array<InjectedFault> = []
-    onProgress("nemesis: the cluster starts")
+    onProgress("nemesis: starting the cluster")
     yield* watch.until(() => watch.isWell || ended().length > 0, recoveryLimit)
     const first = now()
     const working = yield* Effect.forkScoped(clients.work)
@@ -153,7 +157,7 @@ export const play = Effect.fnUntraced(
     const duration = now() - first
     yield* Effect.promise(() => Promise.all([...servers.values()].map((server) => server.kill())))
 
-    onProgress("nemesis: is it linearizable?")
+    onProgress("nemesis: checking the history")
     fs.writeFileSync(join(folder, "history.jsonl"), clients.history.map((x) => `${JSON.stringify(x)}\n`).join(""))
     const history = History.of(clients.history)
     return {

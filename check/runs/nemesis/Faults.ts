@@ -91,7 +91,7 @@ export const all = (...bites: ReadonlyArray<Bite>): Bite => ({
 export const deposed = ({ watch }: Scene, term: Term): Bite =>
   watch.term > term
     ? { bit: true, evidence: `${watch.leaders.get(watch.term)} leads term ${watch.term} after ${term}` }
-    : { bit: false, evidence: `term ${term} went on` }
+    : { bit: false, evidence: `term ${term} continued` }
 
 // Processes.
 
@@ -127,7 +127,7 @@ const kill = (name: string, choose: (scene: Scene) => ReadonlyArray<ServerId>): 
 /** Without a majority nothing may be answered; if nobody asked for anything, that says nothing. */
 const silence = ({ clients }: Scene, from: number, to: number): Bite => {
   const { answered, inVain } = clients.during(from, to)
-  const evidence = `${inVain} operations in vain${answered > 0 ? `, but ${answered} were answered without a majority` : ""}`
+  const evidence = `${inVain} operations without a result${answered > 0 ? `, but ${answered} were answered without a majority` : ""}`
   return { bit: answered === 0 && inVain > 0, evidence }
 }
 
@@ -225,7 +225,7 @@ export const faults: ReadonlyArray<Fault> = [
     const [left, right] = [others.slice(0, half), others.slice(half)]
     const { which } = apart([left, right])
     return {
-      label: `${left.join(" ")} | ${right.join(" ")}, ${bridge} hears both`,
+      label: `${left.join(" ")} | ${right.join(" ")}, ${bridge} reaches both`,
       which: (way) => way.from !== bridge && way.to !== bridge && which(way)
     }
   }),

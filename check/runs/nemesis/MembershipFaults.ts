@@ -44,7 +44,7 @@ export class Members {
   /** Takes this one's vote, or gives it back, wherever it is a member; whether it is so in the end. */
   vote(id: ServerId, has: boolean): Effect.Effect<boolean> {
     return this.#ask(
-      `${id} hasn't ${has ? "got" : "lost"} its vote`,
+      `${id} has not ${has ? "gained" : "lost"} its vote`,
       ({ changing, configuration: { learners, voters } }) => {
         if (changing) return "wait"
         const [own] = voters as [ReadonlyArray<ServerId>]

@@ -47,10 +47,10 @@ export const missing = (
     ...struck.filter(({ name }) => !felt.has(name)).map(({ evidence, label, name }) =>
       `${name} ${label} had no observable effect: ${evidence}`
     ),
-    ...isLong ? unstruck.map(({ name }) => `${name} never struck`) : [],
+    ...isLong ? unstruck.map(({ name }) => `${name} was never injected`) : [],
     ...felt.size === 0 ? ["no fault had an observable effect"] : [],
     ...underLoad === 0 ? ["no migration was under load"] : [],
-    ...refused === 0 ? ["no write came too late for its lock"] : [],
+    ...refused === 0 ? ["no write arrived after its lock was lost"] : [],
     ...unknown < fewest ? [`${unknown.toFixed(1)} % of the outcomes are unknown, not ${fewest}`] : []
   ]
 }

@@ -55,7 +55,7 @@ export class ServerProcess {
     this.#gone = new Promise((resolve) => {
       const gone = (how: string) => {
         this.condition = "down"
-        if (!this.#isKilled) this.ended = `${this.id} ended by itself (${how}): ${lastLine(this.#log)}`
+        if (!this.#isKilled) this.ended = `${this.id} exited unexpectedly (${how}): ${lastLine(this.#log)}`
         resolve()
       }
       child.once("exit", (code, signal) => gone(signal ?? `exit code ${code}`))

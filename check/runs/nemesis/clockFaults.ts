@@ -22,7 +22,7 @@ const felt = (
   before: Reading | undefined,
   last: Reading | undefined
 ): Bite => {
-  if (before === undefined || last === undefined) return { bit: false, evidence: `${id} doesn't tell the time` }
+  if (before === undefined || last === undefined) return { bit: false, evidence: `${id} does not report its time` }
   const went = last.clock - before.clock
   const [least, most] = [last.from - before.to, last.to - before.from]
   const between = (time: number) => (time + speed * time + ahead) / 2
@@ -30,7 +30,7 @@ const felt = (
   const seconds = (ms: number) => (ms / 1000).toFixed(2)
   return {
     bit: isAhead ? went > between(most) : least > 0 && went < between(least),
-    evidence: `${id}'s clock went ${seconds(went)} s in ${seconds((least + most) / 2)} s`
+    evidence: `${id}'s clock advanced ${seconds(went)} s in ${seconds((least + most) / 2)} s`
   }
 }
 

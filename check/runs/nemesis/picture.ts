@@ -41,20 +41,20 @@ const courseOf = ({ duration, history, servers, sharing, sightings, started, str
     look: kind,
     facts: [
       [bit ? "effect" : "NO EFFECT", evidence],
-      ["well again", recovered === null ? "never" : `${((recovered - to) / 1000).toFixed(1)} s later`]
+      ["recovered", recovered === null ? "never" : `${((recovered - to) / 1000).toFixed(1)} s later`]
     ]
   }))
   return {
     kind: "course",
     name: "the run",
-    reason: "Faults, what each server did, and what the clients got.",
+    reason: "Injected faults, the role of each server, and the clients' throughput and latency.",
     duration: end,
     lanes: [
-      { name: "faults", hint: "what befell the cluster" },
-      ...servers.map((name) => ({ name, hint: `${name}: its role and term, as it said` })),
+      { name: "faults", hint: "injected faults" },
+      ...servers.map((name) => ({ name, hint: `${name}: reported role and term` })),
       ...shards.map((shard) => ({ name: `shard ${shard}`, hint: `which group served shard ${shard}` })),
-      { name: "answered", hint: "operations answered in a second" },
-      { name: "median", hint: "milliseconds from call to answer" }
+      { name: "answered", hint: "completed operations per second" },
+      { name: "median", hint: "median latency in milliseconds" }
     ],
     bars: [
       ...faults,

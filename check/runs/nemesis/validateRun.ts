@@ -41,7 +41,7 @@ export const validateRun = Effect.fnUntraced(function*({ traces }: NemesisRun, o
   })
   const verdict = verdicts.find(({ status }) => status === "rejected") ?? { status: "accepted", lines }
   const text = verdict.status === "accepted"
-    ? `${grouped(lines)} steps ${all.length === 1 ? "" : `of ${all.length} logs `}are the specification's, ${grouped(distinctSteps)} different ones; `
+    ? `${grouped(lines)} steps ${all.length === 1 ? "" : `of ${all.length} logs `}match the specification, ${grouped(distinctSteps)} distinct; `
       + `${grouped(lost)} were undone by crashes`
     : `REJECTED: ${verdict.message}`
   return { verdict, steps: count, text } satisfies Validated

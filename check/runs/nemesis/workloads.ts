@@ -98,7 +98,7 @@ const bank = (random: Random): Workload => {
     wrong: (values) => {
       if (values.size < accounts.length) return undefined
       const sum = accounts.reduce((sum, account) => sum + amountIn(values.get(account)!), 0)
-      return sum === total ? undefined : `all accounts together had ${sum}, not ${total}`
+      return sum === total ? undefined : `the accounts sum to ${sum}, not ${total}`
     }
   }
 }

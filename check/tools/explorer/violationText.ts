@@ -22,7 +22,7 @@ export const violationText = <A, M, G>(violation: Violation<A, M, G>): string =>
     case "unreached":
       return `${violation.name} is never reached`
     case "dead":
-      return `a message is called dead and isn't: ${JSON.stringify(violation.message)}`
+      return `a message was pruned as dead, but still has an effect: ${JSON.stringify(violation.message)}`
     default: {
       const { error, name, trace } = { error: "", ...violation }
       const wrong = violation.kind === "crash" ? `throws ${error}` : "is violated"

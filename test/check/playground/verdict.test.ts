@@ -65,7 +65,7 @@ describe("the page and `lockstep explore` agree", () => {
     const reply = "return { server: s0, sends: [], resetElectionTimer: false }"
     const guard = `s0.role !== "candidate" || !m.voteGranted)`
     const change = edit("raft/Election", `${guard} return undefined`, `${guard} ${reply}`)
-    expect(command(change, "first-two")).toEqual({ status: 1, text: expect.stringContaining("Dead calls a message") })
+    expect(command(change, "first-two")).toEqual({ status: 1, text: expect.stringContaining("Dead prunes a message") })
     expect(await searched(["first-two"], change))
       .toMatchObject({ verdict: "failed", explorations: [{ status: "wrongly ignored" }] })
   })

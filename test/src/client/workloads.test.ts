@@ -87,7 +87,7 @@ describe.each(["append", "bank"] as const)("%s", (name) => {
     const { complaints, judged } = run(name, withoutLocks)
     expect([judged.verdict, judged.anomalies.length > 0]).toEqual(["illegal", true])
     if (name === "bank")
-      expect(complaints[0]).toMatch(/^line \d+ of the transactions: all accounts together had \d+, not 600$/)
+      expect(complaints[0]).toMatch(/^line \d+ of the transactions: the accounts sum to \d+, not 600$/)
   })
 })
 

@@ -135,17 +135,17 @@ export class Clients {
           if (Exit.isSuccess(exit) && swap !== undefined && exit.value === false) {
             world.happens("swapsRefused")
             this.history[at] = { ...this.history[at]!, applied: false }
-            world.tell(name, "hears that it was refused")
+            world.tell(name, "learns that the command was refused")
           } else if (Exit.isSuccess(exit)) {
             world.happens("answered")
-            if (swap?.until?.[0]?.[1] === never) world.violate("SwapsWaitForEnds", `${name} is told that ${key} ended at ${never}`)
+            if (swap?.until?.[0]?.[1] === never) world.violate("SwapsWaitForEnds", `${name} is told that ${key} expired at ${never}`)
             if (swap?.until !== undefined) world.happens("doneAsKeysEnd")
             this.history[at] = { ...this.history[at]!, return: this.#clock(), output: swap !== undefined && op === "put" ? null : exit.value }
             world.tell(name, `hears ${JSON.stringify(exit.value)}`)
           } else if (error instanceof Unavailable) {
             world.happens("unavailable")
             this.history[at] = { ...this.history[at]!, applied: false }
-            world.tell(name, "hears that it wasn't done")
+            world.tell(name, "learns that the command was not executed")
           } else if (
             error instanceof OutcomeUnknown || error instanceof SessionExpired
             || exit.cause.reasons.every((reason) => reason._tag === "Interrupt")

@@ -82,7 +82,7 @@ export const loseDisk = Effect.fnUntraced(function*(world: Identified, id: Serve
   if (group !== undefined) world.happens("disks.ofOneGroup")
   world.tell(
     id,
-    `comes back with another disk: ${fault.type}${group === undefined ? "" : `, only of group ${group.name}`}`
+    `restarts with another disk: ${fault.type}${group === undefined ? "" : `, only of group ${group.name}`}`
   )
   yield* Effect.sleep(fault.lasts)
   world.start(id)

@@ -183,5 +183,5 @@ const divide = (world: Machines<Serving>, { kind, leaderFirst, order: places, ou
     }
   }
   const way = kind === "oneWay" ? (outward ? ", outward" : ", inward") : ""
-  world.tell("all", `are divided: ${kind}${way}, about ${about.join(" ")}`)
+  world.tell("all", `are partitioned: ${kind}${way}, around ${about.join(" ")}`)
 }

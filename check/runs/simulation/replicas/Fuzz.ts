@@ -135,7 +135,7 @@ const planText = ({ clients, duration, faults, network, seed, servers, settings,
     `settings ${JSON.stringify({ ...settings, maxRaftStateBytes, sessionTimeout })}`,
     `network: delays ${delay.join(" to ")} ms, ${slowPercent} % up to ${slowest} ms, ${lossPercent} % lost, `
     + `${repeatPercent} % repeated`,
-    `departures from the usual course: ${tape.length === 0 ? "none" : tape.join(" ")}`,
+    `departures from the usual schedule: ${tape.length === 0 ? "none" : tape.join(" ")}`,
     ...faults.length === 0 ? ["no faults"] : faults.map(({ at, lasts, type, ...how }) =>
       `fault at ${at.toFixed(3)} for ${lasts.toFixed(3)} ms: ${type} ${JSON.stringify(how)}`
     )

@@ -135,7 +135,7 @@ export class IdentityHandshakes<Program extends Serving> {
   /** It has another id from now on. */
   startsAnew(machine: ServerId, id: ServerId): Effect.Effect<never> {
     const world = this.#world
-    world.tell(machine, `starts anew as ${id}`)
+    world.tell(machine, `starts empty as ${id}`)
     return Effect.andThen(
       Effect.forkDetach(Effect.andThen(world.stop(machine), Effect.sync(() => world.start(machine)))),
       Effect.never
@@ -209,7 +209,7 @@ export class IdentityHandshakes<Program extends Serving> {
     if (refused.has(reason)) return
     if (refused.size === 0 && /lacks what|another folder/.test(reason)) this.#world.happens("disksRefused")
     refused.add(reason)
-    this.#world.tell(machine, `isn't let in: ${reason}`)
+    this.#world.tell(machine, `is refused: ${reason}`)
   }
 }
 

@@ -178,7 +178,7 @@ export abstract class Machines<Program extends Serving> {
     if (ending.type === "done" && Exit.isFailure(ending.exit)) {
       this.violate("Exception", Cause.pretty(ending.exit.cause).split("\n", 3).join(" "))
     } else if (ending.type === "stuck" || ending.type === "unfinished") {
-      this.violate("StoryEnds", `the story is ${ending.type} at ${this.simulator.now} ms`)
+      this.violate("StoryEnds", `the run is ${ending.type} at ${this.simulator.now} ms`)
     } else this.finish()
     return this.violation
   }
@@ -270,7 +270,7 @@ export abstract class Machines<Program extends Serving> {
       this.#count("stoppedByDisk")
       this.tell(id, `ends: ${String(why)}`)
       this.crash(id, "kill")
-    } else this.violate("Exception", `${id} ends: ${why instanceof Error ? why.stack ?? why.message : String(why)}`)
+    } else this.violate("Exception", `${id} exits: ${why instanceof Error ? why.stack ?? why.message : String(why)}`)
   }
 
   /** Its life ends here, in the middle of whatever it does; nothing of it reaches anybody any more. */
@@ -328,7 +328,7 @@ export abstract class Machines<Program extends Serving> {
   pause(id: ServerId): void {
     if (!this.isUp(id)) return
     this.#count("pauses")
-    this.tell(id, "stands still")
+    this.tell(id, "is paused")
     this.#hosts.get(id)!.pause()
   }
 

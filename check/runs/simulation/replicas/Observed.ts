@@ -164,7 +164,7 @@ export abstract class Observed implements Known {
     for (const { message, number, position } of parcels) {
       const first = firstSent[number]
       if (first === undefined || this.sent[first + position - 1] !== message) {
-        this.violate("PromisesAreDurable", `${id} sends ${message.type} of its step ${number}, which isn't durable`)
+        this.violate("PromisesAreDurable", `${id} sends ${message.type} of its step ${number}, which is not durable`)
       }
     }
   }

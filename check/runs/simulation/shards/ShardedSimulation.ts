@@ -244,7 +244,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     if (isSame) return
     const { config } = this
     if (after.config.num > config.num)
-      return this.violate("HasOnlyItsOwn", `group ${g} takes configuration ${after.config.num}, which isn't decided`)
+      return this.violate("HasOnlyItsOwn", `group ${g} takes configuration ${after.config.num}, which is not committed`)
     const worldWith = (state: GroupState): ShardedWorld => ({
       configs: this.#configs,
       groups: [...this.groups].map(([h, { state: other }]) => h === g ? state : other),
@@ -268,10 +268,10 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     if (config !== before.config) tell(`is in configuration ${config.num}: ${config.holder.join(" ")}`)
     for (const s of Table.keys(after.shards)) if (Table.get(before.shards, s) === undefined) tell(`has shard ${s}`)
     for (const { dest, num, shard } of after.leaving)
-      if (!has(before, shard, num)) tell(`hands on shard ${shard} of ${num} to ${dest}`)
+      if (!has(before, shard, num)) tell(`migrates shard ${shard} of configuration ${num} to ${dest}`)
     for (const { num, shard } of before.leaving) {
       if (has(after, shard, num)) continue
-      tell(`forgets shard ${shard} of ${num}`)
+      tell(`deletes shard ${shard} of configuration ${num}`)
       this.happens("shardsMoved")
     }
   }

@@ -107,6 +107,6 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
   }
   const missed = profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
   if (missed.length === 0) return result(undecided())
-  const detail = `never met: ${missed.join(", ")}`
+  const detail = `never reached: ${missed.join(", ")}`
   return result({ property: "Richness", detail, seed, isReproducible: true, story: "" })
 }

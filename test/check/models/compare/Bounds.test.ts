@@ -49,7 +49,7 @@ describe("Own bounds", () => {
     refused(
       "election",
       { requests: 1000, heartbeats: 1000, restarts: 1000, snapshots: 1000 },
-      /together too much may happen/
+      /these bounds together are too large/
     )
   })
 

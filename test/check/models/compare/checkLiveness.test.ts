@@ -35,8 +35,8 @@ it("an endless behaviour is told as a scenario, and what repeats is marked", () 
   const spec = models.find(({ name }) => name === "one-server")!
   const { root } = raftModel(spec)
   const { story, text } = fromEndless(spec, { name: "Nothing", chaos: [root], gone: [], stem: [], loop: [] })
-  expect(story.title).toBe("violates Nothing: then nothing happens any more")
-  expect(text).toContain("# It becomes calm: ")
+  expect(story.title).toBe("violates Nothing: no further step is possible")
+  expect(text).toContain("# The network becomes stable: ")
 })
 
 it("an exploration that is stopped says so, and gives no verdict", async () => {

@@ -77,7 +77,7 @@ test("A behaviour from a prepared world begins with the commands that lead there
   const { missing, text } = fromBehaviour(spec, worlds, "a walk")
   expect(missing).toBeUndefined()
   expect(text).toContain(
-    "batch-bytes 100\nin-flight 8\nuncommitted-bytes 100\napply-alone\nelect s1 by s2\n# What was sent so far never arrives.\nheartbeat s1\n----\ns1 L t1 c0 a0 [t1]\n"
+    "batch-bytes 100\nin-flight 8\nuncommitted-bytes 100\napply-alone\nelect s1 by s2\n# All messages sent so far are lost.\nheartbeat s1\n----\ns1 L t1 c0 a0 [t1]\n"
   )
   expect([...runScenario(text, "walk.txt").cluster!.servers.values()]).toEqual(worlds.at(-1)!.actors)
 })
@@ -93,7 +93,7 @@ describe("A step that the core doesn't have is named", () => {
     const { missing, text } = fromBehaviour(spec, [...worlds.slice(0, -1), wrong], "wrong")
     expect(missing?.step).toBe(3)
     expect(missing?.reason).toMatch(/^becomes .*s2 . t. c7 .*: no step of the core does that$/)
-    expect(text).toMatch(/# Step 3 isn't one of the core: .*\n$/)
+    expect(text).toMatch(/# Step 3 is not a step of the Raft core: .*\n$/)
   })
 
   test("and the story goes on behind it", () => {

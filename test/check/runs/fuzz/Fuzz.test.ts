@@ -174,7 +174,7 @@ describe("the incremental checks", () => {
       const { events, violation } = runSchedule(schedule, parts)
       return { events, violation }
     })
-    const violation = { property: "WellFormed", detail: "not noticed by its incremental check" }
+    const violation = { property: "WellFormed", detail: "not detected by its incremental check" }
     expect(found).toContainEqual({ events: 100, violation })
   })
 })

@@ -129,7 +129,7 @@ describe("A scenario with clients", () => {
     const seen = await claim(function*() {
       yield* Effect.never
     })
-    expect(seen).toMatch(/^StoryEnds: the story is unfinished at /)
+    expect(seen).toMatch(/^StoryEnds: the run is unfinished at /)
   })
 })
 

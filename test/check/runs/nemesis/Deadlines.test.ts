@@ -35,7 +35,7 @@ describe("what must come within three minutes", () => {
       return { found: yield* Fiber.join(waiting), missed: deadlines.missed, undecided: deadlines.undecided }
     }).pipe(Effect.provide(TestClock.layer()), Effect.runPromise)
   }
-  const late = ["no leader within 180 s, but the machine was too busy to say whose fault that is"]
+  const late = ["no leader within 180 s, but the machine was overloaded, so the cause is unknown"]
 
   test.each<
     readonly [
@@ -124,7 +124,7 @@ test.each([true, false])(
       Effect.scoped(play(scene, { faults: [freeze], folder, seconds: 5, seed: 1, onProgress: () => {} }))
     )
     const { gaps, violations } = reportOf(run, "", [freeze], 5)
-    const line = /^at [\d.]+ s: not well again within 0.01 s/
+    const line = /^at [\d.]+ s: the cluster has not recovered within 0.01 s/
     expect([violations.filter((one) => line.test(one)).length, gaps.filter((one) => line.test(one)).length]).toEqual(
       isInTime ? [1, 0] : [0, 1]
     )

@@ -43,7 +43,7 @@ describe.skipIf(findFaketime() === undefined)("clocks (needs faketime)", () => {
     const { stale, struck } = await runWith("slow-clock", "fast-clocks")
     for (const name of ["slow-clock", "fast-clocks"]) {
       const { evidence } = struck.find((one) => one.name === name && one.bit)!
-      expect(evidence).toMatch(/^s[123]'s clock went [\d.]+ s in [\d.]+ s/)
+      expect(evidence).toMatch(/^s[123]'s clock advanced [\d.]+ s in [\d.]+ s/)
     }
     expect(stale.length).toBeGreaterThan(0)
   })

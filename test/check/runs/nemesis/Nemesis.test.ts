@@ -103,7 +103,7 @@ describe("a leader that is killed while its clients write, and another that is c
     expect(report({}, rejected).violations).toEqual(["t:7: no such step"])
     const unreadable = Result.fail(new Error("s1.ndjson:3: not JSON"))
     expect(report({ traces: [unreadable] }).violations).toEqual(["the servers' traces: s1.ndjson:3: not JSON"])
-    expect(report({ wrong: ["s2 ended by itself"] }).violations).toEqual(["s2 ended by itself"])
+    expect(report({ wrong: ["s2 exited unexpectedly"] }).violations).toEqual(["s2 exited unexpectedly"])
   })
 
   test("a fault that nobody felt, too few meetings and too few unknown outcomes are gaps", () => {
@@ -114,7 +114,7 @@ describe("a leader that is killed while its clients write, and another that is c
     const { gaps } = report({ history: History.of(apart) })
     expect(gaps).toContain("the median operation overlapped 0 others, not 3")
     expect(gaps).toContain("0.0 % of the outcomes are unknown, not 2")
-    expect(reportOf(run, validated, named("kill-leader", "stop-one"), 60).gaps).toContain("stop-one never struck")
+    expect(reportOf(run, validated, named("kill-leader", "stop-one"), 60).gaps).toContain("stop-one was never injected")
   })
 })
 

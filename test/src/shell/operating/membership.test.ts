@@ -42,7 +42,7 @@ test("three servers become six, and then the three others: every write is there,
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
   expect(gone.map(({ ended }) => ended)).toEqual(
     ["s1", "s2", "s3"].map((id) =>
-      `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`
+      `${id} exited unexpectedly (exit code 5): ${id} was removed: the cluster goes on without it`
     )
   )
 

@@ -101,7 +101,7 @@ test("both groups and the controller go on to three other servers, while clients
   const gone = cluster.processes.slice(0, 3)
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
   expect(gone.map(({ ended }) => ended)).toEqual(
-    all.map((id) => `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`)
+    all.map((id) => `${id} exited unexpectedly (exit code 5): ${id} was removed: the cluster goes on without it`)
   )
 
   // The client was told of the first three only.

@@ -80,11 +80,11 @@ describe("A mistake that is planted", () => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-runtime-"))
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it("is found, comes down to one fault in the usual course, and is found again there", () => {
+  it("is found, comes down to one fault in the usual schedule, and is found again there", () => {
     // A restart finds its snapshot, and forgets it.
     const found = fuzzMutant(join(folder, "1"), "X13")
     expect(found.property).toBe("RestartKeeps")
-    expect(found.story).toContain("departures from the usual course: none")
+    expect(found.story).toContain("departures from the usual schedule: none")
     expect(found.story.match(/^fault at /gm)).toHaveLength(1)
     const again = fuzzMutant(join(folder, "2"), "X13", "--path", found.path!)
     expect(again).toEqual(found)
