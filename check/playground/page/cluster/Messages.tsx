@@ -34,7 +34,7 @@ const Summary = ({ m, position, prefix }: { m: RaftMoment; position: number; pre
       <span>
         {prefix} <b>{message.source} → {message.dest}</b> <u>{name}</u>
       </span>{" "}
-      <span class="muted">term {message.term}, {detail}</span>
+      <span class="muted">term {message.term}, {detail.replaceAll(/ (?=\d)/g, "\u00a0")}</span>
     </button>
   )
 }
@@ -91,11 +91,7 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
         <CommandButton command="drop all" about="The network loses them all" whyNot={none}>Drop all</CommandButton>
       </header>
       {count === 0
-        ? (
-          <p class="cluster-empty">
-            No messages are in flight.<br />Press Run, or choose an action below.
-          </p>
-        )
+        ? <p class="cluster-empty">No messages are in flight.</p>
         : (
           <ul>
             {flights.map((flight, n) => <Row key={n} m={m} flight={flight} />)}

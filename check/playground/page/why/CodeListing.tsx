@@ -102,6 +102,8 @@ export const CodeListing = ({ explained, label, listing, onKeyDown, onUnfold }: 
       const piece = { start: cuts[n]!, end: cut }
       const fold = folds.find((fold) => overlaps(fold, piece))
       if (fold !== undefined) {
+        // The code after a fold of several lines keeps its indentation.
+        if (fold.start < line.start && n === 0) return /^ */.exec(text.slice(line.start, line.end))![0]
         return fold.start === piece.start && (
           <button class="why-fold" title={`Unfold: this run does not use ${fold.extension}`} onClick={unfold}>
             ⋯ {fold.extension}

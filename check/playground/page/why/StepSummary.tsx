@@ -30,7 +30,7 @@ export const StepSummary = (): JSX.Element => {
         {event?.ignored !== undefined && <li>{event.ignored}</li>}
         {changes.map(({ after, before, field }) => (
           <li>
-            {field} {before !== undefined && <span class="muted">{before} →</span>}
+            {field} {before !== undefined && <span class="muted">{`${before} → `}</span>}
             <b>{after}</b>
           </li>
         ))}
