@@ -6,6 +6,8 @@ export DPRINT_CACHE_DIR := justfile_directory() / ".cache/dprint"
 
 set positional-arguments
 
+lockstep := quote(justfile_directory() / "bin/lockstep")
+
 # The formatter skips the files that the linter skips.
 older := "--excludes $(grep -v '^#' .oxlintignore)"
 
@@ -34,15 +36,15 @@ test *ARGS: setup
 format: setup
     @dprint fmt {{ older }}
 
-# Any command: `just lockstep explore election`.
-[no-exit-message]
+# Any command, in the caller's directory: `just lockstep explore election`.
+[no-cd, no-exit-message]
 lockstep *ARGS: setup
-    @node cli/main.ts "$@"
+    @{{ lockstep }} "$@"
 
 # The playground in your browser: see Raft, steer it and break it.
-[no-exit-message]
+[no-cd, no-exit-message]
 playground *ARGS: setup
-    @node cli/main.ts playground "$@"
+    @{{ lockstep }} playground "$@"
 
 # Three servers on this machine; the leader is killed while a client writes.
 demo: setup

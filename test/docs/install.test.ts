@@ -1,0 +1,27 @@
+// Goal: a clone's `lockstep` works in any directory, as docs/how-to/install.md says. Method: run bin/lockstep in a shell.
+import { spawnSync } from "node:child_process"
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { folder, root } from "./Page.ts"
+
+test("a link to the launcher resolves paths in the caller's directory, and ignores the caller's Node", () => {
+  using scratch = folder()
+  const cwd = join(scratch.path, "a directory")
+  mkdirSync(cwd)
+  symlinkSync(join(root, "bin/lockstep"), join(cwd, "lockstep"))
+  writeFileSync(join(cwd, "node"), "#!/bin/sh\nexit 9\n", { mode: 0o755 })
+  cpSync(join(root, "examples/transactions/stale-read.edn"), join(cwd, "my history.edn"))
+  const env = { ...process.env, PATH: `${cwd}:${process.env["PATH"]}` }
+  const { status, stdout } = spawnSync("sh", ["-c", "lockstep verify 'my history.edn'"], { cwd, env, encoding: "utf8" })
+  expect(stdout).toContain("my history.edn: 3 operations")
+  expect(status).toBe(1)
+})
+
+test("the launcher of a clone without dependencies names the step that installs them", () => {
+  using clone = folder()
+  cpSync(join(root, "bin"), join(clone.path, "bin"), { recursive: true })
+  const { status, stderr } = spawnSync(join(clone.path, "bin/lockstep"), ["models"], { encoding: "utf8" })
+  expect(stderr).toBe(`lockstep: the dependencies are missing: run "npx --yes rust-just setup" in ${clone.path}\n`)
+  expect(status).toBe(4)
+})
