@@ -16,10 +16,7 @@ import { main } from "../support/Program.ts"
 export const root = fileURLToPath(new URL("../../", import.meta.url))
 
 /** The pages with exercises. */
-export const guides: ReadonlyArray<string> = [
-  ...globSync("docs/tutorials/*.md", { cwd: root }).sort(),
-  "docs/internals/reading-the-code.md"
-]
+export const guides: ReadonlyArray<string> = globSync("docs/tutorials/*.md", { cwd: root }).sort()
 
 export interface Block {
   /** The page's path in the project. */
@@ -133,7 +130,7 @@ export const runCommand = async (
   const lockstep = join(dir.path, "lockstep")
   writeFileSync(lockstep, `#!/bin/sh\nexec "${process.execPath}" "${main()}" "$@"\n`)
   chmodSync(lockstep, 0o755)
-  const text = command.replace(/^npx --yes rust-just lockstep /, "lockstep ").replaceAll("/tmp/", `${scratch}/`)
+  const text = command.replaceAll("/tmp/", `${scratch}/`)
   return await run(["sh", "-c", text], { cwd, env: { ...process.env, PATH: `${dir.path}:${process.env["PATH"]}` } })
 }
 
