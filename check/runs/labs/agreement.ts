@@ -27,7 +27,7 @@ function* neverApplied(h: Harness, number: number): Process<void> {
 }
 
 export const agreement: ReadonlyArray<Lab> = [
-  scenario("RB-1", "BasicAgree: the i-th command is command i on all servers, and none before it is submitted", 3, function*(h) {
+  scenario("RB-1", "BasicAgree: all servers apply the same commands in order, and none before it is submitted", 3, function*(h) {
     for (let number = 1; number <= 3; number++) {
       h.expect(h.applied(number) === 0, `command ${number} isn't there before it is submitted`)
       h.expect((yield* h.one(`${100 * number}`, 3, false)) === number, `it is command ${number}`)
@@ -43,7 +43,7 @@ export const agreement: ReadonlyArray<Lab> = [
     return `${bytes} B`
   }),
 
-  scenario("RB-3", "FollowerFailure: two of three agree, one alone doesn't", 3, function*(h) {
+  scenario("RB-3", "FollowerFailure: two of three servers commit, and one alone does not", 3, function*(h) {
     yield* h.one("101", 3, false)
     const leader1 = yield* h.checkOneLeader()
     h.disconnect(h.after(leader1))
@@ -56,7 +56,7 @@ export const agreement: ReadonlyArray<Lab> = [
     yield* neverApplied(h, 4)
   }),
 
-  scenario("RB-4", "LeaderFailure: the others go on without their leader, and one alone doesn't", 3, function*(h) {
+  scenario("RB-4", "LeaderFailure: two servers commit without their former leader, and one alone does not", 3, function*(h) {
     yield* h.one("101", 3, false)
     h.disconnect(yield* h.checkOneLeader())
     yield* h.one("102", 2, false)
@@ -67,7 +67,7 @@ export const agreement: ReadonlyArray<Lab> = [
     yield* neverApplied(h, 4)
   }),
 
-  scenario("RB-5", "FailAgree: a follower that comes back learns what it missed", 3, function*(h) {
+  scenario("RB-5", "FailAgree: a follower that reconnects catches up", 3, function*(h) {
     yield* h.one("101", 3, false)
     const leader = yield* h.checkOneLeader()
     h.disconnect(h.after(leader))
@@ -82,7 +82,7 @@ export const agreement: ReadonlyArray<Lab> = [
     yield* h.one("107", 3)
   }),
 
-  scenario("RB-6", "FailNoAgree: three of five down, nothing commits; afterwards all agree", 5, function*(h) {
+  scenario("RB-6", "FailNoAgree: nothing commits while three of five servers are down; afterwards all agree", 5, function*(h) {
     yield* h.one("10", 5, false)
     const leader = yield* h.checkOneLeader()
     const cut = [h.after(leader), h.after(leader, 2), h.after(leader, 3)]
@@ -115,7 +115,7 @@ export const agreement: ReadonlyArray<Lab> = [
     throw new Failure("a term that lasts, in 5 tries")
   }),
 
-  scenario("RB-8", "Rejoin: what a leader that was cut off took alone is gone when it returns", 3, function*(h) {
+  scenario("RB-8", "Rejoin: a partitioned leader's uncommitted entries are overwritten when it returns", 3, function*(h) {
     yield* h.one("101", 3)
     const leader1 = yield* h.checkOneLeader()
     h.disconnect(leader1)
@@ -129,7 +129,7 @@ export const agreement: ReadonlyArray<Lab> = [
     yield* h.one("105", 3)
   }),
 
-  scenario("RB-9", "Backup: followers with long logs of their own are brought into line quickly", 5, function*(h) {
+  scenario("RB-9", "Backup: log backtracking repairs long conflicting logs quickly", 5, function*(h) {
     const many = (leader: ServerId) => {
       for (let n = 0; n < 50; n++) h.start(leader, `${leader} ${n} ${h.simulation.clock.now}`)
     }
@@ -179,7 +179,7 @@ export const agreement: ReadonlyArray<Lab> = [
     throw new Failure("a term that lasts, in 5 tries")
   }),
 
-  scenario("RC-1", "Persist1: all, the leader, a follower restart, and nothing is lost", 3, function*(h) {
+  scenario("RC-1", "Persist1: nothing is lost when all servers, the leader or a follower restart", 3, function*(h) {
     const bounce = (...ids: ReadonlyArray<ServerId>) => {
       h.crash(...ids)
       h.restart(...ids)
@@ -201,7 +201,7 @@ export const agreement: ReadonlyArray<Lab> = [
     yield* h.one("16", 3)
   }),
 
-  scenario("RC-2", "Persist2: five servers, down in turns, lose none of 16 commands", 5, function*(h) {
+  scenario("RC-2", "Persist2: five servers crash in turn and lose none of 16 commands", 5, function*(h) {
     for (let number = 1; number <= 15;) {
       yield* h.one(`${10 + number++}`, 5)
       const leader = yield* h.checkOneLeader()
@@ -218,7 +218,7 @@ export const agreement: ReadonlyArray<Lab> = [
     h.expect((yield* h.one("1000", 5)) >= 16, "all 16 commands are there")
   }),
 
-  scenario("RC-4", "Figure8: leaders crash over and over, and no two servers apply different commands", 5, function*(h) {
+  scenario("RC-4", "Figure8: leaders crash repeatedly, and no two servers apply different commands", 5, function*(h) {
     // Most leaders die with their work half done.
     h.simulation.network.conditions = { ...reliable, request: [0, 10], response: [0, 10] }
     yield* h.one("first", 1)
@@ -253,7 +253,7 @@ export const agreement: ReadonlyArray<Lab> = [
     h.expect(last >= 246, `246 agreements, not ${last}`)
   }),
 
-  scenario("RC-7", "ReliableChurn: what a client saw committed is in every log in the end", 5, function*(h) {
+  scenario("RC-7", "ReliableChurn: every command that a client saw committed ends up in every log", 5, function*(h) {
     const seen: Array<string> = []
     let over = false
     const client = function*(me: number): Process<void> {

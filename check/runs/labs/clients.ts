@@ -51,7 +51,7 @@ const counting = (s: Service, answer: (said: Answer, server: ServerId) => Answer
 }
 
 export const clients: ReadonlyArray<Lab> = [
-  service("HR-6", "a get needs a majority, a clerk remembers the leader, and a command that is repeated is found in the snapshot", 3, function*(s) {
+  service("HR-6", "a get needs a majority, a client remembers the leader, and duplicate detection survives a snapshot", 3, function*(s) {
     const { checkQuorum, electionTimeout } = { ...s.configuration, ...s.configuration.settings }
     const counted = counting(s)
     const clerk = yield* counted.clerk
@@ -90,7 +90,7 @@ export const clients: ReadonlyArray<Lab> = [
     )
   }),
 
-  service("PF-25", "a leader that was deposed, or hears from nobody, tells those who wait to ask elsewhere", 3, function*(s) {
+  service("PF-25", "a deposed or isolated leader tells its pending clients to retry elsewhere", 3, function*(s) {
     const { checkQuorum, electionTimeout } = { ...s.configuration, ...s.configuration.settings }
     const id = yield* session(s, 60_000)
     const leader = yield* s.world.leader
@@ -120,7 +120,7 @@ export const clients: ReadonlyArray<Lab> = [
     s.expect(found === null, `what it took alone is gone, and not "${found}"`)
   }),
 
-  service("D-16", "a new clerk finds the leader of five servers in 1.8 tries on average, and isn't sent to and fro", 5, function*(s) {
+  service("D-16", "a new client finds the leader of five servers in 1.8 attempts on average, without a redirect loop", 5, function*(s) {
     const leader = yield* s.world.leader
     // Everybody has heard of it.
     yield* Effect.sleep(1000)
@@ -151,7 +151,7 @@ export const clients: ReadonlyArray<Lab> = [
     return `${mean.toFixed(2)} tries`
   }),
 
-  service("D-19", "a session expires at one entry of the log, on all servers, and what it asks for afterwards isn't executed", 3, function*(s) {
+  service("D-19", "a session expires at the same log entry on all servers, and its later commands are not executed", 3, function*(s) {
     const id = yield* session(s, 2000)
     const leader = yield* s.world.leader
     s.expect(status(yield* ask(s, leader, put(id, 1, "a"))) === "OK", "while it lives its commands are executed")

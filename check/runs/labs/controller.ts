@@ -50,7 +50,7 @@ const alone = (count: number) => ({ groups: Array.from({ length: count }, () => 
 export const controllerLabs: ReadonlyArray<Lab> = [
   shardedService(
     "C-1",
-    "C-2 C-12 LeaveJoin: shards are shared out evenly, and old configurations stay as they were, whoever is down",
+    "C-2 C-12 LeaveJoin: shards are balanced, and old configurations stay unchanged, whichever server is down",
     function*(s) {
       const all = [yield* s.join(1), yield* s.join(2), yield* s.leave(1), yield* s.leave(2)]
       for (const [n, groups] of [[1], [1, 2], [2], []].entries()) isEven(s, all[n]!, ...groups)
@@ -71,7 +71,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
 
   shardedService(
     "C-3",
-    "Move: shards go where they are told to, and the next group that joins evens that out",
+    "Move: a move assigns a shard to the given group, and the next join rebalances",
     function*(s) {
       yield* s.join(1, 2)
       let last = 0
@@ -93,7 +93,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
 
   shardedService(
     "C-4",
-    "C-9 ConcurrentLeaveJoin: of ten administrators at once each has what it asked for, also several groups at a time",
+    "C-9 ConcurrentLeaveJoin: the requests of ten concurrent administrators all take effect, also for several groups",
     function*(s) {
       yield* Effect.forEach(ten, (g) =>
         Effect.gen(function*() {
@@ -109,7 +109,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
 
   shardedService(
     "C-5",
-    "C-6 C-8 C-10 MinimalTransfer: who joins or leaves, alone or with others, moves no shard between those who stay",
+    "C-6 C-8 C-10 MinimalTransfer: joins and leaves move no shard between the groups that stay",
     function*(s) {
       let before = yield* s.join(1, 2, 3, 4, 5)
       for (const next of [s.join(6), s.join(7, 8), s.leave(1), s.leave(2, 8), s.join(1, 9), s.leave(3, 4, 5)]) {

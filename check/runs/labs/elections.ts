@@ -4,7 +4,7 @@ import { scenario } from "./Lab.ts"
 import { electionPatience } from "../simulation/rules/Harness.ts"
 
 export const elections: ReadonlyArray<Lab> = [
-  scenario("RA-1", "InitialElection: a leader, one term, and both last", 3, function*(h) {
+  scenario("RA-1", "InitialElection: one leader is elected, and leader and term stay the same", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     yield 50
     const term = h.checkTerms()
@@ -14,14 +14,14 @@ export const elections: ReadonlyArray<Lab> = [
     h.expect((yield* h.checkOneLeader()) === leader, "the leader is still there")
   }),
 
-  scenario("W-1", "without a fault the term is the same after 60 s", 5, function*(h) {
+  scenario("W-1", "without faults, the term is unchanged after 60 s", 5, function*(h) {
     yield* h.one("x", 5)
     const term = h.checkTerms()
     h.watch("all servers keep to the term", () => h.ids.every((id) => h.term(id) === term))
     yield 60_000
   }),
 
-  scenario("RA-2", "ReElection: a leader that is cut off is replaced, its return changes nothing, and a minority has none", 3, function*(h) {
+  scenario("RA-2", "ReElection: a partitioned leader is replaced, its return changes nothing, and a minority elects no leader", 3, function*(h) {
     const leader1 = yield* h.checkOneLeader()
     h.disconnect(leader1)
     yield* h.checkOneLeader()
@@ -37,7 +37,7 @@ export const elections: ReadonlyArray<Lab> = [
     yield* h.checkOneLeader()
   }),
 
-  scenario("W-10", "ManyElections: with any three of seven cut off, and with a minority that holds the leader, four elect one", 7, function*(h) {
+  scenario("W-10", "ManyElections: four of seven servers elect a leader, whichever three are partitioned", 7, function*(h) {
     let leader = yield* h.checkOneLeader()
     for (let round = 0; round < 10; round++) {
       const others = h.chance.shuffled(h.ids.filter((id) => id !== leader))

@@ -27,7 +27,7 @@ const comeBack = (h: Harness, id: ServerId): void => {
 const timeoutOf = (h: Harness): number => h.simulation.configuration.electionTimeout.max
 
 export const etcd: ReadonlyArray<Lab> = [
-  scenario("E-3", "campaign: a leader's first entry, which has no command, commits everywhere", 3, function*(h) {
+  scenario("E-3", "campaign: a new leader's no-op commits on all servers", 3, function*(h) {
     yield* h.checkOneLeader()
     yield electionPatience
     for (const id of h.ids) {
@@ -36,7 +36,7 @@ export const etcd: ReadonlyArray<Lab> = [
     }
   }),
 
-  scenario("E-5", "checkquorum: a leader that nobody answers steps down within two election timeouts (D-17)", 5, function*(h) {
+  scenario("E-5", "checkquorum: a leader that gets no replies steps down within two election timeouts (D-17)", 5, function*(h) {
     const leader = yield* h.checkOneLeader()
     h.disconnect(...h.ids.filter((id) => id !== leader).slice(0, 3))
     yield 2 * timeoutOf(h)
@@ -45,7 +45,7 @@ export const etcd: ReadonlyArray<Lab> = [
     yield 5 * electionPatience
   }, { settings: { checkQuorum: true } }),
 
-  scenario("D-17", "a leader that is cut off refuses clients within two election timeouts, who find the next one meanwhile", 3, function*(h) {
+  scenario("D-17", "a partitioned leader refuses clients within two election timeouts, and they find the new leader", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     h.disconnect(leader)
     yield* h.one("elsewhere", 2)
@@ -72,7 +72,7 @@ export const etcd: ReadonlyArray<Lab> = [
     h.expect(h.leads(fresh), "the fresh one leads")
   }, { settings: { preVote: true } }),
 
-  scenario("E-22", "prevote_checkquorum: who comes back disturbs nobody; a quorum that hears no leader may replace a live one", 3, function*(h) {
+  scenario("E-22", "prevote_checkquorum: a returning server disrupts nothing; a quorum without leader contact may replace a live leader", 3, function*(h) {
     yield* h.one("x", 3)
     const leader = yield* h.checkOneLeader()
     const term = h.checkTerms()
@@ -89,7 +89,7 @@ export const etcd: ReadonlyArray<Lab> = [
     h.expect(next !== leader && h.term(next) > term, "the other two have another")
   }, { settings: both }),
 
-  scenario("E-32", "FreeStuckCandidate: a candidate of a high term that nobody listens to is heard when its leader hears of the term", 3, function*(h) {
+  scenario("E-32", "FreeStuckCandidate: an ignored candidate with a high term rejoins once the leader learns of that term", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     const stuck = h.after(leader)
     h.disconnect(stuck)
@@ -101,7 +101,7 @@ export const etcd: ReadonlyArray<Lab> = [
     h.expect(h.checkTerms() >= term, "all have its term, or a later one")
   }, { settings: { preVote: false, checkQuorum: true } }),
 
-  scenario("E-32", "DisruptiveFollower: without PreVote who comes back deposes the leader, with it nobody", 3, function*(h) {
+  scenario("E-32", "DisruptiveFollower: a returning server deposes the leader without PreVote, but not with it", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     const lone = h.after(leader)
     const term = h.term(leader)
@@ -114,7 +114,7 @@ export const etcd: ReadonlyArray<Lab> = [
     yield* h.one("x", 3)
   }),
 
-  scenario("E-32", "LeaderSuperseding: with CheckQuorum no vote while a leader is heard, and soon one when it is gone", 3, function*(h) {
+  scenario("E-32", "LeaderSuperseding: with CheckQuorum, a server refuses votes while it has a live leader, and grants them afterwards", 3, function*(h) {
     // All have heard the leader.
     yield* h.one("w", 3)
     const leader = yield* h.checkOneLeader()
@@ -126,7 +126,7 @@ export const etcd: ReadonlyArray<Lab> = [
     yield* h.one("x", 2)
   }, { settings: { preVote: false, checkQuorum: true } }),
 
-  scenario("E-19", "a follower that is probed is streamed to again one heartbeat round later", 3, function*(h) {
+  scenario("E-19", "replication to a probed follower returns to pipelining after one heartbeat round", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     yield* h.one("x", 3)
     const follower = h.after(leader)
@@ -141,7 +141,7 @@ export const etcd: ReadonlyArray<Lab> = [
     h.expect(pipelined.includes(follower) && matchIndex[follower] === lastIndex(log), "it has all, and is streamed to")
   }),
 
-  scenario("E-24", "replicate_pause: a full window pauses what is sent; the next heartbeat that gets through resumes it", 3, function*(h) {
+  scenario("E-24", "replicate_pause: a full window pauses replication, and the next delivered heartbeat resumes it", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     yield* h.one("x", 3)
     const follower = h.after(leader)
@@ -164,7 +164,7 @@ export const etcd: ReadonlyArray<Lab> = [
     h.expect((yield* h.one("y", 1)) === 2, "it goes on where it was")
   }),
 
-  scenario("E-26", "slow_follower_after_compaction: who is behind what the leader has compacted is sent the snapshot, then the log", 3, function*(h) {
+  scenario("E-26", "slow_follower_after_compaction: a follower behind the compacted log receives the snapshot, then the entries", 3, function*(h) {
     h.simulation.network.conditions = inOrder
     h.snapshotEvery = 10
     const leader = yield* h.checkOneLeader()
@@ -182,7 +182,7 @@ export const etcd: ReadonlyArray<Lab> = [
     return `${chunks} InstallSnapshot`
   }, { settings: { maxInflight: 2 } }),
 
-  scenario("E-37", "BoundedLogGrowthWithPartition: a leader that commits nothing takes only so much, and more when healed", 3, function*(h) {
+  scenario("E-37", "BoundedLogGrowthWithPartition: a leader that cannot commit limits its log, and accepts more after the partition", 3, function*(h) {
     const leader = yield* h.checkOneLeader()
     yield* h.one("x", 3)
     h.disconnect(h.after(leader), h.after(leader, 2))
@@ -196,7 +196,7 @@ export const etcd: ReadonlyArray<Lab> = [
     return `${taken} of 100 taken`
   }, { settings: { preVote: true, checkQuorum: false, maxUncommittedBytes: 300 } }),
 
-  scenario("E-37", "SlowNodeRestore: a snapshot whose chunks are lost again and again arrives in the end", 3, function*(h) {
+  scenario("E-37", "SlowNodeRestore: a snapshot eventually arrives although its chunks are lost repeatedly", 3, function*(h) {
     h.snapshotEvery = 10
     const leader = yield* h.checkOneLeader()
     const slow = h.after(leader)

@@ -254,7 +254,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     return `${s.history.length} operations`
   }),
 
-  service("J-2", "set: five add elements by Cas and five read, while leaders are killed, and none is lost", 5, function*(s) {
+  service("J-2", "set: five clients add elements by Cas and five read while leaders are killed, and no element is lost", 5, function*(s) {
     const set = new Elements()
     const clients = yield* s.clients(10, { patience })
     const work = yield* begin((isOver) =>
@@ -275,7 +275,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     return `${s.history.length} operations`
   }),
 
-  service("J-8", "run shape: clients go away in the middle of a call, and the history has all that the log has", 5, function*(s) {
+  service("J-8", "run shape: clients crash during calls, and the history includes every command in the log", 5, function*(s) {
     const leaving = yield* begin((isOver) =>
       Effect.gen(function*() {
         while (!isOver()) {
@@ -294,7 +294,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     return measured
   }),
 
-  service("J-9", "partitions: one, a minority, random halves, three parts, the leader alone, one that nobody hears", 5, function*(s) {
+  service("J-9", "partitions: one server, a minority, random halves, three parts, the leader, a one-way partition", 5, function*(s) {
     return yield* shape(s, [
       divided((s) => apart(s, some(s, 1))),
       divided((s) => apart(s, some(s, minority(s)))),
@@ -308,7 +308,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     ])
   }),
 
-  service("J-13", "packets: late, lost, repeated, overtaken, and all of it", 5, function*(s) {
+  service("J-13", "packets: delay, loss, duplication, reordering, and all of them together", 5, function*(s) {
     const late = { delay: [40, 60] } as const
     const lost = { lossPercent: 20 }
     const repeated = { repeatPercent: 20 }
@@ -326,7 +326,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     ])
   }),
 
-  service("J-18", "disk: power cuts tear records and lose what wasn't synced, writes fail, disks are full", 5, function*(s) {
+  service("J-18", "disk: power cuts tear records and lose data without an fsync, writes fail, and disks fill up", 5, function*(s) {
     return yield* shape(s, [
       diskTrouble((s) => [primary(s)], tear),
       diskTrouble((s) => some(s, minority(s)), tear),
@@ -337,7 +337,7 @@ export const jepsen: ReadonlyArray<Lab> = [
     ])
   }),
 
-  service("J-20", "admin: snapshots are taken under load, and several faults come at once", 5, function*(s) {
+  service("J-20", "admin: snapshots are taken under load, and several faults overlap", 5, function*(s) {
     const admin = yield* begin((isOver) =>
       Effect.gen(function*() {
         while (!isOver()) {

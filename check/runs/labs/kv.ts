@@ -70,11 +70,11 @@ export const kvService: ReadonlyArray<Lab> = [
 
   service("KA-2", "Speed: 1,000 operations of one client take at most 33.3 ms each", 3, speed),
 
-  row("KA-3", "Concurrent: five clients, each append once and in order", 5, { ...calm, clients: 5 }),
+  row("KA-3", "Concurrent: the appends of five clients take effect once and in order", 5, { ...calm, clients: 5 }),
 
-  row("KA-4", "Unreliable: so it is where messages are lost, repeated and overtaken", 5, { ...lossy, clients: 5 }),
+  row("KA-4", "Unreliable: appends take effect once although messages are lost, duplicated and reordered", 5, { ...lossy, clients: 5 }),
 
-  service("KA-6", "W-4: OnePartition: the majority goes on, the minority waits, and ends soon after both meet again", 5, function*(s) {
+  service("KA-6", "W-4: OnePartition: the majority makes progress, and the minority's requests complete after the partition heals", 5, function*(s) {
     if (s.chance.percent(50)) s.world.network.conditions = { ...unreliable, lossPercent: 0 }
     const [first, majority, putter, getter] = yield* s.clients(4)
     yield* first!.put("1", "13")
@@ -114,13 +114,13 @@ export const kvService: ReadonlyArray<Lab> = [
 
   row("KA-9", "PersistOneClient: all servers lose power, and nothing is lost", 5, { ...calm, clients: 1, crash: true }),
 
-  row("KA-10", "PersistConcurrent: nor of five clients", 5, { ...calm, clients: 5, crash: true }),
+  row("KA-10", "PersistConcurrent: a power cut loses no write of five clients", 5, { ...calm, clients: 5, crash: true }),
 
-  row("KA-11", "PersistConcurrentUnreliable: nor on a network that loses", 5, { ...lossy, clients: 5, crash: true }),
+  row("KA-11", "PersistConcurrentUnreliable: a power cut loses no write on a lossy network", 5, { ...lossy, clients: 5, crash: true }),
 
-  row("KA-12", "PersistPartition: nor after partitions", 5, { ...divided, clients: 5, crash: true }),
+  row("KA-12", "PersistPartition: a power cut loses no write after partitions", 5, { ...divided, clients: 5, crash: true }),
 
-  service("KB-1", "SnapshotRPC: a server that was silent catches up by a snapshot, and the log didn't wait for it", 3, function*(s) {
+  service("KB-1", "SnapshotRPC: the log is compacted without a lagging server, which catches up by snapshot", 3, function*(s) {
     watchLogs(s)
     const [setup, one, two] = yield* s.clients(3)
     yield* setup!.put("a", "A")
@@ -166,7 +166,7 @@ export const kvService: ReadonlyArray<Lab> = [
 
   service("KB-3", "Speed with snapshots: 1,000 operations take at most 33.3 ms each", 3, speed, compacting),
 
-  row("KB-4", "SnapshotRecover: all lose power, and go on from snapshots", 5, {
+  row("KB-4", "SnapshotRecover: all servers lose power and recover from snapshots", 5, {
     ...calm,
     clients: 1,
     crash: true,
@@ -181,16 +181,16 @@ export const kvService: ReadonlyArray<Lab> = [
     snapshots: true
   }),
 
-  row("KB-6", "SnapshotUnreliable: on a network that loses", 5, { ...lossy, clients: 5, snapshots: true }),
+  row("KB-6", "SnapshotUnreliable: snapshots on a lossy network", 5, { ...lossy, clients: 5, snapshots: true }),
 
-  row("KB-7", "SnapshotUnreliableRecover: and with power cuts", 5, {
+  row("KB-7", "SnapshotUnreliableRecover: snapshots on a lossy network, with power cuts", 5, {
     ...lossy,
     clients: 5,
     crash: true,
     snapshots: true
   }),
 
-  row("KB-8", "SnapshotUnreliableRecoverConcurrentPartition: all of it", 5, {
+  row("KB-8", "SnapshotUnreliableRecoverConcurrentPartition: snapshots with message loss, power cuts and partitions", 5, {
     ...divided,
     clients: 5,
     crash: true,

@@ -14,7 +14,7 @@ const handOn = (s: Service, from: ServerId, to?: ServerId): Effect.Effect<string
 export const transfers: ReadonlyArray<Lab> = [
   service(
     "D-15",
-    "HC-15: whoever is to lead does so one term on, around seven servers; a client only waits for some round trips",
+    "HC-15: leadership moves around seven servers, one term per transfer, and a client waits only a few round trips",
     7,
     function*(s) {
       const client = yield* s.client()
@@ -42,7 +42,7 @@ export const transfers: ReadonlyArray<Lab> = [
 
   service(
     "E-35",
-    "LeaderTransfer: to itself, to no member, to a learner, to one that is away, and to another one meanwhile",
+    "LeaderTransfer: to the leader itself, a non-member, a learner, an unreachable server, and during another transfer",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -79,28 +79,34 @@ export const transfers: ReadonlyArray<Lab> = [
     { joining: ["s4"] }
   ),
 
-  service("HC-15", "E-35: who is behind the leader's log gets the snapshot first, and leads then", 3, function*(s) {
-    const client = yield* s.client()
-    yield* client.put("k", "v")
-    const leader = yield* s.world.leader
-    const behind = s.after(leader)
-    s.world.disconnect(behind)
-    for (let n = 0; n < 30; n++) yield* client.append("k", `${n} and some more. `)
-    s.expect(
-      s.world.server(leader).log.lastIncludedIndex > s.world.server(behind).commitIndex,
-      "the leader's log is too short for it"
-    )
-    s.world.connect(behind)
-    const said = yield* handOn(s, leader, behind)
-    s.expect(said === "done" && s.world.leading === behind, `${behind} leads: ${said}`)
-  }, {
-    settings: { preVote: true, checkQuorum: true },
-    configuration: (usual) => ({ ...usual, maxRaftStateBytes: 1000 })
-  }),
+  service(
+    "HC-15",
+    "E-35: the target of a transfer that is behind the compacted log receives the snapshot first",
+    3,
+    function*(s) {
+      const client = yield* s.client()
+      yield* client.put("k", "v")
+      const leader = yield* s.world.leader
+      const behind = s.after(leader)
+      s.world.disconnect(behind)
+      for (let n = 0; n < 30; n++) yield* client.append("k", `${n} and some more. `)
+      s.expect(
+        s.world.server(leader).log.lastIncludedIndex > s.world.server(behind).commitIndex,
+        "the leader's log is too short for it"
+      )
+      s.world.connect(behind)
+      const said = yield* handOn(s, leader, behind)
+      s.expect(said === "done" && s.world.leading === behind, `${behind} leads: ${said}`)
+    },
+    {
+      settings: { preVote: true, checkQuorum: true },
+      configuration: (usual) => ({ ...usual, maxRaftStateBytes: 1000 })
+    }
+  ),
 
   service(
     "HC-17",
-    "leadership is handed on over and over in a network that loses and repeats, and nothing is lost",
+    "repeated leadership transfers on a network that loses and duplicates messages lose nothing",
     5,
     function*(s) {
       s.world.network.conditions = unreliable

@@ -29,7 +29,7 @@ const reaches = Effect.fnUntraced(function*(s: Service, count: number, servers =
 })
 
 export const machines: ReadonlyArray<Lab> = [
-  service("SM-1", "Basic: the i-th increment makes it i, on all servers", 3, function*(s) {
+  service("SM-1", "Basic: the i-th increment returns i, on all servers", 3, function*(s) {
     const client = yield* s.client()
     for (let i = 1; i <= 10; i++) {
       yield* increment(client)
@@ -38,14 +38,14 @@ export const machines: ReadonlyArray<Lab> = [
     }
   }),
 
-  service("SM-2", "Concurrent: 50 increments at once make it 50, on all servers", 3, function*(s) {
+  service("SM-2", "Concurrent: 50 concurrent increments sum to 50, on all servers", 3, function*(s) {
     const client = yield* s.client()
     yield* Effect.all(Array.from({ length: 50 }, () => increment(client)), { concurrency: "unbounded" })
     s.expect((yield* read(client)) === 50, "it is 50")
     yield* reaches(s, 50)
   }),
 
-  service("SM-3", "LeaderFailure: two servers count on without their leader, which has the count when it is back", 3, function*(s) {
+  service("SM-3", "LeaderFailure: two servers continue without their leader, which catches up when it returns", 3, function*(s) {
     const client = yield* s.client()
     yield* increment(client)
     const leader = yield* s.world.leader
@@ -58,7 +58,7 @@ export const machines: ReadonlyArray<Lab> = [
     yield* reaches(s, 3)
   }),
 
-  service("SM-5", "RestartReplay: after 100 increments all are down for a second, and go on with 101", 3, function*(s) {
+  service("SM-5", "RestartReplay: all servers restart after 100 increments, and the next returns 101", 3, function*(s) {
     const client = yield* s.client()
     for (let i = 0; i < 100; i++) yield* increment(client)
     s.crash(...s.ids)
@@ -69,7 +69,7 @@ export const machines: ReadonlyArray<Lab> = [
     yield* reaches(s, 101)
   }),
 
-  service("SM-6", "Shutdown: of 100 increments at once, when all servers are killed, each ends within 11 s", 3, function*(s) {
+  service("SM-6", "Shutdown: 100 concurrent increments all return within 11 s after all servers are killed", 3, function*(s) {
     yield* s.world.leader
     const clients = yield* s.clients(100, { patience: 10_000 })
     const start = s.world.simulator.now
@@ -83,7 +83,7 @@ export const machines: ReadonlyArray<Lab> = [
     return `${((s.world.simulator.now - start) / 1000).toFixed(1)} s`
   }),
 
-  service("SM-8", "Snapshot: with snapshots every 1,000 B logs are at most 2,000 B, and 101 is counted after a restart", 3, function*(s) {
+  service("SM-8", "Snapshot: with a snapshot every 1,000 B, logs stay within 2,000 B, and the count survives a restart", 3, function*(s) {
     // In the measure of what is set.
     s.watch("the log measures at most 2,000 B", (id) => logSize(s.world.server(id).log) <= 2000)
     const client = yield* s.client()

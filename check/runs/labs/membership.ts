@@ -70,7 +70,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-6",
-    "E-7: a newcomer gets snapshot and log before it votes, so the failure of another server meanwhile stops nobody",
+    "E-7: a new server catches up before it votes, so another server's failure meanwhile blocks nothing",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -93,7 +93,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-9",
-    "E-9 HC-2: a leader that removes itself ends the change first, and another one leads within an election's time",
+    "E-9 HC-2: a leader that removes itself completes the change, and a successor is elected promptly",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -117,7 +117,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-14",
-    "E-10 E-11: two more at once, then three others instead of all, by way of both groups: no write is lost",
+    "E-10 E-11: joint consensus adds two servers, then replaces all with three others, and loses no write",
     3,
     function*(s) {
       const appends = new Appends(s, yield* s.clients(3))
@@ -146,7 +146,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-2",
-    "a configuration counts as soon as it is in the log, and no more when another leader has overwritten it",
+    "a configuration takes effect when it is appended, and is undone when another leader overwrites it",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -168,7 +168,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-3",
-    "who has never heard of a newcomer takes its entries when it leads, where the others are too few",
+    "a server accepts entries from a leader that is not in its configuration, when a quorum needs it",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -191,7 +191,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "E-4",
-    "campaign_learner_must_vote: who votes by now without having heard of it is asked, and votes",
+    "campaign_learner_must_vote: a learner that has not seen its promotion still grants a vote",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -211,7 +211,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-11",
-    "a removed server that hasn't heard of it begins term after term, and disturbs nobody",
+    "a server that has not seen its removal keeps starting elections, and disrupts nothing",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -235,7 +235,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "D-12",
-    "a leader that crashes at any moment of a change is followed by another, and the change can be asked for again",
+    "a leader that crashes at any point of a membership change is replaced, and the change can be retried",
     3,
     function*(s) {
       const all = s.ids
@@ -264,7 +264,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "E-14",
-    "E-15: a leader is replaced by a new server in one change; it leads no more, and never campaigns again",
+    "E-15: one change replaces the leader with a new server; the old leader steps down and never campaigns again",
     3,
     function*(s) {
       const client = yield* s.client()
@@ -282,7 +282,7 @@ export const membership: ReadonlyArray<Lab> = [
 
   service(
     "J-17",
-    "HC-17: members and leaders change at random, with crashes and partitions; in the end all agree who takes part",
+    "HC-17: members and leaders change at random, with crashes and partitions; all finally agree on the members",
     5,
     function*(s) {
       const appends = new Appends(s, yield* s.clients(3))

@@ -31,7 +31,7 @@ function* commitTime(h: Harness, name: string): Process<number> {
 }
 
 export const requirements: ReadonlyArray<Lab> = [
-  scenario("HR-1", "a leader sends at most 10 heartbeats a second, the first when it wins; after a failure there is another within 5 s", 5, function*(h) {
+  scenario("HR-1", "a leader sends at most 10 heartbeats a second, the first on election; a failed leader is replaced within 5 s", 5, function*(h) {
     const { cluster } = h.simulation
     let slowest = 0
     for (let round = 0; round < 10; round++) {
@@ -65,7 +65,7 @@ export const requirements: ReadonlyArray<Lab> = [
     yield* h.one("y", 3)
   }),
 
-  scenario("HR-5", "every server takes snapshots of its own and drops what they cover, leader or not, connected or not", 3, function*(h) {
+  scenario("HR-5", "every server takes its own snapshots and compacts its log, whatever its role and connectivity", 3, function*(h) {
     const { maxRaftStateBytes } = h.simulation.configuration
     for (let n = 0; n < 30; n++) yield* h.one(`${n}`, 3)
     const { cluster } = h.simulation
@@ -91,7 +91,7 @@ export const requirements: ReadonlyArray<Lab> = [
     }
   }, { configuration: (usual) => ({ ...usual, maxRaftStateBytes: 30 }) }),
 
-  scenario("PF-26", "a peer that is down, or cut off, slows nobody else", 5, function*(h) {
+  scenario("PF-26", "a crashed or partitioned peer does not slow the others", 5, function*(h) {
     const leader = yield* h.checkOneLeader()
     const well = yield* commitTime(h, "well")
     h.crash(h.after(leader))
@@ -102,7 +102,7 @@ export const requirements: ReadonlyArray<Lab> = [
     return `${well.toFixed(1)} ms, ${without.toFixed(1)} ms without two of five`
   }),
 
-  scenario("D-30", "batches are sent ahead of their answers on a network that loses and reorders: no gap, nothing applied twice", 3, function*(h) {
+  scenario("D-30", "pipelined batches on a network that loses and reorders messages leave no gap, and nothing is applied twice", 3, function*(h) {
     h.simulation.network.conditions = unreliable
     const sent: Array<string> = []
     for (let burst = 0; burst < 10; burst++) {

@@ -97,7 +97,7 @@ const partitions = (rounds: number, withClients: boolean) =>
 export const handovers: ReadonlyArray<Lab> = [
   shardedService(
     "S5-1",
-    "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group has all, a second one its half, and the last one all again",
+    "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group owns all shards, a second takes half, and the last owns all again",
     function*(s) {
       const client = yield* s.client()
       const { holder, num } = yield* s.join(1)
@@ -126,14 +126,14 @@ export const handovers: ReadonlyArray<Lab> = [
   ),
 
   shardedService("S5-6", "ManyJoinLeaveReliable: groups join and leave every 200 ms", manyJoinLeave, four),
-  shardedService("S5-7", "ManyJoinLeaveUnreliable: the same on a network that loses", manyJoinLeave, {
+  shardedService("S5-7", "ManyJoinLeaveUnreliable: groups join and leave on a lossy network", manyJoinLeave, {
     ...four,
     unreliable: true
   }),
 
   shardedService(
     "S5-8",
-    "S5-9 ProgressShutdown: all groups crash; then two are down, and the keys of the others are read",
+    "S5-9 ProgressShutdown: all groups crash, two stay down, and the keys of the others are readable",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1, 2, 3, 4)
@@ -149,19 +149,29 @@ export const handovers: ReadonlyArray<Lab> = [
 
   shardedService(
     "S5-11",
-    "OneConcurrentClerkReliable: what one client sees while groups join and leave",
+    "OneConcurrentClerkReliable: one client runs while groups join and leave",
     clerksMeanwhile(1),
     four
   ),
-  shardedService("S5-12", "ManyConcurrentClerkReliable: what ten clients see", clerksMeanwhile(10), four),
-  shardedService("S5-13", "ConcurrentClerkUnreliable: the same on a network that loses", clerksMeanwhile(5), {
-    ...four,
-    unreliable: true
-  }),
+  shardedService(
+    "S5-12",
+    "ManyConcurrentClerkReliable: ten clients run while groups join and leave",
+    clerksMeanwhile(10),
+    four
+  ),
+  shardedService(
+    "S5-13",
+    "ConcurrentClerkUnreliable: clients run while groups join and leave on a lossy network",
+    clerksMeanwhile(5),
+    {
+      ...four,
+      unreliable: true
+    }
+  ),
 
   shardedService(
     "S5-15",
-    "W-7 JoinLeave: shards wait for a group that is down, for 2 s and more, and are there 2 s after it is up",
+    "W-7 JoinLeave: a migration waits over 2 s for a group that is down, and completes within 2 s of its return",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1)
@@ -183,28 +193,33 @@ export const handovers: ReadonlyArray<Lab> = [
 
   shardedService(
     "S5-17",
-    "ConcurrentReliable: several administrators at once; each number has one winner",
+    "ConcurrentReliable: concurrent administrators race, and each configuration number has one winner",
     concurrent,
     four
   ),
-  shardedService("S5-18", "ConcurrentUnreliable: the same on a network that loses", concurrent, {
+  shardedService("S5-18", "ConcurrentUnreliable: concurrent administrators race on a lossy network", concurrent, {
     ...four,
     unreliable: true
   }),
 
   shardedService(
     "S5-20",
-    "PartitionRecoveryReliableNoClerk: another server of the controller goes on where the last one was cut off",
+    "PartitionRecoveryReliableNoClerk: another controller server completes the work of a partitioned one",
     partitions(4, false),
     { groups: [3, 3] }
   ),
   shardedService(
     "S5-21",
-    "PartitionRecoveryUnreliableNoClerk: the same on a network that loses",
+    "PartitionRecoveryUnreliableNoClerk: the controller recovers from a partition on a lossy network",
     partitions(2, false),
     { groups: [3, 3], unreliable: true }
   ),
-  shardedService("S5-22", "PartitionRecoveryReliableClerks: the same while clients append", partitions(4, true), {
-    groups: [3, 3]
-  })
+  shardedService(
+    "S5-22",
+    "PartitionRecoveryReliableClerks: the controller recovers from a partition while clients append",
+    partitions(4, true),
+    {
+      groups: [3, 3]
+    }
+  )
 ]

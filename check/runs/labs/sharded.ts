@@ -25,7 +25,7 @@ const storedInAll = (s: ShardedService): number =>
 export const sharded: ReadonlyArray<Lab> = [
   shardedService(
     "S-1",
-    "StaticShards: while a group is down, the keys of the other are read, and no others",
+    "StaticShards: while one group is down, only the keys of the other are readable",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1, 2)
@@ -41,7 +41,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-3",
-    "JoinLeave: what a group had when it left is at the other, also when the first is down",
+    "JoinLeave: the data of a group that has left stays available after that group stops",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1)
@@ -59,7 +59,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-4",
-    "Snapshot: shards are found in snapshots after all servers were down, and logs stay short",
+    "Snapshot: shards are recovered from snapshots after all servers restart, and logs stay short",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1)
@@ -128,7 +128,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-8",
-    "S-13 Concurrent3: all groups crash again and again in the middle of their migrations",
+    "S-13 Concurrent3: all groups crash repeatedly during migrations",
     function*(s) {
       yield* s.join(1)
       const end = yield* s.appenders(20)
@@ -148,7 +148,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-9",
-    "S-10 Unreliable1, Unreliable2: the same values, and appends once, on a network that loses, repeats and reorders",
+    "S-10 Unreliable1, Unreliable2: values survive and appends take effect once on an unreliable network",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1)
@@ -168,7 +168,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-12",
-    "Challenge1Delete: shards are deleted where they have left, so all servers together keep what they have to",
+    "Challenge1Delete: a source deletes its migrated shards, so total storage stays bounded",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1)
@@ -191,7 +191,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-14",
-    "Challenge2Unaffected: shards that stay are served, though their group waits for another one that is down",
+    "Challenge2Unaffected: a group serves its unaffected shards while it waits for a group that is down",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1, 2)
@@ -212,7 +212,7 @@ export const sharded: ReadonlyArray<Lab> = [
 
   shardedService(
     "S-15",
-    "Challenge2Partial: a shard is served as soon as it is there, though others are awaited from a group that is down",
+    "Challenge2Partial: a shard is served on arrival, while others are awaited from a group that is down",
     function*(s) {
       const client = yield* s.client()
       yield* s.join(1, 2, 3)

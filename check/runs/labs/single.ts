@@ -73,16 +73,16 @@ export const single: ReadonlyArray<Lab> = [
     return yield* generic(s, { clients: 1, lasts: 500 })
   }),
 
-  service("KS-2", "Concurrent2: five clients, each append once and in order", 1, function*(s) {
+  service("KS-2", "Concurrent2: the appends of five clients take effect once and in order", 1, function*(s) {
     return yield* generic(s, { clients: 5, lasts: 300 })
   }),
 
-  service("KS-3", "Unreliable2: so it is where requests and answers are lost and repeated", 1, function*(s) {
+  service("KS-3", "Unreliable2: appends take effect once although requests and replies are lost and duplicated", 1, function*(s) {
     s.world.network.conditions = unreliable
     return yield* generic(s, { clients: 5, lasts: 2000 })
   }),
 
-  service("KS-5", "MemGet2, MemPut2, MemAppend2: of values of 4 MiB only those that are there are kept", 1, function*(s) {
+  service("KS-5", "MemGet2, MemPut2, MemAppend2: with values of 4 MiB, only the current values stay in memory", 1, function*(s) {
     const [a, b] = yield* s.clients(2)
     const value = "v".repeat(large)
     yield* a!.put("k", value)
@@ -128,7 +128,7 @@ export const single: ReadonlyArray<Lab> = [
     s.expect((yield* getVersioned(client, "y")) === "NoKey", "which is still absent")
   }),
 
-  service("KV1-2", "PutConcurrentReliable: of ten clients that race, each put that is done raises the version by one", 1, function*(s) {
+  service("KV1-2", "PutConcurrentReliable: ten clients race, and each successful put increments the version", 1, function*(s) {
     const clients = yield* s.clients(10)
     let done = 0
     const race = yield* begin((over) =>
@@ -158,7 +158,7 @@ export const single: ReadonlyArray<Lab> = [
     return `${(expired - keys).toFixed(1)} B`
   }),
 
-  service("LK-1", "lock Basic: it is taken and freed", 1, function*(s) {
+  service("LK-1", "lock Basic: a lock is acquired and released", 1, function*(s) {
     const lock = new Lock(yield* s.client(), "l")
     yield* lock.acquire
     yield* lock.release
@@ -175,11 +175,11 @@ export const single: ReadonlyArray<Lab> = [
     }
   }),
 
-  service("LK-3", "OneClientReliable: a lock taken and freed for 2 s", 1, (s) => guarded(s, 1)),
+  service("LK-3", "OneClientReliable: one client acquires and releases a lock for 2 s", 1, (s) => guarded(s, 1)),
 
   service("LK-4", "ManyClientsReliable: ten clients, and one holds it at a time", 1, (s) => guarded(s, 10)),
 
-  service("LK-5", "OneClientUnreliable: who doesn't know whether he has it looks again", 1, function*(s) {
+  service("LK-5", "OneClientUnreliable: a client rereads the lock after an acquire of unknown outcome", 1, function*(s) {
     s.world.network.conditions = { ...unreliable, lossPercent: 20 }
     const measured = yield* guarded(s, 1, 15_000, 80)
     const maybes = s.history.filter(({ op, return: returned }) => op === "cas" && returned === null).length

@@ -46,16 +46,16 @@ function* rounds(h: Harness, out: "nobody" | "cut" | "crashed"): Process<string>
 }
 
 export const snapshots: ReadonlyArray<Lab> = [
-  scenario("RD-1", "SnapshotBasic: logs stay small, and on links that keep the order nobody needs to be sent a snapshot", 3, function*(h) {
+  scenario("RD-1", "SnapshotBasic: logs stay small, and no snapshot is sent over links that preserve order", 3, function*(h) {
     // Where batches overtake each other, one is rejected now and then; what it repeats may be compacted meanwhile.
     h.simulation.network.conditions = inOrder
     yield* rounds(h, "nobody")
     h.expect(transfers(h) === 0, `no snapshot is sent, not ${transfers(h)}`)
   }),
 
-  scenario("RD-2", "SnapshotInstall: a server that was cut off catches up by snapshot and log", 3, (h) => rounds(h, "cut")),
+  scenario("RD-2", "SnapshotInstall: a partitioned server catches up by snapshot and log", 3, (h) => rounds(h, "cut")),
 
-  scenario("RD-3", "SnapshotInstallUnreliable: so it does when messages are lost", 3, function*(h) {
+  scenario("RD-3", "SnapshotInstallUnreliable: a partitioned server catches up despite message loss", 3, function*(h) {
     h.simulation.network.conditions = unreliable
     const measured = yield* rounds(h, "cut")
     h.simulation.network.conditions = reliable
@@ -64,7 +64,7 @@ export const snapshots: ReadonlyArray<Lab> = [
 
   scenario("RD-4", "SnapshotInstallCrash: a server that crashed catches up by snapshot and log", 3, (h) => rounds(h, "crashed")),
 
-  scenario("RD-6", "SnapshotAllCrash: all crash and restart from their snapshots on an unreliable net, and no number is used again", 3, function*(h) {
+  scenario("RD-6", "SnapshotAllCrash: all servers restart from their snapshots on an unreliable network, and reuse no index", 3, function*(h) {
     compacting(h)
     const next = commands(h)
     yield* h.one(next.next().value, 3)

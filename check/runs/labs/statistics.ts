@@ -148,7 +148,7 @@ const wideAreaTimes = (down: number, eligible: number, trials: number, seed: num
   measured(trials, seed, (n) => elect(wideArea(down, eligible), n))
 
 export const statistics: ReadonlyArray<Lab> = [
-  statistic("P-16", "Figure 16: without chance in the timeouts no leader in 10 s, with 5 ms of it one in 0.3 s", (seed) => {
+  statistic("P-16", "Figure 16: fixed election timeouts elect no leader in 10 s, and 5 ms of randomness elects one in 0.3 s", (seed) => {
     const stuck = figure16(150, 10, seed).downtimes
     if (stuck[0]! < 10_000) throw new Error(`150-150: ${stuck[0]!.toFixed(0)} ms, expected more than 10 s always`)
     return ["150-150: more than 10 s", ...figure16Claims.map((claim) => {
@@ -161,7 +161,7 @@ export const statistics: ReadonlyArray<Lab> = [
     })].join("; ")
   }),
 
-  statistic("D-24", "the earliest of s timeouts comes after 1/(s+1) of the spread, and within t of it with chance 1-(1-t)^s", (seed) => {
+  statistic("D-24", "the earliest of s timeouts comes after 1/(s+1) of the range, and within t of it with probability 1-(1-t)^s", (seed) => {
     return [1, 2, 4].map((s) => {
       const times = measured(10_000, seed, (n) => firstTimeout(s, n))
       const quarter = times.filter((time) => time <= 0.25).length / times.length
@@ -171,7 +171,7 @@ export const statistics: ReadonlyArray<Lab> = [
     }).join("; ")
   }),
 
-  statistic("D-26", "over 30 to 40 ms of distance an election takes 475 ms with one of five down, 650 ms with two", (seed) => {
+  statistic("D-26", "at 30 to 40 ms of latency, an election takes 475 ms with one of five servers down, and 650 ms with two", (seed) => {
     const claims = [{ down: 1, mean: 475, nearlyAll: 1500 }, { down: 2, mean: 650, nearlyAll: 3000 }]
     return claims.map(({ down, mean: expected, nearlyAll }) => {
       const times = wideAreaTimes(down, 5 - down, 5000, seed)
@@ -181,7 +181,7 @@ export const statistics: ReadonlyArray<Lab> = [
     }).join("; ")
   }),
 
-  statistic("D-27", "nor much longer when logs differ, so that only some can win", (seed) =>
+  statistic("D-27", "an election takes little longer when logs differ, so that only some servers can win", (seed) =>
     [1, 2].map((down) => {
       const all = mean(wideAreaTimes(down, 5 - down, 1000, seed))
       return `${down} down: mean ${all.toFixed(0)} ms; ` + [3, 2, 1].filter((n) => n < 5 - down).map((eligible) => {
