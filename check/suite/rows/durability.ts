@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import { crashPoints, crashSpec } from "../../runs/durability/CrashPoints.ts"
 import { enough, refine } from "../../runs/durability/Refinement.ts"
 import type { Counts } from "../../runs/durability/Refinement.ts"
+import { countsText } from "./countsText.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { grouped } from "../../tools/support/figures.ts"
@@ -22,8 +23,7 @@ export const refinementRow = ({ deep, seed, signal }: SuiteOptions) =>
     if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
     const [missed] = enough(counts, runs)
     if (missed !== undefined) return { status: "failed" as const, found: missed }
-    const rich = ["powerCuts", "kills", "unacknowledgedLost", "unacknowledgedKept", "refused"]
-      .map((name) => `${name} ${grouped(counts[name]!)}`).join(", ")
+    const rich = countsText(counts, ["powerCuts", "kills", "unacknowledgedLost", "unacknowledgedKept", "refused"])
     return { status: "ran" as const, found: `${grouped(counts["operations"]!)} disk operations, each a valid step; ${rich}` }
   }))
 

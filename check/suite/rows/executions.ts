@@ -13,6 +13,7 @@ import { fuzzSystem } from "../../runs/simulation/system/Fuzz.ts"
 import type { Line, Trace } from "../../runs/trace/Format.ts"
 import { readTrace } from "../../runs/trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../runs/trace/TraceWriter.ts"
+import { countsText } from "./countsText.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { grouped } from "../../tools/support/figures.ts"
@@ -52,8 +53,7 @@ export const fuzzRow = (servers: number, runs: number, traces: Array<Trace>, opt
         detail: failure.scenario
       }
     }
-    const rich = ["leaderChanges", "truncations", "crashes", "committed", "answered", "unknown", "sessionsExpired"]
-      .map((name) => `${name} ${grouped(richness[name] ?? 0)}`).join(", ")
+    const rich = countsText(richness, ["leaderChanges", "truncations", "crashes", "committed", "answered", "unknown", "sessionsExpired"])
     return {
       status: interrupted ? "stopped" as const : "ran" as const,
       found: `${grouped(events)} events, ${grouped(eventsPerSecond)}/s; ${rich}`
@@ -72,7 +72,7 @@ const rowOf = (
       detail: failure.story
     }
   }
-  const rich = names.map((name) => `${name} ${grouped(richness[name] ?? 0)}`).join(", ")
+  const rich = countsText(richness, names)
   return {
     status: interrupted ? "stopped" as const : "ran" as const,
     found: `${grouped(runs)} runs, ${grouped(Math.round(virtualSeconds))} s of virtual time, ${grouped(steps)} steps, `
