@@ -12,7 +12,7 @@ export interface ExitDeadline {
 }
 
 const kill = (): void => {
-  process.stderr.write("the server ends without closing its storage, because the disk does not respond\n", () => {
+  process.stderr.write("the server exits without closing its storage, because the disk does not respond\n", () => {
     process.removeAllListeners("SIGTERM").kill(process.pid, "SIGTERM")
   })
 }

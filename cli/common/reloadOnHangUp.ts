@@ -13,7 +13,7 @@ export const reloadOnHangUp = Effect.fnUntraced(function*(
 ): Effect.fn.Return<ClusterFile, never, Scope.Scope> {
   const certificates = file.certificates && new RenewableCertificates(file.certificates)
   const reload = certificates === undefined || file.certificatePaths === undefined
-    ? Effect.logInfo("ignores SIGHUP: it has no certificates to reload")
+    ? Effect.logInfo("SIGHUP is ignored: the server has no certificates to reload")
     : reloadCertificates(certificates, file.certificatePaths, id)
   const run = Effect.runForkWith(yield* Effect.context())
   const listener = (): void => void run(Effect.annotateLogs(reload, { server: id }))

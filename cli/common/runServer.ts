@@ -115,7 +115,7 @@ export const serving = (flags: ServingFlags) =>
     /** Until it ends, or is to go on by another id. */
     const live = (id: ServerId) => {
       const stopped = Fiber.join(signal).pipe(
-        Effect.tap((name) => log(id, `stops after ${name}`)),
+        Effect.tap((name) => log(id, `${id} is shutting down after ${name}`)),
         Effect.as({ type: "stopped" } satisfies How)
       )
       let serves = false
@@ -144,8 +144,8 @@ export const serving = (flags: ServingFlags) =>
         if (how.type === "stopped")
           return
         if (how.type === "removed")
-          return yield* new Ending({ ending: "removed", message: `${id} was removed: the cluster goes on without it` })
-        yield* log(how.id, `has the place of ${id} from now on`)
+          return yield* new Ending({ ending: "removed", message: `${id} was removed from the cluster` })
+        yield* log(how.id, `${how.id} replaces ${id}`)
         id = how.id
       }
     }).pipe(Effect.provide(logs))

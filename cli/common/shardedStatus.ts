@@ -50,7 +50,7 @@ const underWay = ({ awaits, hands }: GroupStatus): string =>
 
 const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
   ...waitsFor === undefined ? [] : [awaitingText(id, waitsFor)],
-  ...lost === undefined ? [] : [`${whatIsLost(id, lost)}. lockstep admin replace ${serverNameOf(id)}`]
+  ...lost === undefined ? [] : [`${whatIsLost(id, lost)}. Run lockstep admin replace ${serverNameOf(id)}`]
 ]
 
 type Servers = ReadonlyArray<Asked<ShardedStatus>>

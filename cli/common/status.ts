@@ -94,7 +94,7 @@ export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): str
 /** If every server waits for the others, no leader can replace a disk. */
 export const recoveryHint = (answers: ReadonlyArray<Pick<ServerStatus, "waitsFor">>): ReadonlyArray<string> =>
   answers.length > 0 && answers.every(({ waitsFor = [] }) => waitsFor.length > 0)
-    ? ["if their directories were copied after a crash, stop the servers: lockstep admin backup FILE --data DIR"]
+    ? ["if the directories were copied after a crash, stop the servers and run lockstep admin backup FILE --data DIR"]
     : []
 
 /** What is to be known of who takes part. */

@@ -194,7 +194,7 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: "not JSON" })
   })
   const twice = namedTwice(text)
-  if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice[0]}`, reason: `${twice[1]} is there twice` })
+  if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice[0]}`, reason: `${twice[1]} is listed twice` })
   const decoded = decode(input)
   if (Result.isFailure(decoded)) {
     return yield* bad(

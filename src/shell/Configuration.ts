@@ -50,7 +50,7 @@ export const Configuration = Schema.Struct({
     Schema.makeFilter((ids) => {
       if (ids.length === 0) return "expected at least one server"
       const twice = ids.find((id, n) => ids.indexOf(id) !== n)
-      if (twice !== undefined) return `${twice} is there twice`
+      if (twice !== undefined) return `${twice} is listed twice`
       return ids.every((id, n) => n === 0 || ids[n - 1]! < id) || "expected sorted ids"
     })
   ),
@@ -79,9 +79,9 @@ export const Configuration = Schema.Struct({
 }).check(
   Schema.makeFilter(({ clockDrift, electionTimeout: { max, min }, heartbeatInterval, settings: { checkQuorum, lease = 0 } }) => [
     ...(lease / 10 > safeLease(min, clockDrift)
-      ? [{ path: ["settings", "lease"], issue: `${lease / 10} ms is more than is safe: electionTimeout.min less twice the clockDrift, ${safeLease(min, clockDrift)} ms` }]
+      ? [{ path: ["settings", "lease"], issue: `${lease / 10} ms exceeds the safe maximum, electionTimeout.min minus twice clockDrift: ${safeLease(min, clockDrift)} ms` }]
       : []),
-    ...(lease > 0 && !checkQuorum ? [{ path: ["settings", "lease"], issue: "others keep silent for it only with checkQuorum" }] : []),
+    ...(lease > 0 && !checkQuorum ? [{ path: ["settings", "lease"], issue: "a lease requires checkQuorum" }] : []),
     ...(max < min ? [{ path: ["electionTimeout", "max"], issue: `${max} is less than min, ${min}` }] : []),
     // Else followers campaign against a leader that is well.
     ...(min <= heartbeatInterval

@@ -76,7 +76,7 @@ export const unpack = (bytes: Buffer): Unpacked | string => {
   }
   if (found < 0) return new Unpacked(value, bytes, 1, end)
   const width = bytes[end + 1]
-  if (width !== 1 && width !== 2) return "texts of no known width"
+  if (width !== 1 && width !== 2) return "unknown character width"
   return new Unpacked(value, bytes, width, end + 2)
 }
 

@@ -36,7 +36,7 @@ const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<Server
   const unknown = members.find((id) => !servers.includes(id))
   if (unknown !== undefined) return `no server ${unknown} (there are ${servers.join(", ")})`
   const duplicate = members.find((id, n) => members.indexOf(id) !== n)
-  return duplicate === undefined ? undefined : `${duplicate} is there twice`
+  return duplicate === undefined ? undefined : `${duplicate} is listed twice`
 }
 
 type ServerAddresses = Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address }
@@ -49,7 +49,7 @@ const sharedAddress = (servers: ReadonlyMap<ServerId, ServerAddresses>): string 
       if (address === undefined) continue
       const [at, user] = [textOf(address), `servers.${id}.${port}`]
       const other = users.get(at)
-      if (other !== undefined) return `${user}: ${at} is ${other}, too`
+      if (other !== undefined) return `${user}: ${at} is already used by ${other}`
       users.set(at, user)
     }
   }
@@ -64,7 +64,7 @@ export const shardingProblem = (
   const servers = [...addresses.keys()]
   if (groups === undefined) {
     const [stray] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
-    return stray === undefined ? undefined : `${stray[0]}: makes sense only with groups`
+    return stray === undefined ? undefined : `${stray[0]}: this field requires groups`
   }
   if (shards !== undefined && !(Number.isInteger(shards) && shards >= 1 && shards <= maxShards))
     return `shards: expected 1 to ${maxShards}`
@@ -82,7 +82,7 @@ export const shardingProblem = (
     if (problem !== undefined) return `${field}: ${problem}`
   }
   const idle = servers.find((id) => !all.some(([, ids]) => ids.includes(id)) && controller?.includes(id) !== true)
-  return idle === undefined ? sharedAddress(addresses) : `servers.${idle}: is in no group`
+  return idle === undefined ? sharedAddress(addresses) : `servers.${idle}: the server is in no group`
 }
 
 /** The sharding that valid fields describe. */

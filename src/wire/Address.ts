@@ -25,4 +25,4 @@ export const exposure = (
 ): string | undefined =>
   tls !== undefined || insecure || isLoopback(host)
     ? undefined
-    : "can be reached from other machines, without TLS: if that is wanted, the cluster file says \"insecure\": true"
+    : "can be reached from other machines without TLS: configure \"tls\", or set \"insecure\": true in the cluster file"

@@ -19,7 +19,7 @@ export interface Certificates {
 export const otherThan = (id: string, certificate: Uint8Array): string | undefined => {
   const found = new X509Certificate(certificate)
   if (found.checkHost(id, { subject: "always" }) !== undefined) return undefined
-  return `the certificate isn't ${id}'s: ${found.subject.replaceAll("\n", ", ")}`
+  return `the certificate does not name ${id}: ${found.subject.replaceAll("\n", ", ")}`
 }
 
 /**

@@ -112,11 +112,13 @@ test.each(kinds)("%s: no route serves a web page, and only health and metrics an
   }
 })
 
-test("a server warns at start if administration is open beyond loopback, and only then", async () => {
+test("a server warns at start if the admin endpoint is open beyond loopback, and only then", async () => {
   const [port] = await freePorts(1)
   // This spelling of 127.0.0.1 does not count as loopback, so the test opens no port to other machines.
   const exposed = await fileWith({ insecure: true }, `127.1:${port}`)
-  expect(await run(layerHttp(exposed, "s1", Layer.empty))).toEqual([expect.stringContaining("administration is open")])
+  expect(await run(layerHttp(exposed, "s1", Layer.empty))).toEqual([
+    expect.stringContaining("the admin endpoint is open")
+  ])
   expect(await run(layerHttp(await fileWith({ insecure: true }), "s1", Layer.empty))).toEqual([])
   await expect(run(layerHttp({ ...exposed, insecure: false }, "s1", Layer.empty))).rejects.toThrow("without TLS")
 })

@@ -74,7 +74,7 @@ describe.each(["file", "sqlite"] as const)("storage %s", (storage) => {
     expect(await refusal(inUse)).toMatch(/s2: another process uses this directory$/)
     expect(await refusal(backUp(root, ["s2"], "other"))).toMatch(/has data of cluster "compat", not of "other"$/)
     expect(await refusal(backUp(root, ["s2"], "compat", sharing))).toMatch(/an unsharded cluster/)
-    expect(await refusal(backUp(root, ["."], "compat"))).toMatch(/has no data of a server$/)
+    expect(await refusal(backUp(root, ["."], "compat"))).toMatch(/the directory has no server data$/)
     const file = join(root, "s2", storage === "file" ? "checkpoint" : "raft.sqlite")
     fs.writeFileSync(file, "x".repeat(5000))
     expect(await refusal(backUp(root, ["s2"], "compat"))).toContain(file)

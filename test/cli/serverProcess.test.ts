@@ -114,7 +114,7 @@ test("SIGUSR1 opens no debugger, and the server survives SIGHUP and the end of i
   child.kill("SIGUSR1")
   expect(await send(open(ports.clients), "SET a 1")).toBe("+OK")
   child.kill("SIGHUP")
-  await logs("ignores SIGHUP")
+  await logs("SIGHUP is ignored")
   expect(log()).not.toContain("Debugger")
   child.stdout.destroy()
   child.stderr.destroy()
@@ -173,12 +173,12 @@ describe.skipIf(!hasOpenssl)("SIGHUP (needs the openssl command, version 3)", ()
     const renewed = after.issue("s1/OU=administrator")
     secured("s1", { ...renewed, key: old.key })
     s1.child.kill("SIGHUP")
-    await s1.logs("keeps its old certificates")
+    await s1.logs("the old certificates stay in use")
     expect(await serialsOn(all[0], old)).toEqual(thrice(old))
 
     secured("s1", renewed)
     s1.child.kill("SIGHUP")
-    await s1.logs("reloaded its certificates")
+    await s1.logs("the certificates were reloaded")
     expect(await serialsOn(all[0], renewed)).toEqual(thrice(renewed))
 
     // The new process trusts only the new authority. As the leader, it gets the commands that s1 forwards.

@@ -20,7 +20,7 @@ test("when one of two has lost its disk, nobody leads, and the way out is named"
   const { text, works } = statusOf({ servers, configuration })
   expect(works).toBe(false)
   expect(text).toContain(
-    "s2 has a new disk, and waits until s1 knows it. If it has lost its disk: lockstep admin replace s2\n"
+    "s2 has a new disk, and waits until s1 has recorded it. If it has lost its disk: lockstep admin replace s2\n"
   )
 })
 

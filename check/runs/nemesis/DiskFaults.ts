@@ -98,8 +98,8 @@ const returns = 60_000
 
 /** Who refuses whom, and why, in what a server has written since. */
 const refusals = [
-  /refused: ([^;\n]*(?:another disk of|isn't a server)[^;\n]*)/,
-  /\b(s\d\S* knows another folder of [^;\n]*)/,
+  /refused: (s\d\S* [a-z ]+ a different disk of \S+: [^.]*|\S+ is not a member of this cluster)/,
+  /\b(s\d\S* has recorded a different directory of [^.]*)/,
   /(the data of [^;\n]*, not of [^;\n]*)/
 ]
 

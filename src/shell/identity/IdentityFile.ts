@@ -70,7 +70,7 @@ export const readIdentity = Effect.fnUntraced(
         new StorageError({
           kind: "corrupt",
           file: path.join(disk.folder, identityFile),
-          reason: "doesn't say whose data this is"
+          reason: "the file names no owner"
         })
     })
     const { disk: found, ...owner } = stored

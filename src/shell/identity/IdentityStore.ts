@@ -147,13 +147,13 @@ export const keep = Effect.fnUntraced(function*(
     const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
     const known = knownOf(j)
     if (MayHaveForgotten(theirs, known)) {
-      const what = Follows(theirs, known) ? `may have known another disk of ${j}` : `knows another disk of ${j}`
-      return `${id} ${what}: this one lacks what ${j} has promised; lockstep admin replace ${serverNameOf(j)}`
+      const what = Follows(theirs, known) ? "may have seen" : "has recorded"
+      return `${id} ${what} a different disk of ${j}: the current disk may lack votes and log entries. `
+        + `Run lockstep admin replace ${serverNameOf(j)}`
     }
     if (!CanVouch(folder, known)) {
-      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${
-        serverNameOf(id)
-      }`
+      return `${id} runs on a moved data directory, which the new peer ${j} cannot confirm. `
+        + `Run lockstep admin replace ${serverNameOf(id)}`
     }
     const now = KnownOf(theirs)
     return known.starts === now.starts && known.mark === now.mark ? undefined : WriteDown(folder, j, now)
@@ -167,7 +167,10 @@ export const keep = Effect.fnUntraced(function*(
     folder.standing === "counts" || !isEnough() ? Effect.void : Effect.tap(
       change(() => [{ ...folder, standing: "counts" }, undefined]),
       () =>
-        Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
+        Effect.andThen(
+          Deferred.succeed(counts, undefined),
+          Effect.logInfo(`${id} is admitted: enough peers have recorded its disk`)
+        )
     )
   )
 
@@ -184,7 +187,7 @@ export const keep = Effect.fnUntraced(function*(
   yield* Effect.suspend(() => {
     const waiting = waitingFor()
     return waiting.length === 0 ? Effect.void : Effect.logWarning(
-      `${id} counts for nothing until more of the others know its disk: it waits for ${waiting.join(", ")}`
+      `${id} does not vote until more peers have recorded its disk: waiting for ${waiting.join(", ")}`
         + (options.hasData ? recoveryHint(disk.folder) : "")
     )
   }).pipe(Effect.delay(warningDelayMs), Effect.forkScoped)
@@ -196,9 +199,8 @@ export const keep = Effect.fnUntraced(function*(
     if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
       lost.add(group)
       yield* Effect.logWarning(
-        `${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${
-          serverNameOf(id)
-        }${recoveryHint(disk.folder)}`
+        `${id} has recorded a different directory of group ${group}: the current directory may lack votes and log `
+          + `entries. Run lockstep admin replace ${serverNameOf(id)}${recoveryHint(disk.folder)}`
       )
       return false
     }

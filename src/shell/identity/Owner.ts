@@ -47,11 +47,11 @@ export const checkOwner = Effect.fnUntraced(function*(
   const { cluster, id, ...rest } = found.owner
   if (cluster === undefined || id === undefined) {
     const file = path.join(disk.folder, identityFile)
-    return yield* new StorageError({ kind: "corrupt", file, reason: "doesn't say whose data this is" })
+    return yield* new StorageError({ kind: "corrupt", file, reason: "the file names no owner" })
   }
   const owner = nameOf({ cluster, id, ...rest })
   if (owner === nameOf(expected)) return true
-  const reason = `the data of ${owner}, not of ${nameOf(expected)}`
+  const reason = `the directory holds the data of ${owner}, not of ${nameOf(expected)}`
   return yield* new StorageError({ kind: "foreign", file: disk.folder, reason })
 })
 
@@ -64,7 +64,7 @@ export const own = Effect.fnUntraced(
     const foreign = (reason: string) => new StorageError({ kind: "foreign", file: disk.folder, reason })
     if (yield* checkOwner(disk, fileName, expected)) return
     const storage = yield* Storage
-    if ((yield* storage.load) !== undefined) return yield* foreign("has data, but no file that says whose")
+    if ((yield* storage.load) !== undefined) return yield* foreign("the directory has data, but no identity file")
     yield* writeIdentity(disk, fileName, expected)
   }
 )

@@ -56,7 +56,7 @@ export const differenceFrom = (file: ClusterFile["addresses"], configuration: Co
   const names = [...new Set(members.map(serverNameOf))]
   const namesInFile = [...file.keys()].sort()
   if (names.toSorted().join() !== namesInFile.join()) {
-    return `the cluster file has ${namesInFile.join(", ")}; the log has ${members.join(", ")}, and counts`
+    return `the cluster file lists ${namesInFile.join(", ")}, but the Raft log takes precedence: ${members.join(", ")}`
   }
   const moved = members.find((id) => {
     const place = configuration.places?.[id]
@@ -64,7 +64,9 @@ export const differenceFrom = (file: ClusterFile["addresses"], configuration: Co
   })
   return moved === undefined
     ? undefined
-    : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
+    : `the cluster file has a different address for ${moved}, but the Raft log takes precedence: ${
+      configuration.places![moved]
+    }`
 }
 
 /** Logs that difference once, when the first committed configuration is known. */

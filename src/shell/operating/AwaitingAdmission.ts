@@ -51,14 +51,14 @@ export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =
   `${id} has a new disk, and waits until ${
     others.length === 0
       ? "it is added to the cluster"
-      : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`
+      : `${others.join(", ")} ${others.length === 1 ? "has" : "have"} recorded it`
   }`
 
 /** The message for a server that has lost only a part of its disk: the data of these groups. */
 export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string =>
-  `${id} counts for nothing in ${
+  `${id} has lost its data of ${
     groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")
-  }: it has lost what it had there`
+  }, and does not vote there`
 
 export interface WaitingOptions<R> {
   readonly id: ServerId

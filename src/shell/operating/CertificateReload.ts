@@ -38,7 +38,7 @@ export const reloadCertificates = (
     if (objections.length > 0) return yield* Effect.fail(objections.join("; "))
     current.renew(next)
     const expiry = new Date(inspectCertificates(next, id).validities[0]!.to).toISOString()
-    yield* Effect.logInfo(`reloaded its certificates: the server's certificate is valid until ${expiry}`)
+    yield* Effect.logInfo(`the certificates were reloaded: the server's certificate is valid until ${expiry}`)
   }).pipe(Effect.catch((reason) =>
-    Effect.logWarning(`keeps its old certificates, because the new ones are unusable: ${reason}`)
+    Effect.logWarning(`the old certificates stay in use, because the new ones are unusable: ${reason}`)
   ))

@@ -24,11 +24,13 @@ export const connectivityProblem = (samples: ReadonlyArray<Contact>, at: string)
   const last = samples.at(-1)!
   const reached = first.reaches.filter((id) => samples.every(({ reaches }) => reaches.includes(id)))
   if (reached.length > 0 && first.received === last.received) {
-    return `no peer reaches this server at ${at}, though it reaches ${
+    return `no peer reaches this server at ${at}, although the server reaches ${
       reached.join(", ")
-    }: is that its address, and the port open?`
+    }. Check the address and the firewall`
   }
-  return samples.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
+  return samples.every(({ leader }) => leader === null)
+    ? "this server has no leader, and cannot serve clients"
+    : undefined
 }
 
 /** Logs a connectivity problem once, and again when it is over. `look` returns the current state. */
@@ -40,6 +42,8 @@ export const watchConnectivity = (look: Effect.Effect<Contact>, at: string): Eff
     const problem = samples.length > windowSeconds ? connectivityProblem(samples, at) : reported
     if (problem === reported) return Effect.void
     reported = problem
-    return problem === undefined ? Effect.logInfo("is in contact with its peers again") : Effect.logWarning(problem)
+    return problem === undefined
+      ? Effect.logInfo("this server is in contact with its peers again")
+      : Effect.logWarning(problem)
   }).pipe(Effect.repeat(Schedule.spaced("1 second")))
 }

@@ -14,7 +14,7 @@ export const awaitHostResolution = (
   Effect.forEach(new Set(hosts), (host) => {
     const found = Effect.tryPromise(() => resolve(host))
     return found.pipe(
-      Effect.tapError(() => Effect.logWarning(`no address is known for ${host} yet: waits for it`)),
+      Effect.tapError(() => Effect.logWarning(`the host name ${host} does not resolve yet: retrying`)),
       Effect.catch(() => Effect.retry(found, Schedule.spaced("500 millis"))),
       Effect.timeoutOption(timeout),
       Effect.ignore

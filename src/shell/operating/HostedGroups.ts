@@ -200,7 +200,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
       schedule: Schedule.spaced("50 millis")
     })
     yield* Effect.raceFirst(replicaRemoved, untilSteppedDown)
-    yield* Effect.logInfo(`${id} isn't in group ${name} any more`)
+    yield* Effect.logInfo(`${id} is no longer a member of group ${name}`)
     if (name === controllerName) controller = undefined
     else groups.delete(Number(name))
     yield* Scope.close(scope, Exit.void)

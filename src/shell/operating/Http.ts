@@ -65,10 +65,10 @@ export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>)
     const tls = file.roles === true ? file.certificates : undefined
     const exposed = exposure(address.host, { insecure: file.insecure, tls })
     if (exposed !== undefined) {
-      return yield* new HttpError({ address, reason: `it ${exposed}; "roles": true in "tls" gives it TLS` })
+      return yield* new HttpError({ address, reason: `the address ${exposed}. This port uses TLS only with "roles": true in "tls"` })
     }
     if (tls === undefined && !isLoopback(address.host)) {
-      const warning = `administration is open to everyone who reaches ${textOf(address)}: see docs/how-to/tls.md`
+      const warning = `the admin endpoint is open to everyone who reaches ${textOf(address)}: see docs/how-to/tls.md`
       yield* Effect.annotateLogs(Effect.logWarning(warning), { server: id })
     }
     const guarded = Layer.merge(routes, guard(policyOf(file, id)))

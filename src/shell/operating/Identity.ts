@@ -33,7 +33,9 @@ export const isFor = Effect.fnUntraced(function*(folder: string, groups: "one" |
     return yield* new StorageError({
       kind: "foreign",
       file: folder,
-      reason: groups === "one" ? "the data of groups, which the cluster file doesn't have" : "the data of a server without groups, which the cluster file has"
+      reason: groups === "one"
+        ? "the directory holds the data of a sharded cluster, but the cluster file has no groups"
+        : "the directory holds the data of an unsharded cluster, but the cluster file has groups"
     })
   }
 })

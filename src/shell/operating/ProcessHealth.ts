@@ -67,7 +67,7 @@ export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>, quie
     }
     for (const [text, found] of lastFound) if (run - found >= quietRuns) lastFound.delete(text)
     if (hadProblems && lastFound.size === 0)
-      yield* Effect.logInfo("has no warning about certificates, connections or memory any more")
+      yield* Effect.logInfo("all warnings about certificates, connections and memory have cleared")
   })
 }
 

@@ -75,5 +75,5 @@ export const logsIn = Effect.fnUntraced(function*(directory: string, shards: num
   const found = yield* Effect.forEach([defaultGroup, ...groups], (g) => logIn(folderOf(directory, g), shards, scratch))
   const logs: ReadonlyArray<StoppedLog> = found.filter((log) => log !== undefined)
   if (logs.length > 0) return logs
-  return yield* new StorageError({ kind: "foreign", file: directory, reason: "has no data of a server" })
+  return yield* new StorageError({ kind: "foreign", file: directory, reason: "the directory has no server data" })
 }, Effect.scoped)

@@ -212,7 +212,9 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       metrics.observeLeader(leader, steps.server.currentTerm)
       if (leader !== loggedLeader) {
         loggedLeader = leader
-        yield* log(leader === null ? "knows no leader" : leader === id ? "leads" : `follows ${leader}`)
+        yield* log(
+          leader === null ? `${id} knows no leader` : leader === id ? `${id} is the leader` : `${id} follows ${leader}`
+        )
       }
       for (const warning of admission.warnings(steps.server, steps.state)) {
         yield* Effect.logWarning(warning).pipe(Effect.annotateLogs({ server: id }))
@@ -293,7 +295,11 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       })
     })
 
-    yield* log(persisted === undefined ? "starts, blank" : `starts with ${persisted.sequence} steps from disk`)
+    yield* log(
+      persisted === undefined
+        ? `${id} starts with no stored state`
+        : `${id} starts from its stored state, at step ${persisted.sequence}`
+    )
     // A restart is a step; the very first start is not.
     if (persisted === undefined && number === 0) timers.startElection()
     else steps.take("RestartAction", Restart(server))

@@ -299,7 +299,7 @@ export class Conversation {
     if (Exit.isSuccess(exit)) return exit.value
     if (Cause.hasInterruptsOnly(exit.cause)) return brokenOff(alone)
     // A mistake of ours: this command suffers from it, and no other.
-    this.#fork(Effect.logError(exit.cause))
+    this.#fork(Effect.logError("a command failed with an internal error", exit.cause))
     return error("UNKNOWN outcome unknown: internal error")
   }
 }

@@ -56,7 +56,7 @@ export class RespError extends Data.TaggedError("RespError")<{
   readonly address: string
   readonly reason: string
 }> {
-  override readonly message = `clients' port ${this.address}: ${this.reason}`
+  override readonly message = `client port ${this.address}: ${this.reason}`
   override readonly [Runtime.errorExitCode] = 2
 }
 
@@ -160,7 +160,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       for (const socket of open) cutLater(socket)
     })
   const listener = yield* Effect.acquireRelease(listen(options, welcome, maxClients + maxForwarders + maxPending), stop)
-  listener.on("error", ({ message }) => fork(Effect.logWarning(`clients' port: ${message}`)))
+  listener.on("error", ({ message }) => fork(Effect.logWarning(`the client port reported an error: ${message}`)))
   listener.on("connection", (socket: net.Socket) => {
     open.add(socket)
     socket.once("close", () => open.delete(socket))
@@ -198,7 +198,7 @@ const listen = (
     const fail = (kind: RespError["kind"], reason: string) =>
       resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
     const exposed = exposure(host, options)
-    if (exposed !== undefined) return fail("insecure", exposed)
+    if (exposed !== undefined) return fail("insecure", `the address ${exposed}`)
     // Who has said everything may still wait for answers (`printf ... | nc`).
     const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
     const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
@@ -215,7 +215,7 @@ const listen = (
     // Node reports a handshake that timed out, and leaves its connection open.
     listener.on("tlsClientError", (_: Error, socket: net.Socket) => socket.destroy())
     listener.once("error", ({ code, message }: NodeJS.ErrnoException) =>
-      code === "EADDRINUSE" ? fail("in use", "is in use already") : fail("failed", message))
+      code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message))
     listener.listen({ host, port }, () => {
       listener.removeAllListeners("error")
       resume(Effect.succeed(listener))

@@ -127,7 +127,8 @@ export const driveMigrations = Effect.fnUntraced(function*(
     if (progress === loggedProgress) return Effect.void
     loggedProgress = progress
     return Effect.logInfo(
-      `is in configuration ${num}: has ${shards.size} shards, awaits ${waiting}, hands on ${leaving.length}`
+      `group ${group} is in configuration ${num}: ${shards.size} shards held, ${waiting} incoming, `
+        + `${leaving.length} outgoing`
     ).pipe(
       Effect.annotateLogs({ server: replica.id, group })
     )
@@ -275,7 +276,9 @@ export const driveMigrations = Effect.fnUntraced(function*(
   yield* poll.pipe(
     Effect.andThen(pause),
     Effect.forever,
-    Effect.tapDefect((defect) => Effect.logError(`no shard of group ${group} moves any more`, defect)),
+    Effect.tapDefect((defect) =>
+      Effect.logError(`the migrations of group ${group} stopped after an internal error`, defect)
+    ),
     Effect.forkScoped
   )
   return { group, replica: served, seen: () => seen, refusal: () => refusal, hear: handleMessage }

@@ -109,6 +109,6 @@ export const readCheckpoint = Effect.fnUntraced(function*(
     const whole = takePart(parts, payload)
     at = end
     if (whole === undefined) continue
-    return (yield* disk.read(name, at, 1)).length === 0 ? whole : corrupt("more than a checkpoint")
+    return (yield* disk.read(name, at, 1)).length === 0 ? whole : corrupt("extra bytes follow the checkpoint")
   }
 })

@@ -24,7 +24,7 @@ export const claim = (folder: string, isOthers: (name: string) => boolean): Effe
         fs.accessSync(folder, fs.constants.W_OK)
         const other = fs.readdirSync(folder).find(isOthers)
         if (other !== undefined) {
-          throw new StorageError({ kind: "foreign", file: folder, reason: `another kind of storage, see ${other}` })
+          throw new StorageError({ kind: "foreign", file: folder, reason: `the directory holds a different kind of storage: see ${other}` })
         }
         createIfAbsent(path.join(folder, "lock"))
         const lock = new DatabaseSync(path.join(folder, "lock"), { timeout: 0 })

@@ -134,5 +134,5 @@ export const diskFailure = (file: string, verb: string, cause: unknown) =>
   new StorageError({
     kind: "failed",
     file,
-    reason: `can't ${verb}: ${cause instanceof Error ? cause.message : String(cause)}`
+    reason: `cannot ${verb}: ${cause instanceof Error ? cause.message : String(cause)}`
   })

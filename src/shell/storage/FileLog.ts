@@ -163,12 +163,12 @@ const recover = Effect.fnUntraced(function*(disk: Disk) {
   // By number: by name, log-10 would come before log-9.
   const numbers = names.map(number).filter((n) => n >= first).sort((a, b) => a - b)
   for (const [k, n] of numbers.entries()) {
-    if (n !== first + k) return yield* bad(segment(first + k), { kind: "corrupt", reason: `missing, though ${segment(n)} is there` })
+    if (n !== first + k) return yield* bad(segment(first + k), { kind: "corrupt", reason: `the file is missing, although ${segment(n)} exists` })
   }
 
   // The segments that a checkpoint makes superfluous go only when the next one is there.
   if (first > 1 && numbers.length === 0 && !names.includes(segment(first - 1))) {
-    return yield* bad(segment(first), { kind: "corrupt", reason: "missing, though the checkpoint refers to it" })
+    return yield* bad(segment(first), { kind: "corrupt", reason: "the file is missing, although the checkpoint refers to it" })
   }
 
   let last: Open | undefined
@@ -181,7 +181,7 @@ const recover = Effect.fnUntraced(function*(disk: Disk) {
     const damage = fault ?? (end < bytes.length && !isLast ? "a frame is missing" : undefined)
     if (damage !== undefined && (followedAt !== undefined || !isLast)) {
       const after = followedAt === undefined ? `in ${segment(n + 1)}` : `at byte ${followedAt}`
-      const reason = `${damage}, and it isn't the tail: more follows ${after}`
+      const reason = `${damage}, and this is not the end of the log: more data follows ${after}`
       return yield* bad(segment(n), { kind: "corrupt", offset: end, reason })
     }
     for (const { offset, payload } of frames) {

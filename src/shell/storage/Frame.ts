@@ -58,8 +58,8 @@ export type FileFault = Omit<Fault, "file">
 /** What is wrong with the beginning of a file that should be file `number`. */
 export const headerFault = (bytes: Buffer, number: number): FileFault | undefined => {
   const short: FileFault = { kind: "corrupt", offset: bytes.length, reason: "the file ends within its header" }
-  const damaged: FileFault = { kind: "corrupt", offset: 0, reason: "the header doesn't match its checksum" }
-  const foreign: FileFault = { kind: "foreign", reason: "not a file of this storage" }
+  const damaged: FileFault = { kind: "corrupt", offset: 0, reason: "the header does not match its checksum" }
+  const foreign: FileFault = { kind: "foreign", reason: "the file is not a Lockstep storage file" }
   if (bytes.length < preambleLength) return short
   const isOurs = bytes.toString("latin1", 0, 8) === magic
   // A damaged header of ours isn't called foreign.
@@ -67,12 +67,12 @@ export const headerFault = (bytes: Buffer, number: number): FileFault | undefine
   if (!isOurs) return foreign
   const found = versionIn(bytes)
   if (!readable.includes(found)) {
-    return { kind: "foreign", reason: `written in format ${found}; this program reads formats ${readable[0]} to ${readable.at(-1)}` }
+    return { kind: "foreign", reason: `the file has format ${found}; this version reads formats ${readable[0]} to ${readable.at(-1)}` }
   }
   if (bytes.length < fileHeaderLength) return short
   if (crc32(bytes.subarray(0, 24)) !== bytes.readUInt32LE(24)) return damaged
   const { number: actual } = idIn(bytes)
-  return actual === number ? undefined : { kind: "corrupt", offset: 12, reason: `it is file ${actual} by another name` }
+  return actual === number ? undefined : { kind: "corrupt", offset: 12, reason: `the file was renamed: its header has the number ${actual}` }
 }
 
 /** A frame to be put at `offset` of a file. */
@@ -105,7 +105,7 @@ export const frameEnd = (bytes: Buffer, file: FileId, offset: number): number | 
   if (bytes.length < frameHeaderLength) return "the file ends within a frame's header"
   const length = bytes.readUInt32LE(0)
   const sum = bytes.readUInt32LE(4)
-  if (bytes.readUInt32LE(8) !== headerCheck(file, offset, length, sum)) return "a frame's header doesn't match its checksum"
+  if (bytes.readUInt32LE(8) !== headerCheck(file, offset, length, sum)) return "a frame's header does not match its checksum"
   return offset + frameHeaderLength + length
 }
 
@@ -115,7 +115,7 @@ export const payloadAt = (bytes: Buffer, file: FileId, offset: number): Buffer |
   if (typeof end === "string") return end
   if (end - offset > bytes.length) return "the file ends within a frame"
   const payload = bytes.subarray(frameHeaderLength, end - offset)
-  return crc32(payload) === bytes.readUInt32LE(4) ? payload : "a frame doesn't match its checksum"
+  return crc32(payload) === bytes.readUInt32LE(4) ? payload : "a frame does not match its checksum"
 }
 
 export interface Frames {

@@ -55,7 +55,7 @@ export const groupCommit = Effect.fnUntraced(function*(backend: Backend): Effect
       : Exit.fail(stopped)
     if (Exit.isFailure(exit) && stopped === undefined) {
       const error = Cause.squash(exit.cause)
-      stop(`nothing is saved any more after "${error instanceof Error ? error.message : String(error)}"`)
+      stop(`the storage accepts no more writes after "${error instanceof Error ? error.message : String(error)}"`)
     }
     answer(waiting, exit)
   })

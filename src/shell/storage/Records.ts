@@ -122,7 +122,7 @@ export const takePart = ({ entries, pieces }: CheckpointParts, payload: Buffer):
 }
 
 const sound = (found: Unpacked | string): Unpacked => {
-  if (typeof found === "string") throw new Error(`a frame with a sound checksum isn't packed: ${found}`)
+  if (typeof found === "string") throw new Error(`a frame with a valid checksum cannot be decoded: ${found}`)
   return found
 }
 

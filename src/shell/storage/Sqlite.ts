@@ -98,7 +98,7 @@ const startThread = (folder: string): Thread => {
   const workerData: WorkerData = { folder }
   const thread: Thread = { worker: new Worker(script, { workerData }), ended: undefined }
   const end = (reason: string) => {
-    const error = { kind: "failed", file: folder, reason: `the database's thread has ended: ${reason}` } as const
+    const error = { kind: "failed", file: folder, reason: `the database thread has exited: ${reason}` } as const
     thread.ended ??= new StorageError(error)
   }
   thread.worker.on("error", (error) => end(error instanceof Error ? error.message : String(error)))

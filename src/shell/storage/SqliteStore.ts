@@ -129,12 +129,12 @@ const initialise = (db: DatabaseSync, file: string): void => {
     db.exec(`BEGIN; ${schema} COMMIT`)
   }
   if (pragma("application_id") !== application) {
-    throw new StoreFault({ kind: "foreign", file, reason: "not a database of this storage" })
+    throw new StoreFault({ kind: "foreign", file, reason: "the file is not a Lockstep database" })
   }
   const found = pragma("user_version")
   if (found === older) db.exec(`BEGIN; ${piecesTable} PRAGMA user_version=${version}; COMMIT`)
   else if (found !== version && found !== changingVersion) {
-    const reason = `written in format ${found}; this program reads formats ${older} to ${changingVersion}`
+    const reason = `the file has format ${found}; this version reads formats ${older} to ${changingVersion}`
     throw new StoreFault({ kind: "foreign", file, reason })
   }
 }
@@ -153,7 +153,7 @@ const corruptIn = (file: string) => (reason: string) => new StoreFault({ kind: "
 
 /** What rows say, if they match their checksums. */
 const bodyIn = (file: string) => (what: string, key: string | number, row: Record<string, unknown>): unknown => {
-  if (sumOf(key, String(row["body"])) !== row["sum"]) throw corruptIn(file)(`${what} doesn't match its checksum`)
+  if (sumOf(key, String(row["body"])) !== row["sum"]) throw corruptIn(file)(`${what} does not match its checksum`)
   return JSON.parse(String(row["body"]))
 }
 
@@ -169,8 +169,8 @@ function* readPieces(db: DatabaseSync, file: string, row: SnapshotRow | undefine
   for (let at = first; at < first + count; at += together) {
     const end = Math.min(at + together, first + count)
     const rows = some.all(at, end)
-    if (rows.length < end - at) throw corruptIn(file)(`the snapshot has ${rows.length} pieces from ${at} on, not ${end - at}`)
-    yield rows.map((row) => body(`piece ${Number(row["idx"])} of the snapshot`, Number(row["idx"]), row) as string)
+    if (rows.length < end - at) throw corruptIn(file)(`the snapshot has ${rows.length} chunks from ${at} on, not ${end - at}`)
+    yield rows.map((row) => body(`chunk ${Number(row["idx"])} of the snapshot`, Number(row["idx"]), row) as string)
   }
 }
 

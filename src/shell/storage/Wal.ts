@@ -18,7 +18,7 @@ export const walFault = (bytes: Buffer): { readonly offset: number; readonly rea
   // The lowest bit says in which order the machine that wrote the file has its bytes.
   const littleEndian = magic === 0x377f0682
   if (!littleEndian && magic !== 0x377f0683 || sum(bytes, 0, 24, 0n, littleEndian) !== bytes.readBigUInt64BE(24)) {
-    return { offset: 0, reason: "the header doesn't match its checksum" }
+    return { offset: 0, reason: "the header does not match its checksum" }
   }
   const length = frameHeaderLength + bytes.readUInt32BE(8)
   const salts = bytes.readBigUInt64BE(16)
@@ -45,7 +45,7 @@ export const walFault = (bytes: Buffer): { readonly offset: number; readonly rea
     const ends = bytes.readUInt32BE(at + 4) !== 0
     if (!isSalted || !isSound) damaged ??= at
     else if (damaged !== undefined && (ended || (pages.has(page) && !ends))) {
-      const reason = `a frame doesn't match its checksum, and it isn't the tail: a later commit is at byte ${at}`
+      const reason = `a frame does not match its checksum, and this is not the end of the log: a later commit is at byte ${at}`
       return { offset: damaged, reason }
     }
     if (!isSalted && !isSound) continue

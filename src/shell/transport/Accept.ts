@@ -99,7 +99,7 @@ export const accept = Effect.fnUntraced(function*(
   const inboxes = new Inboxes()
 
   const connected = (socket: net.Socket): void => {
-    const address = socket.remoteAddress ?? "a stranger"
+    const address = socket.remoteAddress ?? "an unknown address"
     const splitter = new FrameSplitter(longestHello)
     const joiner = new Reassembler()
     let way: Way | undefined
@@ -113,14 +113,14 @@ export const accept = Effect.fnUntraced(function*(
     const drop = (reason: string) => {
       over = true
       const who = way?.source ?? address
-      reports.warn(who, `${own} dropped a connection of ${who}: ${reason}`)
+      reports.warn(who, `${own} dropped a connection from ${who}: ${reason}`)
       socket.destroy()
     }
-    const patience = setTimeout(() => drop(`no word for ${silenceLimit} ms`), silenceLimit)
+    const patience = setTimeout(() => drop(`no handshake within ${silenceLimit} ms`), silenceLimit)
 
     const refuse = (id: ServerId, refused: Refusal) => {
       over = true
-      reports.warn(`${id} ${address}`, `${own} refused a connection of ${quote(id)} (${address}): ${refused.reason}`)
+      reports.warn(`${id} ${address}`, `${own} refused a connection from ${quote(id)} (${address}): ${refused.reason}`)
       socket.end(frame(encodeRefusal(refused)), () => socket.destroy())
     }
 
@@ -129,7 +129,7 @@ export const accept = Effect.fnUntraced(function*(
       if (typeof hello === "string") return drop(hello)
       const { id, incarnation } = hello
       const refused = refusal(self(), peers, hello) ?? notCertified(socket, id)
-        ?? (starts.get(id)?.before === incarnation ? { reason: `a later start of ${id} was here` } : undefined)
+        ?? (starts.get(id)?.before === incarnation ? { reason: `a newer process of ${id} has already connected` } : undefined)
       if (refused !== undefined) return refuse(id, refused)
       meeting = true
       run(Effect.map(Effect.catch(meet(standing, own, hello), ({ message }) => Effect.succeed(message)), (reason) => {
@@ -191,7 +191,7 @@ export const accept = Effect.fnUntraced(function*(
       if (areMore) socket.cork()
       for (const body of bodies) {
         if (over) break
-        if (meeting) drop("speaks before it is welcome")
+        if (meeting) drop("the peer sent data before the handshake was complete")
         else if (way === undefined) hear(body)
         else if (isPriorityFrame(body)) line!.take(body)
         else if (isFragment(body)) join(way, body)
@@ -207,7 +207,7 @@ export const accept = Effect.fnUntraced(function*(
       const known = way === undefined ? undefined : current.get(way.source)
       if (way !== undefined && known?.socket === socket) {
         current.delete(way.source)
-        if (known.isTold) reports.info(way.source, `${way.source} is not connected to ${own} any more`)
+        if (known.isTold) reports.info(way.source, `${way.source} is no longer connected to ${own}`)
         left(way.source)
       }
     })
@@ -223,11 +223,11 @@ export const accept = Effect.fnUntraced(function*(
     socket.once("close", () => sockets.delete(socket))
   })
   server.on("tlsClientError", (error: Error, socket: tls.TLSSocket) => {
-    const who = socket.remoteAddress ?? "a stranger"
+    const who = socket.remoteAddress ?? "an unknown address"
     // What is wrong with a certificate is found there only; the error is that the connection ended.
     const { authorizationError } = socket
     const reason = authorizationError ? `certificate: ${authorizationError}` : reasonOf(error)
-    reports.warn(who, `${own} refused a connection of ${who}: ${reason}`)
+    reports.warn(who, `${own} refused a connection from ${who}: ${reason}`)
     socket.destroy()
   })
 
@@ -256,7 +256,7 @@ export const accept = Effect.fnUntraced(function*(
 /** With TLS: why the certificate doesn't allow for this id. */
 const notCertified = (socket: net.Socket, id: ServerId): Refusal | undefined => {
   if (!(socket instanceof tls.TLSSocket)) return undefined
-  if (!isServerId(id)) return { reason: `${quote(id)} is not a server's id: a user's certificate cannot be a peer's` }
+  if (!isServerId(id)) return { reason: `${quote(id)} is not a server id: a peer cannot use a user's certificate` }
   const reason = otherThan(serverNameOf(id), socket.getPeerCertificate().raw)
   return reason === undefined ? undefined : { reason }
 }
@@ -268,7 +268,7 @@ const open = (server: net.Server, { host, port }: Address): Effect.Effect<void, 
       resume(Effect.fail(
         error.code === "EADDRINUSE"
           ? new TransportError({ kind: "inUse", message: `${at} is in use by another program` })
-          : new TransportError({ kind: "listen", message: `can't listen at ${at}: ${reasonOf(error)}` })
+          : new TransportError({ kind: "listen", message: `cannot listen on ${at}: ${reasonOf(error)}` })
       ))
     })
     server.listen({ host, port }, () => resume(Effect.void))

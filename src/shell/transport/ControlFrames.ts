@@ -14,14 +14,15 @@ export const decodeControlFrame = (body: Buffer): ReadonlyArray<string> | string
   const found = unpack(body)
   if (typeof found === "string") return found
   const lengths = (found.head as { readonly mail?: unknown } | null)?.mail
-  if (!Array.isArray(lengths) || lengths.length === 0) return "no letters"
+  if (!Array.isArray(lengths) || lengths.length === 0) return "malformed frame: no control messages"
   const texts: Array<string> = []
   for (const length of lengths as ReadonlyArray<unknown>) {
     const text = typeof length === "number" && Number.isSafeInteger(length) && length >= 0
       ? found.text(length)
       : undefined
-    if (text === undefined) return `letter ${texts.length + 1} of ${lengths.length} isn't there`
+    if (text === undefined)
+      return `malformed frame: control message ${texts.length + 1} of ${lengths.length} is missing`
     texts.push(text)
   }
-  return found.done ? texts : "more than its letters"
+  return found.done ? texts : "malformed frame: extra bytes after the control messages"
 }

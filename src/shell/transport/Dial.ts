@@ -77,7 +77,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
   const departures = new SendQueue((bytes) =>
-    reports.warn(`${dest}, too long`, `${id} can't send ${dest} a message of ${bytes} bytes: it is longer than a frame may be`))
+    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`))
   const arriving = Buffer.alloc(longestHello)
   const count = { connections: 0, bytes: 0 }
   /** Once it is welcome. */
@@ -154,14 +154,14 @@ export const keepDialling = Effect.fnUntraced(function*(
       reports.warn(dest, `${id} ${since === undefined ? "has no" : "lost its"} connection to ${where}: ${reason}`)
       resume(since !== undefined && performance.now() - since >= goodAfter ? Effect.void : Effect.fail("failed"))
     }
-    const silence = setTimeout(() => end(`nothing heard for ${silenceLimit} ms`), silenceLimit)
+    const silence = setTimeout(() => end(`no response for ${silenceLimit} ms`), silenceLimit)
     socket.once(files === undefined ? "connect" : "secureConnect", () => socket.write(frame(encodeHello(hello()))))
     socket.on("error", (error) => end(reasonOf(error)))
     for (const event of ["end", "close"] as const) socket.on(event, () => end("the connection was closed"))
     socket.on("drain", flush)
     const receive = (chunk: Buffer): void => {
       const bodies = splitter.push(chunk)
-      if (typeof bodies === "string") return end("the peer doesn't speak this protocol")
+      if (typeof bodies === "string") return end("the peer does not use Lockstep's peer protocol")
       silence.refresh()
       if (since !== undefined) return hear(bodies)
       const [answer] = bodies

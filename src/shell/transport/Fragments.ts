@@ -73,7 +73,7 @@ export class Reassembler {
    * why the fragment is malformed.
    */
   push(fragment: Buffer): ReadonlyArray<Buffer> | string {
-    if (fragment.length <= fragmentHeaderBytes) return "a part of nothing"
+    if (fragment.length <= fragmentHeaderBytes) return "malformed frame: an empty fragment"
     const number = fragment.readUInt32BE(1)
     if (fragment[0] === 0) this.#splitter = new FrameSplitter(longestFrame)
     else if (number !== this.#expected) return []

@@ -77,7 +77,7 @@ export class FrameSplitter {
   }
 
   #tooLong(length: number): string {
-    return `a frame of ${length} bytes, where at most ${this.longest} are let in`
+    return `a frame of ${length} bytes exceeds the limit of ${this.longest}`
   }
 
   /** Takes from `chunk`, from `at` on, what a frame still lacks of `wanted` bytes: how many it took. */

@@ -62,14 +62,14 @@ export const encodeHello = (hello: Hello): string => JSON.stringify({ protocol, 
 /** A string says why it isn't one. In another version, the fields may be others: then only `version` counts. */
 export const decodeHello = (body: Buffer): Hello | string => {
   const found = objectIn(body)
-  if (found?.protocol !== protocol) return "what it says first isn't this protocol"
+  if (found?.protocol !== protocol) return "the peer does not use Lockstep's peer protocol"
   const { cluster, configuration, dest, id, incarnation, version } = found
-  if (typeof version !== "number" || !Number.isSafeInteger(version)) return "what it says first has no version"
+  if (typeof version !== "number" || !Number.isSafeInteger(version)) return "malformed handshake: no protocol version"
   if (version !== protocolVersion) {
     return { version, cluster: "", configuration: "", dest: "", id: isName(id) ? id : "", incarnation: "" }
   }
   if (!isName(cluster) || !isName(configuration) || !isName(dest) || !isName(id) || !isName(incarnation)) {
-    return "what it says first doesn't say who it is"
+    return "malformed handshake: no valid sender"
   }
   const { address, agreement, point, voters } = found
   return {
@@ -90,31 +90,35 @@ export const decodeHello = (body: Buffer): Hello | string => {
 /** Whether the call is for a later disk of this server: it may have the one that is meant, and not know it yet. */
 const isForLaterDisk = (own: ServerId, dest: ServerId): boolean => serverNameOf(dest) === serverNameOf(own) && diskOf(dest) > diskOf(own)
 
+const misdirected = (dest: ServerId, own: ServerId): string => `the connection is meant for ${quote(dest)}, but reached ${own}`
+
 /** Why `self`, who knows these `peers`, doesn't take messages from this one; `undefined`: it does. */
 export const refusal = (self: Identity, peers: Pick<PeerDirectory, "refusal">, hello: Hello): Refusal | undefined => {
   const { agreement, blank = false, cluster, configuration, dest, id, point = Beginning, version } = hello
   const because = (reason: string): Refusal => ({ reason })
-  if (version !== protocolVersion) return because(`protocol version ${version}, here it is ${protocolVersion}`)
-  if (cluster !== self.cluster) return because(`of cluster ${quote(cluster)}, this is cluster ${quote(self.cluster)}`)
-  if (id === self.id) return because(`says that it is ${id}, but this is ${id}`)
+  const mismatch = (field: string, theirs: unknown, ours: unknown, ourField = field): string =>
+    `configuration mismatch: the caller has ${field} ${JSON.stringify(theirs)}, ${self.id} has ${ourField} ${JSON.stringify(ours)}`
+  if (version !== protocolVersion) return because(mismatch("protocol version", version, protocolVersion))
+  if (cluster !== self.cluster) return because(mismatch("cluster", cluster, self.cluster))
+  if (id === self.id) return because(`both servers have the id ${id}`)
   const absent = peers.refusal(id, point, blank)
   if (absent !== undefined) return absent
-  if (dest !== self.id && !isForLaterDisk(self.id, dest)) return because(`looks for ${quote(dest)}, but this is ${self.id}`)
+  if (dest !== self.id && !isForLaterDisk(self.id, dest)) return because(misdirected(dest, self.id))
   if (agreement !== undefined && self.agreement !== undefined) {
     const [first] = differences(self.agreement, agreement)
     if (first === undefined) return undefined
     const { field, ourField, ours, theirs } = first
-    return because(`${field} ${JSON.stringify(theirs)}, here ${ourField === field ? "it" : ourField} is ${JSON.stringify(ours)}`)
+    return because(mismatch(field, theirs, ours, ourField))
   }
   return configuration === self.configuration
     ? undefined
-    : because(`configuration ${quote(configuration)}, here it is ${quote(self.configuration)}`)
+    : because(mismatch("configuration", configuration, self.configuration))
 }
 
 /** What comes of a call that `refusal` has nothing against: the caller's disk is written down, and it is let in (`undefined`), or why not. */
 export const meet = (standing: Standing["Service"], own: ServerId, hello: Hello): Effect.Effect<string | undefined, StorageError> =>
   isForLaterDisk(own, hello.dest)
-    ? Effect.map(standing.adopt(hello.dest), (adopted) => adopted ? `starts anew as ${hello.dest}` : `looks for ${hello.dest}, but this is ${own}`)
+    ? Effect.map(standing.adopt(hello.dest), (adopted) => adopted ? `${own} is restarting as ${hello.dest}` : misdirected(hello.dest, own))
     : standing.meet(hello)
 
 /** What a stranger says stands in a log line as one word. */
@@ -136,7 +140,7 @@ export const encodeRefusal = (refusal: Refusal): string =>
 /** Welcome, or why not. */
 export const decodeAnswer = (body: Buffer): Welcome | Refusal => {
   const found = objectIn(body)
-  if (found?.protocol !== protocol) return { reason: "the peer doesn't speak this protocol" }
+  if (found?.protocol !== protocol) return { reason: "the peer does not use Lockstep's peer protocol" }
   const { reason, removed, takes } = found
   if (found.welcome === true && found.version === protocolVersion) {
     return { takes: new Set(extensions.filter((extension) => Array.isArray(takes) && takes.includes(extension))), ...diskIn(found) }

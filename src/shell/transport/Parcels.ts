@@ -81,14 +81,14 @@ export const decodeParcels = (way: Way, body: Buffer): ReadonlyArray<Parcel> | s
   const found = unpack(body)
   if (typeof found === "string") return found
   const { head } = found
-  if (!Array.isArray(head) || head.length === 0) return "no parcels"
+  if (!Array.isArray(head) || head.length === 0) return "malformed frame: no messages"
   const parcels: Array<Parcel> = []
   for (const [n, item] of (head as ReadonlyArray<unknown>).entries()) {
     const parcel = Array.isArray(item) && (item.length === 3 || item.length === 4) ? parcelFrom(way, item, found) : undefined
-    if (parcel === undefined) return `item ${n + 1} of ${head.length} isn't a message that could be sent here`
+    if (parcel === undefined) return `malformed frame: item ${n + 1} of ${head.length} is not a valid message`
     parcels.push(parcel)
   }
-  return found.done ? parcels : "more than its parcels"
+  return found.done ? parcels : "malformed frame: extra bytes after the messages"
 }
 
 const parcelFrom = (way: Way, item: ReadonlyArray<unknown>, texts: Unpacked): Parcel | undefined => {

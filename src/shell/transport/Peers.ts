@@ -147,8 +147,8 @@ export class Peers implements PeerDirectory {
       || isLater(point, committedAt)
     ) return undefined
     return blank || this.#isInitial(this.#committed)
-      ? { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
-      : { reason: `${id} was removed from this cluster, by index ${committedAt.index}`, removed: committedAt }
+      ? { reason: `${JSON.stringify(id)} is not a member of this cluster` }
+      : { reason: `${id} was removed from this cluster at or before index ${committedAt.index}`, removed: committedAt }
   }
 
   called(id: ServerId, caller: Caller): void {

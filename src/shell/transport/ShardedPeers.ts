@@ -39,7 +39,7 @@ export class ShardedPeers implements PeerDirectory {
   refusal(id: ServerId, _: Point, blank: boolean): Refusal | undefined {
     return !blank || this.#membership.members.has(id)
       ? undefined
-      : { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
+      : { reason: `${JSON.stringify(id)} is not a member of this cluster` }
   }
 
   called(id: ServerId, caller: Caller): void {

@@ -21,7 +21,7 @@ export const checkFiles = (files: Certificates): Effect.Effect<void, TransportEr
       tls.createSecureContext(tlsOptions(files))
       // A context also accepts an empty key, and a key of another algorithm.
       if (files.key === "" || !new X509Certificate(files.cert).checkPrivateKey(createPrivateKey(files.key))) {
-        throw new Error("the key is not the certificate's")
+        throw new Error("the key does not match the certificate")
       }
     },
     catch: (cause) => new TransportError({ kind: "certificate", message: `TLS files: ${reasonOf(cause)}` })

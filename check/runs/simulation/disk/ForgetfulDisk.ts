@@ -131,7 +131,7 @@ export class ForgetfulDisk implements Disk {
     Effect.suspend(() =>
       this.#files.has(name)
         ? this.#operation("remove", name, () => this.#changeFolder((names) => void names.delete(name)))
-        : Effect.fail(new StorageError({ kind: "failed", file: `disk/${name}`, reason: "can't remove: there is no such file" }))
+        : Effect.fail(new StorageError({ kind: "failed", file: `disk/${name}`, reason: "cannot remove: there is no such file" }))
     )
 
   readonly syncFolder = Effect.suspend(() =>
@@ -148,7 +148,7 @@ export class ForgetfulDisk implements Disk {
       if (fault === "lie") return Effect.void
       if (fault !== undefined) {
         onFailure(fault)
-        return Effect.fail(new StorageError({ kind: "failed", file: `disk/${name}`, reason: `can't ${operation}` }))
+        return Effect.fail(new StorageError({ kind: "failed", file: `disk/${name}`, reason: `cannot ${operation}` }))
       }
       return Effect.sync(work)
     })

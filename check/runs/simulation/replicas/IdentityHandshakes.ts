@@ -207,7 +207,7 @@ export class IdentityHandshakes<Program extends Serving> {
 
   #isRefused({ machine, refused }: Party<Program>, reason: string): void {
     if (refused.has(reason)) return
-    if (refused.size === 0 && /lacks what|another folder/.test(reason)) this.#world.happens("disksRefused")
+    if (refused.size === 0 && /may lack votes|moved data directory/.test(reason)) this.#world.happens("disksRefused")
     refused.add(reason)
     this.#world.tell(machine, `is refused: ${reason}`)
   }

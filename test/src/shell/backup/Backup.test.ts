@@ -167,16 +167,16 @@ test("a file that is torn or altered anywhere is refused, with its reason and wh
   }
   const damaged = Buffer.from(whole)
   damaged[60]! ^= 1
-  expect(await lineAfter(damaged)).toBe("FILE, byte 28: a frame doesn't match its checksum")
+  expect(await lineAfter(damaged)).toBe("FILE, byte 28: a frame does not match its checksum")
   const last = whole.lastIndexOf('{"backup"') - 12
   expect(await lineAfter(whole.subarray(0, last))).toBe(`FILE, byte ${last}: the file ends before the backup does`)
   expect(await lineAfter(Buffer.from("a text of some other program"))).toBe(
-    "FILE: no backup: not a file of this storage"
+    "FILE: no backup: the file is not a Lockstep storage file"
   )
   expect(await lineAfter(readFileSync(join(import.meta.dirname, "../storage/format-4/file/log-3")))).toMatch(
-    /^FILE: no backup: it is file 3 by another name$/
+    /^FILE: no backup: the file was renamed: its header has the number 3$/
   )
   rmSync(file)
-  expect((await faultOf(file))!.message).toMatch(/can't read: ENOENT/)
+  expect((await faultOf(file))!.message).toMatch(/cannot read: ENOENT/)
   expect(readdirSync(join(file, ".."))).toEqual([])
 })

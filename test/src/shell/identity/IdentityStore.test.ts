@@ -15,7 +15,8 @@ const cluster = async () => {
   return lives as [FakeServer, FakeServer, FakeServer]
 }
 
-const other = "s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
+const other =
+  "s1 has recorded a different disk of s2: the current disk may lack votes and log entries. Run lockstep admin replace s2"
 
 describe("who counts", () => {
   test("at the very first start, whoever is known to enough of the others; later at once", async () => {
@@ -43,7 +44,7 @@ describe("who counts", () => {
     expect(await wiped.dial(s1)).toBe(other)
     expect(await wiped.dial(s3)).toBe(other.replace("s1", "s3"))
     expect(await s1.dial(wiped)).toBe(
-      "s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
+      "s1 has recorded a different disk of s2: the current disk may lack votes and log entries. Run lockstep admin replace s2"
     )
     expect(wiped.counts).toBe(false)
 
@@ -110,7 +111,7 @@ describe("who counts", () => {
     expect([s1.counts, s2.counts, s3.counts]).toEqual([true, true, true])
     const wiped = await FakeServer.begin("s2")
     expect(await wiped.dial(s1)).toBe(
-      "s1 may have known another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
+      "s1 may have seen a different disk of s2: the current disk may lack votes and log entries. Run lockstep admin replace s2"
     )
     await allMeet([s1, s2, s3])
     expect(await wiped.dial(s1)).toBe(other)

@@ -19,11 +19,15 @@ test("the log says where servers are, and of whom it doesn't, the cluster file",
 test.each([
   ["as it was", Configuration([["s1", "s2"]], []), undefined],
   ["another disk", Configuration([["s1", "s2"], ["s1", "s2.2"]], [], { "s2.2": placeText(placeOf(2)) }), undefined],
-  ["other servers", Configuration([["s1"]], ["s3"]), "the cluster file has s1, s2; the log has s1, s3, and counts"],
+  [
+    "other servers",
+    Configuration([["s1"]], ["s3"]),
+    "the cluster file lists s1, s2, but the Raft log takes precedence: s1, s3"
+  ],
   [
     "another address",
     Configuration([["s1", "s2"]], [], { s2: placeText(placeOf(3)) }),
-    `the cluster file has another address of s2 than the log, which counts: ${placeText(placeOf(3))}`
+    `the cluster file has a different address for s2, but the Raft log takes precedence: ${placeText(placeOf(3))}`
   ]
 ])(
   "the log, compared with the cluster file: %s",

@@ -69,11 +69,11 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
     ["a missing file", () => undefined, "ENOENT"],
     ["an empty certificate", () => ({ ...good, cert: "" }), "TLS files"],
     ["a half-written certificate", () => ({ ...good, cert: good.cert.slice(0, 200) }), "TLS files"],
-    ["an empty key", () => ({ ...good, key: "" }), "the key is not"],
-    ["a key of another algorithm", () => ({ ...good, key: ed25519Key() }), "the key is not"],
+    ["an empty key", () => ({ ...good, key: "" }), "the key does not match"],
+    ["a key of another algorithm", () => ({ ...good, key: ed25519Key() }), "the key does not match"],
     ["an empty authority", () => ({ ...good, ca: "" }), "TLS files"],
     ["another certificate's key", () => ({ ...good, key: root.own.key }), "key values mismatch"],
-    ["another server's certificate", () => root.issue("s2"), "isn't s1's"],
+    ["another server's certificate", () => root.issue("s2"), "does not name s1"],
     [
       "a certificate of an unknown authority",
       () => ({ ...other.issue("s1"), ca: good.ca }),
@@ -94,7 +94,7 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
   ])("a reload refuses %s, in one line", async (_, next, cause) => {
     expect(await reload(next(), { days: 6 })).toEqual({
       held: good,
-      log: [expect.stringMatching(`^keeps its old certificates.*${cause}.*$`)]
+      log: [expect.stringMatching(`^the old certificates stay in use.*${cause}.*$`)]
     })
   })
 
@@ -102,7 +102,7 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
     const [current, next] = [root.issue("s1", { usage: "serverAuth" }), root.issue("s1", { usage: "serverAuth" })]
     expect(await reload(next, { current })).toEqual({
       held: next,
-      log: [expect.stringContaining("reloaded its certificates")]
+      log: [expect.stringContaining("the certificates were reloaded")]
     })
   })
 })

@@ -72,17 +72,17 @@ describe("a cluster file", () => {
   const shared = (more: object) => JSON.stringify({ ...good, groups: { 1: ["s1", "s2", "s3"] }, ...more })
 
   test.each<readonly [title: string, text: string, line: RegExp]>([
-    ["has a server twice in a group", shared({ groups: { 1: ["s1", "s2", "s3", "s1"] } }), /groups\.1: s1 is there twice$/],
+    ["has a server twice in a group", shared({ groups: { 1: ["s1", "s2", "s3", "s1"] } }), /groups\.1: s1 is listed twice$/],
     ["has a group of no servers", shared({ groups: { 1: ["s1", "s2", "s3"], 2: [] } }), /groups\.2: expected at least one server$/],
     ["has an unknown server in a group", shared({ groups: { 1: ["s9"] } }), /groups\.1: no server s9 \(there are s1, s2, s3\)$/],
     ["has an unknown server for controller", shared({ controller: ["s9"] }), /controller: no server s9 \(there are s1, s2, s3\)$/],
     ["has a group without a number", shared({ groups: { one: ["s1"] } }), /groups: expected a number like 1, found "one"$/],
     ["has no groups", shared({ groups: {} }), /groups: expected at least one group$/],
     ["has no shards", shared({ shards: 0 }), /shards: expected 1 to 10000$/],
-    ["has a server that nobody needs", shared({ groups: { 1: ["s1", "s2"] } }), /servers\.s3: is in no group$/],
-    ["has an address twice", shared({ servers: { ...good.servers, s3: server(2) } }), /servers\.s3\.peers: 127\.0\.0\.1:7102 is servers\.s2\.peers, too$/],
-    ["has hash tags, and no shards", JSON.stringify({ ...good, hashTags: true }), /hashTags: makes sense only with groups$/],
-    ["has shards, and nobody to share them", JSON.stringify({ ...good, shards: 3 }), /shards: makes sense only with groups$/],
+    ["has a server that nobody needs", shared({ groups: { 1: ["s1", "s2"] } }), /servers\.s3: the server is in no group$/],
+    ["has an address twice", shared({ servers: { ...good.servers, s3: server(2) } }), /servers\.s3\.peers: 127\.0\.0\.1:7102 is already used by servers\.s2\.peers$/],
+    ["has hash tags, and no shards", JSON.stringify({ ...good, hashTags: true }), /hashTags: this field requires groups$/],
+    ["has shards, and nobody to share them", JSON.stringify({ ...good, shards: 3 }), /shards: this field requires groups$/],
     ["isn't JSON", "{\n  \"cluster\": demo\n}", /^DIR\/cluster\.json:2: not JSON$/],
     ["ends too soon", "{\n  \"cluster\":", /^DIR\/cluster\.json:2: not JSON$/],
     ["has a field that nobody knows", JSON.stringify({ ...good, sorvers: 1 }), /^DIR\/cluster\.json: sorvers: /],
@@ -91,7 +91,7 @@ describe("a cluster file", () => {
     ["listens nowhere", JSON.stringify({ ...good, servers: { s1: { ...server(1), listen: { clients: "here" } } } }), /servers\.s1\.listen\.clients: expected HOST:PORT$/],
     ["has no time for commands", JSON.stringify({ ...good, commandTimeout: 0 }), /commandTimeout: expected milliseconds, more than 0$/],
     ["has an odd id", JSON.stringify({ ...good, servers: { alice: server(1) } }), /servers: alice: expected an id like s1$/],
-    ["names a server twice", JSON.stringify({ ...good, servers: { s1: server(1), s3: server(3) } }, null, 2).replace("s3", "s1"), /^DIR\/cluster\.json:9: s1 is there twice$/],
+    ["names a server twice", JSON.stringify({ ...good, servers: { s1: server(1), s3: server(3) } }, null, 2).replace("s3", "s1"), /^DIR\/cluster\.json:9: s1 is listed twice$/],
     ["has no servers", JSON.stringify({ ...good, servers: {} }), /servers: expected at least one server$/],
     ["has timeouts that make no sense", JSON.stringify({ ...good, heartbeatInterval: 700 }), /electionTimeout\.min: 300 is not more than heartbeatInterval, 700$/],
     ["names a certificate that isn't there", JSON.stringify({ ...good, tls: { ca: "ca.pem", cert: "c.pem", key: "k.pem" } }), /ca\.pem cannot be read: ENOENT/]

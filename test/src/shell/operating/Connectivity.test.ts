@@ -24,12 +24,12 @@ describe("of a few seconds", () => {
     ["a follower that reaches one of two", seconds(["s2", 1, "s2"], ["s2", 2, "s2"]), undefined],
     ["alone in its cluster", seconds(["s1", 0], ["s1", 0]), undefined],
     ["an election that took place", seconds([null, 1, "s2"], [null, 2, "s2"], ["s2", 3, "s2"]), undefined],
-    ["everybody else is down", seconds([null, 1], [null, 1]), "knows no leader: no client can be served here"],
-    ["no majority", seconds([null, 1, "s2"], [null, 2, "s2"]), "knows no leader: no client can be served here"],
+    ["everybody else is down", seconds([null, 1], [null, 1]), "this server has no leader, and cannot serve clients"],
+    ["no majority", seconds([null, 1, "s2"], [null, 2, "s2"]), "this server has no leader, and cannot serve clients"],
     [
       "nobody gets there",
       seconds([null, 1, "s2", "s3"], [null, 1, "s2"]),
-      "no peer reaches this server at there:1, though it reaches s2: is that its address, and the port open?"
+      "no peer reaches this server at there:1, although the server reaches s2. Check the address and the firewall"
     ]
   ])("%s", (_, trouble, expected) => expect(trouble).toBe(expected))
 })
@@ -78,7 +78,7 @@ describe("processes", () => {
       const { peers, ...others } = servers.s3!
       servers.s3 = { ...others, peers: `127.0.0.1:${wrong}`, listen: { peers } }
     })
-    const trouble = `no peer reaches this server at ${servers.s3!.peers}, though it reaches s1, s2`
+    const trouble = `no peer reaches this server at ${servers.s3!.peers}, although the server reaches s1, s2`
     await until("s3 to say so", () => made.logOf("s3").includes(trouble))
     expect(made.logOf("s1") + made.logOf("s2")).not.toContain("no peer reaches")
     const { leader, line } = await admin(made, ["s1", "s2"])

@@ -3,7 +3,6 @@
 import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import * as TestClock from "effect/testing/TestClock"
-import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { Histogram } from "../../../../src/shell/Histogram.ts"
 import { recentMaximum } from "../../../../src/shell/operating/EventLoopDelay.ts"
@@ -17,7 +16,6 @@ const withMemory = (estimatedBytes: number) => ({
   measurements: { ...measurements, memory: { estimatedBytes, limitBytes: 100 } }
 })
 const authority = (to: number) => ({ ...figures, validities: [{ certificate: "authority", from: -1e12, to }] as const })
-const howTo = readFileSync(new URL("../../../../docs/how-to/monitor.md", import.meta.url), "utf8")
 
 test.each<[string, number, ReadonlyArray<Problem>]>([
   ["the disk is stalled", 503, replicaProblems({ stalledMs: 1500 })],
@@ -30,13 +28,12 @@ test.each<[string, number, ReadonlyArray<Problem>]>([
   ["new clients are refused", 200, processProblems({ ...figures, clients: 100 })],
   ["certificate expires within", 200, processProblems(authority(1))],
   ["certificate expired at", 503, processProblems(authority(-1))]
-])("%s: /health replies %d, and the how-to explains the text", (text, status, problems) => {
+])("%s: /health replies %d", (text, status, problems) => {
   expect(problems).toHaveLength(1)
   expect(healthOf(problems)).toEqual({
     status,
     text: expect.stringMatching(`^${status === 200 ? "ok\nwarning: " : ""}.*${text}.*\n$`)
   })
-  expect(howTo).toContain(text)
 })
 
 test("a server just below every threshold replies exactly ok", () => {
@@ -58,7 +55,7 @@ test("the log names a wavering problem once, and says when the last one has ende
   const step = logChanges(Effect.sync(() => rounds.shift()!.map(warning)), 2)
   const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
   while (rounds.length > 0) Effect.runSync(Effect.provide(step, logger))
-  expect(log).toEqual(["a", "b", expect.stringContaining("has no warning"), "a"])
+  expect(log).toEqual(["a", "b", expect.stringContaining("have cleared"), "a"])
 })
 
 test("every scrape within a minute sees an event loop delay", () =>

@@ -28,8 +28,8 @@ const save = Storage.use((storage) =>
 test("a new folder is whoever's comes first, and stays theirs", async () => {
   expect(await open("demo", "s1", save)).toBe("")
   expect(await open("demo", "s1")).toBe("")
-  expect(await open("demo", "s2")).toBe("DIR: the data of s1 of cluster \"demo\", not of s2 of cluster \"demo\"")
-  expect(await open("other", "s1")).toBe("DIR: the data of s1 of cluster \"demo\", not of s1 of cluster \"other\"")
+  expect(await open("demo", "s2")).toBe("DIR: the directory holds the data of s1 of cluster \"demo\", not of s2 of cluster \"demo\"")
+  expect(await open("other", "s1")).toBe("DIR: the directory holds the data of s1 of cluster \"demo\", not of s1 of cluster \"other\"")
 })
 
 test("a group's data has a folder below, and is that group's only", async () => {
@@ -40,7 +40,7 @@ test("a group's data has a folder below, and is that group's only", async () => 
   expect(readdirSync(join(folder, "groups", "orders"))).toContain("log-1")
   renameSync(join(folder, "groups", "orders"), join(folder, "groups", "stock"))
   expect((await Effect.runPromise(Effect.flip(groups("stock")))).message).toBe(
-    `${folder}/groups/stock: the data of group "orders" of s1 of cluster "demo", not of group "stock" of s1 of cluster "demo"`
+    `${folder}/groups/stock: the directory holds the data of group "orders" of s1 of cluster "demo", not of group "stock" of s1 of cluster "demo"`
   )
 })
 
@@ -49,7 +49,7 @@ test("a group's data is found only by the rule that gave keys their shards", asy
   const refusal = async (more: { readonly hashTags?: true }) => (await Effect.runPromise(Effect.flip(start(more)))).message.replaceAll(folder, "DIR")
   await Effect.runPromise(start({}))
   expect(await refusal({ hashTags: true }))
-    .toBe("DIR/groups/1: the data of group \"1\" of s1 of cluster \"demo\", not of group \"1\" of s1 of cluster \"demo\" with hash tags")
+    .toBe("DIR/groups/1: the directory holds the data of group \"1\" of s1 of cluster \"demo\", not of group \"1\" of s1 of cluster \"demo\" with hash tags")
   rmSync(join(folder, "groups"), { recursive: true })
   await Effect.runPromise(start({ hashTags: true }))
   expect(await refusal({})).toMatch(/ with hash tags, not of group "1" of s1 of cluster "demo"$/)
@@ -62,18 +62,18 @@ test("data of groups isn't taken for that of a server without them, and the othe
   }
   expect([await refusal("one"), await refusal("several")]).toEqual(["", ""])
   await Effect.runPromise(Effect.provide(save, layerData({ cluster: "demo", id: "s1", folder, group: "1", storage: "file" })))
-  expect([await refusal("one"), await refusal("several")]).toEqual(["DIR: the data of groups, which the cluster file doesn't have", ""])
+  expect([await refusal("one"), await refusal("several")]).toEqual(["DIR: the directory holds the data of a sharded cluster, but the cluster file has no groups", ""])
   rmSync(join(folder, "groups"), { recursive: true })
   expect(await open("demo", "s1", save)).toBe("")
-  expect([await refusal("one"), await refusal("several")]).toEqual(["", "DIR: the data of a server without groups, which the cluster file has"])
+  expect([await refusal("one"), await refusal("several")]).toEqual(["", "DIR: the directory holds the data of an unsharded cluster, but the cluster file has groups"])
 })
 
 test("data without an owner is nobody's", async () => {
   await Effect.runPromise(save.pipe(Effect.provide(layerFile(folder))))
-  expect(await open("demo", "s1")).toBe("DIR: has data, but no file that says whose")
+  expect(await open("demo", "s1")).toBe("DIR: the directory has data, but no identity file")
 })
 
 test("a damaged owner is nobody", async () => {
   writeFileSync(join(folder, "identity"), "{")
-  expect(await open("demo", "s1")).toBe("DIR/identity: doesn't say whose data this is")
+  expect(await open("demo", "s1")).toBe("DIR/identity: the file names no owner")
 })

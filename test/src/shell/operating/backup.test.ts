@@ -54,7 +54,7 @@ test("a backup that is made while clients write; and nobody with an empty folder
   const restored = await client.get("log")
   expect(restored!.startsWith(before!)).toBe(true)
   expect(after!.startsWith(restored!)).toBe(true)
-  await until("s3 to be refused", () => cluster.logOf("s1").includes("s1 knows another disk of s3"))
+  await until("s3 to be refused", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s3"))
 })
 
 test("what is left when two of three servers are gone for good: one that has started again, and knows no leader", async () => {

@@ -62,7 +62,7 @@ test.each(Object.keys(losses))("a server comes back with %s", async (loss) => {
   s1.start()
   expect(await answer).toBe("100")
   expect(await cluster.statusOf("s2")).toMatchObject({ waitsFor: expect.arrayContaining(["s1"]) })
-  await until("s1 to refuse it", () => cluster.logOf("s1").includes("s1 knows another disk of s2"))
+  await until("s1 to refuse it", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s2"))
 
   for (let code = -1; code !== 0;) ({ code } = await cluster.admin("replace", "s2"))
   expect((await cluster.statusOf("s1"))!.configuration.voters).toEqual([["s1", "s2.2", "s3"]])

@@ -24,7 +24,10 @@ test("one of two goes on alone, and lets the other one in again", async () => {
   await lost.kill()
   rmSync(cluster.folderOf(gone), { recursive: true })
   lost.start()
-  await until(`${left} to refuse ${gone}`, () => cluster.logOf(left).includes(`${left} knows another disk of ${gone}`))
+  await until(
+    `${left} to refuse ${gone}`,
+    () => cluster.logOf(left).includes(`${left} has recorded a different disk of ${gone}`)
+  )
   await until(`${gone} to answer`, async () => (await cluster.statusOf(gone)) !== undefined)
 
   const data = ["--data", cluster.folderOf(left)]

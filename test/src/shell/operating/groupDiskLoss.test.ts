@@ -73,9 +73,9 @@ test.each(Object.keys(losses))("a server comes back with %s of one group", async
   s1.start()
   expect(await answers).toEqual(lost.map(() => "100"))
   expect(cluster.logOf("s2")).toContain(
-    "s2 knows another folder of group 1: this one lacks what s2 has promised there; lockstep admin replace s2"
+    "s2 has recorded a different directory of group 1: the current directory may lack votes and log entries. Run lockstep admin replace s2"
   )
-  const told = "s2 counts for nothing in group 1: it has lost what it had there. lockstep admin replace s2"
+  const told = "s2 has lost its data of group 1, and does not vote there. Run lockstep admin replace s2"
   await until("the status to tell", async () => (await cluster.admin("status")).stdout.includes(told))
 
   for (let code = -1; code !== 0;) ({ code } = await cluster.admin("replace", "s2"))

@@ -41,9 +41,7 @@ test("three servers become six, and then the three others: every write is there,
   const gone = cluster.processes.slice(0, 3)
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
   expect(gone.map(({ ended }) => ended)).toEqual(
-    ["s1", "s2", "s3"].map((id) =>
-      `${id} exited unexpectedly (exit code 5): ${id} was removed: the cluster goes on without it`
-    )
+    ["s1", "s2", "s3"].map((id) => `${id} exited unexpectedly (exit code 5): ${id} was removed from the cluster`)
   )
 
   // The client was told of the first three only.
@@ -71,7 +69,7 @@ test("a server that has lost its disk is refused by name, until it is replaced; 
   await client.put("paid", "200")
   rmSync(cluster.folderOf("s2"), { recursive: true })
   s2.start()
-  await until("s1 to refuse s2", () => cluster.logOf("s1").includes("s1 knows another disk of s2"))
+  await until("s1 to refuse s2", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s2"))
   expect((await cluster.admin("status")).stdout).toContain("lockstep admin replace s2")
   // It doesn't count: with one more server away, nobody can forget what was written.
   await s3.kill()

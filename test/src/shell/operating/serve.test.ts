@@ -102,7 +102,7 @@ describe("a server doesn't start", () => {
     for (const [cluster, id] of [["two", "s1"], ["one", "s2"]] as const) {
       writeFileSync(other, JSON.stringify({ cluster, servers: { [id]: address } }))
       expect(await serve(["--cluster", other, "--id", id, "--data", join(folder, "data")]).ended)
-        .toEqual({ code: 2, said: `DIR/data: the data of s1 of cluster "one", not of ${id} of cluster "${cluster}"` })
+        .toEqual({ code: 2, said: `DIR/data: the directory holds the data of s1 of cluster "one", not of ${id} of cluster "${cluster}"` })
     }
   })
 
@@ -144,7 +144,7 @@ test.each(fillings)("a full disk %s ends the server, and nothing that was acknow
   await client.close()
   const { code, said } = await full.ended
   expect(code).toBe(2)
-  expect(said).toMatch(/^DIR\/data\/log-1: can't write: EFBIG[^\n]*$/)
+  expect(said).toMatch(/^DIR\/data\/log-1: cannot write: EFBIG[^\n]*$/)
   expect(acknowledged.length).toBeGreaterThanOrEqual(20)
 
   serve(arguments_())

@@ -57,9 +57,23 @@ test("a field that must agree is named on both sides, in one line", async () => 
   await until(
     "a line of each",
     () =>
-      said("s1", "s1 refused a connection of", "s3", "settings.preVote false, here it is true")
-      && said("s3", "s3 has no connection to s1", "refused: settings.preVote false, here it is true")
-      && said("s3", "s3 refused a connection of", "s1", "settings.preVote true, here it is false")
+      said(
+        "s1",
+        "s1 refused a connection from",
+        "s3",
+        "configuration mismatch: the caller has settings.preVote false, s1 has settings.preVote true"
+      )
+      && said(
+        "s3",
+        "s3 has no connection to s1",
+        "refused: configuration mismatch: the caller has settings.preVote false"
+      )
+      && said(
+        "s3",
+        "s3 refused a connection from",
+        "s1",
+        "configuration mismatch: the caller has settings.preVote true, s1 has settings.preVote false"
+      )
   )
   // The others are a cluster without it.
   await until(

@@ -92,5 +92,5 @@ test("restored into a cluster whose groups have other servers, the total is as i
   await cluster.processes[1]!.kill()
   rmSync(cluster.folderOf("s2"), { recursive: true })
   cluster.processes[1]!.start()
-  await until("s2 to be refused", () => cluster.logOf("s1").includes("s1 knows another disk of s2"))
+  await until("s2 to be refused", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s2"))
 })

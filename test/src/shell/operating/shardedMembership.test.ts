@@ -48,7 +48,7 @@ test("a server that has lost its disk counts in no group, until it is replaced i
   for (const key of keys) await client.put(key, "200")
   rmSync(cluster.folderOf("s2"), { recursive: true })
   s2.start()
-  await until("s1 to refuse s2", () => cluster.logOf("s1").includes("s1 knows another disk of s2"))
+  await until("s1 to refuse s2", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s2"))
   await until("s2 to answer", async () => (await statusOf("s2")) !== undefined)
   expect(await statusOf("s2")).toMatchObject({ id: "s2", groups: {}, waitsFor: expect.arrayContaining(["s1"]) })
   expect((await cluster.admin("status")).stdout).toContain("lockstep admin replace s2")
@@ -101,7 +101,7 @@ test("both groups and the controller go on to three other servers, while clients
   const gone = cluster.processes.slice(0, 3)
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
   expect(gone.map(({ ended }) => ended)).toEqual(
-    all.map((id) => `${id} exited unexpectedly (exit code 5): ${id} was removed: the cluster goes on without it`)
+    all.map((id) => `${id} exited unexpectedly (exit code 5): ${id} was removed from the cluster`)
   )
 
   // The client was told of the first three only.

@@ -38,5 +38,5 @@ test("a leader whose fsync hangs is replaced, passes its clients on, reports the
   expect((await fetch(`http://${cluster.ports[id]!.http}/health`)).status).toBe(503)
 
   await cluster.processes.find((server) => server.id === id)!.end()
-  expect(cluster.logOf(id)).toContain("the server ends without closing its storage, because the disk does not respond")
+  expect(cluster.logOf(id)).toContain("the server exits without closing its storage, because the disk does not respond")
 })

@@ -188,10 +188,10 @@ it("a lease that another leader could fall into is refused at the start", () => 
   }
   expect(problems(1299)).toEqual([])
   expect(problems(1300)).toEqual([
-    "130 ms is more than is safe: electionTimeout.min less twice the clockDrift, 129.9 ms"
+    "130 ms exceeds the safe maximum, electionTimeout.min minus twice clockDrift: 129.9 ms"
   ])
   expect(problems(1299, { clockDrift: 80 })).toEqual([
-    "129.9 ms is more than is safe: electionTimeout.min less twice the clockDrift, 0 ms"
+    "129.9 ms exceeds the safe maximum, electionTimeout.min minus twice clockDrift: 0 ms"
   ])
 })
 

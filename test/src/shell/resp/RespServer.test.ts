@@ -213,7 +213,7 @@ describe("a port that can't be served is one line", () => {
     const { port } = await start()
     expect(await failure({ listen: { host: "127.0.0.1", port } })).toMatchObject({
       kind: "in use",
-      message: `clients' port 127.0.0.1:${port}: is in use already`
+      message: `client port 127.0.0.1:${port}: the address is already in use`
     })
   })
 

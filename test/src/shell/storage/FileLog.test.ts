@@ -235,7 +235,7 @@ describe("P05, P18: damage before the tail is an error that names file, byte and
     const { offset } = frames.at(-1)!
     disk.put("log-1", bytes.fill(0, offset))
     expect((await errorOf(disk))?.message)
-      .toBe(`disk/log-1, byte ${offset}: a frame is missing, and it isn't the tail: more follows in log-2`)
+      .toBe(`disk/log-1, byte ${offset}: a frame is missing, and this is not the end of the log: more data follows in log-2`)
   })
 
   test("the message", async () => {
@@ -244,7 +244,7 @@ describe("P05, P18: damage before the tail is an error that names file, byte and
     bytes[60]! ^= 1
     disk.put("log-1", bytes)
     expect((await errorOf(disk))?.message)
-      .toMatch(/^disk\/log-1, byte 28: a frame doesn't match its checksum, and it isn't the tail: more follows at byte \d+$/)
+      .toMatch(/^disk\/log-1, byte 28: a frame does not match its checksum, and this is not the end of the log: more data follows at byte \d+$/)
   })
 
   test("frames of another segment, left in a torn tail, aren't taken for its own", async () => {
@@ -329,7 +329,7 @@ describe("P10, P15, P17: the files belong together", () => {
     const disk = await diskWith([[command(1)]], "close")
     const other = new ForgetfulDisk()
     other.put("log-1", Buffer.from("some other program's log, with lines in it\n"))
-    expect((await errorOf(other))?.message).toBe("disk/log-1: not a file of this storage")
+    expect((await errorOf(other))?.message).toBe("disk/log-1: the file is not a Lockstep storage file")
 
     for (const another of [3, changingVersion + 1]) {
       const other = disk.get("log-1")
@@ -338,7 +338,7 @@ describe("P10, P15, P17: the files belong together", () => {
       // Whatever follows in that format, if anything.
       for (const bytes of [other, other.subarray(0, 20)]) {
         disk.put("log-1", bytes)
-        expect((await errorOf(disk))?.message).toBe(`disk/log-1: written in format ${another}; this program reads formats 4 to 6`)
+        expect((await errorOf(disk))?.message).toBe(`disk/log-1: the file has format ${another}; this version reads formats 4 to 6`)
       }
     }
   })
@@ -432,7 +432,7 @@ describe("P03, P11: a write or a sync that fails is the end", () => {
       expect(yield* Effect.flip(storage.save(command(2)))).toMatchObject({ kind: "failed" })
       disk.fault = () => undefined
       const before = disk.operations
-      expect(yield* Effect.flip(storage.save(command(3)))).toMatchObject({ kind: "stopped", reason: expect.stringContaining(`can't ${failing}`) })
+      expect(yield* Effect.flip(storage.save(command(3)))).toMatchObject({ kind: "stopped", reason: expect.stringContaining(`cannot ${failing}`) })
       expect(yield* Effect.flip(storage.load)).toBeInstanceOf(StorageError)
       expect(disk.operations).toBe(before)
     })))

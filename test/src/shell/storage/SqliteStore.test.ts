@@ -166,16 +166,16 @@ describe("the database", () => {
   })
 
   test.each([
-    ["UPDATE log SET body = replace(body, 'value', 'VALUE') WHERE idx = 5", "entry 5 doesn't match its checksum"],
-    ["UPDATE log SET (body, sum) = (SELECT body, sum FROM log WHERE idx = 5) WHERE idx = 4", "entry 4 doesn't match its checksum"],
+    ["UPDATE log SET body = replace(body, 'value', 'VALUE') WHERE idx = 5", "entry 5 does not match its checksum"],
+    ["UPDATE log SET (body, sum) = (SELECT body, sum FROM log WHERE idx = 5) WHERE idx = 4", "entry 4 does not match its checksum"],
     ["UPDATE log SET idx = 9 WHERE idx = 5", "entry 5 is missing"],
     ["DELETE FROM log WHERE idx = 3", "entry 3 is missing"],
     ["DELETE FROM log WHERE idx = 5", "the log ends before entry 5"],
     ["DELETE FROM state WHERE name = 'server'", "row server is missing"],
     ["DELETE FROM state WHERE name = 'snapshot'", "row snapshot is missing"],
-    ["DELETE FROM pieces", "the snapshot has 0 pieces from 0 on, not 1"],
-    ["UPDATE pieces SET body = replace(body, 'a', 'A')", "piece 0 of the snapshot doesn't match its checksum"],
-    ["UPDATE state SET body = replace(body, 's1', 's2') WHERE name = 'server'", "row server doesn't match its checksum"]
+    ["DELETE FROM pieces", "the snapshot has 0 chunks from 0 on, not 1"],
+    ["UPDATE pieces SET body = replace(body, 'a', 'A')", "chunk 0 of the snapshot does not match its checksum"],
+    ["UPDATE state SET body = replace(body, 's1', 's2') WHERE name = 'server'", "row server does not match its checksum"]
   ])("P15, P17, P18: an error after %s", (statement, reason) => {
     const folder = put(filesOf(groups, "close"))
     const db = new DatabaseSync(path.join(folder, "raft.sqlite"))
@@ -193,10 +193,10 @@ describe("the database", () => {
       return load(folder)
     }
     for (const version of [2, 6]) {
-      const reason = `written in format ${version}; this program reads formats 3 to 5`
+      const reason = `the file has format ${version}; this version reads formats 3 to 5`
       expect(changed(`PRAGMA user_version=${version}`)).toMatchObject({ kind: "foreign", reason })
     }
-    expect(changed("PRAGMA application_id=7")).toMatchObject({ kind: "foreign", reason: "not a database of this storage" })
+    expect(changed("PRAGMA application_id=7")).toMatchObject({ kind: "foreign", reason: "the file is not a Lockstep database" })
     expect(load(put({ database: Buffer.from("no database at all, but long enough for one".repeat(40)), wal: undefined })))
       .toMatchObject({ kind: "foreign" })
   })

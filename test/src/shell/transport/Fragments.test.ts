@@ -52,8 +52,8 @@ test("a part that comes twice does no harm", () => {
 })
 
 test("what isn't a part of a frame is refused", () => {
-  expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0]))).toBe("a part of nothing")
+  expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0]))).toBe("malformed frame: an empty fragment")
   expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0, 0xff, 0, 0, 0]))).toBe(
-    `a frame of ${0xff000000} bytes, where at most ${longestFrame} are let in`
+    `a frame of ${0xff000000} bytes exceeds the limit of ${longestFrame}`
   )
 })

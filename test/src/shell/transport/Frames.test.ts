@@ -36,7 +36,7 @@ describe("a frame that is too long", () => {
     for (const pieces of [[header(101)], [header(101).subarray(0, 3), header(101).subarray(3)]]) {
       const splitter = new FrameSplitter(100)
       const results = pieces.map((piece) => splitter.push(piece))
-      expect(results.at(-1)).toBe("a frame of 101 bytes, where at most 100 are let in")
+      expect(results.at(-1)).toBe("a frame of 101 bytes exceeds the limit of 100")
     }
     expect(new FrameSplitter(100).push(header(100))).toEqual([])
   })

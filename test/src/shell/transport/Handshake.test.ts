@@ -38,17 +38,17 @@ describe("the dialler's frame", () => {
   })
 
   test.each<[title: string, text: string, reason: string]>([
-    ["nothing", "", "what it says first isn't this protocol"],
-    ["HTTP", "GET / HTTP/1.1", "what it says first isn't this protocol"],
-    ["null", "null", "what it says first isn't this protocol"],
-    ["another protocol", JSON.stringify({ ...hello, protocol: "other" }), "what it says first isn't this protocol"],
-    ["no version", JSON.stringify({ protocol: "lockstep-peer" }), "what it says first has no version"],
-    ["half a version", JSON.stringify({ protocol: "lockstep-peer", ...hello, version: 1.5 }), "what it says first has no version"],
+    ["nothing", "", "the peer does not use Lockstep's peer protocol"],
+    ["HTTP", "GET / HTTP/1.1", "the peer does not use Lockstep's peer protocol"],
+    ["null", "null", "the peer does not use Lockstep's peer protocol"],
+    ["another protocol", JSON.stringify({ ...hello, protocol: "other" }), "the peer does not use Lockstep's peer protocol"],
+    ["no version", JSON.stringify({ protocol: "lockstep-peer" }), "malformed handshake: no protocol version"],
+    ["half a version", JSON.stringify({ protocol: "lockstep-peer", ...hello, version: 1.5 }), "malformed handshake: no protocol version"],
     ...(["cluster", "configuration", "id", "dest", "incarnation"] as const).flatMap((field) =>
       [undefined, 1, ["s1"], "x".repeat(201)].map((value): [string, string, string] => [
         `${field} ${JSON.stringify(value)?.slice(0, 10)}`,
         JSON.stringify({ protocol: "lockstep-peer", ...hello, [field]: value }),
-        "what it says first doesn't say who it is"
+        "malformed handshake: no valid sender"
       ])
     )
   ])("isn't %s", (_, text, reason) => expect(read(text)).toBe(reason))
@@ -65,12 +65,12 @@ describe("refused", () => {
   const why = (other: Partial<Hello>) => refusal(self, peersOf("s1"), { ...hello, ...other })?.reason
 
   test("not when all is as it should be", () => expect(why({})).toBeUndefined())
-  test("another protocol version", () => expect(why({ version: another })).toBe(`protocol version ${another}, here it is ${protocolVersion}`))
-  test("another cluster", () => expect(why({ cluster: "prod" })).toBe(`of cluster "prod", this is cluster "demo"`))
-  test("an unknown server", () => expect(why({ id: "s4" })).toBe(`"s4" isn't a server of this cluster`))
-  test("itself", () => expect(why({ id: "s1" })).toBe("says that it is s1, but this is s1"))
-  test("who looks for another one", () => expect(why({ dest: "s3" })).toBe(`looks for "s3", but this is s1`))
-  test("another configuration", () => expect(why({ configuration: "0" })).toBe(`configuration "0", here it is "1f2e"`))
+  test("another protocol version", () => expect(why({ version: another })).toBe(`configuration mismatch: the caller has protocol version ${another}, s1 has protocol version ${protocolVersion}`))
+  test("another cluster", () => expect(why({ cluster: "prod" })).toBe(`configuration mismatch: the caller has cluster "prod", s1 has cluster "demo"`))
+  test("an unknown server", () => expect(why({ id: "s4" })).toBe(`"s4" is not a member of this cluster`))
+  test("itself", () => expect(why({ id: "s1" })).toBe("both servers have the id s1"))
+  test("who looks for another one", () => expect(why({ dest: "s3" })).toBe(`the connection is meant for "s3", but reached s1`))
+  test("another configuration", () => expect(why({ configuration: "0" })).toBe(`configuration mismatch: the caller has configuration "0", s1 has configuration "1f2e"`))
   test("in one line of the log", () => expect(why({ cluster: "a\nINFO b" })).not.toContain("\n"))
 })
 
@@ -94,13 +94,13 @@ describe("what must agree is compared by field,", () => {
   const settings = (more: Partial<Configuration["settings"]>) => ({ settings: { ...servedSettings, ...more } })
 
   test.each<[string, Partial<Configuration>, string]>([
-    ["the servers", { servers: ["s1", "s2"] }, `servers ["s1","s2"], here it is ["s1","s2","s3"]`],
-    ["PreVote", settings({ preVote: false }), "settings.preVote false, here it is true"],
-    ["a number", settings({ maxInflight: 7 }), "settings.maxInflight 7, here it is 4096"],
+    ["the servers", { servers: ["s1", "s2"] }, `configuration mismatch: the caller has servers ["s1","s2"], s1 has servers ["s1","s2","s3"]`],
+    ["PreVote", settings({ preVote: false }), "configuration mismatch: the caller has settings.preVote false, s1 has settings.preVote true"],
+    ["a number", settings({ maxInflight: 7 }), "configuration mismatch: the caller has settings.maxInflight 7, s1 has settings.maxInflight 4096"],
     ["heartbeats that come too late", { heartbeatInterval: 300, electionTimeout: { min: 900, max: 950 } },
-      "heartbeatInterval 300, here electionTimeout.min is 300"],
+      "configuration mismatch: the caller has heartbeatInterval 300, s1 has electionTimeout.min 300"],
     ["elections that come too soon", { heartbeatInterval: 10, electionTimeout: { min: 50, max: 99 } },
-      "electionTimeout.min 50, here heartbeatInterval is 60"]
+      "configuration mismatch: the caller has electionTimeout.min 50, s1 has heartbeatInterval 60"]
   ])("%s", (_, more, line) => expect(why(more)).toBe(line))
 
   test.each<[string, Partial<Configuration>]>([
@@ -113,7 +113,7 @@ describe("what must agree is compared by field,", () => {
       + `"incarnation":"28034b1f-557f-43e3-9883-ef8bfcd054b3"}`
     const heard = (more: Partial<Configuration>) => refusal(identity(more, "s2"), peersOf("s2"), read(said) as Hello)?.reason
     expect(heard({})).toBeUndefined()
-    expect(heard({ maxRaftStateBytes: 1 })).toMatch(/^configuration "ea7f65403eae1ca2", here it is "[0-9a-f]{16}"$/)
+    expect(heard({ maxRaftStateBytes: 1 })).toMatch(/^configuration mismatch: the caller has configuration "ea7f65403eae1ca2", s2 has configuration "[0-9a-f]{16}"$/)
   })
 })
 
@@ -132,7 +132,7 @@ describe("the answer", () => {
   test("in one line", () => expect(answer(encodeRefusal({ reason: "a\nb\u2028c" }))).toEqual({ reason: "refused: a?b?c" }))
   test("or of something else", () => {
     for (const text of ["", "SSH-2.0", "[]", "{}", `{"welcome":true,"version":${protocolVersion}}`]) {
-      expect(answer(text)).toEqual({ reason: "the peer doesn't speak this protocol" })
+      expect(answer(text)).toEqual({ reason: "the peer does not use Lockstep's peer protocol" })
     }
   })
   test("isn't welcome in another version", () => {

@@ -96,7 +96,7 @@ test("of several groups in one frame; the default one isn't named", () => {
   }))
   expect(decodeParcels(way, encodeParcels(parcels))).toEqual(parcels)
   for (const group of ["default", "", "Orders", "../x", null, 1, "g".repeat(64)]) {
-    expect(decode(JSON.stringify([[1, 1, vote, group]]))).toBe("item 1 of 1 isn't a message that could be sent here")
+    expect(decode(JSON.stringify([[1, 1, vote, group]]))).toBe("malformed frame: item 1 of 1 is not a valid message")
   }
 })
 
@@ -119,7 +119,7 @@ describe("when members change,", () => {
 
   test.each(["", "null", "{}", `{"voters":[],"learners":[]}`, `{"voters":[[]],"learners":[]}`, `{"voters":[["s2","s1"]],"learners":[]}`,
     `{"voters":[["s1"],["s2"],["s3"]],"learners":[]}`, `{"voters":[["s1"]]}`])("an entry isn't a configuration with %j", (value) =>
-    expect(read(configure(value))).toBe("item 1 of 1 isn't a message that could be sent here"))
+    expect(read(configure(value))).toBe("malformed frame: item 1 of 1 is not a valid message"))
 
   test("programs that don't know it are told what they understand", () => {
     const told = parcelsToOlder(all.map((message, n) => ({ number: n + 1, position: 1, message })))
@@ -243,14 +243,14 @@ describe("not parcels", () => {
   test.each([
     ["not JSON", "[[1,1,"],
     ["not JSON", ""],
-    ["no parcels", "{}"],
-    ["no parcels", "[]"],
-    ["item 1 of 1 isn't a message that could be sent here", "[1]"],
-    ["item 1 of 1 isn't a message that could be sent here", JSON.stringify([[0, 1, voted]])],
-    ["item 1 of 1 isn't a message that could be sent here", JSON.stringify([[1, 0, voted]])],
-    ["item 1 of 1 isn't a message that could be sent here", JSON.stringify([[1, 1, voted, 1]])],
-    ["item 2 of 2 isn't a message that could be sent here", JSON.stringify([[1, 1, voted], [1, 2, null]])],
-    ["item 1 of 1 isn't a message that could be sent here", nested]
+    ["malformed frame: no messages", "{}"],
+    ["malformed frame: no messages", "[]"],
+    ["malformed frame: item 1 of 1 is not a valid message", "[1]"],
+    ["malformed frame: item 1 of 1 is not a valid message", JSON.stringify([[0, 1, voted]])],
+    ["malformed frame: item 1 of 1 is not a valid message", JSON.stringify([[1, 0, voted]])],
+    ["malformed frame: item 1 of 1 is not a valid message", JSON.stringify([[1, 1, voted, 1]])],
+    ["malformed frame: item 2 of 2 is not a valid message", JSON.stringify([[1, 1, voted], [1, 2, null]])],
+    ["malformed frame: item 1 of 1 is not a valid message", nested]
   ])("%s: %.40s", (reason, text) => expect(decode(text)).toBe(reason))
 
   test("a damaged name, which would come through as another one", () => {
@@ -261,9 +261,9 @@ describe("not parcels", () => {
 
   test("texts that are cut short, of no known width, or belong to nothing", () => {
     const bytes = encodeParcels([{ number: 1, position: 1, message: append }])
-    expect(decodeParcels(way, bytes.subarray(0, -1))).toBe("item 1 of 1 isn't a message that could be sent here")
-    expect(decodeParcels(way, Buffer.concat([bytes, Buffer.from("x")]))).toBe("more than its parcels")
+    expect(decodeParcels(way, bytes.subarray(0, -1))).toBe("malformed frame: item 1 of 1 is not a valid message")
+    expect(decodeParcels(way, Buffer.concat([bytes, Buffer.from("x")]))).toBe("malformed frame: extra bytes after the messages")
     bytes[bytes.indexOf("\n") + 1] = 3
-    expect(decodeParcels(way, bytes)).toBe("texts of no known width")
+    expect(decodeParcels(way, bytes)).toBe("unknown character width")
   })
 })

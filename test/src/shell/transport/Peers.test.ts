@@ -84,12 +84,15 @@ describe("who may dial:", () => {
   test("not who was removed: it is told so", () => {
     // The latter has led until it was without itself.
     for (const at of [point(1, 9), point(2, 7)]) {
-      expect(why("s5", at)).toEqual({ reason: "s5 was removed from this cluster, by index 7", removed: point(2, 7) })
+      expect(why("s5", at)).toEqual({
+        reason: "s5 was removed from this cluster at or before index 7",
+        removed: point(2, 7)
+      })
     }
   })
 
   test("not who never was in it, which is no removal", () => {
-    const stranger = { reason: `"s5" isn't a server of this cluster` }
+    const stranger = { reason: `"s5" is not a member of this cluster` }
     expect(why("s5", beginning, true)).toEqual(stranger)
     expect(peersOf("s1").refusal("s5", beginning, false)).toEqual(stranger)
     const compacted = peersOf("s1")

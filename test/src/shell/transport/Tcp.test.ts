@@ -133,7 +133,7 @@ describe("delivery", () => {
     await flows(s1, s2)
     expect(s2.received).toHaveLength(1)
     expect(s1.counts("s2").out.dropped).toBe(1)
-    expect(lines(s1, "longer than a frame may be")).toHaveLength(1)
+    expect(lines(s1, "exceeds the frame limit")).toHaveLength(1)
   })
 })
 
@@ -213,7 +213,7 @@ describe("a peer that is away", () => {
     await flows(s1, s3)
     await until("another attempt", () => taken >= 4)
     await flows(s3, s1)
-    expect(lines(s1, "s1 has no connection to s2")).toEqual([expect.stringContaining("nothing heard for 3000 ms")])
+    expect(lines(s1, "s1 has no connection to s2")).toEqual([expect.stringContaining("no response for 3000 ms")])
     expect(s1.counts("s2").out.waiting).toBe(whileAway.messages)
   })
 
@@ -229,7 +229,7 @@ describe("a peer that is away", () => {
     await until("a connection", () => s1.counts("s2").out.connected)
     await until("another one", () => s1.counts("s2").out.connections === 2)
     expect(taken).toBe(2)
-    expect(warnings(s1).at(-1)).toContain("nothing heard for 3000 ms")
+    expect(warnings(s1).at(-1)).toContain("no response for 3000 ms")
   })
 })
 
@@ -240,7 +240,7 @@ describe("one line for a refusal on each side, however often it is tried:", () =
     const s1 = await start(all[0])
     const other = await start(change(all))
     const said = () => [
-      lines(s1, `s1 refused a connection of "${other.id}" (127.0.0.1): ${reason}`),
+      lines(s1, `s1 refused a connection from "${other.id}" (127.0.0.1): ${reason}`),
       lines(other, `${other.id} has no connection to`).filter((line) => line.includes(`refused: ${reason}`))
     ]
     await until("a line on each side", () => said().every(({ length }) => length > 0))
@@ -251,16 +251,16 @@ describe("one line for a refusal on each side, however often it is tried:", () =
   }
 
   test("another cluster", async () => {
-    await refused((all) => ({ ...all[1]!, cluster: "prod" }), `of cluster "prod", this is cluster "test"`)
+    await refused((all) => ({ ...all[1]!, cluster: "prod" }), `configuration mismatch: the caller has cluster "prod", s1 has cluster "test"`)
   })
 
   test("an unknown server", async () => {
-    await refused((all) => ({ ...all[1]!, id: "s9" }), `"s9" isn't a server of this cluster`)
+    await refused((all) => ({ ...all[1]!, id: "s9" }), `"s9" is not a member of this cluster`)
   })
 
   test("one that looks for another server", async () => {
     const wrong = (all: ReadonlyArray<TcpOptions>) => new Map([["s3", all[0]!.listen]])
-    await refused((all) => ({ ...all[1]!, peers: wrong(all) }), `looks for "s3", but this is s1`)
+    await refused((all) => ({ ...all[1]!, peers: wrong(all) }), `the connection is meant for "s3", but reached s1`)
   })
 
   test("itself", async () => {
@@ -268,14 +268,14 @@ describe("one line for a refusal on each side, however often it is tried:", () =
     const s1 = await start({ ...o1, peers: new Map([["s2", o1.listen]]) })
     await until("both lines", () => lines(s1, "s1 refused").length > 0 && lines(s1, "s1 has no connection").length > 0)
     await moment(700)
-    expect(lines(s1, `s1 refused a connection of "s1"`)).toHaveLength(1)
+    expect(lines(s1, `s1 refused a connection from "s1"`)).toHaveLength(1)
     expect(lines(s1, "s1 has no connection to s2")).toEqual([
-      expect.stringContaining("says that it is s1, but this is s1")
+      expect.stringContaining("both servers have the id s1")
     ])
   })
 
   test("another configuration; and when a person has mended it, it is let in", async () => {
-    const { all, other, s1 } = await refused((all) => ({ ...all[1]!, configuration: "other" }), `configuration "other"`)
+    const { all, other, s1 } = await refused((all) => ({ ...all[1]!, configuration: "other" }), `configuration mismatch: the caller has configuration "other"`)
     await stop(other)
     const mended = await start(all[1]!)
     await flows(mended, s1)
@@ -287,10 +287,10 @@ describe("one line for a refusal on each side, however often it is tried:", () =
     for (let n = 0; n < 2; n++) {
       const one = raw(s1.port).say(hello("s2", "s1", "one", 7))
       await until("the end", () => one.closed)
-      expect(one.received.toString()).toContain(`protocol version 7, here it is ${protocolVersion}`)
+      expect(one.received.toString()).toContain(`the caller has protocol version 7, s1 has protocol version ${protocolVersion}`)
     }
     expect(warnings(s1)).toEqual([
-      expect.stringContaining(`s1 refused a connection of "s2" (127.0.0.1): protocol version 7`)
+      expect.stringContaining(`s1 refused a connection from "s2" (127.0.0.1): configuration mismatch: the caller has protocol version 7`)
     ])
   })
 })
@@ -310,7 +310,7 @@ describe("a later start of a peer", () => {
     await until("the end of the first", () => first.closed)
     const again = raw(s1.port).say(hello("s2", "s1", "first"), say(3))
     await until("its refusal", () => again.closed)
-    expect(again.received.toString()).toContain("a later start of s2 was here")
+    expect(again.received.toString()).toContain("a newer process of s2 has already connected")
     second.say(say(4))
     await until("the message of the second", () => s1.received.length === 2)
     expect(s1.received.map(({ number }) => number)).toEqual([1, 4])
@@ -323,11 +323,11 @@ describe("what isn't a message", () => {
     ["no JSON", [frame("hello")], "not JSON"],
     ["of another server", [frame(encodeParcels([vote("s3", "s1", 1)]))], "item 1 of 1"],
     ["to another server", [frame(encodeParcels([vote("s2", "s3", 1)]))], "item 1 of 1"],
-    ["a letter cut short", [frame(`{"mail":[2,3]}\n\x01four`)], "letter 2 of 2 isn't there"],
-    ["a letter and more", [frame(`{"mail":[4]}\n\x01fourth`)], "more than its letters"],
+    ["a letter cut short", [frame(`{"mail":[2,3]}\n\x01four`)], "malformed frame: control message 2 of 2 is missing"],
+    ["a letter and more", [frame(`{"mail":[4]}\n\x01fourth`)], "malformed frame: extra bytes after the control messages"],
     ["a part in a part", [frame(Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 1, 0]))], "not JSON"],
     ["too long", [Buffer.from([4, 0, 0, 1])], `a frame of ${longestFrame + 1} bytes`],
-    ["a greeting once more", [hello("s2", "s1")], "no letters"]
+    ["a greeting once more", [hello("s2", "s1")], "malformed frame: no control messages"]
   ])("%s: ends its connection with one line", async (_, bytes, reason) => {
     const [o1, , o3] = await options(3)
     const [s1, s3] = [await start(o1), await start(o3)]
@@ -338,7 +338,7 @@ describe("what isn't a message", () => {
     // In one piece, twice, and something good after it.
     one.say(Buffer.concat([...bytes, ...bytes, good]))
     await until("its end", () => one.closed)
-    expect(lines(s1, "s1 dropped a connection of s2")).toEqual([expect.stringContaining(reason)])
+    expect(lines(s1, "s1 dropped a connection from s2")).toEqual([expect.stringContaining(reason)])
     expect(s1.received).toHaveLength(before)
     await flows(s3, s1)
     expect(s3.counts("s1").out.connections).toBe(1)
@@ -352,9 +352,9 @@ describe("what isn't a message", () => {
       await until("its end", () => one.closed)
     }
     expect(warnings(s1)).toEqual([
-      expect.stringContaining("a frame of 1195725856 bytes, where at most 4096 are let in"),
-      expect.stringContaining("a frame of 5000 bytes, where at most 4096 are let in"),
-      expect.stringContaining("isn't this protocol")
+      expect.stringContaining("a frame of 1195725856 bytes exceeds the limit of 4096"),
+      expect.stringContaining("a frame of 5000 bytes exceeds the limit of 4096"),
+      expect.stringContaining("does not use Lockstep's peer protocol")
     ])
   })
 
@@ -378,7 +378,7 @@ describe("what isn't a message", () => {
     const s1 = await start(o1)
     const one = raw(s1.port)
     await until("its end", () => one.closed)
-    expect(warnings(s1)).toEqual([expect.stringContaining("s1 dropped a connection of 127.0.0.1: no word for 3000 ms")])
+    expect(warnings(s1)).toEqual([expect.stringContaining("s1 dropped a connection from 127.0.0.1: no handshake within 3000 ms")])
   })
 })
 
@@ -426,7 +426,7 @@ describe("a start fails", () => {
     const [o1] = await options(2)
     // Kept for documentation: nobody has it.
     const error = await failure({ ...o1, listen: { host: "192.0.2.1", port: 0 }, insecure: true })
-    expect(error).toMatchObject({ kind: "listen", message: expect.stringContaining("can't listen at 192.0.2.1:0: ") })
+    expect(error).toMatchObject({ kind: "listen", message: expect.stringContaining("cannot listen on 192.0.2.1:0: ") })
   })
 
   test.each(["0.0.0.0", "::", "192.0.2.1", "example.org"])("without TLS at %s", async (host) => {
@@ -449,7 +449,7 @@ test("a close is prompt, and the port is free then", async () => {
     const idle = raw(s1.port)
     if (round === 1) await flows(await start(o2), s1)
     await stop(s1)
-    expect(lines(s1, "no word")).toEqual([])
+    expect(lines(s1, "no handshake")).toEqual([])
     await until("the idle one is closed", () => idle.closed)
   }
 })

@@ -70,10 +70,10 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
   })
 
   test.each(["s3", "DNS:*"] as const)("not who has one for %s", async (name) => {
-    const [s1] = await apart(ours[name], "s1 has no connection to s2", `s1 refused a connection of "s2"`)
-    const once = [expect.stringContaining("the certificate isn't s2's")]
+    const [s1] = await apart(ours[name], "s1 has no connection to s2", `s1 refused a connection from "s2"`)
+    const once = [expect.stringContaining("the certificate does not name s2")]
     expect(warnings(s1, "s1 has no connection to s2")).toEqual(once)
-    expect(warnings(s1, `s1 refused a connection of "s2"`)).toEqual(once)
+    expect(warnings(s1, `s1 refused a connection from "s2"`)).toEqual(once)
   })
 
   test("a user's certificate is refused on the peers' port under the user's own name, too", async () => {
@@ -88,8 +88,8 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
   })
 
   test("not who has none: without TLS", async () => {
-    const [s1, s2] = await apart(undefined, "s1 refused a connection of 127.0.0.1")
-    expect(warnings(s1, "s1 refused a connection of 127.0.0.1")).toHaveLength(1)
+    const [s1, s2] = await apart(undefined, "s1 refused a connection from 127.0.0.1")
+    expect(warnings(s1, "s1 refused a connection from 127.0.0.1")).toHaveLength(1)
     expect(warnings(s2, "s2 has no connection to s1")).toHaveLength(1)
   })
 
@@ -101,7 +101,7 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
       closed = true
     })
     await until("its end", () => closed)
-    const line = "s1 refused a connection of 127.0.0.1: peer did not return a certificate"
+    const line = "s1 refused a connection from 127.0.0.1: peer did not return a certificate"
     await until("a line", () => warnings(s1, line).length === 1)
   })
 
@@ -119,7 +119,7 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
     const one = new Raw(s1.port)
     await until("a connection", () => !one.socket.connecting)
     await s1.close()
-    expect(warnings(s1, "no word")).toEqual([])
+    expect(warnings(s1, "no handshake")).toEqual([])
     one.socket.destroy()
   })
 })

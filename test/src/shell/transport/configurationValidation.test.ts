@@ -84,7 +84,7 @@ describe("a removed server", () => {
     await until("it knows", () => s3!.removed())
     await until(
       "why",
-      () => s3!.log.some((line) => line.includes("refused: s3 was removed from this cluster, by index 5"))
+      () => s3!.log.some((line) => line.includes("refused: s3 was removed from this cluster at or before index 5"))
     )
     await talk(s1!, s2!)
   })
@@ -113,7 +113,7 @@ describe("disks:", () => {
     await until(
       "both lines",
       () =>
-        s1.log.some((line) => line.includes(`s1 refused a connection of "s2" (127.0.0.1): another disk of s2`))
+        s1.log.some((line) => line.includes(`s1 refused a connection from "s2" (127.0.0.1): another disk of s2`))
         && s1.log.some((line) => /s1 has no connection to s2 .*: another disk of s2/.test(line))
     )
     await until(
@@ -138,7 +138,10 @@ describe("disks:", () => {
       )
     ).pipe(Layer.provide(Standing.trusting))
     const [s1, s2] = [await start(o1!), await start({ ...o2!, id: "s2.2" }, { standing: waiting })]
-    await until("s2 isn't there", () => s2.log.some((line) => line.includes(`looks for "s2", but this is s2.2`)))
+    await until(
+      "s2 isn't there",
+      () => s2.log.some((line) => line.includes(`the connection is meant for "s2", but reached s2.2`))
+    )
     await s1.goBy(5, [["s1", "s2", "s2.3"]])
     await until("it has the id", () => adopted.length > 0)
     expect(new Set(adopted)).toEqual(new Set(["s2.3"]))

@@ -27,7 +27,7 @@ describe("A configuration", () => {
   const timeouts = (min: number, max: number) => ({ ...good, electionTimeout: { min, max } })
   const cases: ReadonlyArray<readonly [claim: string, input: unknown, line: string]> = [
     ["without servers", { ...good, servers: [] }, "servers: expected at least one server"],
-    ["with a server twice", { ...good, servers: ["s1", "s2", "s1"] }, "servers: s1 is there twice"],
+    ["with a server twice", { ...good, servers: ["s1", "s2", "s1"] }, "servers: s1 is listed twice"],
     ["with servers in disorder", { ...good, servers: ["s2", "s1"] }, "servers: expected sorted ids"],
     ["with an id that isn't one", { ...good, servers: ["s1", "node2"] }, "servers.1: expected an id like s1"],
     ["whose timeout is the heartbeat interval", timeouts(50, 300), "electionTimeout.min: 50 is not more than heartbeatInterval, 50"],
