@@ -19,13 +19,15 @@ export interface Opened {
 export interface Data {
   /** The rule files and their TLA+ counterparts, byte for byte. */
   readonly texts: Texts
+  /** The modules of the proof to which Figure 2 links. */
+  readonly proofTexts: Texts
   /** All other code that runs the rules, as CommonJS modules. The module `api` is page/engine/api.ts. */
   readonly modules: Texts
   /** The rule files, compiled with probes. Parsing them all would delay the page's start. */
   readonly probed: Texts
   /** The models of the table, and those of the zoo that the mutants need, by name. */
   readonly models: Readonly<Record<string, OfferedModel>>
-  /** The mutants of rule files that violate a safety property. */
+  /** The mutants of rule files that violate a safety property, or that Figure 2 names. */
   readonly mutants: ReadonlyArray<Mutant>
   /** The files `lessons/NAME.txt`, by name, in alphabetical order. */
   readonly lessons: Texts

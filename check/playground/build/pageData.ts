@@ -8,6 +8,8 @@ import { allModels } from "../../zoo/models.ts"
 import type { Mutant } from "../../zoo/mutants/Mutant.ts"
 import { mutants } from "../../zoo/mutants/mutants.ts"
 import type { Data, OfferedModel, Texts } from "../Data.ts"
+import { proofParts } from "../figure2/proofParts.ts"
+import { figure2Rules } from "../figure2/rules.ts"
 import { compile } from "../page/engine/compile.ts"
 import { ruleFiles, specFileOf } from "../ruleFiles.ts"
 import { engineModules, read, root } from "./bundles.ts"
@@ -17,7 +19,9 @@ const withoutPins = ({ pinned, ...spec }: ModelSpec): OfferedModel => {
   return pinned === undefined ? spec : { ...spec, distinct: pinned.distinct }
 }
 
-/** The mutants of rule files that violate a safety property, with only those expectations. */
+const inFigure2 = new Set(figure2Rules.flatMap(({ bugs }) => bugs.map(({ mutant }) => mutant)))
+
+/** The mutants of rule files that violate a safety property or that Figure 2 names, with only safety expectations. */
 const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): ReadonlyArray<Mutant> => {
   const used = new Set(mutants.flatMap(({ expected }) => expected.map(({ model }) => model)))
   const properties = new Set(
@@ -31,7 +35,7 @@ const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): Readonl
       ...mutant,
       expected: mutant.expected.filter(({ model, name }) => properties.has(`${model} ${name}`))
     }))
-    .filter(({ expected }) => expected.length > 0)
+    .filter(({ expected, id }) => expected.length > 0 || inFigure2.has(id))
 }
 
 export const pageData = async (): Promise<Data> => {
@@ -45,6 +49,7 @@ export const pageData = async (): Promise<Data> => {
     table.has(name) || offered.some(({ expected }) => expected.some(({ model }) => model === name))
   return {
     texts,
+    proofTexts: Object.fromEntries(Object.values(proofParts).map(({ file }) => [file, read(file)])),
     models: Object.fromEntries(models.filter(isNeeded).map((spec) => [spec.name, withoutPins(spec)])),
     mutants: offered,
     lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),

@@ -123,6 +123,7 @@ const sendsEntries = ({ sends, server }: Step): ReadonlyArray<Firing> => {
 const firingsOf = (logs: LogReader, call: Call): ReadonlyArray<Firing> => {
   const { args, file, name, result } = call
   if (!file.startsWith("src/raft/") || result === undefined) return []
+  if (name === "Settle") return applies(args[1] as Server, result as Server)
   const s = args[0] as Server
   if (name === "BackUp") return [["L3b", `${s.id} lowers nextIndex of ${(args[1] as Message).source} to ${result}.`]]
   if (!Object.hasOwn(Object(result), "resetElectionTimer")) return onChange(name, s, result as Server)
@@ -135,6 +136,11 @@ const appliedWith = (moment: Moment): ReadonlyArray<Firing> =>
     applies({ ...before, lastApplied: Math.max(before.lastApplied, after.log.lastIncludedIndex) }, after)
   )
 
-/** `calls` are those of the step that led to `moment`. */
-export const firedIn = (logs: LogReader, moment: Moment, calls: ReadonlyArray<Call>): Fired =>
-  new Map([...calls.flatMap((call) => firingsOf(logs, call)), ...appliedWith(moment)])
+/** A handler's call begins before those of its parts, but a server first updates its term and role, and sends last. */
+const rankOf = ([id]: Firing): number => ["A2", "C3"].includes(id) ? -1 : ["F1", "L3"].includes(id) ? 1 : 0
+
+/** The rules in the order in which they act. `calls` are those of the step that led to `moment`. */
+export const firedIn = (logs: LogReader, moment: Moment, calls: ReadonlyArray<Call>): Fired => {
+  const firings = [...calls.flatMap((call) => firingsOf(logs, call)), ...appliedWith(moment)]
+  return new Map(firings.toSorted((a, b) => rankOf(a) - rankOf(b)))
+}

@@ -109,7 +109,7 @@ const leaders: ReadonlyArray<Rule> = [
     differs:
       "The first AppendEntries is not empty. It carries a no-op entry, with which the entries of earlier terms commit.",
     places: [{ module: "Replication", name: "HeartbeatTimeout" }, { module: "Election", name: "BecomeLeader" }],
-    without: "Without heartbeats, progress suffers: followers depose every idle leader. Safety needs only that the "
+    without: "Progress suffers: followers depose every idle leader. Safety needs only that the "
       + "heartbeats stop when the leader is deposed.",
     bugs: [{ mutant: "E25", breaks: "Means" }]
   },
@@ -181,7 +181,7 @@ const requestVote: ReadonlyArray<Rule> = [
   },
   {
     id: "RV2",
-    title: "Vote once, for a current log",
+    title: "Vote once, and compare logs",
     sentence: "A server grants its vote unless it has voted for another server in this term, or the candidate's log is "
       + "behind its own. A log is behind if it ends in an older term, or ends in the same term and is shorter.",
     places: [vote, { module: "Election", name: "UpToDate" }],
@@ -208,6 +208,7 @@ const appendEntries: ReadonlyArray<Rule> = [
     title: "Check the previous entry",
     sentence:
       "A follower rejects the request unless its own log has the term `prevLogTerm` at the index `prevLogIndex`.",
+    differs: "An index that the follower's snapshot covers always passes, because the entry there is committed.",
     places: [append],
     without:
       "A follower attaches the leader's entries to a different history. Two logs then share an entry, but differ "

@@ -1,6 +1,7 @@
 /** Mistakes in Raft, in the map on top of it and in what runs them, as they were made in real implementations. README.md says where the ids come from. */
 import { livenessMutants } from "./liveness.ts"
 import type { Mutant } from "./Mutant.ts"
+import { commandMutants } from "./commands.ts"
 import { commitMutants } from "./commit.ts"
 import { electionMutants } from "./election.ts"
 import { epochsMutants } from "./epochs.ts"
@@ -23,6 +24,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...electionMutants,
   ...preVoteMutants,
   ...replicationMutants,
+  ...commandMutants,
   ...commitMutants,
   ...snapshotMutants,
   ...storageMutants,

@@ -1,0 +1,1 @@
+export { Figure2Panel } from "./Figure2Panel.tsx"
