@@ -114,7 +114,7 @@ describe("a server doesn't start", () => {
     }))
     const { code, said } = await serve(["--cluster", name, "--id", "s1", "--data", join(folder, "data")]).ended
     expect(code).toBe(2)
-    expect(said).toMatch(/^cannot listen on 0\.0\.0\.0:\d+ for HTTP: it can be reached from other machines/)
+    expect(said).toMatch(/^cannot listen on 0\.0\.0\.0:\d+ for HTTP: the address can be reached from other machines/)
   })
 
   test("with an id that its cluster hasn't, or certificates that are none", async () => {
