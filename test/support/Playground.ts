@@ -53,6 +53,8 @@ export const startPlayground = async (): Promise<Playground> => {
       if (message.type() === "error") problems.push(message.text())
     })
     tab.on("pageerror", (error) => problems.push(error.stack ?? error.message))
+    // A tab starts without the progress of earlier tabs, and keeps its own across a reload.
+    await tab.addInitScript(`if (!sessionStorage.visited) localStorage.clear(); sessionStorage.visited = true`)
     await tab.emulateMedia({ colorScheme })
     if (viewport !== undefined) await tab.setViewportSize(viewport)
     await new Promise((resolve, reject) => {

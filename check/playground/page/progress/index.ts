@@ -1,0 +1,3 @@
+export { resumeLesson, trackProgress } from "./place.ts"
+export { ResetProgress } from "./ResetProgress.tsx"
+export { markFinished, useFinished } from "./store.ts"

@@ -1,0 +1,30 @@
+/** Records the paragraph on screen, and returns to it after a reload. */
+import { openLesson, partOf } from "../lessons/parts.ts"
+import { positionOf } from "../lessons/position.ts"
+import { jumpTo } from "../lessons/walk.ts"
+import { getSession, subscribe } from "../session/session.ts"
+import { getProgress, markFinished, updateProgress } from "./store.ts"
+
+const record = (): void => {
+  const position = positionOf(getSession())
+  if (position === undefined || position.index < 0) return
+  const { index, part, routes } = position
+  const isChapter = part.challenge === undefined
+  // A challenge resumes at its task: its other paragraphs are the solution.
+  updateProgress({ place: { part: part.id, paragraph: isChapter ? index : 0 } })
+  if (isChapter && index === routes.length - 1) markFinished(part.id)
+}
+
+/** Records each later move. The microtask skips the steps that an action only passes through, as a link does. */
+export const trackProgress = (): void => void subscribe(() => queueMicrotask(record))
+
+/** Opens the recorded paragraph, and returns whether this version of the page has its part. */
+export const resumeLesson = (): boolean => {
+  const { place } = getProgress()
+  if (place === undefined || partOf(place.part) === undefined) return false
+  openLesson(place.part)
+  const position = positionOf(getSession())
+  const route = position?.part.challenge === undefined ? position?.routes[place.paragraph] : undefined
+  if (route !== undefined) jumpTo(route)
+  return true
+}
