@@ -59,6 +59,11 @@ const serverDifferences = (actual: Server, correct: Server): Array<string> => {
   return main.length > 0 ? main : fieldDifferences(actual.id, actual, correct)
 }
 
+const timerDifferences = ({ event }: RaftMoment, correct: RaftMoment): Array<string> =>
+  event.resetsTimer === correct.event.resetsTimer
+    ? []
+    : [`${event.server} ${event.resetsTimer ? "wrongly resets" : "does not reset"} its election timer`]
+
 const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string> => {
   const sent = (moment: RaftMoment): Array<string> =>
     moment.sent.slice(moment.parent?.sent.length).map((m) => `${m.type} ${m.source}→${m.dest} (${contents(m)})`)
@@ -70,6 +75,7 @@ const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string>
   return [
     ...(states.length > 0 ? states : messageDifferences(sent(actual), sent(correct))),
     ...reads,
+    ...timerDifferences(actual, correct),
     ...[...actual.clients].flatMap(([n, client]) => fieldDifferences(`c${n}`, client, correct.clients.get(n)))
   ]
 }

@@ -27,12 +27,12 @@ const momentsOf = (part: Part, commands: Route, { engine } = rulesOf(part.mutant
 }
 
 describe("the lessons", () => {
-  it("are twelve, each with a title, a chapter and a challenge", () => {
+  it("are thirteen, each with a title, a chapter and a challenge", () => {
     const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ number }) => number))
-    const twelve = new Set(Array.from({ length: 12 }, (_, n) => n + 1))
-    expect(numbers(parts)).toEqual(twelve)
-    expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(twelve)
-    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(twelve)
+    const all = new Set(Array.from({ length: 13 }, (_, n) => n + 1))
+    expect(numbers(parts)).toEqual(all)
+    expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(all)
+    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(all)
   })
 
   it("name the file and the line that a challenge lacks", () => {

@@ -93,6 +93,7 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
       {Object.values(world.servers).map(row)}
       <footer class="muted">
         Election timeout: <b>{spec.electionTimeout}</b> ticks. Maximum drift between two clocks: <b>{spec.drift}</b>.
+        {" "}
         {spec.apart.length > 0 && (
           <>
             Partitioned: <b>{spec.apart.map((pair) => pair.join(" from ")).join(", ")}</b>.
