@@ -18,34 +18,43 @@ import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
 import { useModelPlay } from "./frame/useModelPlay.ts"
 import { ModelView } from "./layers/ModelView.tsx"
-import { LessonBar } from "./lessons/index.ts"
+import { LessonBar, sceneOf } from "./lessons/index.ts"
 import { useSession } from "./session/session.ts"
+import { SimpleView } from "./stage/SimpleView.tsx"
 import { Invariants } from "./why/Invariants.tsx"
 import { WhyPanel } from "./why/WhyPanel.tsx"
+
+const FullView = (): JSX.Element => (
+  <>
+    <Area name="middle">{useSession().node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</Area>
+    <Area name="invariants">
+      <Invariants />
+    </Area>
+    <Area name="timeline">
+      <Timeline />
+    </Area>
+    <Area name="why">
+      <WhyPanel />
+    </Area>
+  </>
+)
 
 export const App = (): JSX.Element => {
   const session = useSession()
   useModelPlay(session)
+  const scene = sceneOf(session)
+  const view = scene === undefined ? "full" : "simple"
   return (
     <>
-      <TopBar />
-      <main class="areas">
+      <TopBar view={view} />
+      <main class="areas" data-view={view}>
         <Area name="lesson">
           <LessonBar />
         </Area>
         <Area name="checker">
           <CheckerDialog />
         </Area>
-        <Area name="middle">{session.node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</Area>
-        <Area name="invariants">
-          <Invariants />
-        </Area>
-        <Area name="timeline">
-          <Timeline />
-        </Area>
-        <Area name="why">
-          <WhyPanel />
-        </Area>
+        {scene === undefined ? <FullView /> : <SimpleView scene={scene} />}
       </main>
       <ErrorLine />
     </>

@@ -96,6 +96,34 @@ const canHappen = (engine: Engine, m: RaftMoment, command: string): boolean =>
     return m.internal.cluster.fork(() => {}).execute(event!)
   }, true)
 
+const ActionButtons = ({ actions, m }: { m: RaftMoment; actions: ReadonlyArray<Action> }): JSX.Element => {
+  const { engine } = useSession()
+  return (
+    <>
+      {actions.map(({ name, ...action }, n) => (
+        <CommandButton key={n} {...action} whyNot={canHappen(engine, m, action.command) ? null : undefined}>
+          {name}
+        </CommandButton>
+      ))}
+    </>
+  )
+}
+
+const basicActions = new Set(["Time out", "Heartbeat", "Write", "Crash", "Restart"])
+
+/** The actions of the simple view: those that the first lessons explain. */
+export const BasicActions = ({ m }: Pick<Props, "m">): JSX.Element => {
+  const s = m.servers.get(useSession().selected) ?? m.servers.get(m.ids[0]!)!
+  return (
+    <section class="panel cluster-actions" aria-label="Actions">
+      <div role="group" aria-label={`Server ${s.id}`}>
+        <b title="Click a server, or press its number, to select it">{s.id}</b>
+        <ActionButtons m={m} actions={actionsOn(m, s).filter(({ name }) => basicActions.has(name))} />
+      </div>
+    </section>
+  )
+}
+
 export const Actions = ({ m, showClients, showsClients, ...transport }: Props): JSX.Element => {
   const { engine, fail, selected } = useSession()
   const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
@@ -126,11 +154,7 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
       <Transport m={m} {...transport} />
       <div role="group" aria-label={`Server ${s.id}`}>
         <b title="Click a server, or press its number, to select it">{s.id}</b>
-        {actionsOn(m, s).map(({ name, ...action }, n) => (
-          <CommandButton key={n} {...action} whyNot={canHappen(engine, m, action.command) ? null : undefined}>
-            {name}
-          </CommandButton>
-        ))}
+        <ActionButtons m={m} actions={actionsOn(m, s)} />
         {!isDown && canFinishChange(engine, s)
           ? (
             <CommandButton command={`finish-change ${s.id}`} about="Go on to the new configuration">

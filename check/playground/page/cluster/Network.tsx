@@ -3,12 +3,14 @@ import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { act, select, useSession } from "../session/session.ts"
+import { act, useSession } from "../session/session.ts"
+import { prefersStill } from "../widgets/prefersStill.ts"
 import type { Engine } from "./Engine.ts"
 import { between, degrees, distance, HEIGHT, placesOf, radiusFor } from "./geometry.ts"
 import type { Point } from "./geometry.ts"
 import { messageLabel, termStyle } from "./labels.ts"
 import { arrivalCommand, canReach, hasElectionTimer, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
+import { selectable, statusOf } from "./serverMark.ts"
 import { usePlayback } from "./usePlayback.ts"
 import { useWidth } from "./useWidth.ts"
 
@@ -16,14 +18,6 @@ import { useWidth } from "./useWidth.ts"
 const TOKEN = 27
 /** The most messages drawn at rest, and in motion. The list beside the picture has all of them. */
 const DRAWN = { resting: 12, moving: 60 }
-
-/** The word under a server. A crashed server has no role. */
-const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
-  if (m.down.has(s.id)) return "crashed"
-  if (s.role !== "follower") return s.role === "preCandidate" ? "pre-candidate" : s.role
-  if (!s.members.includes(s.id)) return "non-member"
-  return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
-}
 
 interface ServerProps {
   readonly m: RaftMoment
@@ -43,12 +37,6 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
   const pill = status.length * 5.7 + 13
   const votes = voters.length === 0 ? "" : `, votes from ${s.votesGranted.join(", ")}`
   const label = `${s.id}: ${status}, term ${s.currentTerm}${votes}`
-  const press = (event: KeyboardEvent): void => {
-    if (event.key !== "Enter" && event.key !== " ") return
-    event.preventDefault()
-    event.stopPropagation()
-    select(s.id)
-  }
   return (
     <g
       class="cluster-server"
@@ -56,12 +44,8 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
       data-status={status}
       style={termStyle(s.currentTerm)}
       transform={`translate(${at.x} ${at.y})`}
-      role="button"
-      tabindex={0}
-      aria-pressed={isSelected}
+      {...selectable(s.id, isSelected)}
       aria-label={label}
-      onClick={() => select(s.id)}
-      onKeyDown={press}
     >
       <title>{label}{hasTimer ? ". The ring is the time left on its election timer." : ""}</title>
       {m.event.server === s.id && <circle class="cluster-halo" r={r + 10} />}
@@ -115,7 +99,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
   const [panel, width] = useWidth()
   const places = placesOf(m.ids, width)
   const r = radiusFor(m.ids.length)
-  const glides = runs && !matchMedia("(prefers-reduced-motion: reduce)").matches
+  const glides = runs && !prefersStill()
   const newest = m.inFlight.slice(glides ? -DRAWN.moving : -DRAWN.resting)
   const links = Map.groupBy(newest, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
 

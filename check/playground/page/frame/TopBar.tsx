@@ -1,7 +1,7 @@
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import { BugPicker, CheckerButton } from "../checker/index.ts"
-import { LessonPicker } from "../lessons/index.ts"
+import { LessonPicker, ViewButton } from "../lessons/index.ts"
 import { setPlaying } from "../session/session.ts"
 import { HelpDialog } from "./HelpDialog.tsx"
 import { LinkDialog } from "./LinkDialog.tsx"
@@ -15,11 +15,11 @@ const dialogs = [
   { label: "Help", key: "?", Dialog: HelpDialog }
 ] as const
 
-export const TopBar = (): JSX.Element => {
+export const TopBar = ({ view }: { readonly view: "simple" | "full" }): JSX.Element => {
   const [shown, show] = useState<typeof dialogs[number] | undefined>(undefined)
   return (
     <>
-      <header class="top-bar">
+      <header class="top-bar" data-view={view}>
         <h1>
           Lockstep <span>Playground</span>
         </h1>
@@ -28,6 +28,7 @@ export const TopBar = (): JSX.Element => {
           <BugPicker />
           <CheckerButton />
         </div>
+        <ViewButton />
         <nav>
           {dialogs.map((dialog) => (
             <button

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact"
 import { back, forward, setPlaying, useSession } from "../session/session.ts"
+import { sceneOf } from "./scene.ts"
 
 export interface BarProps {
   readonly children: ComponentChildren
@@ -15,17 +16,20 @@ export interface BarProps {
 
 /** The frame of the lesson bar: Back, Next and Play, a paragraph, and further buttons. */
 export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarProps): JSX.Element => {
-  const { node, playing } = useSession()
-  const canGoBack = onBack !== undefined || node.parent !== undefined
+  const session = useSession()
+  const { node, playing } = session
+  // The steps before a lesson's first paragraph are not part of the simple view.
+  const isAtStart = node.moment.depth <= (sceneOf(session)?.since ?? 0)
+  const canGoBack = onBack !== undefined || !isAtStart
   const canGoOn = onNext !== undefined || node.next !== undefined
   return (
     <section class="panel lesson-bar" data-tone={tone} aria-label="Lesson">
       <nav class="lesson-moves">
-        <button aria-keyshortcuts="ArrowLeft" disabled={!canGoBack} onClick={onBack ?? back}>← Back</button>
-        <button aria-keyshortcuts="ArrowRight" class="primary" disabled={!canGoOn} onClick={onNext ?? forward}>
+        <button class="lesson-back" aria-keyshortcuts="ArrowLeft" disabled={!canGoBack} onClick={onBack ?? back}>← Back</button>
+        <button aria-keyshortcuts="ArrowRight" class="primary lesson-next" disabled={!canGoOn} onClick={onNext ?? forward}>
           Next →
         </button>
-        <button onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>
+        <button class="lesson-play" onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>
         <small class="lesson-caption">{caption}</small>
       </nav>
       <div class="lesson-text" aria-live="polite">

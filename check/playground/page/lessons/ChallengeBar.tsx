@@ -22,6 +22,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   const { index, part, routes } = position
   const start = routes[0]!
   const caption = `Lesson ${part.number} · challenge`
+  const following = nextPart(part)
   const startOver = (): void => {
     show("task")
     jumpTo(start)
@@ -30,7 +31,6 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   const solutionText = shown === "solution" && index > 0 ? part.paragraphs[index]!.text : undefined
 
   if (isSolved(challenge.goal, node.moment, start, engine)) {
-    const following = nextPart(part)
     return (
       <Bar
         caption={caption}
@@ -61,6 +61,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
       <button aria-pressed={shown === "hint"} onClick={() => show(shown === "hint" ? "task" : "hint")}>Hint</button>
       <button onClick={solve}>Solution</button>
       {restart}
+      {following && <button onClick={() => openLesson(following.id)}>Skip</button>}
     </>
   )
   return (

@@ -1,6 +1,6 @@
 import type { JSX } from "preact"
 import { Bar } from "./Bar.tsx"
-import { nextPart, openLesson } from "./parts.ts"
+import { nextPart, openLesson, wayBack } from "./parts.ts"
 import type { Position } from "./position.ts"
 import { sharedLength, startsWith } from "./routes.ts"
 import { jumpTo, walkTo } from "./walk.ts"
@@ -30,7 +30,7 @@ export const ChapterBar = ({ position }: { readonly position: Position }): JSX.E
   return (
     <Bar
       caption={`${lesson} · ${index + 1} of ${routes.length}`}
-      onBack={index === 0 ? undefined : () => jumpTo(routes[index - 1]!)}
+      onBack={index === 0 ? wayBack(part) : () => jumpTo(routes[index - 1]!)}
       onNext={following === undefined ? onward(position) : () => openLesson(following.id)}
       actions={following && (
         <small class="lesson-up-next">

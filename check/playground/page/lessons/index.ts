@@ -1,3 +1,5 @@
 export { LessonBar } from "./LessonBar.tsx"
 export { LessonPicker } from "./LessonPicker.tsx"
 export { firstLesson, openLesson } from "./parts.ts"
+export { sceneOf } from "./scene.ts"
+export { ViewButton } from "./ViewButton.tsx"

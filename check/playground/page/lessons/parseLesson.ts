@@ -1,10 +1,14 @@
 /** A lesson file: a scenario whose comments are the text, and whose `# @name value` lines say how to present it. */
+import { parseShown } from "./shown.ts"
+import type { Shown } from "./shown.ts"
 
 /** A comment, which describes the state after the commands below it. */
 export interface Paragraph {
   readonly text: string
   /** The rule to show after the commands. */
   readonly rule: string | undefined
+  /** What the simple view has, from the latest `@show` line. Without such a line, there is only the full view. */
+  readonly shown: Shown | undefined
   /** The file up to the next paragraph: a scenario that ends in the described state. */
   readonly scenario: string
 }
@@ -40,9 +44,11 @@ export const parseLesson = (id: string, source: string): Part => {
   const starts = lines.flatMap((line, n) => isComment(line) && !isComment(lines[n - 1]) ? [n] : [])
   const paragraphs = starts.map((start, n): Paragraph => {
     const own = lines.slice(start, starts[n + 1])
+    const names = directive(lines.slice(0, starts[n + 1]).toReversed(), "show")
     return {
       text: own.filter((line) => /^#(?! @)/.test(line)).map((line) => line.slice(1).trim()).join(" "),
       rule: directive(own, "rule"),
+      shown: names === undefined ? undefined : parseShown(names, `${id}.txt`),
       scenario: lines.slice(0, starts[n + 1]).join("\n")
     }
   })

@@ -20,6 +20,16 @@ export const openLesson = (id: string): void => {
   jumpTo(routesOf(part, getSession().engine)[0]!)
 }
 
-export const firstLesson = "01a-election"
+export const firstLesson = "00a-one-server"
 
 export const nextPart = (part: Part): Part | undefined => parts[parts.indexOf(part) + 1]
+
+/** Opens the chapter before `part` at its last paragraph. `undefined` if no chapter comes directly before it. */
+export const wayBack = (part: Part): (() => void) | undefined => {
+  const previous = parts[parts.indexOf(part) - 1]
+  if (previous === undefined || previous.challenge !== undefined) return undefined
+  return () => {
+    openLesson(previous.id)
+    jumpTo(routesOf(previous, getSession().engine).at(-1)!)
+  }
+}

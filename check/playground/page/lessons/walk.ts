@@ -1,11 +1,16 @@
 /** Moves along a lesson's route, slowly enough that each step can be seen. */
 import { attempt, getSession, goTo, select, setPlaying } from "../session/session.ts"
 import type { Node } from "../session/session.ts"
+import { prefersStill } from "../widgets/prefersStill.ts"
+import { beatsOf } from "./beats.ts"
 import { nodesAlong } from "./routes.ts"
 import type { Route } from "./routes.ts"
+import { sceneOf } from "./scene.ts"
 
-const maxStepMillis = 450
-const maxWalkMillis = 2000
+/** The full view shows each step: a long walk is faster, down to the least time. The simple view shows each beat. */
+const stepMillis = { least: 300, most: 600 }
+const walkMillis = 5000
+const beatMillis = 1150
 
 let timer: ReturnType<typeof setTimeout> | undefined
 
@@ -29,10 +34,14 @@ export const jumpTo = (route: Route): void => void attempt(() => visit(along(rou
 
 /** Shows the steps of the route after the first `from`. A second call skips the rest; any other move ends the walk. */
 export const walkTo = (route: Route, from: number): void => {
-  if (timer !== undefined || matchMedia("(prefers-reduced-motion: reduce)").matches) return jumpTo(route)
+  if (timer !== undefined || prefersStill()) return jumpTo(route)
   attempt(() => {
-    const nodes = along(route).slice(from + 1)
-    const pause = Math.min(maxStepMillis, maxWalkMillis / nodes.length)
+    const steps = along(route).slice(from + 1)
+    const isSimple = sceneOf(getSession()) !== undefined
+    const nodes = isSimple ? beatsOf(steps) : steps
+    const pause = isSimple
+      ? beatMillis
+      : Math.max(stepMillis.least, Math.min(stepMillis.most, walkMillis / steps.length))
     const show = (): void => {
       const node = nodes.shift()!
       visit(node)

@@ -27,6 +27,8 @@ interface State {
   readonly node: Node
   readonly selected: ServerId
   readonly playing: boolean
+  /** Whether the user has chosen the full view for the lessons that have a simple one. */
+  readonly prefersFullView?: boolean
   readonly error: string | undefined
 }
 
@@ -94,6 +96,8 @@ export const act = (command: string): boolean => attempt(() => goTo(state.node.a
 export const select = (selected: ServerId): void => update({ selected })
 
 export const setPlaying = (playing: boolean): void => update({ playing })
+
+export const preferFullView = (prefersFullView: boolean): void => update({ prefersFullView })
 
 const rulesFor = (mutant: string | undefined, edits: Edits): Pick<State, "rules" | "engine" | "mutant" | "edits"> => {
   const isLoaded = state?.rules !== undefined && state.mutant === mutant

@@ -1,0 +1,28 @@
+/** What the two pictures of the cluster have in common about a server. */
+import type { JSX } from "preact"
+import type { Server, ServerId } from "../../../../src/raft/Server.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { select } from "../session/session.ts"
+import type { Engine } from "./Engine.ts"
+
+/** The word under a server. A crashed server has no role. */
+export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
+  if (m.down.has(s.id)) return "crashed"
+  if (s.role !== "follower") return s.role === "preCandidate" ? "pre-candidate" : s.role
+  if (!s.members.includes(s.id)) return "non-member"
+  return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
+}
+
+/** The attributes that let the mouse and the keyboard select a server. */
+export const selectable = (id: ServerId, isSelected: boolean): JSX.SVGAttributes<SVGGElement> => ({
+  role: "button",
+  tabindex: 0,
+  "aria-pressed": isSelected,
+  onClick: () => select(id),
+  onKeyDown: (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" && event.key !== " ") return
+    event.preventDefault()
+    event.stopPropagation()
+    select(id)
+  }
+})

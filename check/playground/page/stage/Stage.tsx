@@ -1,0 +1,35 @@
+/** The large picture of the simple view. It draws the same run as the panels of the full view. */
+import type { JSX } from "preact"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { usePlayback } from "../cluster/usePlayback.ts"
+import { useWidth } from "../cluster/useWidth.ts"
+import type { Scene } from "../lessons/scene.ts"
+import { useSession } from "../session/session.ts"
+import type { Drawing } from "./Drawing.ts"
+import { layoutOf } from "./layout.ts"
+import { StageClient } from "./StageClient.tsx"
+import { StageServer } from "./StageServer.tsx"
+import { Links, Traffic } from "./Traffic.tsx"
+import { useArrival } from "./useArrival.ts"
+
+/** A narrower stage is drawn upright. */
+const UPRIGHT_WIDTH = 600
+
+export const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene: Scene }): JSX.Element => {
+  const { engine, selected } = useSession()
+  const { runs, time } = usePlayback(moment, 1)
+  const [element, width] = useWidth()
+  const m = useArrival(moment, !runs)
+  const layout = layoutOf(m.ids, scene.shown.has("client"), width < UPRIGHT_WIDTH)
+  const drawing: Drawing = { engine, scene, layout, m, coming: moment, time: runs ? time : undefined }
+  return (
+    <section class="stage" ref={element} data-runs={runs} aria-label="Cluster">
+      <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group" aria-label="Servers">
+        <Links {...drawing} />
+        {scene.shown.has("client") && <StageClient {...drawing} />}
+        {m.ids.map((id) => <StageServer key={id} {...drawing} s={m.servers.get(id)!} isSelected={id === selected} />)}
+        <Traffic {...drawing} />
+      </svg>
+    </section>
+  )
+}

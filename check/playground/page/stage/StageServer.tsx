@@ -1,0 +1,76 @@
+import type { JSX } from "preact"
+import type { Server } from "../../../../src/raft/Server.ts"
+import { termStyle } from "../cluster/labels.ts"
+import { hasElectionTimer, scheduleOf, timeLeft } from "../cluster/schedule.ts"
+import { selectable, statusOf } from "../cluster/serverMark.ts"
+import type { Drawing } from "./Drawing.ts"
+import { StageLog } from "./StageLog.tsx"
+import { valueStyle, valuesAt } from "./values.ts"
+
+const voteText = (s: Server, servers: number): string | undefined => {
+  if (s.role !== "follower") return `${s.votesGranted.length} of ${servers} votes`
+  return s.votedFor === null ? undefined : `voted for ${s.votedFor}`
+}
+
+/** A server, with only the marks that the lesson has explained. */
+export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isSelected: boolean }): JSX.Element => {
+  const { coming, engine, layout: { places, r }, m, s, scene: { shown }, time } = props
+  const status = statusOf(engine, m, s)
+  const isDown = status === "crashed"
+  // Before the log is explained, a server shows the newest value that it has stored; afterwards, the last applied.
+  const values = valuesAt(engine, s, shown.has("log") ? s.lastApplied : Infinity)
+  const value = shown.has("value") && !isDown ? values.at(-1) ?? "empty" : undefined
+  const role = isDown || shown.has("roles") ? status : undefined
+  const term = shown.has("terms") && !isDown ? `term ${s.currentTerm}` : undefined
+  const vote = shown.has("votes") && !isDown && s.role !== "leader" ? voteText(s, m.ids.length) : undefined
+  const { now, timers } = scheduleOf(engine, m)
+  const expires = coming !== m && coming.event.type === "timeout" && coming.event.server === s.id
+  const left = expires ? 0 : timeLeft(timers.get(s.id)!, time ?? now)
+  const facts = [role, term, value && `value ${value}`, vote].filter((fact) => fact !== undefined)
+  const label = `${s.id}: ${facts.join(", ") || "running"}`
+  const { x, y } = places.get(s.id)!
+  const pill = (role?.length ?? 0) * 9 + 24
+  return (
+    <g
+      class="stage-server"
+      data-server={s.id}
+      data-status={role}
+      style={shown.has("terms") ? termStyle(s.currentTerm) : valueStyle(values)}
+      transform={`translate(${x} ${y})`}
+      {...shown.has("actions") ? selectable(s.id, isSelected) : { role: "img" }}
+      aria-label={label}
+    >
+      <circle class="stage-selection" r={r + 17} />
+      {shown.has("timers") && !isDown && hasElectionTimer(engine, s) && (
+        <circle class="stage-timer" r={r + 9} pathLength={1} style={`stroke-dasharray: ${left} 1`} />
+      )}
+      <circle class="stage-body" r={r} />
+      {value === undefined
+        ? <text class="stage-name" y={term === undefined ? 0 : -r * 0.16} font-size={r * 0.56}>{s.id}</text>
+        : (
+          <>
+            <text y={-r * 0.58} font-size={Math.max(15, r * 0.24)}>{m.ids.length === 1 ? "server" : s.id}</text>
+            <text
+              key={value}
+              class="stage-value"
+              data-empty={values.length === 0}
+              y={term === undefined ? r * 0.06 : -r * 0.08}
+              font-size={r * Math.min(term === undefined ? 0.92 : 0.72, 1.9 / value.length)}
+            >
+              {value}
+            </text>
+          </>
+        )}
+      {term !== undefined && <text y={r * (value ? 0.48 : 0.34)} font-size={Math.max(14, r * 0.26)}>{term}</text>}
+      {role !== undefined && (
+        <g class="stage-role" transform={`translate(0 ${r + 2})`}>
+          <rect x={-pill / 2} y={-14} width={pill} height={28} rx={14} />
+          <text>{role}</text>
+        </g>
+      )}
+      {shown.has("log")
+        ? <StageLog {...props} y={r + 24} />
+        : vote !== undefined && <text key={vote} class="stage-note stage-vote" y={r + 36}>{vote}</text>}
+    </g>
+  )
+}

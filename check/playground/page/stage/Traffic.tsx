@@ -1,0 +1,78 @@
+/** The links between the servers of the stage, and the messages on them. */
+import type { JSX } from "preact"
+import type { Message } from "../../../../src/raft/Message.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Flight } from "../../../models/story/Network.ts"
+import { between, degrees } from "../cluster/geometry.ts"
+import { messageLabel, termStyle } from "../cluster/labels.ts"
+import { canReach, progress, scheduleOf } from "../cluster/schedule.ts"
+import type { Drawing } from "./Drawing.ts"
+import { valueStyle, valuesAt } from "./values.ts"
+import { Token } from "./Token.tsx"
+import { momentsSince } from "./useArrival.ts"
+
+/** The most messages that are drawn on one link, in one direction. */
+const PER_LINK = 3
+
+const wordFor = (message: Message, showsNoOps: boolean): string => {
+  if (message.type === "RequestVoteRequest") return "vote?"
+  if (message.type === "RequestVoteResponse") return message.voteGranted ? "yes" : "no"
+  if (message.type !== "AppendEntriesRequest") return messageLabel(message).token
+  const values = message.entries.flatMap(({ type, value }) => type === "command" ? [value] : [])
+  return values.join(" ") || (showsNoOps && message.entries.length > 0 ? "no-op" : "♥")
+}
+
+export const Links = ({ layout: { places, r }, m }: Drawing): JSX.Element => (
+  <g>
+    {m.ids.flatMap((a, n) =>
+      m.ids.slice(n + 1).map((b) => {
+        const [from, to] = [0, 1].map((share) => between(places.get(a)!, places.get(b)!, r + 16, share))
+        const state = !canReach(m, a, b) ? "cut" : m.down.has(a) || m.down.has(b) ? "down" : "up"
+        return <path key={a + b} class="stage-link" data-state={state} d={`M${from!.x} ${from!.y}L${to!.x} ${to!.y}`} />
+      })
+    )}
+  </g>
+)
+
+/** The messages that the network has lost since the depth `since`. */
+const lossesOf = (m: RaftMoment, since: number): ReadonlyArray<Flight> =>
+  momentsSince(m, since).flatMap(({ event }) => event.type === "drop" ? event.flights : [])
+
+export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time }: Drawing): JSX.Element => {
+  const { shown, since } = scene
+  const losses = lossesOf(coming, Math.min(since, m.depth))
+  const token = (flight: Flight, place: number, isLost: boolean): JSX.Element | null => {
+    const message = m.sent[flight.position]!
+    const { isReply, name } = messageLabel(message)
+    if (isReply && !shown.has("replies")) return null
+    const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
+    const arrives = !coming.inFlight.some(({ id }) => id === flight.id) && !losses.includes(flight)
+    const span = time === undefined ? undefined : scheduleOf(engine, m).flights.get(flight.id)
+    const share = arrives ? 1.08 : span === undefined ? 0.55 - 0.25 * place : progress(span, time!)
+    const style = !shown.has("terms") && message.type === "AppendEntriesRequest"
+      ? valueStyle(valuesAt(engine, m.servers.get(message.source)!, message.prevLogIndex + message.entries.length))
+      : termStyle(shown.has("terms") ? message.term : 0)
+    return (
+      <Token
+        key={flight.id}
+        text={isLost ? "✕ lost" : wordFor(message, shown.has("indexes"))}
+        kind={isLost ? "lost" : isReply ? "reply" : "request"}
+        from={between(from, to, r, 0, 8)}
+        at={between(from, to, r, share, 8)}
+        heading={degrees(from, to)}
+        style={style}
+        title={`${name} from ${message.source} to ${message.dest}`}
+      />
+    )
+  }
+  const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
+  const lost = lossesOf(m, since).filter(({ position }) => !m.down.has(m.sent[position]!.dest))
+  return (
+    <g aria-hidden="true">
+      {[
+        ...lost.map((flight) => token(flight, 0, true)),
+        ...[...links.values()].flatMap((all) => all.slice(-PER_LINK).map((flight, n) => token(flight, n, false)))
+      ]}
+    </g>
+  )
+}

@@ -1,0 +1,40 @@
+/** Where the stage draws the client and the servers, in the units of its view box. */
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { Point } from "../cluster/geometry.ts"
+
+export interface Layout {
+  readonly width: number
+  readonly height: number
+  /** The radius of a server. */
+  readonly r: number
+  readonly client: Point
+  readonly places: ReadonlyMap<ServerId, Point>
+}
+
+/** Maps the least of the values to `from`, and the greatest to `to`. */
+const spread = (values: ReadonlyArray<number>, from: number, to: number): ReadonlyArray<number> => {
+  const [least, most] = [Math.min(...values), Math.max(...values)]
+  return values.map((value) => from + (to - from) * (most - least < 0.01 ? 0.5 : (value - least) / (most - least)))
+}
+
+/** The height of what stands below a server: its role, and its log or its vote. */
+const BELOW = 84
+
+/** The servers stand clockwise on an ellipse. s1 is nearest to the client: on the left, or at the top if upright. */
+export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpright: boolean): Layout => {
+  const isAlone = ids.length === 1
+  const [width, height] = isUpright ? [480, 700] : [1000, 580]
+  const r = isAlone ? 112 : ids.length <= 3 ? 72 : ids.length <= 5 ? (isUpright ? 50 : 56) : 38
+  const start = isUpright || !hasClient ? -Math.PI / 2 : Math.PI
+  const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
+  const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
+  const [left, right] = hasClient && !isUpright ? [isAlone ? 460 : 400, 880] : [side, width - side]
+  const top = hasClient && isUpright ? (isAlone ? 380 : ids.length <= 3 ? 250 : 190) : r + (isUpright ? 60 : 24)
+  const xs = spread(angles.map(Math.cos), left, right)
+  const ys = spread(angles.map(Math.sin), top, height - r - BELOW)
+  const places = new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
+  const client = isUpright
+    ? { x: isAlone ? width / 2 : width - 90, y: isAlone ? 130 : 94 }
+    : { x: isAlone ? 230 : 100, y: ys[0]! }
+  return { width, height, r, client, places }
+}
