@@ -17,6 +17,7 @@ import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
 import { useModelPlay } from "./frame/useModelPlay.ts"
+import { Inspector } from "./inspector/index.ts"
 import { ModelView } from "./layers/ModelView.tsx"
 import { LessonBar, sceneOf } from "./lessons/index.ts"
 import { useSession } from "./session/session.ts"
@@ -56,6 +57,7 @@ export const App = (): JSX.Element => {
         </Area>
         {scene === undefined ? <FullView /> : <SimpleView scene={scene} />}
       </main>
+      <Inspector />
       <ErrorLine />
     </>
   )

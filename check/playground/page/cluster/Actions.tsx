@@ -3,6 +3,7 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { inspectServer } from "../inspector/index.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
@@ -163,6 +164,7 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
           )
           : opener("Members", "members", "Change the cluster’s members", notLeader ?? alone)}
         {opener("Transfer", "transfer", "Transfer leadership to another server", notLeader ?? alone)}
+        <button type="button" title={`Show the state of ${s.id}`} onClick={() => inspectServer(s.id)}>Inspect</button>
       </div>
       <div role="group" aria-label="Network">
         <CommandButton

@@ -3,13 +3,14 @@ import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { act, useSession } from "../session/session.ts"
+import { inspectMessage } from "../inspector/index.ts"
+import { useSession } from "../session/session.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
 import type { Engine } from "./Engine.ts"
 import { between, degrees, distance, HEIGHT, placesOf, radiusFor } from "./geometry.ts"
 import type { Point } from "./geometry.ts"
 import { messageLabel, termStyle } from "./labels.ts"
-import { arrivalCommand, canReach, hasElectionTimer, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
+import { canReach, hasElectionTimer, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
 import { selectable, statusOf } from "./serverMark.ts"
 import { usePlayback } from "./usePlayback.ts"
 import { useWidth } from "./useWidth.ts"
@@ -122,7 +123,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
         data-new={flight.sentAt === m.depth}
         data-blocked={isBlocked(m, flight)}
         style={`${termStyle(message.term)} --start: ${start.x}px ${start.y}px; translate: ${at.x}px ${at.y}px`}
-        onClick={() => act(arrivalCommand(engine, m, flight))}
+        onClick={() => inspectMessage(flight.position)}
       >
         <title>{name} from {message.source} to {message.dest}: term {message.term}, {detail}</title>
         <path d="M16 0L7 -6.5V6.5Z" transform={`rotate(${degrees(from, to)})`} />

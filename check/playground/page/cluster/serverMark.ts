@@ -2,6 +2,7 @@
 import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { inspectServer } from "../inspector/index.ts"
 import { select } from "../session/session.ts"
 import type { Engine } from "./Engine.ts"
 
@@ -13,16 +14,19 @@ export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
   return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
 }
 
-/** The attributes that let the mouse and the keyboard select a server. */
-export const selectable = (id: ServerId, isSelected: boolean): JSX.SVGAttributes<SVGGElement> => ({
+/** The attributes that let the mouse and the keyboard select a server. A press on the selected one inspects it. */
+export const selectable = (id: ServerId, isSelected: boolean): JSX.SVGAttributes<SVGGElement> => {
+const press = (): void => isSelected ? inspectServer(id) : select(id)
+return {
+"aria-pressed": isSelected,
   role: "button",
   tabindex: 0,
-  "aria-pressed": isSelected,
-  onClick: () => select(id),
+  onClick: press,
   onKeyDown: (event: KeyboardEvent): void => {
     if (event.key !== "Enter" && event.key !== " ") return
     event.preventDefault()
     event.stopPropagation()
-    select(id)
+    press()
   }
-})
+}
+}

@@ -3,7 +3,7 @@ import type { JSX, RefObject } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { pauseAt, useSession } from "../session/session.ts"
-import type { Node } from "../session/session.ts"
+import type { Node, Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
 import { columnsOf, isRoutine, windowStart } from "./columns.ts"
 import type { Column } from "./columns.ts"
@@ -37,6 +37,10 @@ const titleOf = ({ first, last }: Column<Node>): string =>
     : `Steps ${first.moment.depth} to ${last.moment.depth}: heartbeats and lost messages`
 
 const momentsOf = ({ first, last }: Column<Node>) => ({ first: first.moment, last: last.moment }) as Column<RaftMoment>
+
+/** A model's step in words. */
+const textOf = ({ engine }: Session, { moment }: Node): string =>
+  moment.kind === "model" && moment.depth > 0 ? engine.describeModelStep(moment) : "start"
 
 export const Timeline = (): JSX.Element => {
   const session = useSession()
@@ -79,7 +83,7 @@ export const Timeline = (): JSX.Element => {
               <title>{titleOf(column)}</title>
               {kind === "model" && (
                 <foreignObject x={xAt(n) - pitch / 2 + 3} y={top + 2} width={pitch - 6} height={height - top - 8}>
-                  <p class={n + start.current > cursor ? "later" : ""}>{column.last.moment.line || "start"}</p>
+                  <p class={n + start.current > cursor ? "later" : ""}>{textOf(session, column.last)}</p>
                 </foreignObject>
               )}
               <rect x={xAt(n) - pitch / 2} y={2} width={pitch} height={height - 4} rx={5} />

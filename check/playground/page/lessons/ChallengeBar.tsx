@@ -8,6 +8,7 @@ import { isSolved } from "./isSolved.ts"
 import type { Challenge } from "./parseLesson.ts"
 import { nextPart, openLesson } from "./parts.ts"
 import type { Position } from "./position.ts"
+import { startsWith } from "./routes.ts"
 import { jumpTo, walkTo } from "./walk.ts"
 
 interface Props {
@@ -49,6 +50,13 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
       <Bar caption={caption} tone="challenge" onBack={onBack} onNext={onward(position)} actions={restart}>
         <b>Solution, {index} of {routes.length - 1}.</b>
         {solutionText}
+      </Bar>
+    )
+  }
+  if (!startsWith(position.route, start)) {
+    return (
+      <Bar caption={caption} tone="plain" actions={restart}>
+        This run does not pass through the start of the challenge. Press Start over.
       </Bar>
     )
   }

@@ -21,7 +21,7 @@ interface Props {
 
 /** The written hint, and the next step: of the solution while the run follows it, otherwise from a search. */
 export const Hint = ({ challenge: { goal, hint }, position: { index, route, routes } }: Props): JSX.Element => {
-  const { node, playing } = useSession()
+  const { engine, node, playing } = useSession()
   const [found, setFound] = useState<Way>()
   const commands = index >= 0
     ? routes.at(-1)!.slice(route.length)
@@ -49,6 +49,8 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   }, [node, playing])
 
   const next = commands?.[0]
+  const { moment } = node
+  const choice = moment.kind === "model" ? engine.stepsOf(moment).find(({ line }) => line === next) : undefined
   const remaining = commands?.length === 1 ? "Last step" : `${commands?.length} steps to go`
   return (
     <>
@@ -63,7 +65,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
             <>
               {remaining}:{" "}
               <button onClick={() => act(next)}>
-                <code>{next}</code>
+                {moment.kind === "model" && choice ? engine.describeChoice(moment.spec, choice.step) : <code>{next}</code>}
               </button>
             </>
           )}

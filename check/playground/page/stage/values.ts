@@ -6,6 +6,7 @@ import { termStyle } from "../cluster/labels.ts"
 /** The values written up to an index of the server's log, oldest first. */
 export const valuesAt = (engine: Engine, s: Server, index: Index): ReadonlyArray<string> =>
   engine.MachineAt(s, Math.max(s.log.lastIncludedIndex, Math.min(index, engine.lastIndex(s.log))))
+    .filter((value) => value !== "")
 
 /** Until a lesson has explained terms, each write has a colour of its own. */
 export const valueStyle = (values: ReadonlyArray<string>): string => termStyle(values.length)
