@@ -1,5 +1,5 @@
 /** What the two pictures of the cluster have in common about a server. */
-import type { JSX } from "preact"
+import type { SVGAttributes } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { inspectServer } from "../inspector/index.ts"
@@ -15,7 +15,7 @@ export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
 }
 
 /** The attributes that let the mouse and the keyboard select a server. A press on the selected one inspects it. */
-export const selectable = (id: ServerId, isSelected: boolean): JSX.SVGAttributes<SVGGElement> => {
+export const selectable = (id: ServerId, isSelected: boolean): SVGAttributes<SVGGElement> => {
 const press = (): void => isSelected ? inspectServer(id) : select(id)
 return {
 "aria-pressed": isSelected,

@@ -1,7 +1,8 @@
 /** The session as a link and as scenario text, and the way back. */
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
-import { attempt, fail, getSession, goTo, open, pathTo, setRules } from "../session/session.ts"
+import { positionOf } from "../lessons/position.ts"
+import { attempt, fail, getSession, goTo, open, pathTo, preferFullView, setRules } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
 import { fragmentOf, readFragment } from "./link.ts"
@@ -38,6 +39,8 @@ const enterLesson = (id: string, { mutant, node }: Session): void => {
   } catch (error) {
     throw new Error(`link: the run does not fit lesson ${id}: ${(error as Error).message}`)
   }
+  // A run that leaves the lesson's text may use what the simple view does not draw.
+  if (positionOf(getSession())?.index === -1) preferFullView(true)
 }
 
 const openLinked = ({ lesson, step, text }: Linked): void => {

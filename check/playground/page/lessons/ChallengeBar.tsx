@@ -39,7 +39,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
         onNext={following && (() => openLesson(following.id))}
         actions={restart}
       >
-        <b>✓ Solved.</b>
+        <b>{"✓ Solved. "}</b>
         {solutionText} {challenge.takeaway}
       </Bar>
     )
@@ -48,7 +48,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     const onBack = (): void => jumpTo(routes[index - 1]!)
     return (
       <Bar caption={caption} tone="challenge" onBack={onBack} onNext={onward(position)} actions={restart}>
-        <b>Solution, {index} of {routes.length - 1}.</b>
+        <b>{`Solution, ${index} of ${routes.length - 1}. `}</b>
         {solutionText}
       </Bar>
     )
@@ -78,7 +78,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
         ? <Hint challenge={challenge} position={position} />
         : (
           <>
-            <b>Challenge.</b>
+            <b>{"Challenge. "}</b>
             {part.paragraphs[0]!.text}
           </>
         )}

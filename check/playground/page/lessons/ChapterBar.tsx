@@ -38,7 +38,7 @@ export const ChapterBar = ({ position }: { readonly position: Position }): JSX.E
         </small>
       )}
     >
-      {index === 0 && <b>{part.title}.</b>}
+      {index === 0 && <b>{`${part.title}. `}</b>}
       {part.paragraphs[index]!.text}
     </Bar>
   )

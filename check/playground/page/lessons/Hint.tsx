@@ -54,7 +54,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   const remaining = commands?.length === 1 ? "Last step" : `${commands?.length} steps to go`
   return (
     <>
-      <b>Hint.</b>
+      <b>{"Hint. "}</b>
       {hint}{" "}
       <span class="lesson-hint">
         {commands === undefined

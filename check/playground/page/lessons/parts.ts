@@ -24,12 +24,12 @@ export const firstLesson = "00a-one-server"
 
 export const nextPart = (part: Part): Part | undefined => parts[parts.indexOf(part) + 1]
 
-/** Opens the chapter before `part` at its last paragraph. `undefined` if no chapter comes directly before it. */
+/** Opens the part before `part`: a chapter at its last paragraph, and a challenge at its task. */
 export const wayBack = (part: Part): (() => void) | undefined => {
   const previous = parts[parts.indexOf(part) - 1]
-  if (previous === undefined || previous.challenge !== undefined) return undefined
+  if (previous === undefined) return undefined
   return () => {
     openLesson(previous.id)
-    jumpTo(routesOf(previous, getSession().engine).at(-1)!)
+    if (previous.challenge === undefined) jumpTo(routesOf(previous, getSession().engine).at(-1)!)
   }
 }

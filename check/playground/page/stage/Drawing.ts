@@ -12,6 +12,8 @@ export interface Drawing {
   readonly m: RaftMoment
   /** The step on screen. It is later than `m` while its messages are arriving. */
   readonly coming: RaftMoment
+  /** The recorded step after the one on screen. */
+  readonly following: RaftMoment | undefined
   /** The virtual time, while the cluster runs by itself. */
   readonly time: number | undefined
 }

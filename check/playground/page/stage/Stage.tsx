@@ -16,12 +16,13 @@ import { useArrival } from "./useArrival.ts"
 const UPRIGHT_WIDTH = 600
 
 export const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene: Scene }): JSX.Element => {
-  const { engine, selected } = useSession()
+  const { engine, node, selected } = useSession()
   const { runs, time } = usePlayback(moment, 1)
   const [element, width] = useWidth()
   const m = useArrival(moment, !runs)
   const layout = layoutOf(m.ids, scene.shown.has("client"), width < UPRIGHT_WIDTH)
-  const drawing: Drawing = { engine, scene, layout, m, coming: moment, time: runs ? time : undefined }
+  const following = node.next?.moment.kind === "raft" ? node.next.moment : undefined
+  const drawing: Drawing = { engine, scene, layout, m, coming: moment, following, time: runs ? time : undefined }
   return (
     <section class="stage" ref={element} data-runs={runs} aria-label="Cluster">
       <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group" aria-label="Servers">

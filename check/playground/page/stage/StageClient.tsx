@@ -24,7 +24,9 @@ const speechOf = (m: RaftMoment, latest: Operation | undefined, since: number): 
 export const StageClient = ({ coming, engine, layout: { client, places, r }, m, scene }: Drawing): JSX.Element => {
   const latest = engine.historyOf(m).at(-1)
   const asked = engine.historyOf(coming).at(-1)
-  const id = (asked && momentsSince(coming, asked.call - 1)[0]!.event.server) ?? m.ids[0]!
+  const leader = m.ids.find((other) => m.servers.get(other)!.role === "leader" && !m.down.has(other))
+  const contacted = asked && momentsSince(coming, asked.call - 1)[0]!.event.server
+  const id = (asked?.return === null ? contacted : leader ?? contacted) ?? m.ids[0]!
   const server = places.get(id)!
   const [near, far]: Array<Point> = [between(client, server, RADIUS + 14, 0), between(client, server, r + 14, 1)]
   const speech = speechOf(m, latest, scene.since)

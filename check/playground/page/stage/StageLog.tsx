@@ -5,17 +5,20 @@ import type { Drawing } from "./Drawing.ts"
 import { valueStyle, valuesAt } from "./values.ts"
 
 const CELL = 46
-/** The most entries that fit below a server. */
-const DRAWN = 4
+/** The most entries that fit next to a server. */
+const DRAWN = 3
 
 /** The end of a server's log. The no-ops appear together with the indexes. */
-export const StageLog = ({ engine, m, s, scene: { shown }, y }: Drawing & { s: Server; y: number }): JSX.Element => {
+export const StageLog = ({ engine, layout, m, s, scene: { shown } }: Drawing & { s: Server }): JSX.Element => {
   const { lastIncludedIndex } = s.log
   const indexes = Array.from({ length: engine.lastIndex(s.log) - lastIncludedIndex }, (_, n) => lastIncludedIndex + n + 1)
     .filter((k) => shown.has("indexes") || engine.entryAt(s.log, k).type === "command")
     .slice(-DRAWN)
+  const [x, y] = layout.hasLogsBeside && s.id !== m.ids[0]
+    ? [layout.r + 48, -18]
+    : [14 - Math.max(2, indexes.length) * CELL / 2, layout.r + 24]
   return (
-    <g class="stage-log" transform={`translate(${14 - Math.max(2, indexes.length) * CELL / 2} ${y})`}>
+    <g class="stage-log" transform={`translate(${x} ${y})`}>
       <text class="stage-note" x={-19} y={18}>log</text>
       {indexes.map((k, n) => {
         const entry = engine.entryAt(s.log, k)

@@ -1,11 +1,21 @@
 import type { JSX } from "preact"
-import type { Server } from "../../../../src/raft/Server.ts"
+import type { Server, ServerId } from "../../../../src/raft/Server.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { termStyle } from "../cluster/labels.ts"
 import { hasElectionTimer, scheduleOf, timeLeft } from "../cluster/schedule.ts"
 import { selectable, statusOf } from "../cluster/serverMark.ts"
 import type { Drawing } from "./Drawing.ts"
 import { StageLog } from "./StageLog.tsx"
 import { valueStyle, valuesAt } from "./values.ts"
+
+/** The share of a server's timer that is left. In a recorded run, the timer that fires next is the shortest. */
+const ringOf = ({ coming, engine, following, m, time }: Drawing, id: ServerId): number => {
+  const { now, timers } = scheduleOf(engine, m)
+  const leftAt = (other: ServerId): number => timeLeft(timers.get(other)!, time ?? now)
+  const fires = (at: RaftMoment | undefined): boolean => at?.event.type === "timeout" && at.event.server === id
+  if (coming !== m && fires(coming)) return 0
+  return fires(following) ? Math.min(...m.ids.filter((other) => !m.down.has(other)).map(leftAt)) / 2 : leftAt(id)
+}
 
 const voteText = (s: Server, servers: number): string | undefined => {
   if (s.role !== "follower") return `${s.votesGranted.length} of ${servers} votes`
@@ -14,7 +24,7 @@ const voteText = (s: Server, servers: number): string | undefined => {
 
 /** A server, with only the marks that the lesson has explained. */
 export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isSelected: boolean }): JSX.Element => {
-  const { coming, engine, layout: { places, r }, m, s, scene: { shown }, time } = props
+  const { engine, layout: { places, r }, m, s, scene: { shown } } = props
   const status = statusOf(engine, m, s)
   const isDown = status === "crashed"
   // Before the log is explained, a server shows the newest value that it has stored; afterwards, the last applied.
@@ -23,9 +33,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
   const role = isDown || shown.has("roles") ? status : undefined
   const term = shown.has("terms") && !isDown ? `term ${s.currentTerm}` : undefined
   const vote = shown.has("votes") && !isDown && s.role !== "leader" ? voteText(s, m.ids.length) : undefined
-  const { now, timers } = scheduleOf(engine, m)
-  const expires = coming !== m && coming.event.type === "timeout" && coming.event.server === s.id
-  const left = expires ? 0 : timeLeft(timers.get(s.id)!, time ?? now)
+  const name = m.ids.length === 1 ? "server" : s.id
   const facts = [role, term, value && `value ${value}`, vote].filter((fact) => fact !== undefined)
   const label = `${s.id}: ${facts.join(", ") || "running"}`
   const { x, y } = places.get(s.id)!
@@ -42,14 +50,14 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
     >
       <circle class="stage-selection" r={r + 17} />
       {shown.has("timers") && !isDown && hasElectionTimer(engine, s) && (
-        <circle class="stage-timer" r={r + 9} pathLength={1} style={`stroke-dasharray: ${left} 1`} />
+        <circle class="stage-timer" r={r + 9} pathLength={1} style={`stroke-dasharray: ${ringOf(props, s.id)} 1`} />
       )}
       <circle class="stage-body" r={r} />
       {value === undefined
-        ? <text class="stage-name" y={term === undefined ? 0 : -r * 0.16} font-size={r * 0.56}>{s.id}</text>
+        ? <text class="stage-name" y={term === undefined ? 0 : -r * 0.16} font-size={r * Math.min(0.56, 2 / name.length)}>{name}</text>
         : (
           <>
-            <text y={-r * 0.58} font-size={Math.max(15, r * 0.24)}>{m.ids.length === 1 ? "server" : s.id}</text>
+            <text y={-r * 0.58} font-size={Math.max(15, r * 0.24)}>{name}</text>
             <text
               key={value}
               class="stage-value"
@@ -69,7 +77,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
         </g>
       )}
       {shown.has("log")
-        ? <StageLog {...props} y={r + 24} />
+        ? <StageLog {...props} />
         : vote !== undefined && <text key={vote} class="stage-note stage-vote" y={r + 36}>{vote}</text>}
     </g>
   )

@@ -41,14 +41,16 @@ const lossesOf = (m: RaftMoment, since: number): ReadonlyArray<Flight> =>
 export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time }: Drawing): JSX.Element => {
   const { shown, since } = scene
   const losses = lossesOf(coming, Math.min(since, m.depth))
+  const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
   const token = (flight: Flight, place: number, isLost: boolean): JSX.Element | null => {
     const message = m.sent[flight.position]!
     const { isReply, name } = messageLabel(message)
     if (isReply && !shown.has("replies")) return null
     const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
     const arrives = !coming.inFlight.some(({ id }) => id === flight.id) && !losses.includes(flight)
+    const aside = links.has(message.dest + message.source) ? 22 : 0
     const span = time === undefined ? undefined : scheduleOf(engine, m).flights.get(flight.id)
-    const share = arrives ? 1.08 : span === undefined ? 0.55 - 0.25 * place : progress(span, time!)
+    const share = arrives ? 1.08 : span === undefined ? (isReply ? 0.45 : 0.6) - 0.27 * place : progress(span, time!)
     const style = !shown.has("terms") && message.type === "AppendEntriesRequest"
       ? valueStyle(valuesAt(engine, m.servers.get(message.source)!, message.prevLogIndex + message.entries.length))
       : termStyle(shown.has("terms") ? message.term : 0)
@@ -57,15 +59,14 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
         key={flight.id}
         text={isLost ? "✕ lost" : wordFor(message, shown.has("indexes"))}
         kind={isLost ? "lost" : isReply ? "reply" : "request"}
-        from={between(from, to, r, 0, 8)}
-        at={between(from, to, r, share, 8)}
+        from={between(from, to, r, 0, aside)}
+        at={between(from, to, r, share, aside)}
         heading={degrees(from, to)}
-        style={style}
+        style={isLost ? "" : style}
         title={`${name} from ${message.source} to ${message.dest}`}
       />
     )
   }
-  const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
   const lost = lossesOf(m, since).filter(({ position }) => !m.down.has(m.sent[position]!.dest))
   return (
     <g aria-hidden="true">

@@ -7,6 +7,8 @@ export interface Layout {
   readonly height: number
   /** The radius of a server. */
   readonly r: number
+  /** Whether the logs stand beside the servers, except that of s1. Otherwise they stand below. */
+  readonly hasLogsBeside: boolean
   readonly client: Point
   readonly places: ReadonlyMap<ServerId, Point>
 }
@@ -24,17 +26,18 @@ const BELOW = 84
 export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpright: boolean): Layout => {
   const isAlone = ids.length === 1
   const [width, height] = isUpright ? [480, 700] : [1000, 580]
-  const r = isAlone ? 112 : ids.length <= 3 ? 72 : ids.length <= 5 ? (isUpright ? 50 : 56) : 38
+  const r = isAlone ? (isUpright ? 112 : 132) : ids.length <= 3 ? (isUpright ? 72 : 80) : ids.length <= 5 ? (isUpright ? 50 : 62) : 38
   const start = isUpright || !hasClient ? -Math.PI / 2 : Math.PI
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
   const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
-  const [left, right] = hasClient && !isUpright ? [isAlone ? 460 : 400, 880] : [side, width - side]
+  const hasLogsBeside = hasClient && !isUpright
+  const [left, right] = hasLogsBeside ? [isAlone ? 520 : 350, 780] : [side, width - side]
   const top = hasClient && isUpright ? (isAlone ? 380 : ids.length <= 3 ? 250 : 190) : r + (isUpright ? 60 : 24)
   const xs = spread(angles.map(Math.cos), left, right)
-  const ys = spread(angles.map(Math.sin), top, height - r - BELOW)
+  const ys = spread(angles.map(Math.sin), top, height - r - (hasLogsBeside ? 34 : BELOW))
   const places = new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
   const client = isUpright
     ? { x: isAlone ? width / 2 : width - 90, y: isAlone ? 130 : 94 }
-    : { x: isAlone ? 230 : 100, y: ys[0]! }
-  return { width, height, r, client, places }
+    : { x: isAlone ? 250 : 80, y: ys[0]! }
+  return { width, height, r, hasLogsBeside, client, places }
 }

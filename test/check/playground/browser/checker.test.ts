@@ -38,7 +38,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
   const open = usePlayground()
 
   it("reaches the pinned number of states of the models that it offers", async () => {
-    const page = await open()
+    const page = await open({ scenario: "servers 3\n" })
     await page.click(".checker-button")
     for (const { distinct, name } of models) {
       await page.selectOption("[aria-label=Model]", name)
@@ -49,7 +49,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
   })
 
   it("finds the bugs that it offers, and marks where each acts and what is lost", async () => {
-    const page = await open()
+    const page = await open({ scenario: "servers 3\n" })
     const stories: Record<string, string> = {}
     for (const { id, shownBy } of bugs) {
       await page.selectOption(".checker-picker select", id)
@@ -81,7 +81,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
   })
 
   it("is undecided when it is stopped", async () => {
-    const page = await open()
+    const page = await open({ scenario: "servers 3\n" })
     await searchModel(page)
     await page.click(".checker-status button")
     expect(await text(page, ".checker-status[data-verdict=undecided]")).toMatch(/^Undecided: the search was stopped/)
@@ -108,7 +108,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
   })
 
   it("shows a green result only beside the model and the rules that earned it", async () => {
-    const page = await open()
+    const page = await open({ scenario: "servers 3\n" })
     await searchModel(page, "one-server")
     await page.waitForSelector("[data-verdict=exhausted]")
     expect(await text(page, ".checker-report")).toMatch(/Not checked.*bounds.*TLA\+.*rules that the search never ran/)

@@ -25,6 +25,7 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
 
   it("has every panel in view from 1366 × 768 on, and stacks them on a tablet", async () => {
     const page = await open()
+    await page.keyboard.press("v")
     const user = await userOf(page)
     for (const scenario of [undefined, "servers 9\nelect s1 by s2 s3 s4 s5", "model shards-move"]) {
       if (scenario !== undefined) expect(await user.paste(scenario)).toBeUndefined()

@@ -46,6 +46,7 @@ describe.skipIf(chromium === undefined)("lessons in the page", () => {
   it("walk through the steps of a paragraph, and go back by paragraphs", async () => {
     const page = await visit()
     await choose(page, "01b-split-vote")
+    await page.click(".view-button")
     await press(page, "Next")
     await page.waitForFunction(`document.querySelector(".area-why").innerText.includes("s3")`)
     expect(await textOf(page)).toContain("s1 and s3 time out")
@@ -55,6 +56,8 @@ describe.skipIf(chromium === undefined)("lessons in the page", () => {
 
   it("let the user leave a chapter and return to it", async () => {
     const page = await open()
+    await choose(page, "01a-election")
+    await page.click(".view-button")
     await press(page, "Next")
     await page.click(`[data-command^="drop"]`)
     expect(await textOf(page)).toContain("You are steering")

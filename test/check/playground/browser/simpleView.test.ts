@@ -1,0 +1,107 @@
+import type { Page } from "playwright-core"
+import { describe, expect, it } from "vitest"
+import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
+import type { Visit } from "../../../support/Playground.ts"
+import { chromium, usePlayground } from "./usePlayground.ts"
+
+const phone = { width: 390, height: 844 }
+
+const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
+
+/** The client and the servers, as a screen reader gets them. */
+const stage = `[...document.querySelectorAll(".stage-client, .stage-server")].map((e) => e.ariaLabel).join("; ")`
+const panels = `[...document.querySelectorAll(".panel:not(.lesson-bar)")].map((e) => e.classList[1]).join(" ")`
+const overflow = "document.documentElement.scrollWidth - innerWidth"
+
+/** The value of an expression at each paragraph, from the one on screen to the end of its chapter. */
+const alongChapter = <A>(page: Page, expression: string): Promise<Array<A>> =>
+  page.evaluate(`(async () => {
+    const chapter = () => document.querySelector(".lesson-picker select").value
+    const [first, values] = [chapter(), []]
+    while (chapter() === first) {
+      values.push(${expression})
+      document.querySelector(".lesson-next").click()
+      await new Promise((done) => setTimeout(done))
+    }
+    return values
+  })()`)
+
+describe.skipIf(chromium === undefined)("the simple view", () => {
+  const visit = usePlayground()
+  /** With reduced motion, Next goes straight to the end of a paragraph. */
+  const open = async (options?: Visit): Promise<Page> => {
+    const page = await visit(options)
+    await page.emulateMedia({ reducedMotion: "reduce" })
+    return page
+  }
+
+  it("opens with four controls and a stage that takes most of the window, one click from the full view", async () => {
+    const page = await open()
+    const controls = page.locator(":is(button, select, input, summary, [role=button]):visible")
+    expect(await controls.count()).toBe(4)
+    const { height, width } = (await page.locator(".stage").boundingBox())!
+    expect(width * height / (1366 * 768)).toBeGreaterThan(0.7)
+    await page.getByRole("button", { name: "Full view" }).click()
+    expect(await page.evaluate(panels)).toMatch(/cluster-logs.*invariants.*timeline/)
+    await page.getByRole("button", { name: "Simple view" }).click()
+    expect(await page.evaluate(panels)).toBe("")
+  })
+
+  it("shows the values and the replies of the run, and leads from chapter to chapter in both directions", async () => {
+    const page = await open()
+    expect(await alongChapter(page, stage)).toEqual([
+      "Client; s1: value empty",
+      "Client: 8 is saved.; s1: value 8",
+      "Client: It is 8.; s1: value 8",
+      "Client: No answer!; s1: crashed"
+    ])
+    expect((await alongChapter(page, stage)).at(-1)).toBe("Client: Waiting…; s1: crashed; s2: value 5; s3: value 8")
+    const raft = await alongChapter<string>(page, stage)
+    expect(raft[2]).toMatch(/^Client: Waiting…; s1: leader, value 8;/)
+    expect(raft[3]).toMatch(/^Client: 5 is saved.; s1: leader, value 5;/)
+    expect(raft.at(-1)).toBe("Client: It is 5.; s1: crashed; s2: leader, value 5; s3: follower, value 5")
+    await page.keyboard.press("ArrowLeft")
+    expect(await page.evaluate(stage)).toBe(raft.at(-1))
+  })
+
+  it("reaches the same picture with its animations", async () => {
+    const page = await visit()
+    await choose(page, "00b-copies")
+    await page.keyboard.press("ArrowRight")
+    await page.keyboard.press("ArrowRight")
+    await page.locator(`.stage-token[data-kind="lost"]`).waitFor()
+    expect(await page.evaluate(stage)).toBe("Client: Waiting…; s1: value 5; s2: value 5; s3: value 8")
+  })
+
+  it("shows a panel at the paragraph that explains it", async () => {
+    const page = await open()
+    await choose(page, "02c-the-panels")
+    expect(await alongChapter(page, panels))
+      .toEqual(["cluster-logs", "cluster-messages", "figure2", "why", "timeline", "invariants"])
+    expect(await page.locator(".stage, .view-button").count()).toBe(0)
+  })
+
+  it("has the controls that solve a challenge", async () => {
+    const page = await open()
+    await choose(page, "01c-no-leader")
+    for (const id of ["s2", "s3", "s1"]) {
+      await page.click(`.stage [data-server=${id}] .stage-body`, { force: true })
+      for (let term = 1; term <= 3; term++) await page.getByRole("button", { name: "Time out" }).click()
+    }
+    expect(await page.innerText(".lesson-text")).toContain("Solved")
+  })
+
+  it("gives way to the full view for a link that leaves its chapter", async () => {
+    const page = await open({ hash: await fragmentOf({ text: "servers 3\ntimeout s2", lesson: "01a-election" }) })
+    expect(await page.evaluate(panels)).toContain("timeline")
+  })
+
+  it("fits the width of a phone, as the full view does", async () => {
+    const page = await open({ viewport: phone })
+    for (const id of ["00c-how-raft-agrees", "02c-the-panels", "03a-crash-and-restart", "12b-transaction"]) {
+      await choose(page, id)
+      expect((await page.locator(".lesson-picker select").boundingBox())!.width, id).toBeGreaterThan(150)
+      expect(new Set(await alongChapter(page, overflow)), id).toEqual(new Set([0]))
+    }
+  })
+})
