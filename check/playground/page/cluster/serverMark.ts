@@ -16,17 +16,17 @@ export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
 
 /** The attributes that let the mouse and the keyboard select a server. A press on the selected one inspects it. */
 export const selectable = (id: ServerId, isSelected: boolean): SVGAttributes<SVGGElement> => {
-const press = (): void => isSelected ? inspectServer(id) : select(id)
-return {
-"aria-pressed": isSelected,
-  role: "button",
-  tabindex: 0,
-  onClick: press,
-  onKeyDown: (event: KeyboardEvent): void => {
-    if (event.key !== "Enter" && event.key !== " ") return
-    event.preventDefault()
-    event.stopPropagation()
-    press()
+  const press = (): void => isSelected ? inspectServer(id) : select(id)
+  return {
+    "aria-pressed": isSelected,
+    role: "button",
+    tabindex: 0,
+    onClick: press,
+    onKeyDown: (event: KeyboardEvent): void => {
+      if (event.key !== "Enter" && event.key !== " ") return
+      event.preventDefault()
+      event.stopPropagation()
+      press()
+    }
   }
-}
 }

@@ -25,8 +25,15 @@ export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarPro
   return (
     <section class="panel lesson-bar" data-tone={tone} aria-label="Lesson">
       <nav class="lesson-moves">
-        <button class="lesson-back" aria-keyshortcuts="ArrowLeft" disabled={!canGoBack} onClick={onBack ?? back}>← Back</button>
-        <button aria-keyshortcuts="ArrowRight" class="primary lesson-next" disabled={!canGoOn} onClick={onNext ?? forward}>
+        <button class="lesson-back" aria-keyshortcuts="ArrowLeft" disabled={!canGoBack} onClick={onBack ?? back}>
+          ← Back
+        </button>
+        <button
+          aria-keyshortcuts="ArrowRight"
+          class="primary lesson-next"
+          disabled={!canGoOn}
+          onClick={onNext ?? forward}
+        >
           Next →
         </button>
         <button class="lesson-play" onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>

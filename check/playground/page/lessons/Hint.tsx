@@ -65,7 +65,9 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
             <>
               {remaining}:{" "}
               <button onClick={() => act(next)}>
-                {moment.kind === "model" && choice ? engine.describeChoice(moment.spec, choice.step) : <code>{next}</code>}
+                {moment.kind === "model" && choice
+                  ? engine.describeChoice(moment.spec, choice.step)
+                  : <code>{next}</code>}
               </button>
             </>
           )}

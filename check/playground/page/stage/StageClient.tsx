@@ -34,7 +34,11 @@ export const StageClient = ({ coming, engine, layout: { client, places, r }, m, 
   const half = (speech?.length ?? 0) * 5 + 18
   return (
     <g class="stage-client" role="img" aria-label={`Client${speech === undefined ? "" : `: ${speech}`}`}>
-      <path class="stage-link" data-state={m.down.has(id) ? "cut" : "up"} d={`M${near!.x} ${near!.y}L${far!.x} ${far!.y}`} />
+      <path
+        class="stage-link"
+        data-state={m.down.has(id) ? "cut" : "up"}
+        d={`M${near!.x} ${near!.y}L${far!.x} ${far!.y}`}
+      />
       <g transform={`translate(${client.x} ${client.y})`}>
         <circle class="stage-person" cy={-16} r={17} />
         <path class="stage-person" d="M-31 36a31 31 0 0 1 62 0z" />
@@ -48,7 +52,14 @@ export const StageClient = ({ coming, engine, layout: { client, places, r }, m, 
         )}
       </g>
       {asked !== undefined && asked.call > m.depth && (
-        <Token key="request" kind="client" text={requestText(asked)} from={near!} at={far!} heading={degrees(client, server)} />
+        <Token
+          key="request"
+          kind="client"
+          text={requestText(asked)}
+          from={near!}
+          at={far!}
+          heading={degrees(client, server)}
+        />
       )}
       {isAnswered && (
         <Token

@@ -11,7 +11,10 @@ const DRAWN = 3
 /** The end of a server's log. The no-ops appear together with the indexes. */
 export const StageLog = ({ engine, layout, m, s, scene: { shown } }: Drawing & { s: Server }): JSX.Element => {
   const { lastIncludedIndex } = s.log
-  const indexes = Array.from({ length: engine.lastIndex(s.log) - lastIncludedIndex }, (_, n) => lastIncludedIndex + n + 1)
+  const indexes = Array.from(
+    { length: engine.lastIndex(s.log) - lastIncludedIndex },
+    (_, n) => lastIncludedIndex + n + 1
+  )
     .filter((k) => shown.has("indexes") || engine.entryAt(s.log, k).type === "command")
     .slice(-DRAWN)
   const [x, y] = layout.hasLogsBeside && s.id !== m.ids[0]

@@ -54,7 +54,15 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
       )}
       <circle class="stage-body" r={r} />
       {value === undefined
-        ? <text class="stage-name" y={term === undefined ? 0 : -r * 0.16} font-size={r * Math.min(0.56, 2 / name.length)}>{name}</text>
+        ? (
+          <text
+            class="stage-name"
+            y={term === undefined ? 0 : -r * 0.16}
+            font-size={r * Math.min(0.56, 2 / name.length)}
+          >
+            {name}
+          </text>
+        )
         : (
           <>
             <text y={-r * 0.58} font-size={Math.max(15, r * 0.24)}>{name}</text>

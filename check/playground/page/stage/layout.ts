@@ -26,7 +26,13 @@ const BELOW = 84
 export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpright: boolean): Layout => {
   const isAlone = ids.length === 1
   const [width, height] = isUpright ? [480, 700] : [1000, 580]
-  const r = isAlone ? (isUpright ? 112 : 132) : ids.length <= 3 ? (isUpright ? 72 : 80) : ids.length <= 5 ? (isUpright ? 50 : 62) : 38
+  const r = isAlone
+    ? (isUpright ? 112 : 132)
+    : ids.length <= 3
+    ? (isUpright ? 72 : 80)
+    : ids.length <= 5
+    ? (isUpright ? 50 : 62)
+    : 38
   const start = isUpright || !hasClient ? -Math.PI / 2 : Math.PI
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
   const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
