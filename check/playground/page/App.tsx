@@ -1,17 +1,12 @@
 /**
- * The layout. Each component fills one `.area-*` box. Sizes in pixels at 1366 × 768 (the page scales like a slide):
- *
- *     top bar      1366 × 40
- *     lesson       1350 × 64
- *     middle       1158 × 306, beside the invariants, 186 × 306
- *     timeline     1350 × 84
- *     why          1350 × 244
- *
+ * The layout. Each component fills one `.area-*` box of a grid: theme.css has that of the full view, and
+ * stage/simpleView.css that of the simple view. The page is designed for 1366 × 768 pixels, and scales like a slide.
  * Up to a width of 1000 pixels the boxes are stacked, are as high as their content, and the page scrolls.
  */
 import type { JSX } from "preact"
 import { CheckerDialog } from "./checker/index.ts"
 import { ClusterRow } from "./cluster/ClusterRow.tsx"
+import { Figure2Panel } from "./figure2/index.ts"
 import { Area } from "./frame/Area.tsx"
 import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
@@ -25,20 +20,28 @@ import { SimpleView } from "./stage/SimpleView.tsx"
 import { Invariants } from "./why/Invariants.tsx"
 import { WhyPanel } from "./why/WhyPanel.tsx"
 
-const FullView = (): JSX.Element => (
-  <>
-    <Area name="middle">{useSession().node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</Area>
-    <Area name="invariants">
-      <Invariants />
-    </Area>
-    <Area name="timeline">
-      <Timeline />
-    </Area>
-    <Area name="why">
-      <WhyPanel />
-    </Area>
-  </>
-)
+const FullView = (): JSX.Element => {
+  const isModel = useSession().node.moment.kind === "model"
+  return (
+    <>
+      <Area name="middle">{isModel ? <ModelView /> : <ClusterRow />}</Area>
+      <Area name="invariants">
+        <Invariants />
+      </Area>
+      <Area name="timeline">
+        <Timeline />
+      </Area>
+      <Area name="why">
+        <WhyPanel />
+      </Area>
+      {!isModel && (
+        <Area name="figure2">
+          <Figure2Panel />
+        </Area>
+      )}
+    </>
+  )
+}
 
 export const App = (): JSX.Element => {
   const session = useSession()

@@ -9,6 +9,7 @@ import type { Challenge } from "./parseLesson.ts"
 import { nextPart, openLesson } from "./parts.ts"
 import type { Position } from "./position.ts"
 import { startsWith } from "./routes.ts"
+import { isSimpleView } from "./scene.ts"
 import { jumpTo, walkTo } from "./walk.ts"
 
 interface Props {
@@ -62,7 +63,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   }
   const solve = (): void => {
     show("solution")
-    walkTo(routes[1]!, start.length)
+    walkTo(routes[1]!, start.length, isSimpleView())
   }
   const actions = (
     <>

@@ -3,13 +3,14 @@ import { Bar } from "./Bar.tsx"
 import { nextPart, openLesson, wayBack } from "./parts.ts"
 import type { Position } from "./position.ts"
 import { sharedLength, startsWith } from "./routes.ts"
+import { isSimpleView } from "./scene.ts"
 import { jumpTo, walkTo } from "./walk.ts"
 
 /** Moves to the end of this paragraph or, from there, of the next. `undefined` after the last paragraph. */
 export const onward = ({ arrived, index, route, routes }: Position): (() => void) | undefined => {
   const target = routes[arrived ? index + 1 : index]
   if (target === undefined) return undefined
-  return () => index === 0 && !arrived ? jumpTo(target) : walkTo(target, sharedLength(target, route))
+  return () => index === 0 && !arrived ? jumpTo(target) : walkTo(target, sharedLength(target, route), isSimpleView())
 }
 
 /** A chapter: Back and Next move by paragraphs, and Next leads on into the next part. */

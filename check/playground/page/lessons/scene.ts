@@ -1,4 +1,5 @@
 /** The choice between the simple view and the full view, and what the simple view has at the step on screen. */
+import { getSession } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { positionOf } from "./position.ts"
 import { startsWith } from "./routes.ts"
@@ -26,3 +27,5 @@ export const offeredScene = (session: Session): Scene | undefined => {
 /** The scene on screen; `undefined` in the full view. */
 export const sceneOf = (session: Session): Scene | undefined =>
   session.prefersFullView ? undefined : offeredScene(session)
+
+export const isSimpleView = (): boolean => sceneOf(getSession()) !== undefined

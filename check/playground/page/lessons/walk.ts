@@ -5,7 +5,6 @@ import { prefersStill } from "../widgets/prefersStill.ts"
 import { beatsOf } from "./beats.ts"
 import { nodesAlong } from "./routes.ts"
 import type { Route } from "./routes.ts"
-import { sceneOf } from "./scene.ts"
 
 /** The full view shows each step: a long walk is faster, down to the least time. The simple view shows each beat. */
 const stepMillis = { least: 300, most: 600 }
@@ -33,11 +32,10 @@ const visit = (node: Node): void => {
 export const jumpTo = (route: Route): void => void attempt(() => visit(along(route).at(-1)!))
 
 /** Shows the steps of the route after the first `from`. A second call skips the rest; any other move ends the walk. */
-export const walkTo = (route: Route, from: number): void => {
+export const walkTo = (route: Route, from: number, isSimple: boolean): void => {
   if (timer !== undefined || prefersStill()) return jumpTo(route)
   attempt(() => {
     const steps = along(route).slice(from + 1)
-    const isSimple = sceneOf(getSession()) !== undefined
     const nodes = isSimple ? beatsOf(steps) : steps
     const pause = isSimple
       ? beatMillis

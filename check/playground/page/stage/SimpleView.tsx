@@ -3,6 +3,7 @@ import type { JSX } from "preact"
 import { BasicActions } from "../cluster/Actions.tsx"
 import { Logs } from "../cluster/Logs.tsx"
 import { Messages } from "../cluster/Messages.tsx"
+import { Figure2Panel } from "../figure2/index.ts"
 import { Area } from "../frame/Area.tsx"
 import { Timeline } from "../frame/Timeline.tsx"
 import type { Scene } from "../lessons/scene.ts"
@@ -28,6 +29,7 @@ export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element | 
       <Area name="beside">
         {shown.has("logs") && <Logs key={root} m={m} />}
         {shown.has("messages") && <Messages m={m} />}
+        {shown.has("figure2") && <Figure2Panel />}
         {shown.has("invariants") && <Invariants />}
       </Area>
     </>
