@@ -1,6 +1,7 @@
 import type { JSX } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
 import { entryLabel, termStyle } from "../cluster/labels.ts"
+import { commitStatus } from "../why/commitStatus.ts"
 import type { Drawing } from "./Drawing.ts"
 import { valueStyle, valuesAt } from "./values.ts"
 
@@ -29,7 +30,7 @@ export const StageLog = ({ engine, layout, m, s, scene: { shown } }: Drawing & {
           <g key={`${k} ${entry.term}`} transform={`translate(${(n + 0.5) * CELL} 18)`}>
             <g
               class="stage-entry"
-              data-committed={k <= s.commitIndex && !m.down.has(s.id)}
+              data-commit={commitStatus(m, s, k, entry)}
               data-type={entry.type}
               style={shown.has("terms") ? termStyle(entry.term) : valueStyle(valuesAt(engine, s, k))}
             >
