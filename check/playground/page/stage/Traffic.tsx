@@ -1,6 +1,7 @@
 /** The links between the servers of the stage, and the messages on them. */
 import type { JSX } from "preact"
 import type { Message } from "../../../../src/raft/Message.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
 import { between, degrees } from "../cluster/geometry.ts"
@@ -22,12 +23,23 @@ const wordFor = (message: Message, showsNoOps: boolean): string => {
   return values.join(" ") || (showsNoOps && message.entries.length > 0 ? "no-op" : "♥")
 }
 
+/** Followers of a leader send nothing to each other. */
+const isIdle = (m: RaftMoment, ...ids: ReadonlyArray<ServerId>): boolean =>
+  ids.every((id) => m.servers.get(id)!.role === "follower")
+  && m.ids.some((id) => m.servers.get(id)!.role === "leader" && !m.down.has(id))
+
 export const Links = ({ layout: { places, r }, m }: Drawing): JSX.Element => (
   <g>
     {m.ids.flatMap((a, n) =>
       m.ids.slice(n + 1).map((b) => {
         const [from, to] = [0, 1].map((share) => between(places.get(a)!, places.get(b)!, r + 16, share))
-        const state = !canReach(m, a, b) ? "cut" : m.down.has(a) || m.down.has(b) ? "down" : "up"
+        const state = !canReach(m, a, b)
+          ? "cut"
+          : m.down.has(a) || m.down.has(b)
+          ? "down"
+          : isIdle(m, a, b)
+          ? "idle"
+          : "up"
         return <path key={a + b} class="stage-link" data-state={state} d={`M${from!.x} ${from!.y}L${to!.x} ${to!.y}`} />
       })
     )}

@@ -25,7 +25,7 @@ const BELOW = 84
 /** The servers stand clockwise on an ellipse. s1 is nearest to the client: on the left, or at the top if upright. */
 export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpright: boolean): Layout => {
   const isAlone = ids.length === 1
-  const [width, height] = isUpright ? [480, 700] : [1000, 580]
+  const [width, height] = isUpright ? [480, 700] : [hasClient ? 1240 : 1000, 580]
   const r = isAlone
     ? (isUpright ? 112 : 132)
     : ids.length <= 3
@@ -37,13 +37,13 @@ export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpr
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
   const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
   const hasLogsBeside = hasClient && !isUpright
-  const [left, right] = hasLogsBeside ? [isAlone ? 520 : 350, 780] : [side, width - side]
+  const [left, right] = hasLogsBeside ? [isAlone ? 680 : 400, 1000] : [side, width - side]
   const top = hasClient && isUpright ? (isAlone ? 380 : ids.length <= 3 ? 250 : 190) : r + (isUpright ? 60 : 24)
   const xs = spread(angles.map(Math.cos), left, right)
   const ys = spread(angles.map(Math.sin), top, height - r - (hasLogsBeside ? 34 : BELOW))
   const places = new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
   const client = isUpright
     ? { x: isAlone ? width / 2 : width - 90, y: isAlone ? 130 : 94 }
-    : { x: isAlone ? 250 : 80, y: ys[0]! }
+    : { x: isAlone ? 350 : 110, y: ys[0]! }
   return { width, height, r, hasLogsBeside, client, places }
 }
