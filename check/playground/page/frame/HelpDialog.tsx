@@ -1,4 +1,5 @@
 import type { JSX } from "preact"
+import { ResetProgress } from "../progress/index.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { shortcutButtons, shortcuts } from "./keyboard.ts"
 
@@ -34,6 +35,9 @@ export const HelpDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
       <p>
         This page runs Lockstep’s own Raft code. Follow a lesson with Next, or take over at any step: deliver or drop a
         message, crash a server, inject a bug.
+      </p>
+      <p>
+        A ✓ in the lesson menu marks what you have finished. This browser keeps your place. <ResetProgress />
       </p>
       <div class="help">
         <section>

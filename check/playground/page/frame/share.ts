@@ -2,6 +2,7 @@
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
+import { resumeLesson } from "../progress/index.ts"
 import { attempt, fail, getSession, goTo, open, pathTo, preferFullView, setRules } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
@@ -66,7 +67,7 @@ export const openDefault = (): void => {
   const { mutant, scenario } = data.opened ?? {}
   if (scenario !== undefined && open({ text: scenario, mutant })) return
   const { error } = getSession()
-  openLesson(firstLesson)
+  if (mutant !== undefined || !resumeLesson()) openLesson(firstLesson)
   if (scenario === undefined && mutant !== undefined) setRules({ mutant })
   if (error !== undefined) fail(error)
 }

@@ -1,5 +1,6 @@
 import type { JSX } from "preact"
-import { useState } from "preact/hooks"
+import { useLayoutEffect, useState } from "preact/hooks"
+import { markFinished } from "../progress/index.ts"
 import { useSession } from "../session/session.ts"
 import { Bar } from "./Bar.tsx"
 import { onward } from "./ChapterBar.tsx"
@@ -31,8 +32,13 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   }
   const restart = <button onClick={startOver}>Start over</button>
   const solutionText = shown === "solution" && index > 0 ? part.paragraphs[index]!.text : undefined
+  const solved = isSolved(challenge.goal, node.moment, start, engine)
+  // Watching the solution earns no mark.
+  useLayoutEffect(() => {
+    if (solved && shown !== "solution") markFinished(part.id)
+  }, [solved])
 
-  if (isSolved(challenge.goal, node.moment, start, engine)) {
+  if (solved) {
     return (
       <Bar
         caption={caption}

@@ -1,10 +1,12 @@
 import type { JSX } from "preact"
+import { useFinished } from "../progress/index.ts"
 import { useSession } from "../session/session.ts"
 import { openLesson, partOf, parts } from "./parts.ts"
 
 /** The menu of all chapters and challenges, grouped by lesson. */
 export const LessonPicker = (): JSX.Element => {
   const { lesson } = useSession()
+  const finished = useFinished()
   return (
     <label class="lesson-picker">
       <span>Lesson</span>
@@ -15,7 +17,9 @@ export const LessonPicker = (): JSX.Element => {
             {parts.filter(({ number }) =>
               number === first.number
             ).map(({ challenge, id, number, title }) => (
-              <option value={id}>{`${number}. ${challenge === undefined ? "" : "Challenge: "}${title}`}</option>
+              <option value={id}>
+                {`${finished.has(id) ? "✓ " : ""}${number}. ${challenge === undefined ? "" : "Challenge: "}${title}`}
+              </option>
             ))}
           </optgroup>
         ))}
