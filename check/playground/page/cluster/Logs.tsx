@@ -178,7 +178,7 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
         </thead>
         <tbody>{servers.map((s) => <Row key={s.id} {...{ engine, indexes, leader, m, s }} />)}</tbody>
       </table>
-      <footer class="muted">
+      <footer class="muted" data-tall={width < 435}>
         {Object.entries(commitTexts).map(([status, text]) => (
           <span key={status}>
             <i data-commit={status} /> {text}

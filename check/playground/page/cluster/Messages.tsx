@@ -100,7 +100,9 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
             )}
           </ul>
         )}
-      {m.event.type === "deliver" && <Summary m={m} position={m.event.position!} prefix="Just delivered:" />}
+      {m.event.type === "deliver" && !getSession().playing && (
+        <Summary m={m} position={m.event.position!} prefix="Just delivered:" />
+      )}
     </section>
   )
 }

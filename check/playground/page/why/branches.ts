@@ -34,11 +34,10 @@ export const branches: Readonly<Record<string, ReadonlyArray<Branch>>> = {
   ],
   BecomeLeader: [losesContact],
   Restart: [
-    [["snapshots"], "snapshot: s.snapshot,", "!.snapshot = s.snapshot,"],
     [
       ["snapshots"],
-      "commitIndex: … lastApplied: s.log.lastIncludedIndex,",
-      "!.commitIndex = … !.lastApplied = s.log.lastIncludedIndex,"
+      "snapshot: … lastApplied: s.log.lastIncludedIndex,",
+      "!.snapshot = … !.lastApplied = s.log.lastIncludedIndex,"
     ],
     [["leases"], "leaderContact: HasLeases(s)", "!.leaderContact = HasLeases(s)"]
   ],
