@@ -1,2 +1,3 @@
+export { inspectable } from "./inspectable.ts"
 export { Inspector } from "./Inspector.tsx"
 export { inspectMessage, inspectServer } from "./subject.ts"

@@ -45,7 +45,7 @@ const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string 
   if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
   if (view.tla.original !== undefined) return "The bug is injected here too. A changed rule has no marks."
   if (view.typescript.original !== undefined) return "No marks: the bug changes only the TypeScript."
-  return `${isCalled ? "Marks are copied from the TypeScript. " : ""}Hover over a symbol for help.`
+  return isCalled ? "Marks are copied from the TypeScript." : "Hover over a symbol for help."
 }
 
 const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => void; readonly sources: Sources }) => {
