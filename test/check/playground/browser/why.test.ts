@@ -39,9 +39,10 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     }
     expect(await text(page, ".why-summary")).toContain("RV2")
     expect(await page.locator(".why-fold").allInnerTexts()).toEqual(["⋯ CheckQuorum", "⋯ CheckQuorum"])
-    expect(await text(page, ".why-panes")).not.toContain("HearsLeader")
+    const showingBranch = page.locator(".why-code", { hasText: "HearsLeader" })
+    expect(await showingBranch.count()).toBe(0)
     await page.getByRole("button", { name: "Unfold extensions" }).click()
-    for (const pane of [".why-typescript", ".why-tla"]) expect(await text(page, pane)).toContain("HearsLeader")
+    expect(await showingBranch.count()).toBe(2)
     expect(await text(page, ".why-tla header")).toContain("copied from the TypeScript")
 
     await page.locator(".why-tla .why-line:has(.why-decides) .why-notation", { hasText: "\\/" }).hover()
