@@ -57,22 +57,14 @@ const onAppendEntries = (logs: LogReader, s: Server, m: AppendEntriesRequest, st
 }
 
 /** A function that returns a server. */
-const onChange = (name: string, s: Server, after: Server): ReadonlyArray<Firing> => {
+const onChange = (name: string, s: Server, { commitIndex, currentTerm, role }: Server): ReadonlyArray<Firing> => {
   switch (name) {
     case "UpdateTerm":
-      return when(
-        after.currentTerm > s.currentTerm,
-        "A2",
-        `${s.id} moves from term ${s.currentTerm} to ${after.currentTerm}.`
-      )
+      return when(currentTerm > s.currentTerm, "A2", `${s.id} moves from term ${s.currentTerm} to ${currentTerm}.`)
     case "Follow":
-      return when(s.role === "candidate" && after.role === "follower", "C3", `${s.id} gives up its election.`)
+      return when(s.role === "candidate" && role === "follower", "C3", `${s.id} gives up its election.`)
     case "AdvanceCommitIndex":
-      return when(
-        after.commitIndex > s.commitIndex,
-        "L4",
-        `${s.id} commits ${entries(s.commitIndex + 1, after.commitIndex)}.`
-      )
+      return when(commitIndex > s.commitIndex, "L4", `${s.id} commits ${entries(s.commitIndex + 1, commitIndex)}.`)
     default:
       return []
   }
@@ -85,16 +77,11 @@ const onStep = (logs: LogReader, { args, name }: Call, s: Server, step: Step): R
     case "Apply":
       return applies(s, after)
     case "Restart":
-      return [[
-        "State",
-        `${s.id} has term ${after.currentTerm} and ${
-          after.votedFor === null ? "no vote" : `its vote for ${after.votedFor}`
-        } on disk.`
-      ]]
+      return [["State", `${s.id} returns with term ${after.currentTerm} and a vote for ${after.votedFor ?? "nobody"}.`]]
     case "Timeout":
       return [[s.role === "candidate" ? "C4" : "F2", `The timer of ${s.id} runs out.`]]
     case "Campaign":
-      return [["C1", `${s.id} stands for term ${after.currentTerm}.`]]
+      return [["C1", `${s.id} starts the election for term ${after.currentTerm}.`]]
     case "BecomeLeader":
       return [
         ["C2", `${s.id} wins term ${s.currentTerm} with the votes of ${s.votesGranted.join(", ")}.`],
@@ -103,7 +90,7 @@ const onStep = (logs: LogReader, { args, name }: Call, s: Server, step: Step): R
     case "HeartbeatTimeout":
       return when(sends.length > 0, "L1", `${s.id} sends a heartbeat.`)
     case "ClientRequest":
-      return [["L2", `${s.id} appends ${entries(logs.lastIndex(s.log) + 1, logs.lastIndex(after.log))}.`]]
+      return [["L2", `${s.id} appends at index ${logs.lastIndex(s.log) + 1}.`]]
     case "Matched":
       return [["L3a", `${s.id} sets matchIndex of ${args[1]} to ${after.matchIndex[args[1] as ServerId]}.`]]
     case "HandleRequestVoteRequest":
@@ -126,7 +113,8 @@ const firingsOf = (logs: LogReader, call: Call): ReadonlyArray<Firing> => {
   if (name === "Settle") return applies(args[1] as Server, result as Server)
   const s = args[0] as Server
   if (name === "BackUp") return [["L3b", `${s.id} lowers nextIndex of ${(args[1] as Message).source} to ${result}.`]]
-  if (!Object.hasOwn(Object(result), "resetElectionTimer")) return onChange(name, s, result as Server)
+  if (typeof result !== "object" || result === null) return []
+  if (!("resetElectionTimer" in result)) return onChange(name, s, result as Server)
   return [...onStep(logs, call, s, result as Step), ...sendsEntries(result as Step)]
 }
 
