@@ -25,7 +25,7 @@ test("a reference to what isn't there is noticed, with its line", () => {
       "# A page",
       "## One's `own` heading",
       "[right](#ones-own-heading) [wrong](#another)",
-      "[right](b.ts) [wrong](c.md)",
+      "[right](b.ts) [wrong](c.md) [right](b.ts#L2) [wrong](b.ts#L3)",
       "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts",
       "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
       "```",
@@ -39,6 +39,7 @@ test("a reference to what isn't there is noticed, with its line", () => {
     expect([...find("a.md"), ...find("b.ts")].map(({ line, reference }) => `${line}: ${reference}`)).toEqual([
       "3: #another",
       "4: c.md",
+      "4: b.ts#L3",
       "5: src/c.ts",
       "5: c.ts",
       "6: `lockstep explore --wrong",

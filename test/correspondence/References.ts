@@ -23,6 +23,10 @@ export interface Project {
 const anchorOf = (heading: string): string =>
   heading.toLowerCase().replaceAll(/[^\p{L}\p{N}\s_-]/gu, "").trim().replaceAll(/\s/g, "-")
 
+/** A link into a source file names a line, as in `#L12`. */
+const lineAnchorsOf = (text: string): ReadonlySet<string> =>
+  new Set(text.trimEnd().split("\n").map((_, n) => `L${n + 1}`))
+
 const anchorsOf = (page: string): ReadonlySet<string> =>
   new Set(
     Array.from(page.replaceAll(/^```[^]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm), ([, heading]) => anchorOf(heading!))
@@ -45,7 +49,10 @@ export const findDangling = (project: Project): (file: string) => ReadonlyArray<
   const known = new Set(files.flatMap((file) => file.split("/").map((_, n, parts) => parts.slice(0, n + 1).join("/"))))
   const anchors = new Map<string, ReadonlySet<string>>()
   const hasAnchor = (page: string, anchor: string): boolean => {
-    if (!anchors.has(page)) anchors.set(page, anchorsOf(readFileSync(join(root, page), "utf8")))
+    if (!anchors.has(page)) {
+      const text = readFileSync(join(root, page), "utf8")
+      anchors.set(page, page.endsWith(".md") ? anchorsOf(text) : lineAnchorsOf(text))
+    }
     return anchors.get(page)!.has(anchor)
   }
   const isPath = (reference: string): boolean => {

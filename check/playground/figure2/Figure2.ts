@@ -1,7 +1,7 @@
 /** The shape of Figure 2's source. The manual's page and the playground's panel are both made from that source. */
 import type { ProofPart } from "./proofParts.ts"
 
-/** A function of `src/raft/MODULE.ts`. The operator of `spec/MODULE.tla` has the same name. */
+/** A function in a module of `src/raft`. Its operator in `spec` has the same name and the same module. */
 export interface Place {
   readonly module: "Commit" | "Election" | "Raft" | "Replication"
   readonly name: string
