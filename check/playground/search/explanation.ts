@@ -6,7 +6,7 @@ import type { Promised } from "../../models/kv/KV.ts"
 import { mapText, replyText } from "../../models/kv/Notation.ts"
 import { promised as promisedByStore } from "../../models/kv/Properties.ts"
 import type { KVWorld } from "../../models/kv/ReplicatedKV.ts"
-import { stateLinesOf } from "../../models/scenario/ModelRun.ts"
+import { describeModelStep, stateLinesOf } from "../../models/scenario/ModelRun.ts"
 import type { ModelMoment } from "../../models/scenario/ModelRun.ts"
 import { entriesOf, entryOf } from "../../models/raft/Log.ts"
 import { boxes, contents, snapshotText } from "../../models/story/Notation.ts"
@@ -101,6 +101,8 @@ const storeDifferences = ({ ghost: actual }: KVWorld, { ghost: correct }: KVWorl
 
 const modelDifferences = (actual: ModelMoment, correct: ModelMoment): Array<string> => {
   if (same(actual.world, correct.world)) return []
+  const [step, correctStep] = [describeModelStep(actual), describeModelStep(correct)]
+  if (step !== correctStep) return [`${step} (with the correct rules: ${correctStep})`]
   const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
   const [extra, missing] = [partsMissingIn(ours, theirs), partsMissingIn(theirs, ours)]
   if (extra !== undefined && missing !== undefined) return [`the state has ${extra} instead of ${missing}`]
