@@ -27,12 +27,12 @@ const momentsOf = (part: Part, commands: Route, { engine } = rulesOf(part.mutant
 }
 
 describe("the lessons", () => {
-  it("are thirteen, each with a title, a chapter and a challenge", () => {
+  it("are 0 to 13, each with a title and a chapter, and from 1 on with a challenge", () => {
     const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ number }) => number))
-    const all = new Set(Array.from({ length: 13 }, (_, n) => n + 1))
+    const all = new Set(Array.from({ length: 14 }, (_, n) => n))
     expect(numbers(parts)).toEqual(all)
     expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(all)
-    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(all)
+    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(new Set([...all].slice(1)))
   })
 
   it("name the file and the line that a challenge lacks", () => {
