@@ -6,6 +6,7 @@ import type { Rule } from "../../figure2/Figure2.ts"
 import { firedIn } from "../../figure2/fired.ts"
 import type { Fired } from "../../figure2/fired.ts"
 import { figure2Rules, ruleGroups } from "../../figure2/rules.ts"
+import { data } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import { Fields } from "./Fields.tsx"
 import { Prose } from "./Prose.tsx"
@@ -78,6 +79,19 @@ const AllRules = (props: Props): JSX.Element => (
   </>
 )
 
+/** The sentences describe the correct rules, so the panel says when a bug has changed one. */
+const InjectedBug = (): JSX.Element | null => {
+  const { mutant, setRules } = useSession()
+  const broken = data.mutants.find(({ id }) => id === mutant)?.rule
+  const rule = figure2Rules.find(({ id }) => `Fig2.${id}` === broken)
+  return rule === undefined ? null : (
+    <p class="figure2-injected">
+      Bug {mutant} breaks the rule {rule.id}.
+      <button onClick={() => setRules({ mutant: undefined, edits: {} })}>Remove the bug</button>
+    </p>
+  )
+}
+
 export const Figure2Panel = (): JSX.Element => {
   const { engine, node, setPlaying } = useSession()
   const fired = useMemo(() => firedIn(engine, node.moment, node.calls), [node])
@@ -99,6 +113,7 @@ export const Figure2Panel = (): JSX.Element => {
         {tabs.map((name) => <button aria-pressed={name === tab} onClick={() => setTab(name)}>{name}</button>)}
       </header>
       {tab === "This step" && <Lamps fired={fired} onOpen={onOpen} />}
+      <InjectedBug />
       <div key={tab} ref={body} class="figure2-body" tabIndex={0} role="group" aria-label={tab}>
         {tab === "This step" && <ThisStep fired={fired} onOpen={onOpen} />}
         {tab === "All rules" && <AllRules fired={fired} onOpen={onOpen} />}

@@ -43,5 +43,10 @@ describe.skipIf(chromium === undefined)("the panel of Figure 2", () => {
     expect(await texts(".figure2-lit .figure2-name")).toEqual(["votedFor"])
     await press("Messages")
     expect(await texts(".figure2-lit .figure2-name")).toEqual(["term", "source", "lastLogIndex", "lastLogTerm"])
+
+    expect(await texts(".figure2-injected")).toEqual([expect.stringContaining("Bug E07 breaks the rule RV2.")])
+    await press("Remove the bug")
+    await press("This step")
+    expect(await texts(".figure2-effect")).toContain("s3 refuses: it has voted for s1.")
   })
 })
