@@ -72,7 +72,7 @@ test("a field that must agree is named on both sides, in one line", async () => 
         "s3",
         "s3 refused a connection from",
         "s1",
-        "configuration mismatch: the caller has settings.preVote true, s1 has settings.preVote false"
+        "configuration mismatch: the caller has settings.preVote true, s3 has settings.preVote false"
       )
   )
   // The others are a cluster without it.
