@@ -3,8 +3,8 @@ import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { inspectMessage } from "../inspector/index.ts"
-import { useSession } from "../session/session.ts"
+import { inspectMessage, inspectServer } from "../inspector/index.ts"
+import { select, useSession } from "../session/session.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
 import type { Engine } from "./Engine.ts"
 import { between, degrees, distance, HEIGHT, placesOf, radiusFor } from "./geometry.ts"
@@ -45,7 +45,7 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
       data-status={status}
       style={termStyle(s.currentTerm)}
       transform={`translate(${at.x} ${at.y})`}
-      {...selectable(s.id, isSelected)}
+      {...selectable(isSelected, () => isSelected ? inspectServer(s.id) : select(s.id))}
       aria-label={label}
     >
       <title>{label}{hasTimer ? ". The ring is the time left on its election timer." : ""}</title>

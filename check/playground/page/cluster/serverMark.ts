@@ -1,9 +1,7 @@
 /** What the two pictures of the cluster have in common about a server. */
 import type { SVGAttributes } from "preact"
-import type { Server, ServerId } from "../../../../src/raft/Server.ts"
+import type { Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
-import { inspectServer } from "../inspector/index.ts"
-import { select } from "../session/session.ts"
 import type { Engine } from "./Engine.ts"
 
 /** The word under a server. A crashed server has no role. */
@@ -14,19 +12,16 @@ export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
   return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
 }
 
-/** The attributes that let the mouse and the keyboard select a server. A press on the selected one inspects it. */
-export const selectable = (id: ServerId, isSelected: boolean): SVGAttributes<SVGGElement> => {
-  const press = (): void => isSelected ? inspectServer(id) : select(id)
-  return {
-    "aria-pressed": isSelected,
-    role: "button",
-    tabindex: 0,
-    onClick: press,
-    onKeyDown: (event: KeyboardEvent): void => {
-      if (event.key !== "Enter" && event.key !== " ") return
-      event.preventDefault()
-      event.stopPropagation()
-      press()
-    }
+/** The attributes that make a server a button, for the mouse and the keyboard. */
+export const selectable = (isSelected: boolean, press: () => void): SVGAttributes<SVGGElement> => ({
+  role: "button",
+  tabindex: 0,
+  "aria-pressed": isSelected,
+  onClick: press,
+  onKeyDown: (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" && event.key !== " ") return
+    event.preventDefault()
+    event.stopPropagation()
+    press()
   }
-}
+})

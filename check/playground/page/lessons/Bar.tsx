@@ -36,7 +36,9 @@ export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarPro
         >
           Next →
         </button>
-        <button class="lesson-play" onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>
+        <button class="lesson-play" data-playing={playing} onClick={() => setPlaying(!playing)}>
+          {playing ? "Pause" : "Play"}
+        </button>
         <small class="lesson-caption">{caption}</small>
       </nav>
       <div class="lesson-text" aria-live="polite">

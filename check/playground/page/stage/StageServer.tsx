@@ -4,6 +4,7 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { termStyle } from "../cluster/labels.ts"
 import { hasElectionTimer, scheduleOf, timeLeft } from "../cluster/schedule.ts"
 import { selectable, statusOf } from "../cluster/serverMark.ts"
+import { select } from "../session/session.ts"
 import type { Drawing } from "./Drawing.ts"
 import { StageLog } from "./StageLog.tsx"
 import { valueStyle, valuesAt } from "./values.ts"
@@ -45,7 +46,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
       data-status={role}
       style={shown.has("terms") ? termStyle(s.currentTerm) : valueStyle(values)}
       transform={`translate(${x} ${y})`}
-      {...shown.has("actions") ? selectable(s.id, isSelected) : { role: "img" }}
+      {...shown.has("actions") ? selectable(isSelected, () => select(s.id)) : { role: "img" }}
       aria-label={label}
     >
       <circle class="stage-selection" r={r + 17} />

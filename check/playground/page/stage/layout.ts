@@ -37,7 +37,7 @@ export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpr
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
   const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
   const hasLogsBeside = hasClient && !isUpright
-  const [left, right] = hasLogsBeside ? [isAlone ? 680 : 400, 1000] : [side, width - side]
+  const [left, right] = hasLogsBeside ? [isAlone ? 680 : ids.length <= 3 ? 520 : 400, 1000] : [side, width - side]
   const top = hasClient && isUpright ? (isAlone ? 380 : ids.length <= 3 ? 250 : 190) : r + (isUpright ? 60 : 24)
   const xs = spread(angles.map(Math.cos), left, right)
   const ys = spread(angles.map(Math.sin), top, height - r - (hasLogsBeside ? 34 : BELOW))
