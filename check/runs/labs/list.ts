@@ -25,7 +25,7 @@ const not = (reason: string): Answer => ({ not: reason })
 
 const noTransactions = not("a command has one key")
 const reads = always("ReadsAreFresh, in models and random executions; shell/replica/Reads.test.ts")
-const nobodyWaits = not("messages go one way: nobody waits for an answer, so no call fails (PF-26)")
+const nobodyWaits = not("messages are one-way: no sender waits for a reply, so no call fails (PF-26)")
 
 export const sections: ReadonlyArray<Section> = [
   {
@@ -34,13 +34,13 @@ export const sections: ReadonlyArray<Section> = [
       ["N-1", "unreliable: requests are delayed"],
       ["N-2", "unreliable: requests are lost"],
       ["N-3", "unreliable: responses are lost"],
-      ["N-5", "calls to the dead fail late", nobodyWaits],
-      ["N-6", "calls to the dead fail", nobodyWaits],
-      ["N-8", "no order, no duplicates"],
-      ["N-9", "disconnecting and counting"],
+      ["N-5", "calls to a crashed server fail after a delay", nobodyWaits],
+      ["N-6", "calls to a crashed server fail", nobodyWaits],
+      ["N-8", "messages are reordered, but not duplicated"],
+      ["N-9", "disconnection and message counts"],
       ["N-10", "many clients"],
-      ["N-11", "unreliable for many clients"],
-      ["N-13", "nothing shared between sender and receiver"]
+      ["N-11", "unreliable: many clients"],
+      ["N-13", "sender and receiver share no memory"]
     ]
   },
   {
@@ -76,11 +76,11 @@ export const sections: ReadonlyArray<Section> = [
       ["KS-1", "Basic2"],
       ["KS-2", "Concurrent2"],
       ["KS-3", "Unreliable2"],
-      ["KS-5", "MemGet2, MemPut2, MemAppend2 with values of 4 MiB, for a value grows to 8 MiB at most; the last answer of each client is kept until it goes on"],
-      ["KS-6", "MemPutManyClients, MemGetManyClients with 300 clients, MemManyAppends; a get's session, too, costs what a put's does until it expires"],
-      ["KV1-1", "ReliablePut; a version is part of the value, and a put a Cas from that value"],
+      ["KS-5", "MemGet2, MemPut2, MemAppend2 with values of 4 MiB, because a value is limited to 8 MiB; a client's last reply is kept until its next request"],
+      ["KS-6", "MemPutManyClients, MemGetManyClients with 300 clients, MemManyAppends; until it expires, the session of a get costs as much as that of a put"],
+      ["KV1-1", "ReliablePut; a version is part of the value, and a put is a Cas from that value"],
       ["KV1-2", "PutConcurrentReliable"],
-      ["KV1-3", "MemPutManyClients with 300 clients; when their sessions have expired"],
+      ["KV1-3", "MemPutManyClients with 300 clients, measured after their sessions have expired"],
       ["LK-1", "lock Basic"],
       ["LK-2", "lock Nested"],
       ["LK-3", "OneClientReliable"],
@@ -91,12 +91,12 @@ export const sections: ReadonlyArray<Section> = [
   {
     title: "The replicated state machine (MIT 6.5840)",
     rows: [
-      ["SM-1", "Basic4A; an Append answers nothing, so the count is read"],
+      ["SM-1", "Basic4A; an Append returns no value, so a read fetches the count"],
       ["SM-2", "Concurrent4A"],
       ["SM-3", "LeaderFailure4A"],
       ["SM-5", "RestartReplay4A"],
       ["SM-6", "Shutdown4A"],
-      ["SM-8", "Snapshot4C; in the measure of `maxRaftStateBytes`"]
+      ["SM-8", "Snapshot4C; the log size is measured as for `maxRaftStateBytes`"]
     ]
   },
   {
@@ -169,7 +169,7 @@ export const sections: ReadonlyArray<Section> = [
       ["S5-11", "OneConcurrentClerkReliable"],
       ["S5-12", "ManyConcurrentClerkReliable"],
       ["S5-13", "OneConcurrentClerkUnreliable"],
-      ["S5-15", "JoinLeave, of groups that are down"],
+      ["S5-15", "JoinLeave, with groups that are down"],
       ["S5-17", "ConcurrentReliable"],
       ["S5-18", "AcquireLockConcurrentUnreliable"],
       ["S5-20", "PartitionRecoveryReliableNoClerk"],
@@ -181,13 +181,13 @@ export const sections: ReadonlyArray<Section> = [
     title: "Requirements of the handouts",
     rows: [
       ["HR-1", "heartbeats, and a leader within 5 s"],
-      ["HR-2", "submissions return at once; commands in order; the dead do nothing"],
-      ["HR-3", "saved before it can be seen, the snapshot with the rest", always("PromisesAreDurable, after every step of every scenario; `perform` saves log and snapshot as one record")],
-      ["HR-5", "every server compacts, and snapshots move forward"],
+      ["HR-2", "submissions return at once; commands are applied in order; a killed server does nothing"],
+      ["HR-3", "state is saved before it is visible, together with the snapshot", always("PromisesAreDurable, after every step of every scenario; `perform` saves log and snapshot as one record")],
+      ["HR-5", "every server compacts its log, and the snapshot index only grows"],
       ["HR-6", "the key-value service"],
       ["HR-7", "the shard controller", always("C-1 to C-10; HasOnlyItsOwn, after every entry of every group: old configurations never change")],
       ["HR-8", "the sharded service", always("OneServes and DeletedAfterArrival, after every entry of every group, in S, S5 and random executions")],
-      ["HR-10", "shards by freeze, install and delete", always("each is an entry of a group's log that carries the configuration's number: spec/Group.tla, and its models")]
+      ["HR-10", "shards migrate by freeze, install and delete", always("each is an entry of a group's log that carries the configuration's number: spec/Group.tla, and its models")]
     ]
   },
   {
@@ -197,35 +197,35 @@ export const sections: ReadonlyArray<Section> = [
       ["W-2", "definite verdicts on histories", always("random executions, and every scenario with clients, fail when a history's verdict is unknown (LinearizabilityUndecided)")],
       ["W-4", "KA-6's last wait"],
       ["W-7", "S5-15's wait"],
-      ["W-8", "conditions hold at every moment, not only when looked at", always("`Harness.watch` and `Service.watch`, after every step: RA-2, RB-3, RB-4, RB-6, RD-1 to RD-6, SM-8, KA, KB")],
-      ["W-9", "duplicates, one-way cuts, pauses, clocks, disk faults", always("random executions of the rules and of replicas; J-9, J-13, J-18, D-19")],
-      ["W-10", "any three of seven cut off; a minority that holds the leader"]
+      ["W-8", "conditions hold at every moment, not only when polled", always("`Harness.watch` and `Service.watch`, after every step: RA-2, RB-3, RB-4, RB-6, RD-1 to RD-6, SM-8, KA, KB")],
+      ["W-9", "duplicates, one-way partitions, pauses, clocks, disk faults", always("random executions of the Raft core and of replicas; J-9, J-13, J-18, D-19")],
+      ["W-10", "any three of seven servers partitioned; a leader in the minority"]
     ]
   },
   {
     title: "Classic pitfalls",
     rows: [
       ["PF-1", "heartbeat without the log check"],
-      ["PF-3", "timer reset by anything"],
-      ["PF-4", "candidate doesn't start again"],
+      ["PF-3", "election timer reset by any message"],
+      ["PF-4", "candidate never starts a new election"],
       ["PF-5", "higher term handled last"],
       ["PF-6", "log too short"],
       ["PF-8", "longer log of a lower term"],
-      ["PF-9", "two code paths apply", always("AppliedInOrder, after every step of every scenario")],
-      ["PF-11", "match confused with next"],
-      ["PF-12", "answers of old terms"],
+      ["PF-9", "two code paths apply entries", always("AppliedInOrder, after every step of every scenario")],
+      ["PF-11", "matchIndex confused with nextIndex"],
+      ["PF-12", "replies from old terms"],
       ["PF-13", "stale votes"],
-      ["PF-15", "deadlock of four locks", not("the core is a function: there are no locks, and applying waits for nobody")],
-      ["PF-16", "snapshot and log saved apart"],
+      ["PF-15", "deadlock of four locks", not("the core is a function: it has no locks, and applying an entry never blocks")],
+      ["PF-16", "snapshot and log saved separately"],
       ["PF-17", "vote forgotten"],
       ["PF-20", "sessions not in the snapshot", always("EffectOnce and SameReply, in random executions with snapshots, and in every scenario with clients (HR-6, KB-4)")],
       ["PF-21", "sequence numbers and wrong groups", always("RefinesKV in the models of shards; appends take effect once in S-6 to S-10")],
       ["PF-23", "iteration order", always("MachinesAgree and SnapshotsAgree, in random executions")],
       ["PF-24", "shared references"],
       ["PF-25", "a deposed leader keeps clients waiting"],
-      ["PF-26", "sending to one peer after the other"],
+      ["PF-26", "sending to peers sequentially"],
       ["PF-28", "activity after a kill"],
-      ["PF-29", "fails once in 500 runs", always("`lockstep check --deep`: 1,000 seeds of each scenario of the rules, 100 of each with replicas")]
+      ["PF-29", "fails once in 500 runs", always("`lockstep check --deep`: 1,000 seeds of each scenario of the Raft core, 100 of each with replicas")]
     ]
   },
   {
@@ -234,13 +234,13 @@ export const sections: ReadonlyArray<Section> = [
       ["P-1", "Figure 6: what is committed"],
       ["P-2", "Figure 7: who may vote"],
       ["P-5", "Figure 7: extra entries are overwritten", story("figure-7")],
-      ["P-6", "Figure 8 a-c: an old entry on a majority isn't committed", story("figure-8")],
-      ["P-7", "Figure 8 d: it is overwritten", story("figure-8")],
-      ["P-9", "a candidate hears a leader"],
+      ["P-6", "Figure 8 a-c: an old entry on a majority is not committed", story("figure-8")],
+      ["P-7", "Figure 8 d: that entry is overwritten", story("figure-8")],
+      ["P-9", "a candidate hears from a leader"],
       ["P-10", "up-to-date logs; repeated messages"],
-      ["P-11", "Figure 10: changing members at once"],
+      ["P-11", "Figure 10: switching configurations directly"],
       ["P-13", "Figure 12: a snapshot"],
-      ["P-14", "Figure 13: installing one"],
+      ["P-14", "Figure 13: installing a snapshot"],
       ["P-15", "reads", reads],
       ["P-16", "Figure 16: election times"],
       ["P-18", "Figure 3", always("all properties of check/models/raft/Properties.ts, after every step of every scenario")]
@@ -249,12 +249,12 @@ export const sections: ReadonlyArray<Section> = [
   {
     title: "The dissertation",
     rows: [
-      ["D-1", "majorities of neighbouring configurations meet"],
-      ["D-2", "a configuration counts from append"],
-      ["D-3", "messages of unknown servers"],
+      ["D-1", "majorities of consecutive configurations overlap"],
+      ["D-2", "a configuration takes effect when it is appended"],
+      ["D-3", "messages from unknown servers"],
       ["D-4", "one change at a time"],
       ["D-6", "catching up before voting"],
-      ["D-8", "an empty newcomer"],
+      ["D-8", "a new server with an empty log"],
       ["D-9", "a leader that removes itself"],
       ["D-11", "a removed server"],
       ["D-12", "leaders at every stage of a change"],
@@ -265,28 +265,28 @@ export const sections: ReadonlyArray<Section> = [
       ["D-19", "sessions that expire"],
       ["D-20", "ReadIndex", reads],
       ["D-22", "leases", reads],
-      ["D-23", "a snapshot of a prefix; none needlessly"],
-      ["D-24", "the earliest of some timeouts"],
-      ["D-26", "elections over a wide area"],
-      ["D-27", "with different logs"],
-      ["D-29", "the leader writes while it sends", not("we save before we send, also as leader")],
+      ["D-23", "a snapshot of a prefix; no needless snapshots"],
+      ["D-24", "the earliest of several timeouts"],
+      ["D-26", "elections in a wide-area network"],
+      ["D-27", "elections with different logs"],
+      ["D-29", "the leader writes while it sends", not("every server, including the leader, saves before it sends")],
       ["D-30", "batches and pipelining"],
-      ["D-31", "throughput", not("a comparison with other machines, not a claim: bench/cluster measures ours")]
+      ["D-31", "throughput", not("the figures depend on the hardware; bench/cluster measures Lockstep")]
     ]
   },
   {
     title: "etcd/raft",
     rows: [
-      ["E-1", "async_storage_writes", not("we save before we send; an acknowledgement never waits for another thread")],
+      ["E-1", "async_storage_writes", not("a server saves before it sends; an acknowledgement never waits for another thread")],
       ["E-3", "campaign"],
       ["E-4", "campaign_learner_must_vote"],
       ["E-5", "checkquorum"],
-      ["E-6", "confchange_disable_validation", not("a leader always looks whether the last change is over (D-4)")],
+      ["E-6", "confchange_disable_validation", not("a leader always checks that the previous change is complete (D-4)")],
       ["E-7", "confchange_v1_add_single"],
       ["E-9", "confchange_v1_remove_leader_stepdown"],
       ["E-10", "confchange_v2_add_double_auto"],
       ["E-11", "confchange_v2_add_double_implicit"],
-      ["E-12", "confchange_v2_add_single_auto", not("whenever voters change, even one, both groups decide in between (E-11)")],
+      ["E-12", "confchange_v2_add_single_auto", not("every change of voters, even of one, uses joint consensus (E-11)")],
       ["E-14", "confchange_v2_replace_leader"],
       ["E-15", "confchange_v2_replace_leader_stepdown"],
       ["E-16", "forget_leader (LeaderContactLost)"],
@@ -306,7 +306,7 @@ export const sections: ReadonlyArray<Section> = [
       ["E-34", "ReadOnly", reads],
       ["E-35", "LeaderTransfer"],
       ["E-37", "UncommittedEntryLimit, BoundedLogGrowth, SlowNodeRestore"],
-      ["E-38", "ConfChangeCheckBeforeCampaign", not("a configuration counts as soon as it is in the log, applied or not (D-2)")]
+      ["E-38", "ConfChangeCheckBeforeCampaign", not("a configuration takes effect as soon as it is in the log, applied or not (D-2)")]
     ]
   },
   {
@@ -341,12 +341,12 @@ export const sections: ReadonlyArray<Section> = [
     ]
   },
   {
-    title: "hashicorp/raft: members and leadership transfer",
+    title: "hashicorp/raft: membership and leadership transfer",
     rows: [
       ["HC-2", "JoinNode, RemoveFollower, RemoveLeader"],
       ["HC-9", "VotingGrant_WhenLeaderAvailable"],
       ["HC-15", "LeadershipTransfer"],
-      ["HC-17", "fuzzy tests of members and leaders"]
+      ["HC-17", "fuzz tests of membership changes and leadership transfer"]
     ]
   },
   {
@@ -355,17 +355,17 @@ export const sections: ReadonlyArray<Section> = [
       ["J-1", "register"],
       ["J-2", "set"],
       ["J-4", "transactions on registers", noTransactions],
-      ["J-5", "locks with a lease", not("our locks are held until they are freed (LK-1 to LK-5)")],
-      ["J-6", "queues, counters, watches, bank, long fork", not("we have one map, without transactions; `lockstep verify` has models of queue, set and counter")],
-      ["J-7", "Maelstrom's workloads", not("our servers don't speak its protocol")],
-      ["J-8", "the shape of a run"],
+      ["J-5", "locks with a lease", not("the locks of these labs are held until they are released (LK-1 to LK-5)")],
+      ["J-6", "queues, counters, watches, bank, long fork", not("these labs use one key-value store, without transactions; `lockstep verify` has models of queue, set and counter")],
+      ["J-7", "Maelstrom's workloads", not("the servers do not implement Maelstrom's protocol")],
+      ["J-8", "the phases of a run"],
       ["J-9", "partitions"],
-      ["J-13", "packets; none is corrupt here: TCP and TLS answer for bits, test/src/shell/transport for frames that make no sense"],
+      ["J-13", "packet faults, except corruption: TCP and TLS detect bit errors, and test/src/shell/transport covers malformed frames"],
       ["J-14", "kill"],
-      ["J-16", "clocks that jump", not("timeouts follow a clock that nobody sets; only sessions read the wall clock, and log time never falls (D-19)")],
+      ["J-16", "clocks that jump", not("timeouts use a monotonic clock; only sessions read the wall clock, and log time never decreases (D-19)")],
       ["J-17", "membership"],
       ["J-18", "disk"],
-      ["J-20", "admin, and all at once: 20 s a seed; longer: `lockstep fuzz --level runtime`"]
+      ["J-20", "admin requests, and all faults together: 20 s per seed; for longer runs, use `lockstep fuzz --level runtime`"]
     ]
   }
 ]

@@ -35,8 +35,8 @@ const storiesOf = (answer: Answer | undefined): ReadonlyArray<string> =>
 
 const answered = (answer: Answer | undefined): ReadonlyArray<string> => {
   if (answer === undefined) return []
-  if ("story" in answer) return storiesOf(answer).map((name) => `story ${name}`)
-  return ["always" in answer ? `always: ${answer.always}` : `not: ${answer.not}`]
+  if ("story" in answer) return storiesOf(answer).map((name) => `scenario ${name}`)
+  return ["always" in answer ? `always: ${answer.always}` : `not tested: ${answer.not}`]
 }
 
 /** What is wrong with the list, a line each. */
@@ -64,7 +64,7 @@ export const page = (): string => {
   const lines = sections.flatMap(({ rows, title }) => [
     `## ${title}`,
     "",
-    "| id | what | where |",
+    "| id | requirement | checked by |",
     "|---|---|---|",
     ...rows.map(([id, what, answer]) => `| ${id} | ${what} | ${[...tests.get(id) ?? [], ...answered(answer)].join("; ")} |`),
     ""
@@ -74,36 +74,40 @@ export const page = (): string => {
 
 const introduction = `# Labs, papers and other implementations
 
-What is asked of Raft and of a service on it by the labs of MIT 6.5840 (once 6.824) and their handouts, the students' guide,
-the paper, Ongaro's dissertation, the tests of etcd/raft, hashicorp/raft and Jepsen, in a numbering of our own. \`lockstep labs\` runs the
-scenarios on virtual time: those of Raft on the rules alone, in a simulated network with simulated timers and disks
-(check/runs/simulation/rules); those with clients on real replicas and clerks (check/runs/simulation/replicas), and what the clients saw must be
-linearizable, beyond doubt. Every property is checked after every step. \`--seed\` gives the same run again, \`--runs\` more of
-them. This page is made by \`node check/runs/labs/table.ts\`; a test fails when something on it has neither test nor reason.
+This page lists requirements for Raft and for a service built on it, under Lockstep's own ids. They come from the labs of
+MIT 6.5840 (formerly 6.824) and their handouts, the students' guide, the paper, Ongaro's dissertation, and the tests of
+etcd/raft, hashicorp/raft and Jepsen.
+
+\`lockstep labs\` runs the scenarios on virtual time, and checks every property after every step. The Raft scenarios run
+the Raft core alone, with a simulated network, timers and disks (check/runs/simulation/rules). The scenarios with clients
+run real replicas and clerks (check/runs/simulation/replicas), and their histories must be proven linearizable. \`--seed\`
+repeats a run, and \`--runs\` sets the number of runs.
+
+\`node check/runs/labs/table.ts\` generates this page. A test fails if a requirement has neither a test nor a reason.
 
 ![Figure 16](figure-16.svg)
 
-A leader of five servers crashes, and the timeouts of the others are chosen at random between 150 ms and the time that a
-curve is labelled with: how many of the elections are over after which time (Figure 16 of the paper, P-16).
+The leader of five servers crashes. The election timeouts of the others are random, between 150 ms and the label of a
+curve. Each curve shows the share of elections that have finished after a given time (Figure 16 of the paper, P-16).
 
 ## Where the scenarios differ
 
-| | here | why |
+| topic | in Lockstep | reason |
 |---|---|---|
-| indices | commands are numbered, not entries | a leader opens its term with an entry of its own, which the labs forbid because their tests count indices |
-| RPCs | two messages, one each way; nothing passes between two lives of a server | nobody waits for an answer, so calls to dead servers (N-5, N-6) need no test. Duplicates and one-way cuts are the business of random executions |
-| RD-1 | links keep the order | otherwise a batch is rejected now and then, and what is repeated may have been compacted |
-| RC-4 | an entry a message, and 300 leaders instead of 60 | with whole batches and the usual timeouts, 40 seeds don't notice the mistake that Figure 8 is about (C01 of the [zoo](../../zoo/README.md)); so the 18th does |
-| P-16 | requests take 0.5 to 5.5 ms, answers 5 to 12 | the paper only says that a broadcast takes 15 ms. Medians are within 15 % of the paper's |
+| indices | commands are numbered, not entries | a leader starts its term with a no-op entry, which the labs forbid because their tests count indices |
+| RPCs | two messages, one each way; no call survives a restart | no sender waits for a reply, so calls to crashed servers (N-5, N-6) need no test. Random executions cover duplicates and one-way partitions |
+| RD-1 | links preserve the order of messages | otherwise a batch is sometimes rejected, and the entries to resend may have been compacted |
+| RC-4 | one entry per message, and 300 leaders instead of 60 | with whole batches and the usual timeouts, 40 seeds miss the bug of Figure 8 (C01 of the [zoo](../../zoo/README.md)); with these settings, the 18th seed finds it |
+| P-16 | requests take 0.5 to 5.5 ms, replies 5 to 12 | the paper only says that a broadcast takes 15 ms. Medians are within 15 % of the paper's |
 | D-27 | "nearly the same" is within 25 % | where two of four servers can win, they split the votes |
-| progress | 6 election timeouts of 600 ms at most, and 2 in nine of ten runs | the slowest of 10,000 seeds takes 4.3; mistakes that only stop progress take longer |
+| progress | 6 election timeouts of 600 ms at most, and 2 in nine of ten runs | the slowest of 10,000 seeds takes 4.3; bugs that only affect liveness take longer |
 | clients | 300 instead of 100,000 | bounds are for each client, measured by the snapshot's size |
-| conditional puts | the version is a part of the value, and the put a compare-and-set; \`Maybe\` is a client that gave up | the map has no versions |
-| appends | a get reads what an append found | an append answers nothing here |
-| shards | 10, by a hash of the whole key; four groups at most, and some seconds of changes instead of a minute | the labs' hashes look at a character, and more of the same shows little |
-| a change of groups | is made at once, and groups then hand the shards on themselves | the labs' administrator moves them since 2025, and needs a lock, and somebody to end what it left undone. Here none can (S5-17 to S5-22) |
-| S-12 | each shard is asked for something short in the end | a client has a session with each shard, and those keep its last answers |
-| histories | shorter than Jepsen's; every client also appends to a key that all share | with keys of their own linearizability says little |
+| conditional puts | the version is a part of the value, and the put a compare-and-set; \`Maybe\` is a client that gave up | the key-value store has no versions |
+| appends | a get reads what an append found | an append returns no value here |
+| shards | 10, by a hash of the whole key; four groups at most, and some seconds of changes instead of a minute | the labs hash one character, and longer runs add little coverage |
+| a change of groups | is committed at once, and the groups then migrate the shards themselves | since 2025 the labs' administrator moves the shards, so it needs a lock and a successor that finishes its work. Here an administrator cannot leave a change unfinished (S5-17 to S5-22) |
+| S-12 | each shard finally gets a request with a short reply | a client has a session with each shard, and each session keeps its last replies |
+| histories | shorter than Jepsen's; every client also appends to a key that all share | linearizability says little if each client has its own keys |
 `
 
 if (import.meta.main) writeFileSync(file, page())
