@@ -301,7 +301,7 @@ export class Run {
     }
     for (const [id, { state }] of this.#machines) {
       if (!this.#history.machineAgrees(this.cluster.servers.get(id)!.lastApplied, state)) {
-        this.#violate("MachinesAgree", `${id}, in full`)
+        this.#violate("MachinesAgree", `${id}, found by the full check`)
       }
     }
   }

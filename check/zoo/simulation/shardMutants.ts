@@ -7,11 +7,11 @@ const handover = "src/shell/shards/MigrationDriver.ts"
 export const mistakes: Readonly<
   Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>
 > = {
-  "a server that lags hands a shard on, too": {
+  "a lagging follower also migrates a shard": {
     edits: [{ file: handover, from: "if (leader !== replica.id) return stepDown()", to: "" }],
     properties: ["Linearizability", "MachinesAgree", "Recovers", "AnswersInTheEnd"]
   },
-  "a shard is said to have arrived before that is decided": {
+  "a shard's arrival is acknowledged before it is committed": {
     edits: [{
       file: handover,
       from: "incoming.proposed(piece)",
@@ -21,7 +21,7 @@ export const mistakes: Readonly<
     }],
     properties: ["DeletedAfterArrival"]
   },
-  "whoever has the shard answers reads, and asks no leader": {
+  "any server with the shard serves reads without confirming leadership": {
     edits: [{ file: "src/shell/shards/Router.ts", from: "read(readModeOf(mode)", to: 'read("stale"' }],
     properties: ["Linearizability"]
   }

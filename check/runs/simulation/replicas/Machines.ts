@@ -317,7 +317,7 @@ export abstract class Machines<Program extends Serving> {
           // Who asked in the last moment hears so presently.
           this.simulator.clock.after(presently, () => {
             const { unanswered } = life
-            if (unanswered > 0) this.violate("StopsInOrder", `${id} leaves ${unanswered} clients without an answer`)
+            if (unanswered > 0) this.violate("StopsInOrder", `${id} leaves ${unanswered} clients without a reply`)
           })
         }))
       )

@@ -190,7 +190,7 @@ export abstract class Observed implements Known {
   /** Where in `sent` this is. */
   #place({ message: { source, type }, number, position }: Parcel): number | undefined {
     const first = this.#records.get(source)?.firstSent[number]
-    if (first === undefined) this.violate("PromisesAreDurable", `${type} of ${source}'s step ${number}, which doesn't count`)
+    if (first === undefined) this.violate("PromisesAreDurable", `${type} of ${source}'s step ${number}, which is not durable`)
     return first === undefined ? undefined : first + position - 1
   }
 
@@ -223,7 +223,7 @@ export abstract class Observed implements Known {
 
   protected checkInFull(): void {
     const [violated] = violatedNow(this)
-    if (violated !== undefined) this.violate(violated, "in full")
+    if (violated !== undefined) this.violate(violated, "found by the full check")
   }
 
   /** The step may have applied an entry, or brought a snapshot: what comes of it is to be checked, too. */

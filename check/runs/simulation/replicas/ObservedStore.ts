@@ -130,7 +130,8 @@ export class ObservedStore extends Observed {
     this.hear.count(`reads.${mode}`)
     if (index >= committed) return
     this.hear.count(`oldReads.${mode}`)
-    if (!this.#mayBeOld(mode)) this.violate("ReadsAreFresh", `${what()}; ${committed} were committed when it was asked`)
+    if (!this.#mayBeOld(mode))
+      this.violate("ReadsAreFresh", `${what()}; ${committed} were committed when the read started`)
   }
 
   /** The machine that has applied what this server has. */
@@ -151,7 +152,8 @@ export class ObservedStore extends Observed {
     super.checkInFull()
     for (const [id, machine] of this.#machines) {
       const { lastApplied } = this.servers.get(id)!
-      if (!this.history.machineAgrees(lastApplied, machine)) this.violate("MachinesAgree", `${id}, in full`)
+      if (!this.history.machineAgrees(lastApplied, machine))
+        this.violate("MachinesAgree", `${id}, found by the full check`)
     }
   }
 

@@ -9,7 +9,7 @@ export const diskOfLife = (disk: Disk, alive: () => boolean, latency: Effect.Eff
     Effect.suspend(() =>
       alive()
         ? operation
-        : Effect.fail(new StorageError({ kind: "failed", file: disk.folder, reason: "this life is over" }))
+        : Effect.fail(new StorageError({ kind: "failed", file: disk.folder, reason: "the process has ended" }))
     )
   // A crash during the wait finds what was written and isn't synced.
   const slowly = (operation: Effect.Effect<void, StorageError>) =>

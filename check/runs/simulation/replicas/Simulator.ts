@@ -44,7 +44,7 @@ export class Simulator {
       // Whatever its priority: no program may rely on that.
       scheduleTask: (task) => this.soon(task),
       flush: () => {
-        throw new Error("a fiber wants to be run to its end")
+        throw new Error("the simulator cannot run a fiber synchronously")
       }
     }
     this.scheduler = {

@@ -74,7 +74,7 @@ export class Timing {
   #early(action: string, { now }: Moment): string | undefined {
     if (!(action in this.#bounds)) return undefined
     const since = this.#set.get(action as TimerAction)
-    if (since === undefined) return `${action}, though nothing waits for it`
+    if (since === undefined) return `${action}, although its timer is not set`
     const [least] = this.#bounds[action as TimerAction]
     return now - since.now < enough * least ? `${action} after ${(now - since.now).toFixed(3)} ms` : undefined
   }

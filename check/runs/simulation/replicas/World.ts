@@ -129,7 +129,7 @@ export class World extends Machines<Replica["Service"]> {
     return {
       look: (id, keys, mode, patience) =>
         Effect.suspend(() => {
-          if (!isReadMode(mode)) return Effect.succeed({ type: "refused", reason: "nobody asks for that here" })
+          if (!isReadMode(mode)) return Effect.succeed({ type: "refused", reason: "the simulation does not support this read mode" })
           const server = serverNameOf(id)
           let committed = 0
           return this.call(client, server, {

@@ -277,7 +277,7 @@ export class Harness {
   /** At the end of a story: the definitions of all properties, in full. */
   finish(): void {
     const [violated] = violatedNow(this.simulation.cluster)
-    if (violated !== undefined) throw new Failure(`${violated} (in full)`)
+    if (violated !== undefined) throw new Failure(`${violated} (found by the full check)`)
   }
 
   /** The last steps, a line each: when, who, what, and what the server is then. */

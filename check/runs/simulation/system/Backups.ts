@@ -102,7 +102,7 @@ export class Backups {
   /** The backup of a cluster without shards, by this server. */
   #takeWhole(id: ServerId | undefined): Effect.Effect<Cut | string> {
     const backup = id === undefined ? undefined : this.#world.program(id)?.unsharded?.backup
-    if (backup === undefined) return Effect.succeed("no server can make it")
+    if (backup === undefined) return Effect.succeed("no server can take the backup")
     return Effect.match(Effect.timeout(this.#world.within(id!, backup), 10 * requestTimeoutMs), {
       onSuccess: (taken) => new Map([[defaultGroup, taken]]),
       onFailure: () => `${id} does not reply`

@@ -141,7 +141,7 @@ export const probeLimits = Effect.fnUntraced(function*(stage: Stage, between: Ef
             if (outcome.type !== "done" || outcome.output === value) return
             world.violate(
               "LimitsHold",
-              `${key} has ${JSON.stringify(outcome.output).slice(0, 40)} after it was accepted otherwise`
+              `${key} has ${JSON.stringify(outcome.output).slice(0, 40)} after a different value was accepted`
             )
           }))
     )

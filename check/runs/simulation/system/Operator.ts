@@ -153,7 +153,7 @@ const addServer = Effect.fnUntraced(function*(world: SystemWorld, log: string, i
     const change = world.program(status.id)!.replicaOf(log)!.reconfigure({ ...next.wish, guarded: true })
     yield* Effect.timeoutOption(world.within(status.id, change), 1000)
   }
-  world.violate("GrowthEnds", `${id} is no voter of ${log} after ${migrationLimitMs} ms`)
+  world.violate("GrowthEnds", `${id} is not a voter of ${log} after ${migrationLimitMs} ms`)
 })
 
 /** Each log grows to all of its servers. Its first server then loses power, and an added one must take over. */
