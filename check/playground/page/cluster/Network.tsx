@@ -3,7 +3,7 @@ import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { inspectMessage, inspectServer } from "../inspector/index.ts"
+import { inspectable, inspectServer } from "../inspector/index.ts"
 import { select, useSession } from "../session/session.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
 import type { Engine } from "./Engine.ts"
@@ -123,7 +123,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
         data-new={flight.sentAt === m.depth}
         data-blocked={isBlocked(m, flight)}
         style={`${termStyle(message.term)} --start: ${start.x}px ${start.y}px; translate: ${at.x}px ${at.y}px`}
-        onClick={() => inspectMessage(flight.position)}
+        {...inspectable(m, flight.position)}
       >
         <title>{name} from {message.source} to {message.dest}: term {message.term}, {detail}</title>
         <path d="M16 0L7 -6.5V6.5Z" transform={`rotate(${degrees(from, to)})`} />
@@ -143,7 +143,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
       <h2>Cluster{hidden > 0 && <small class="muted">{hidden} more in flight</small>}</h2>
       <svg viewBox={`0 0 ${width} ${HEIGHT}`} role="group" aria-label="Servers">
         <Links m={m} places={places} />
-        <g aria-hidden="true">{tokens}</g>
+        <g>{tokens}</g>
         {m.ids.map((id) => (
           <ServerMark
             key={id}

@@ -7,7 +7,7 @@ import { onward } from "./ChapterBar.tsx"
 import { Hint } from "./Hint.tsx"
 import { isSolved } from "./isSolved.ts"
 import type { Challenge } from "./parseLesson.ts"
-import { nextPart, openLesson } from "./parts.ts"
+import { nextPart, openLesson, wayBack } from "./parts.ts"
 import type { Position } from "./position.ts"
 import { startsWith } from "./routes.ts"
 import { isSimpleView } from "./scene.ts"
@@ -71,6 +71,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     show("solution")
     walkTo(routes[1]!, start.length, isSimpleView())
   }
+  const isAtStart = position.route.length === start.length && isSimpleView()
   const actions = (
     <>
       <button aria-pressed={shown === "hint"} onClick={() => show(shown === "hint" ? "task" : "hint")}>Hint</button>
@@ -80,7 +81,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     </>
   )
   return (
-    <Bar caption={caption} tone="challenge" actions={actions}>
+    <Bar caption={caption} tone="challenge" onBack={isAtStart ? wayBack(part) : undefined} actions={actions}>
       {shown === "hint"
         ? <Hint challenge={challenge} position={position} />
         : (
