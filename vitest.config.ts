@@ -85,6 +85,8 @@ export default defineConfig(({ mode }) => ({
     exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],
     setupFiles: ["test/support/titles.ts"],
     sequence: { sequencer: Mixed },
+    // A shared server would give one project the modules that it has prepared for the other.
+    sharedViteServer: false,
     projects: [
       { extends: true, test: { name: "node", exclude: reloading, server: { deps: { external: [sources] } } } },
       { extends: true, test: { name: "vite", include: reloading } }
