@@ -1,3 +1,3 @@
 export { inspectable } from "./inspectable.ts"
 export { Inspector } from "./Inspector.tsx"
-export { inspectMessage, inspectServer } from "./subject.ts"
+export { inspectServer } from "./subject.ts"

@@ -11,7 +11,6 @@ import type { Node, Session } from "../session/session.ts"
 import { listedCalls, openedCall } from "./chooseCall.ts"
 import { CodeListing, Truth } from "./CodeListing.tsx"
 import { unusedExtensions } from "./extensions.ts"
-import { useRuleRequests } from "./openRule.ts"
 import { RuleEditor } from "./RuleEditor.tsx"
 import { isChanged, isShown, rulesIn, ruleView } from "./ruleView.ts"
 import type { RuleName, RuleView, Sources } from "./ruleView.ts"
@@ -110,12 +109,6 @@ export const WhyPanel = (): JSX.Element => {
     row.scrollLeft = opened.offsetLeft + opened.offsetWidth - row.clientWidth
   }, [view])
 
-  const panel = useRef<HTMLElement>(null)
-  useRuleRequests(({ file, language = "typescript", name }) => {
-    setChoice({ step, rule: { file, name } })
-    panel.current!.querySelector<HTMLElement>(`.why-${language} .why-code`)!.focus()
-  })
-
   const edit = (): void => {
     setPlaying(false)
     setChoice({ step, rule })
@@ -123,7 +116,6 @@ export const WhyPanel = (): JSX.Element => {
   }
   return (
     <section
-      ref={panel}
       class={isEnlarged ? "panel why why-enlarged" : "panel why"}
       aria-label="Why this step happened"
     >

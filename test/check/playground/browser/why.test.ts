@@ -57,7 +57,7 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     expect(await text(page, ".why-depth")).toBe("Step 4")
   })
 
-  it("the keyboard opens the inspector for a delivered message and a server, and the panel follows the run", async () => {
+  it("the keyboard opens the inspector for messages and a server, and the panel follows the run", async () => {
     const page = await openAtRefusal()
     const inspector = page.getByRole("dialog", { name: "Inspector" })
     await page.getByRole("button", { name: "Just delivered" }).press("Enter")
@@ -65,6 +65,9 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     await page.keyboard.press("Escape")
     await inspector.waitFor({ state: "detached" })
     expect(await text(page, ":focus")).toContain("Just delivered")
+
+    await page.locator(".cluster-network").getByLabel("Inspect RequestVote reply from s3 to s2").press("Enter")
+    expect(await inspector.innerText()).toMatch(/in flight[^]*voteGranted\s+false/)
 
     await page.locator(".cluster-logs").getByRole("button", { name: "Inspect s3" }).press("Enter")
     expect(await inspector.innerText()).toMatch(/votedFor\s+s1/)
