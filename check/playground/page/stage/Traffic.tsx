@@ -79,7 +79,11 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
       />
     )
   }
-  const lost = lossesOf(m, since).filter(({ position }) => !m.down.has(m.sent[position]!.dest))
+  // A loss needs no mark if its receiver has crashed, and has no room where a later message stands.
+  const lost = lossesOf(m, since).filter(({ position }) => {
+    const { dest, source } = m.sent[position]!
+    return !m.down.has(dest) && !links.has(source + dest)
+  })
   return (
     <g aria-hidden="true">
       {[
