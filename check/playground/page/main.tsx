@@ -2,7 +2,7 @@ import { render } from "preact"
 import { App } from "./App.tsx"
 import { onKeyDown } from "./frame/keyboard.ts"
 import { openDefault, openLink } from "./frame/share.ts"
-import { trackProgress } from "./progress/index.ts"
+import { trackProgress } from "./lessons/place.ts"
 
 /** Scales the page like a slide, so that all panels stay in view. Narrow windows stack the panels instead. */
 const fit = (): void => {

@@ -8,7 +8,7 @@ import { messageSections, serverSections } from "../../../check/playground/page/
 import type { Section } from "../../../check/playground/page/inspector/fields.ts"
 import { Node, pathTo } from "../../../check/playground/page/session/Node.ts"
 import { listedCalls, openedCall } from "../../../check/playground/page/why/chooseCall.ts"
-import { commitStatus } from "../../../check/playground/page/why/commitStatus.ts"
+import { commitStatus } from "../../../check/playground/page/cluster/commitStatus.ts"
 import { unusedExtensions } from "../../../check/playground/page/why/extensions.ts"
 import { lineChanges } from "../../../check/playground/page/why/lineChanges.ts"
 import { ruleView } from "../../../check/playground/page/why/ruleView.ts"

@@ -1,5 +1,5 @@
 import type { JSX } from "preact"
-import { ResetProgress } from "../progress/index.ts"
+import { ResetProgress } from "../lessons/ResetProgress.tsx"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { shortcutButtons, shortcuts } from "./keyboard.ts"
 

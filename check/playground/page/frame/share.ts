@@ -2,7 +2,7 @@
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
-import { resumeLesson } from "../progress/index.ts"
+import { resumeLesson } from "../lessons/place.ts"
 import { attempt, fail, getSession, goTo, open, pathTo, preferFullView, setRules } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"

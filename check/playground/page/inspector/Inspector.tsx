@@ -8,8 +8,8 @@ import { whyBlocked } from "../cluster/Messages.tsx"
 import { getSession, useSession } from "../session/session.ts"
 import { messageSections, serverSections } from "./fields.ts"
 import type { Entries, Section } from "./fields.ts"
-import { closeInspector, inspectServer, useSubject } from "./subject.ts"
-import type { Subject } from "./subject.ts"
+import { closeInspector, inspectServer, useSubject } from "../session/inspected.ts"
+import type { Subject } from "../session/inspected.ts"
 
 /** The most entries that are drawn: the last ones. */
 const DRAWN = 24

@@ -1,6 +1,6 @@
 import type { JSX } from "preact"
 import { useLayoutEffect, useState } from "preact/hooks"
-import { markFinished } from "../progress/index.ts"
+import { markFinished } from "../progress/store.ts"
 import { useSession } from "../session/session.ts"
 import { Bar } from "./Bar.tsx"
 import { onward } from "./ChapterBar.tsx"

@@ -1,5 +1,5 @@
 import type { JSX } from "preact"
-import { useFinished } from "../progress/index.ts"
+import { useFinished } from "../progress/store.ts"
 import { useSession } from "../session/session.ts"
 import { openLesson, partOf, parts } from "./parts.ts"
 

@@ -1,7 +1,7 @@
 import type { JSX } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
 import { entryLabel, termStyle } from "../cluster/labels.ts"
-import { commitStatus } from "../why/commitStatus.ts"
+import { commitStatus } from "../cluster/commitStatus.ts"
 import type { Drawing } from "./Drawing.ts"
 import { valueStyle, valuesAt } from "./values.ts"
 

@@ -1,6 +1,6 @@
 /** The step on screen in a sentence, with the fields that it changed and the messages that it sent. */
 import type { JSX } from "preact"
-import { inspectMessage } from "../inspector/subject.ts"
+import { inspectMessage } from "../session/inspected.ts"
 import { useSession } from "../session/session.ts"
 import { lineChanges } from "./lineChanges.ts"
 import { changesOf, sentenceOf, sentText } from "./stepText.ts"

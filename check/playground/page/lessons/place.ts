@@ -1,9 +1,9 @@
 /** Records the paragraph on screen, and returns to it after a reload. */
-import { openLesson, partOf } from "../lessons/parts.ts"
-import { positionOf } from "../lessons/position.ts"
-import { jumpTo } from "../lessons/walk.ts"
+import { openLesson, partOf } from "./parts.ts"
+import { positionOf } from "./position.ts"
+import { jumpTo } from "./walk.ts"
 import { getSession, subscribe } from "../session/session.ts"
-import { getProgress, markFinished, updateProgress } from "./store.ts"
+import { getProgress, markFinished, updateProgress } from "../progress/store.ts"
 
 const record = (): void => {
   const position = positionOf(getSession())

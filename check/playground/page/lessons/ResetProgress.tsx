@@ -1,7 +1,7 @@
 import type { JSX } from "preact"
-import { firstLesson, openLesson } from "../lessons/parts.ts"
-import { noProgress } from "./Progress.ts"
-import { updateProgress } from "./store.ts"
+import { firstLesson, openLesson } from "./parts.ts"
+import { noProgress } from "../progress/Progress.ts"
+import { updateProgress } from "../progress/store.ts"
 
 const reset = (): void => {
   if (!confirm("Clear the marks of all chapters and challenges, and return to the first lesson?")) return

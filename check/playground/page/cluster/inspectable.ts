@@ -1,8 +1,8 @@
 /** Makes a message in a picture open the inspector, by mouse, touch or keyboard. */
 import type { SVGAttributes } from "preact"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
-import { messageLabel } from "../cluster/labels.ts"
-import { inspectMessage } from "./subject.ts"
+import { messageLabel } from "./labels.ts"
+import { inspectMessage } from "../session/inspected.ts"
 
 export const inspectable = (m: RaftMoment, position: number): SVGAttributes<SVGGElement> => {
   const message = m.sent[position]!

@@ -2,7 +2,7 @@
 import { useLayoutEffect, useReducer } from "preact/hooks"
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import { getSession, select } from "../session/session.ts"
+import { getSession, select } from "./session.ts"
 
 export type Subject =
   | { readonly kind: "server" }
