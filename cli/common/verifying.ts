@@ -214,13 +214,16 @@ const asData = (report: VerifyReport, explanations: ReadonlyMap<HistoryReport, R
 })
 
 const lines = (h: HistoryReport, withReasons = true): ReadonlyArray<string> => "anomalies" in h ? transactionLines(h as TransactionsReport) : [
-  `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.operations, "operation")}, `
-  + `${amount(h.keys, "key")}, ${h.model}, ${promised(h)}read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
+  `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.outcomes.succeeded + h.outcomes.failed + h.outcomes.unknown, "operation")}, `
+  + `${amount(h.keys, "key")}, ${h.model}, ${promised(h)}read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}; ${byOutcome(h)}`,
   ...(withReasons ? h.bad.map(({ key, reason }) => `         ${broken(h, key)}${reason === "" ? "" : `: ${reason}`}`) : []),
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
   ...h.undecided.map(({ key, reason }) => `         key ${key} is undecided: ${reason}`)
 ]
+
+const byOutcome = ({ outcomes: { failed, succeeded, unknown } }: HistoryReport): string =>
+  `${grouped(succeeded)} succeeded, ${grouped(failed)} failed, ${grouped(unknown)} unknown`
 
 /** A promise that isn't the usual one is named. */
 const promised = ({ promise, staleBound }: HistoryReport): string => {
@@ -237,7 +240,7 @@ const broken = ({ keys, model, promise }: HistoryReport, key: string): string =>
 /** A history of transactions, and each anomaly. */
 export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> => [
   `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.operations, "transaction")}, ${amount(h.keys, "key")}, ${h.model}, ${h.promise}, `
-  + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
+  + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}; ${byOutcome(h)}`,
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
   ...levelLines(h).map((line) => `         ${line}`),

@@ -8,6 +8,7 @@ import { TransactionEvents } from "./events.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { includes, promiseOf } from "./levels.ts"
 import type { Level } from "./levels.ts"
+import { transactionOutcomes } from "./outcomes.ts"
 import { verifyTransactions } from "./verifyTransactions.ts"
 import type { TransactionsVerdict } from "./verifyTransactions.ts"
 
@@ -49,6 +50,7 @@ export const transactionsAt =
         format,
         model: history.workload === "register" ? "rw-register" : "list-append",
         operations: history.length,
+        outcomes: transactionOutcomes(history),
         promise: promiseOf(level),
         level,
         strongest,

@@ -12,6 +12,8 @@ import { filesIn } from "./historyFiles.ts"
 import { hintsFor } from "./hints.ts"
 import { isPath, loadModel } from "./loadModel.ts"
 import type { Model } from "../history/Model.ts"
+import { outcomesOf } from "../history/outcomes.ts"
+import type { Outcomes } from "../history/outcomes.ts"
 import type { Threads } from "../check/parallel.ts"
 import { checkPromise } from "../weaker/promises.ts"
 import type { PromiseOptions, PromiseReport } from "../weaker/promises.ts"
@@ -29,6 +31,8 @@ export interface HistoryReport extends PromiseReport {
   readonly model: string
   /** All but those that failed. */
   readonly operations: number
+  /** All operations, by outcome. */
+  readonly outcomes: Outcomes
   /** How the file was understood, where that isn't certain. */
   readonly notes?: ReadonlyArray<string>
   /** Why nothing could be checked: then the verdict is `unknown`. */
@@ -202,6 +206,7 @@ const checkOne = async (
       format,
       model: model.name,
       operations: history.returns.reduce((count, returned) => (returned === FAILED ? count : count + 1), 0),
+      outcomes: outcomesOf(history),
       ...(expected === undefined ? {} : { expected }),
       ...report,
       ...(nothing === undefined ? {} : { verdict: "unknown" as const, nothing }),
