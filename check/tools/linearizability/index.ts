@@ -46,5 +46,6 @@ export type { WorkloadOptions, WorkloadResult } from "./workloads/checkWorkload.
 export { gCounter, pnCounter } from "./workloads/convergentCounter.ts"
 export { broadcast, gSet } from "./workloads/convergentSet.ts"
 export { workloads } from "./workloads/index.ts"
+export { kafka } from "./workloads/kafka.ts"
 export { uniqueIds } from "./workloads/uniqueIds.ts"
 export type { Judgement, Workload } from "./workloads/Workload.ts"

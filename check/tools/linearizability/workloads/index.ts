@@ -3,16 +3,19 @@ import type { History } from "../history/History.ts"
 import { bank, bankOverdraft } from "./bank.ts"
 import { gCounter, pnCounter } from "./convergentCounter.ts"
 import { broadcast, gSet } from "./convergentSet.ts"
+import { isKafka, kafka } from "./kafka.ts"
 import { uniqueIds } from "./uniqueIds.ts"
 import type { Workload } from "./Workload.ts"
 
 export const workloads: Readonly<Record<string, Workload>> = Object.fromEntries(
-  [bank, bankOverdraft, uniqueIds, gSet, broadcast, gCounter, pnCounter].map((workload) => [workload.name, workload])
+  [bank, bankOverdraft, uniqueIds, gSet, broadcast, gCounter, pnCounter, kafka].map((one) => [one.name, one])
 )
 
 /** The workload of this name or, without a name, the one that an operation of the history gives away. */
-export const workloadFor = ({ opNames }: History, name?: string): Workload | undefined => {
+export const workloadFor = (history: History, name?: string): Workload | undefined => {
   if (name !== undefined) return Object.hasOwn(workloads, name) ? workloads[name] : undefined
+  if (isKafka(history)) return kafka
+  const { opNames } = history
   if (opNames.includes("transfer")) return bank
   if (opNames.includes("generate")) return uniqueIds
   return opNames.includes("broadcast") ? broadcast : undefined

@@ -32,12 +32,18 @@ const judge = (history: History, rows: ReadonlyArray<number>): Judgement => {
 
 /** Why a run without anomalies is no pass, or `undefined`. */
 const lackOf = (run: Run, rows: ReadonlyArray<number>): string | undefined => {
-  const { history, polled, sent } = run
+  const { history, polled, sent, unrecorded: [blank] } = run
+  if (blank !== undefined) {
+    return `${mention(history, blank)} succeeded, but its result is not recorded; `
+      + "Maelstrom writes the results of the final polls only to history.txt"
+  }
   if (!sent.some(({ row }) => isAnswered(history, row))) return "no send was acknowledged"
   if (polled.length === 0) return "no poll returned a message"
   const [unseen, ...more] = unpolled(run)
   if (unseen !== undefined) {
-    return `${hasOnKey(history, unseen)}, which no poll returned${more.length === 0 ? "" : ` (like ${more.length} more)`}, `
+    return `${hasOnKey(history, unseen)}, which no poll returned${
+      more.length === 0 ? "" : ` (like ${more.length} more)`
+    }, `
       + "and no final poll reached the end of that log"
   }
   const futile = ["send", "poll", "txn", "assign", "subscribe"].find((op) => {

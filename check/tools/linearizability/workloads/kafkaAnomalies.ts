@@ -134,7 +134,8 @@ function* sendOrder({ history, logs, sessions, steps }: Run): Generator<Anomaly>
         const [before, entry] = [previous.get(send.key), { ...send, offset }]
         previous.set(send.key, entry)
         if (before === undefined || before.offset < offset) continue
-        const sentence = (): string => `${hasOnKey(history, before)}, and then, from the same client, ${has(history, entry)}`
+        const sentence = (): string =>
+          `${hasOnKey(history, before)}, and then, from the same client, ${has(history, entry)}`
         yield anomaly("nonmonotonic send", [before, entry], sentence)
       }
       if (endsSession(history, row)) previous.clear()
@@ -144,12 +145,14 @@ function* sendOrder({ history, logs, sessions, steps }: Run): Generator<Anomaly>
 
 /** A client polls the messages of a key one after the other, as long as the key stays assigned to it. */
 function* pollOrder({ history, logs, sessions, steps }: Run): Generator<Anomaly> {
-  const both = (a: Entry, b: Entry): string => `${hasOnKey(history, a)}, and next, for the same client, ${has(history, b)}`
+  const both = (a: Entry, b: Entry): string =>
+    `${hasOnKey(history, a)}, and next, for the same client, ${has(history, b)}`
   for (const session of sessions) {
     let positions = new Map<string, Polled | undefined>()
     let isSubscribed = false
     for (const row of session.filter((x) => history.returns[x] !== FAILED)) {
-      for (const poll of steps.get(row)!.polls) {
+      const { lacksResult = false, polls } = steps.get(row)!
+      for (const poll of polls) {
         for (const entry of poll) {
           const before = positions.get(entry.key)
           positions.set(entry.key, entry)
@@ -163,7 +166,7 @@ function* pollOrder({ history, logs, sessions, steps }: Run): Generator<Anomaly>
           }
         }
         // A rebalance may move a subscriber between any two polls.
-        if (isSubscribed) positions.clear()
+        if (isSubscribed || lacksResult) positions.clear()
       }
       const op = opOf(history, row)
       isSubscribed ||= op === "subscribe"
@@ -183,7 +186,8 @@ export const unpolled = ({ history, logs, sent }: Run): ReadonlyArray<Entry> =>
 
 /** Each acknowledged message is polled. Its absence is a violation once polls have passed it or reached the end. */
 function* delivery(run: Run): Generator<Anomaly> {
-  const { history, logs } = run
+  const { history, logs, unrecorded } = run
+  if (unrecorded.length > 0) return
   const ends = emptyFinalPolls(run)
   for (const send of unpolled(run)) {
     const [{ highest }, end] = [logs.get(send.key)!, ends.get(send.key)]

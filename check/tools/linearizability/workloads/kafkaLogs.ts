@@ -27,6 +27,8 @@ export interface Run {
   readonly polled: ReadonlyArray<Polled>
   /** All entries, sent or polled, that have an offset. */
   readonly placed: ReadonlyArray<Polled>
+  /** The rows of the polls that succeeded, but whose results are not recorded. */
+  readonly unrecorded: ReadonlyArray<number>
   /** By key. */
   readonly logs: ReadonlyMap<string, Log>
 }
@@ -63,5 +65,6 @@ export const runOf = (history: History, rows: ReadonlyArray<number>): Run => {
     for (let i = 1; i < sorted.length; i++) next.set(sorted[i - 1]!.offset, sorted[i]!)
   }
   const sessions = [...Map.groupBy(rows, (row) => history.clients[row]!).values()]
-  return { history, steps, sessions, sent, polled, placed, logs }
+  const unrecorded = rows.filter((row) => steps.get(row)!.lacksResult === true)
+  return { history, steps, sessions, sent, polled, placed, unrecorded, logs }
 }

@@ -24,6 +24,8 @@ export type Polled = Entry & { readonly offset: number }
 export interface Steps {
   readonly sent: ReadonlyArray<Entry>
   readonly polls: ReadonlyArray<ReadonlyArray<Polled>>
+  /** A poll succeeded, but its result is not recorded: the reply is `[:poll]`, like the call. */
+  readonly lacksResult?: boolean
 }
 
 type List = ReadonlyArray<Json>
@@ -78,7 +80,7 @@ export const stepsOf = (value: Json, output: Json, row: number): Steps | undefin
       sent.push({ row, key, message, offset: offset ?? undefined })
     } else if (reply !== undefined) polls.push(polledIn((reply[1] ?? {}) as Batches, row))
   }
-  return { sent, polls }
+  return { sent, polls, lacksResult: replies?.some((reply) => reply.length === 1) === true }
 }
 
 /** The offset in the reply to a send: null if it has none, `undefined` if the reply is not one to this send. */
