@@ -129,7 +129,7 @@ const dependencies = (
  * Who was over before whom began. Between them stand barriers, in a row, one wherever somebody begins after others have
  * ended: so there are three edges for each transaction, however many run at once.
  */
-const realTime = ({ committed, history }: Placement, commits: number, barriers: number, emit: Emit) => {
+export const realTime = ({ committed, history }: Placement, commits: number, barriers: number, emit: Emit) => {
   const { calls, length } = history
   const endings = history.endings()
   let barrier = barriers - 1

@@ -1,4 +1,5 @@
 // An explained anomaly as lines of text.
+import { amount } from "../pages/text.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { abbreviated } from "./Narrator.ts"
 
@@ -19,6 +20,18 @@ export const closingLines = ({ alternative, isOneOfMany, notes }: ExplainedAnoma
   ...(alternative === undefined ? [] : ["The opposite order of those two writes has a cycle, too:"]),
   ...(alternative ?? []).map(stepLine),
   ...[...notes, ...(isOneOfMany && alternative === undefined ? [ASSUMPTION] : [])].map((note) => `Note: ${note}`)
+]
+
+const counted = ({ count = 1, name, unit = "examples" }: ExplainedAnomaly): string =>
+  `${name} (${unit === "examples" ? "not counted" : amount(count, unit.slice(0, -1))})`
+
+/** The kinds of anomalies with their counts, and the reasons why there may be more. */
+export const summaryLines = (
+  anomalies: ReadonlyArray<ExplainedAnomaly>,
+  incomplete: ReadonlyArray<string> = []
+): ReadonlyArray<string> => [
+  ...(anomalies.length === 0 ? [] : [`anomalies: ${anomalies.map(counted).join(", ")}`]),
+  ...incomplete.map((reason) => `there may be more: ${reason}`)
 ]
 
 export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> => [

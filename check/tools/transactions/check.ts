@@ -1,7 +1,6 @@
 // Checks a history of transactions for an isolation level, with projections where values are repeated or reads dirty.
 import { rungOf } from "./Decisions.ts"
-import { faultsIn } from "./readAnomalies.ts"
-import type { FaultName } from "./readAnomalies.ts"
+import { faultsIn, withDirtyReads } from "./readAnomalies.ts"
 import { judge, undecided } from "./judge.ts"
 import type { TransactionsResult } from "./judge.ts"
 import { definitionOf, includes, levelOf, mainLevels } from "./levels.ts"
@@ -11,8 +10,7 @@ import type { Limits } from "./limits.ts"
 import { Deadline } from "./Deadline.ts"
 import { place, placeAgain } from "./Placement.ts"
 import type { Placement, Repeated } from "./Placement.ts"
-import { isRepeated, Projections } from "./projections.ts"
-import type { Writes } from "./projections.ts"
+import { isRepeated, isRetried, Projections } from "./projections.ts"
 import { ABORTED, COMMITTED, INITIAL, READ } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
@@ -75,9 +73,6 @@ const checkCommitted = ({ history, limits, patience, placed }: Task, level: Leve
   return undecided(level, `${repetition(history, placed)}: a read of it doesn't tell whose it was`)
 }
 
-/** The faults that no dirty read explains. */
-const UNEXPLAINED: ReadonlySet<FaultName> = new Set(["thin-air-read", "duplicate-elements", "incompatible-order"])
-
 /** For read uncommitted: reads may see any write, but lists show the order of the committed ones. */
 const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   const { history, limits, patience, placed } = task
@@ -86,8 +81,7 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   if (clean.verdict === "ok" || isUnchecked) return { ...clean, level }
   const { undecidedLevels } = clean
   const judgeDirty = (projection: Placement): TransactionsResult => {
-    const faults = faultsIn(projection).filter(({ name }) => UNEXPLAINED.has(name))
-    const result = judge(projection, faults.map((fault) => ({ ...fault, breaks: "read-uncommitted" })), level, limits)
+    const result = judge(projection, withDirtyReads(faultsIn(projection)), level, limits)
     return { ...result, strongest: result.verdict === "ok" ? level : clean.strongest, undecidedLevels }
   }
   const projections = new Projections(history, patience)
@@ -99,8 +93,6 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   if (duplicate !== undefined && !("repeated" in placed)) {
     return { ...clean, level, anomalies: [duplicate], placement: placed }
   }
-  // An element with several appends may be from a committed one, or from any of them.
-  const isRetried = ({ all, committed }: Writes): boolean => all > 1 && committed > 0
   const isAmbiguous = projections.hasElement(isRetried)
   const certain = judgeDirty(placeAgain(projections.committed((writes) => isAmbiguous && isRetried(writes)), patience))
   if (certain.verdict === "illegal") {

@@ -86,7 +86,7 @@ export type Finding =
 export type Claim = Dependency | Finding
 
 /** The transaction that comes first by this dependency, and the one that comes second. */
-const endsOf = (history: Transactions, claim: Dependency): readonly [number, number] => {
+export const endsOf = (history: Transactions, claim: Dependency): readonly [number, number] => {
   const owners = (first: number, second: number) => [history.ownerOf(first), history.ownerOf(second)] as const
   switch (claim.is) {
     case "ended":

@@ -1,4 +1,5 @@
 // An anomaly as plain data: its transactions, and a reason for each step. Every reason is checked against the history.
+import type { Unit } from "./census.ts"
 import { chooseCycle } from "./chooseCycle.ts"
 import type { Argument } from "./chooseCycle.ts"
 import type { Cycle } from "./check.ts"
@@ -10,6 +11,8 @@ import { Evidence } from "./Evidence.ts"
 import type { Fault } from "./readAnomalies.ts"
 import type { Level } from "./levels.ts"
 import { nameOf } from "./anomalyNames.ts"
+import { nameArgument } from "./nameArgument.ts"
+import type { NamedArgument } from "./nameArgument.ts"
 import { Narrator } from "./Narrator.ts"
 import type { Placement } from "./Placement.ts"
 import { ABORTED, COMMITTED, INITIAL, OPEN } from "./Transactions.ts"
@@ -23,6 +26,13 @@ export interface ExplainedAnomaly {
   readonly meaning: string
   /** The weakest level that it breaks. */
   readonly breaks: Level
+  /** In a report: how often this kind was found. The rest of the anomaly is one example. */
+  readonly count?: number
+  /**
+   * What `count` counts: wrong `reads`, `versions` that several transactions updated, or `groups` of mutually dependent
+   * transactions with such a cycle. `examples`: only the search for the verdict showed this kind.
+   */
+  readonly unit?: Unit | "examples"
   /** The transactions of the cycle, and then the other transactions that a reason mentions. */
   readonly transactions: ReadonlyArray<{
     readonly name: string
@@ -85,20 +95,11 @@ const UNCONFIRMED = "no reason for this was found in the history; please report 
 
 const PROJECTED = "the operations above omit values that are repeated, or that may be dirty reads"
 
-type Account = Pick<ExplainedAnomaly, "name" | "meaning" | "steps" | "alternative" | "reason" | "notes">
+const EVERY_ORDER = "a cycle in every order of the writes"
 
-/** Explains each anomaly. Cycles that come down to the same transactions are explained once. */
-export const explainAll = (
-  placement: Placement,
-  anomalies: ReadonlyArray<Fault | Cycle>,
-  history: Transactions
-): ReadonlyArray<ExplainedAnomaly> => {
-  const all = anomalies.map((anomaly) => explain(placement, anomaly, history))
-  const identities = all.map(({ name, transactions }) =>
-    `${name} ${transactions.map(({ call }) => call).sort().join()}`
-  )
-  return all.filter((_, n) => identities.indexOf(identities[n]!) === n)
-}
+const WIDER_NAME = "the name also covers the cycles that other orders of the writes have"
+
+type Account = Pick<ExplainedAnomaly, "name" | "meaning" | "steps" | "alternative" | "reason" | "notes">
 
 /** `placement` may be of a projection of `recorded`. The explanation quotes `recorded` if its claims are true there. */
 export const explain = (
@@ -106,7 +107,9 @@ export const explain = (
   anomaly: Fault | Cycle,
   recorded: Transactions = placement.history
 ): ExplainedAnomaly => {
-  const found = "steps" in anomaly ? chooseCycle(placement, anomaly) : findingOf(placement, anomaly)
+  const found = "steps" in anomaly 
+    ? nameArgument(placement, chooseCycle(placement, anomaly), anomaly.breaks)
+    : findingOf(placement, anomaly)
   const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
   const isRecorded = (claim: Claim | undefined) => claim === undefined || isTrue(recorded, restated(claim))
   const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim, found.commit]
@@ -141,24 +144,24 @@ export const explain = (
 
 const ofCycle = (
   placement: Placement,
-  argument: Argument,
+  argument: NamedArgument,
   narrator: Narrator,
   isRecorded: (claim: Claim) => boolean
 ): Account => {
-  const { alternative, claims, evidence, steps, sufficient = [] } = argument
-  const name = nameOf(placement, steps)
+  const { alternative, claims, evidence, isOpen, name, steps, sufficient = [] } = argument
   const remarks = evidence.remarks(steps, claims).filter(isRecorded)
   const isLostAppend = name.startsWith("G0") && remarks.some(({ is }) => is === "lost")
   const told = stepsOf(placement.history, argument, narrator)
   for (const t of sufficient) narrator.name(t)
   return {
     name,
-    meaning: isLostAppend ? "an acknowledged append is missing" : meaningOf(name),
+    meaning: isOpen ? EVERY_ORDER : isLostAppend ? "an acknowledged append is missing" : meaningOf(name),
     steps: told,
     ...(alternative === undefined ? {} : { alternative: stepsOf(placement.history, alternative, narrator) }),
     notes: [
       ...narrator.orders,
       ...remarks.map((remark) => narrator.tell(remark)),
+      ...(name === nameOf(placement, steps) ? [] : [WIDER_NAME]),
       ...(sufficient.length === 0 ? [] : [`these ${sufficient.length} transactions alone violate the level`])
     ]
   }

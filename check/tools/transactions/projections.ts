@@ -21,6 +21,9 @@ type Selection = (writes: Writes) => boolean
 /** A read does not identify the writer of such a value. */
 export const isRepeated: Selection = ({ aborted, all }) => all - aborted > 1
 
+/** An element with several appends may be from a committed one, or from any of them. */
+export const isRetried: Selection = ({ all, committed }) => all > 1 && committed > 0
+
 export class Projections {
   readonly #history: Transactions
   readonly #patience: Deadline

@@ -27,14 +27,29 @@ export interface Fault {
 
 /** The first anomaly of each kind, among the most severe ones. */
 export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
+  const found = new Map<FaultName, Fault>()
+  for (const fault of allFaultsIn(placement)) {
+    const known = found.get(fault.name)
+    if (known === undefined || (known.breaks !== fault.breaks && includes(known.breaks, fault.breaks)))
+      found.set(fault.name, fault)
+  }
+  return faultNames.flatMap((name) => found.get(name) ?? [])
+}
+
+/** The faults that no dirty read explains. */
+export const UNEXPLAINED: ReadonlySet<FaultName> = new Set(["thin-air-read", "duplicate-elements", "incompatible-order"])
+
+/** The faults that break read uncommitted, given those of a history without dirty reads. */
+export const withDirtyReads = (faults: ReadonlyArray<Fault>): ReadonlyArray<Fault> =>
+  faults.filter(({ name }) => UNEXPLAINED.has(name)).map((fault) => ({ ...fault, breaks: "read-uncommitted" }))
+
+/** The anomalies of all reads. */
+export const allFaultsIn = (placement: Placement): ReadonlyArray<Fault> => {
   const { chains, committed, history, isPassing, owners, patience, previous, versions, writers } = placement
   const { kinds, outcomes, values } = history
-  const found = new Map<FaultName, Fault>()
-  const fault = (name: FaultName, breaks: Level, read: number, other: number) => {
-    const known = found.get(name)
-    if (known === undefined || (known.breaks !== breaks && includes(known.breaks, breaks)))
-      found.set(name, { name, breaks, read, other })
-  }
+  const found: Array<Fault> = []
+  const fault = (name: FaultName, breaks: Level, read: number, other: number) =>
+    found.push({ name, breaks, read, other })
   const roots = wrongVersions(placement)
   /** For each operation: has its transaction written the object, up to here? */
   const hasWritten = new Uint8Array(owners.length)
@@ -78,7 +93,7 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
         fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "snapshot-isolation", i, before)
     }
   }
-  return faultNames.flatMap((name) => found.get(name) ?? [])
+  return found
 }
 
 /** Of each version that can't be, or goes back to one, the one that can't be; NONE for the others. */

@@ -2,10 +2,10 @@
 import type { Verdict } from "../linearizability/history/Result.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { checkTransactions } from "./check.ts"
-import { explainAll } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
+import { listAnomalies } from "./listAnomalies.ts"
 import { timestampNote } from "./timestamps.ts"
 import { transactionsOf } from "./Transaction.ts"
 import type { Transaction } from "./Transaction.ts"
@@ -19,8 +19,10 @@ export interface TransactionsVerdict {
   readonly strongest: Level | undefined
   /** Main levels above `strongest` that may hold too: they were not decided. */
   readonly undecidedLevels: ReadonlyArray<Level>
-  /** What shows that the level is broken; the worst circle first. */
+  /** Each kind found that the level forbids, with its count and one example. Those that decided it come first. */
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
+  /** The reasons why kinds may be missing from `anomalies`, or counts too low. */
+  readonly incomplete?: ReadonlyArray<string>
   /** Why the verdict is `unknown`. */
   readonly reason?: string
   /** Set if the history has timestamps that contradict its reads or writes. The verdict does not rest on them. */
@@ -42,7 +44,7 @@ export const verifyTransactions = (
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
   if (placement === undefined) return { ...result, anomalies: [] }
-  const anomalies = explainAll(placement, result.anomalies, history)
+  const list = listAnomalies({ ...result, placement }, history, memory)
   const timestampMismatch = includes(result.level, "snapshot-isolation") ? timestampNote(placement) : undefined
-  return { ...result, anomalies, ...(timestampMismatch === undefined ? {} : { timestampMismatch }) }
+  return { ...result, ...list, ...(timestampMismatch === undefined ? {} : { timestampMismatch }) }
 }

@@ -8,14 +8,15 @@
  */
 import { parseArgs } from "node:util"
 import { checkTransactions } from "../../../tools/transactions/check.ts"
-import { explain } from "../../../tools/transactions/explain.ts"
 import { includes, levels, mainLevels } from "../../../tools/transactions/levels.ts"
 import type { Level } from "../../../tools/transactions/levels.ts"
+import { listAnomalies } from "../../../tools/transactions/listAnomalies.ts"
 import { transactionsOf } from "../../../tools/transactions/Transaction.ts"
 import type { Transaction } from "../../../tools/transactions/Transaction.ts"
 import type { Workload } from "../../../tools/transactions/Transactions.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { holds } from "./bruteForce.ts"
+import { levelAgainst } from "./names.ts"
 import { randomTransactions } from "./randomTransactions.ts"
 import type { Variant } from "./randomTransactions.ts"
 
@@ -61,8 +62,11 @@ const objection = (
   const history = transactionsOf(transactions, init)
   const kept = new Set(levels.filter((level) => holds(level, transactions, init)))
   for (const level of levels) {
-    const { anomalies, placement, reason = "", strongest, undecidedLevels, verdict } = check(history, level)
-    for (const anomaly of anomalies) explain(placement!, anomaly)
+    const result = check(history, level)
+    const { reason = "", strongest, verdict } = result
+    const { anomalies, undecidedLevels } = listAnomalies(result, history)
+    const misnamed = anomalies.find(({ name }) => kept.has(levelAgainst(name)))?.name
+    if (misnamed !== undefined) return `${level}: ${misnamed} is named, and ${levelAgainst(misnamed)} holds`
     if (counts !== undefined) counts[verdict]++
     if (verdict === "unknown") {
       const isExcused = /nothing to check$|dirty read/.test(reason) || (repeats && reason.endsWith("whose it was"))

@@ -1,0 +1,51 @@
+// The anomalies of a report: each kind once, with its count and one example.
+import { levelAgainst } from "./anomalyNames.ts"
+import { censusOf } from "./census.ts"
+import { explain } from "./explain.ts"
+import type { ExplainedAnomaly } from "./explain.ts"
+import type { TransactionsResult } from "./judge.ts"
+import { includes } from "./levels.ts"
+import type { Level } from "./levels.ts"
+import type { Transactions } from "./Transactions.ts"
+
+export interface AnomalyList {
+  readonly anomalies: ReadonlyArray<ExplainedAnomaly>
+  /** The result's undecided levels, without those that an anomaly refutes. */
+  readonly undecidedLevels: ReadonlyArray<Level>
+  readonly incomplete?: ReadonlyArray<string>
+}
+
+/** The anomalies that decided the verdict come first. `history` is the recorded one, and no projection. */
+export const listAnomalies = (
+  result: TransactionsResult,
+  history: Transactions,
+  memory: number = Infinity
+): AnomalyList => {
+  const { placement, reason, undecidedLevels, verdict } = result
+  if (placement === undefined || verdict !== "illegal") return { anomalies: [], undecidedLevels }
+  const { gaps, tallies } = censusOf(placement, result, memory)
+  const all = result.anomalies.map((anomaly) => explain(placement, anomaly, history))
+  for (const [name, tally] of tallies) {
+    const isShown = all.some((known) => known.name === name && !isOpen(known))
+    if (!isShown) all.push(explain(tally.placement, tally.example, history))
+  }
+  // An open argument shows only that a level is violated, which a definite anomaly may show already.
+  const definite = all.filter((anomaly) => !isOpen(anomaly))
+  const isImplied = (open: ExplainedAnomaly): boolean =>
+    [...definite, ...all.slice(0, all.indexOf(open))].some((other) => includes(open.breaks, refuted(other)))
+  const kinds = Map.groupBy(all.filter((anomaly) => !isOpen(anomaly) || !isImplied(anomaly)), ({ name }) => name)
+  const anomalies = [...kinds].map(([name, [example]]): ExplainedAnomaly => {
+    const { count, unit } = tallies.get(name) ?? { count: 1, unit: "examples" as const }
+    return { ...example!, count, unit }
+  })
+  const incomplete = reason === undefined ? gaps : [...gaps, "values that identify no committed write were left out"]
+  return {
+    anomalies,
+    undecidedLevels: undecidedLevels.filter((level) => !anomalies.some((found) => includes(level, refuted(found)))),
+    ...(incomplete.length === 0 ? {} : { incomplete })
+  }
+}
+
+const isOpen = ({ alternative, isOneOfMany }: ExplainedAnomaly): boolean => isOneOfMany && alternative === undefined
+
+const refuted = ({ breaks, name, steps }: ExplainedAnomaly): Level => (steps.length === 0 ? breaks : levelAgainst(name))
