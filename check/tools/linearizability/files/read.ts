@@ -1,7 +1,7 @@
 // From the bytes of a history file, as they come, to histories that fit their models.
 import { isUtf8 } from "node:buffer"
 import { adapt } from "./adaptToModel.ts"
-import { EdnForms } from "./formats/edn.ts"
+import { EdnEventForms } from "./formats/EdnEventForms.ts"
 import { endOfLine, LINE_FEED } from "./formats/Format.ts"
 import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, TransactionSink } from "./formats/Format.ts"
 import { Events } from "./formats/events.ts"
@@ -12,7 +12,6 @@ import { JsonForms } from "./formats/json.ts"
 import { JsonlReader } from "./formats/jsonl.ts"
 import { JsonOperations } from "./formats/jsonOperations.ts"
 import { PorcupineOperations } from "./formats/porcupineOperations.ts"
-import { eventInMap } from "./formats/usual.ts"
 import { HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import { misfit } from "../history/Model.ts"
@@ -39,8 +38,10 @@ const knossos = {
   model: (history: History) => (!history.opNames.includes("acquire") ? undefined : answersNumbers(history, "acquire") ? "fenced-lock" : "mutex")
 } satisfies Partial<FormatKind>
 
-const edn: FormatKind["reader"] = (reading, meaning) =>
-  new MapsReader(new EdnForms(reading.file), new Events(reading, meaning), ednEvent, eventInMap)
+const edn: FormatKind["reader"] = (reading, meaning) => {
+  const forms = new EdnEventForms(reading.file)
+  return new MapsReader(forms, new Events(reading, meaning), ednEvent, () => forms.event())
+}
 
 /** Does each operation have a line? */
 const hasOwnLines = (beginning: string): boolean => !/^\s*(?:\[|\{\s*\n)/.test(beginning)

@@ -55,12 +55,6 @@ export abstract class Forms {
     return lineEnd === this.end ? undefined : this.text(this.at, lineEnd)
   }
 
-  /** Goes to the next line. */
-  passLine() {
-    this.at = endOfLine(this.bytes, this.at, this.end) + 1
-    this.line++
-  }
-
   /**
    * Reads a block: calls `read` as long as it returns true and what it reads is whole. Returns the position behind the
    * last of it; the next block begins there. In the last block everything must be whole.

@@ -28,6 +28,8 @@ const DELIMITER = 2
 for (const space of " \t\n\r\f,") kinds[byte(space)] = SPACE
 for (const delimiter of '()[]{}";') kinds[byte(delimiter)] = DELIMITER
 
+export const isWordByte = (next: number): boolean => kinds[next] === WORD
+
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f", "\\": "\\", '"': '"' }
 const characters: Readonly<Record<string, string>> = { newline: "\n", space: " ", tab: "\t", return: "\r" }
 

@@ -26,8 +26,14 @@ const withOthers = (event: Event, map: Fields, known: ReadonlySet<string>): Even
     else if (commitTs === undefined && COMMIT.test(name)) commitTs = map[name]
     else ignored.push(name)
   }
-  return ignored.length === 0 && (startTs ?? commitTs) === undefined ? event : { ...event, startTs, commitTs, ignored }
+  if (ignored.length === 0 && (startTs ?? commitTs) === undefined) return event
+  // A spread takes several times as long.
+  const { error, f, final, index, key, process, time, type, value } = event
+  return { process, type, f, key, value, index, time, error, final, startTs, commitTs, ignored }
 }
+
+/** Adds the fields of an event in EDN that are not among the usual ones. */
+export const withOtherEdnFields = (event: Event, others: Fields): Event => withOthers(event, others, ednNames)
 
 /** An event in EDN, also as a record: `#jepsen.history.Op{…}`. */
 export const ednEvent = (form: Json): Event | undefined => {

@@ -18,16 +18,15 @@ export class MapsReader<Item> implements FormatReader {
   #close: number | undefined
   /** The error if the sequence isn't closed. */
   #isOpen: Error | undefined
-  readonly #usualOf: ((line: string) => Item | undefined) | undefined
+  readonly #fastItem: (() => Item | undefined) | undefined
   #isFirst = true
-  #isUsual = true
 
-  /** `usualOf` reads the usual line at once. */
-  constructor(forms: Forms, sink: Sink<Item>, itemOf: (form: Json) => Item | undefined, usualOf?: (line: string) => Item | undefined) {
+  /** `fastItem` reads the next item of `forms` without making a form of it, where it can. */
+  constructor(forms: Forms, sink: Sink<Item>, itemOf: (form: Json) => Item | undefined, fastItem?: () => Item | undefined) {
     this.#forms = forms
     this.#sink = sink
     this.#itemOf = itemOf
-    this.#usualOf = usualOf
+    this.#fastItem = fastItem
   }
 
   get line(): number {
@@ -39,7 +38,6 @@ export class MapsReader<Item> implements FormatReader {
   }
 
   read(bytes: Uint8Array, end: number, isLast: boolean): number {
-    this.#isUsual = this.#usualOf !== undefined
     return this.#forms.block(bytes, end, isLast, () => this.#next())
   }
 
@@ -66,19 +64,9 @@ export class MapsReader<Item> implements FormatReader {
     const forms = this.#forms
     if (this.#sink.quick !== undefined && forms.passBy(this.#sink.quick)) return
     const { at, line } = forms
-    const item = this.#usualItem() ?? this.#itemOf(forms.form())
+    const item = this.#fastItem?.() ?? this.#itemOf(forms.form())
     const wrong = item === undefined ? "not an event: expected a map of process, type, f and value" : this.#sink.add(item, line)
     if (wrong !== undefined) throw forms.error(wrong, at)
-  }
-
-  /** Most files have events on lines that are all alike. Where one is not, no more are expected in the block. */
-  #usualItem(): Item | undefined {
-    if (!this.#isUsual) return undefined
-    const line = this.#forms.restOfLine()
-    const item = line === undefined ? undefined : this.#usualOf!(line)
-    this.#isUsual = item !== undefined
-    if (item !== undefined) this.#forms.passLine()
-    return item
   }
 
   end() {

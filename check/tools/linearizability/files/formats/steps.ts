@@ -25,6 +25,10 @@ export const isTransaction = ({ f, value }: Event): boolean => {
   if (f === ":txn" || f === "txn") return true
   if (!Array.isArray(value)) return false
   const behindKey = value.length === 2 && Array.isArray(value[1]) ? value[1][0] as Json : undefined
-  const step = [value[0] as Json, behindKey, f === ":cas" || f === "cas" ? undefined : value].find(isStep)
-  return Array.isArray(step) && (takeLongNames.has(f) || !/read|write/.test(step[0] as string))
+  const isCas = f === ":cas" || f === "cas"
+  const step = asStep(value[0] as Json) ?? asStep(behindKey) ?? (isCas ? undefined : asStep(value))
+  return step !== undefined && (takeLongNames.has(f) || !/read|write/.test(step[0] as string))
 }
+
+const asStep = (value: Json | undefined): ReadonlyArray<Json> | undefined =>
+  isStep(value) ? value as ReadonlyArray<Json> : undefined

@@ -3,6 +3,7 @@
 import { APPLIED, FAILED, History, HistoryError } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { KeyPlace } from "./Format.ts"
+import { NO_PAIR, Pairs } from "./Pairs.ts"
 
 /** How an operation is written: whether its invocation has a value, and what its `:ok` answers. */
 export interface Manner {
@@ -58,9 +59,10 @@ export interface Told {
 /** Interprets the values. The outputs of `history` are the raw values of its `:ok` events. */
 export const meant = (history: History, { file, keys, model }: Told): Meant => {
   const notes: Array<string> = []
-  const place = keys ?? keyPlaceOf(history, file)
+  const pairs = new Pairs(history.texts)
+  const place = keys ?? keyPlaceOf(history, pairs, file)
   const keyForms = new Map<string, Json>()
-  const keyed = place === "in-values" ? split(history, file, model, notes, keyForms) : history
+  const keyed = place === "in-values" ? split(history, pairs, file, model, notes, keyForms) : history
   const isVersioned = areVersioned(keyed)
   if (isVersioned) dropVersions(keyed, model !== "register" && model !== "cas")
   return {
@@ -74,27 +76,6 @@ export const meant = (history: History, { file, keys, model }: Told): Meant => {
 
 type List = ReadonlyArray<Json>
 const isList = (value: Json, length: number): value is List => Array.isArray(value) && value.length === length
-const isNothing = (value: Json): boolean => value === null || (isList(value, 2) && value.every((part) => part === null))
-
-/** `[key value]`, and for a compare-and-set also `[key from to]`. */
-const partsOf = (op: string, value: Json): { readonly key: Json; readonly value: Json } | undefined => {
-  if (isList(value, 2)) return { key: value[0]!, value: value[1]! }
-  return op === "cas" && isList(value, 3) ? { key: value[0]!, value: value.slice(1) } : undefined
-}
-
-/** Calls `see` once for each operation's name and value. */
-const eachInvocation = (
-  { length, opNames, ops, texts, values }: History,
-  see: (op: string, value: Json, row: number) => void
-) => {
-  const seen = opNames.map(() => new Set<number>())
-  for (let row = 0; row < length; row++) {
-    const [op, id] = [ops[row]!, values[row]!]
-    if (seen[op]!.has(id)) continue
-    seen[op]!.add(id)
-    see(opNames[op]!, texts.json(id), row)
-  }
-}
 
 /**
  * jepsen.independent makes a map of registers (say) out of tests of one by writing `[key value]` wherever a value was. Values
@@ -103,24 +84,25 @@ const eachInvocation = (
  *
  * Where invocations have their answers already, as Knossos completes them, a read of `[1 5]` tells nothing.
  */
-const keyPlaceOf = (history: History, file: string): KeyPlace => {
+const keyPlaceOf = (history: History, pairs: Pairs, file: string): KeyPlace => {
+  const { length, opNames, ops, texts, values } = history
+  const haveValues = opNames.map((op) => mannerOf(op).hasValue)
   let isCertain = false
   let hasNames = false
   let without: number | undefined
   let completed: number | undefined
-  eachInvocation(history, (op, value, row) => {
-    const parts = partsOf(op, value)
-    const isPair = op === "cas" && value !== null && parts !== undefined && !Array.isArray(parts.value)
-    if (parts === undefined || isPair) {
+  for (let row = 0; row < length; row++) {
+    const op = opNames[ops[row]!]!
+    const key = pairs.key(op, values[row]!)
+    const value = pairs.value(values[row]!)
+    if (key === NO_PAIR || (op === "cas" && !texts.isList(value))) {
       without ??= row
-      return
+      continue
     }
-    if (!mannerOf(op).hasValue) completed ??= row
-    hasNames ||= parts.key !== null
-    isCertain ||= mannerOf(op).hasValue
-      ? op === "cas" && (isList(value, 3) || Array.isArray(parts.value))
-      : isNothing(parts.value)
-  })
+    if (!haveValues[ops[row]!]) completed ??= row
+    hasNames ||= key !== 0
+    isCertain ||= haveValues[ops[row]!] ? op === "cas" : value === 0 || texts.text(value) === "[null,null]"
+  }
   if (!isCertain && hasNames && without === undefined && completed !== undefined) {
     const value = history.texts.text(history.values[completed]!)
     const reason = `${value} may be a key with its value, or all a value: say --keys in-values or --keys none`
@@ -137,6 +119,7 @@ const keyPlaceOf = (history: History, file: string): KeyPlace => {
 /** Takes values `[key value]` apart. */
 const split = (
   history: History,
+  pairs: Pairs,
   file: string,
   model: string | undefined,
   notes: Array<string>,
@@ -151,34 +134,36 @@ const split = (
     numbers.set(name, keyNames.length)
     return keyNames.push(name) - 1
   }
-  const known = opNames.map(() => new Map<number, { readonly key: number; readonly value: number } | undefined>())
-  const parts = (op: number, id: number) => {
-    const those = known[op]!
-    if (!those.has(id)) {
-      const found = partsOf(opNames[op]!, texts.json(id))
-      if (found !== undefined && typeof found.key !== "string") keyForms.set(nameOf(found.key), found.key)
-      those.set(id, found && { key: numberOf(nameOf(found.key)), value: texts.of(found.value) })
+  /** The numbers of the keys, by those of their texts. */
+  const known = new Map<number, number>()
+  const keyOf = (id: number): number => {
+    let key = known.get(id)
+    if (key === undefined) {
+      const form = texts.json(id)
+      if (typeof form !== "string") keyForms.set(nameOf(form), form)
+      known.set(id, key = numberOf(nameOf(form)))
     }
-    return those.get(id)
+    return key
   }
   const keys = new Int32Array(length)
   const given = new Int32Array(length)
   for (let i = 0; i < length; i++) {
-    const found = parts(ops[i]!, values[i]!)
-    if (found === undefined)
+    const key = pairs.key(opNames[ops[i]!]!, values[i]!)
+    if (key === NO_PAIR)
       throw new HistoryError({ file, line: lines[i]!, reason: `${opNames[ops[i]!]!} has no key: expected [key value]` })
-    keys[i] = found.key
-    given[i] = found.value
+    keys[i] = keyOf(key)
+    given[i] = pairs.value(values[i]!)
   }
   const keyed = new History({ ...history, keys, keyNames, values: given })
   const areSets = model !== "counter" && haveSets(keyed)
   if (areSets) notes.push("answers such as [0,1] are taken for sets of two; --model counter takes them for [key value]")
   for (let i = 0; i < length; i++) {
     // An answer that is no pair stands for itself.
-    const found = outputs[i] === 0 || (areSets && opNames[ops[i]!] === "read") ? undefined : parts(ops[i]!, outputs[i]!)
-    if (found === undefined) continue
-    if (found.key === keys[i]) outputs[i] = found.value
-    else if (mannerOf(opNames[ops[i]!]!).answers === "its value") {
+    const op = opNames[ops[i]!]!
+    const key = areSets && op === "read" ? NO_PAIR : pairs.key(op, outputs[i]!)
+    if (key === NO_PAIR) continue
+    if (keyOf(key) === keys[i]) outputs[i] = pairs.value(outputs[i]!)
+    else if (mannerOf(op).answers === "its value") {
       throw new HistoryError({
         file,
         line: lines[i]!,
@@ -208,18 +193,18 @@ const haveSets = ({ keys, length, opNames, ops, outputs, returns, texts, values 
 }
 
 /** Registers of etcd come with versions: whoever changes them gives `[nil value]`, since only the answer knows the version. */
-const areVersioned = (history: History): boolean => {
+const areVersioned = ({ length, opNames, ops, texts, values }: History): boolean => {
+  if (!opNames.every((op) => ["read", "write", "cas"].includes(op))) return false
   let isThere = false
-  let isEach = history.opNames.every((op) => ["read", "write", "cas"].includes(op))
-  if (isEach) {
-    eachInvocation(history, (op, value) => {
-      if (op === "read" && value === null) return
-      isThere = true
-      // A compare-and-set from nil looks alike.
-      isEach &&= isList(value, 2) && value[0] === null && (op !== "cas" || isList(value[1]!, 2))
-    })
+  for (let row = 0; row < length; row++) {
+    const op = opNames[ops[row]!]
+    const value = texts.json(values[row]!)
+    if (op === "read" && value === null) continue
+    // A compare-and-set from nil looks alike.
+    if (!isList(value, 2) || value[0] !== null || (op === "cas" && !isList(value[1]!, 2))) return false
+    isThere = true
   }
-  return isEach && isThere
+  return isThere
 }
 
 /** What is given has no version; a read answers `[version value]`, or the value where the model has no versions; a change, its version. */
