@@ -3,6 +3,7 @@
 import { COLON, isDigit, QUOTE, SPACE, startsWith } from "../linearizability/files/formats/Format.ts"
 import type { Event } from "../linearizability/files/formats/events.ts"
 import { Column } from "./Column.ts"
+import { OtherFields } from "./OtherFields.ts"
 import { READ, WRITE } from "./Transactions.ts"
 import type { Workload } from "./Transactions.ts"
 
@@ -47,6 +48,7 @@ export class FastEventParser implements Event {
   type: (typeof types)[number]["name"] | undefined
   index: number | undefined
   time: number | undefined
+  ignored: ReadonlyArray<string> | undefined
   workload: Workload | undefined
   /** Of each operation, READ or WRITE, the object's name, and what was written or read; of a list that was read, where its elements end. */
   readonly kinds = new Column()
@@ -54,6 +56,7 @@ export class FastEventParser implements Event {
   readonly values = new Column()
   readonly ends = new Column()
   readonly elements = new Column()
+  readonly #others = new OtherFields()
   #bytes: Uint8Array = new Uint8Array()
   #at = 0
   /** What begins names: keywords in EDN, strings in JSON. */
@@ -72,6 +75,7 @@ export class FastEventParser implements Event {
       this.index =
       this.time =
         undefined
+    this.#others.clear()
     this.kinds.truncate(0)
     this.keys.truncate(0)
     this.values.truncate(0)
@@ -79,12 +83,15 @@ export class FastEventParser implements Event {
     this.elements.truncate(0)
     let hasValue = false
     while (this.#next() !== CLOSE_BRACE) {
-      if (this.#passes(names.process)) this.process = this.#integer()
-      else if (this.#passes(names.type)) {
+      if (this.#passes(names.process)) {
+        this.process = this.#integer()
+        if (this.process === OTHERWISE) return false
+      } else if (this.#passes(names.type)) {
         this.#next()
         this.type = types.find(({ text }) => this.#passes(text))?.name
+        if (this.type === undefined) return false
       } else if (this.#passes(names.value)) {
-        if (!this.#operations()) return false
+        if (hasValue || !this.#operations()) return false
         hasValue = true
       } else if (this.#passes(names.f)) {
         this.#next()
@@ -92,10 +99,19 @@ export class FastEventParser implements Event {
       } else if (this.#passes(names.index)) {
         this.index = this.#integer()
         if (this.index === OTHERWISE) return false
-      } else if (!this.#passes(names.time) || !this.#passesTime()) return false
+      } else if (this.#passes(names.time)) {
+        if (!this.#passesTime()) return false
+      } else if (!this.#passesOther()) return false
     }
+    this.ignored = this.#others.ignored
     this.end = this.#at + 1
     return hasValue && this.process !== OTHERWISE && this.type !== undefined && this.kinds.length > 0
+  }
+
+  #passesOther(): boolean {
+    const end = this.#sign === COLON ? this.#others.pass(this.#bytes, this.#at) : undefined
+    if (end !== undefined) this.#at = end
+    return end !== undefined
   }
 
   #operations(): boolean {

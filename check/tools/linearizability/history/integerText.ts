@@ -12,7 +12,10 @@ const [OPEN_BRACKET, CLOSE_BRACKET, COMMA, ZERO] = [0x5b, 0x5d, 0x2c, 0x30]
 /** Returns where the text ends. The integers must be at least 0 and below 2^31. */
 export const writeIntegerText = (value: Json, bytes: Uint8Array, start: number): number => {
   if (start + ROOM > bytes.length) return NOT_WRITTEN
-  if (typeof value === "number") return (value | 0) === value && value >= 0 ? digits(value | 0, bytes, start) : NOT_WRITTEN
+  if (typeof value === "number")
+    return (value | 0) === value && value >= 0
+      ? digits(value | 0, bytes, start)
+      : NOT_WRITTEN
   if (value === null) {
     for (let i = 0; i < NULL.length; i++) bytes[start + i] = NULL[i]!
     return start + NULL.length

@@ -151,7 +151,9 @@ export class EdnForms extends Forms {
     const length = this.bytes[this.at + 1] === byte("u") ? 6 : 2
     if (this.at + length > this.end) throw this.incomplete(opened)
     const escape = this.text(this.at + 1, this.at + length)
-    const character = /^u[\da-fA-F]{4}$/.test(escape) ? String.fromCharCode(parseInt(escape.slice(1), 16)) : escapes[escape]
+    const character = /^u[\da-fA-F]{4}$/.test(escape)
+      ? String.fromCharCode(parseInt(escape.slice(1), 16))
+      : escapes[escape]
     if (character === undefined) throw this.error(`\\${escape} is no escape`)
     this.at += length - 1
     return character
@@ -207,7 +209,7 @@ const meaning = (word: string): Json => {
   if (word === "nil") return null
   if (word === "true" || word === "false") return word === "true"
   if (/^[+-]?\d/.test(word)) {
-    if (/^[+-]?\d+N?$/.test(word)) return exactInteger(word.replace("N", ""))
+    if (/^[+-]?\d+[NM]?$/.test(word)) return exactInteger(word.replace(/[NM]/, ""))
     return /^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(word) ? Number.parseFloat(word) : word
   }
   if (!word.startsWith("\\")) return word

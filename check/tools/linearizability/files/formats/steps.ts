@@ -20,9 +20,15 @@ export const isStep = (value: Json | undefined): boolean =>
 /** Under other names than these, `[:write 1 2]` may be an element of a queue, or a command of an own model. */
 const takeLongNames = new Set<Json | undefined>([undefined, null, "read", ":read", "write", ":write"])
 
+/** The steps of the kafka workload, whose transactions are plain operations of that model. */
+const logSteps = new Set<Json>(["send", ":send", "poll", ":poll"])
+
+const hasLogSteps = (value: Json | undefined): boolean =>
+  Array.isArray(value) && Array.isArray(value[0]) && logSteps.has(value[0][0] as Json)
+
 /** `:f :txn`; or a list of steps, also behind a key; or one step, which in a compare-and-set is `[key from to]`. */
 export const isTransaction = ({ f, value }: Event): boolean => {
-  if (f === ":txn" || f === "txn") return true
+  if (f === ":txn" || f === "txn") return !hasLogSteps(value)
   if (!Array.isArray(value)) return false
   const behindKey = value.length === 2 && Array.isArray(value[1]) ? value[1][0] as Json : undefined
   const isCas = f === ":cas" || f === "cas"
