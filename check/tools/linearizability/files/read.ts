@@ -3,16 +3,7 @@ import { isUtf8 } from "node:buffer"
 import { adapt } from "./adaptToModel.ts"
 import { EdnEventForms } from "./formats/EdnEventForms.ts"
 import { endOfLine, LINE_FEED } from "./formats/Format.ts"
-import type {
-  FailMeans,
-  FormatReader,
-  KeyPlace,
-  Meaning,
-  NilMeans,
-  Read,
-  Reading,
-  TransactionSink
-} from "./formats/Format.ts"
+import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, TransactionSink } from "./formats/Format.ts"
 import { Events } from "./formats/events.ts"
 import { ednEvent, jsonEvent } from "./formats/fields.ts"
 import { MapsReader } from "./formats/jepsen.ts"
@@ -44,9 +35,7 @@ interface FormatKind {
 const knossos = {
   fail: "no-effect",
   nil: "anything",
-  model: (
-    history: History
-  ) => (!history.opNames.includes("acquire") ? undefined : answersNumbers(history, "acquire") ? "fenced-lock" : "mutex")
+  model: (history: History) => (!history.opNames.includes("acquire") ? undefined : answersNumbers(history, "acquire") ? "fenced-lock" : "mutex")
 } satisfies Partial<FormatKind>
 
 const edn: FormatKind["reader"] = (reading, meaning) => {
@@ -59,42 +48,22 @@ const hasOwnLines = (beginning: string): boolean => !/^\s*(?:\[|\{\s*\n)/.test(b
 
 const formats = {
   // Its operations say themselves what they mean.
-  jsonl: {
-    reader: (
-      reading,
-      _,
-      beginning
-    ) => (hasOwnLines(beginning) ? new JsonlReader(reading) : new JsonOperations(reading)),
-    fail: "no-effect",
-    nil: "absent"
-  },
+  jsonl: { reader: (reading, _, beginning) => (hasOwnLines(beginning) ? new JsonlReader(reading) : new JsonOperations(reading)), fail: "no-effect", nil: "absent" },
   "jepsen-edn": { reader: edn, ...knossos },
-  "jepsen-json": {
-    reader: (reading, meaning) => new MapsReader(new JsonForms(reading.file), new Events(reading, meaning), jsonEvent),
-    ...knossos
-  },
+  "jepsen-json": { reader: (reading, meaning) => new MapsReader(new JsonForms(reading.file), new Events(reading, meaning), jsonEvent), ...knossos },
   "jepsen-log": {
     reader: (reading, meaning) => new JepsenLogReader(reading, meaning),
     // As Porcupine takes its logs of etcd.
     fail: "answered-no",
     nil: "absent",
-    model: (
-      history
-    ) => (history.opNames.every((op) => ["read", "write", "cas"].includes(op)) ? "cas" : knossos.model(history))
+    model: (history) => (history.opNames.every((op) => ["read", "write", "cas"].includes(op)) ? "cas" : knossos.model(history))
   },
   porcupine: { reader: edn, fail: "no-effect", nil: "absent", model: () => "kv-empty" },
   "porcupine-json": {
-    reader: (reading, meaning) =>
-      new MapsReader(new JsonForms(reading.file), new PorcupineOperations(reading, meaning), (form) => form),
+    reader: (reading, meaning) => new MapsReader(new JsonForms(reading.file), new PorcupineOperations(reading, meaning), (form) => form),
     fail: "no-effect",
     nil: "absent",
-    model: (
-      history
-    ) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op))
-      ? undefined
-      : hasAnswer(history, "get", null)
-      ? "kv"
-      : "kv-empty")
+    model: (history) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op)) ? undefined : hasAnswer(history, "get", null) ? "kv" : "kv-empty")
   }
 } satisfies Record<string, FormatKind>
 
@@ -145,10 +114,7 @@ export const formatOf = (beginning: string): Format | undefined => {
   const text = beginning.replace(/^(?:\s+|;.*(?:\n|$))+/, "")
   if (/^\[?\s*\{\s*"/.test(text)) {
     const [first] = text.split("}", 2) as [string]
-    if (
-      /"input"\s*:/i.test(text) && /"call"\s*:/i.test(text)
-      && !/"op"\s*:[^]*"client"\s*:|"client"\s*:[^]*"op"\s*:/.test(first)
-    ) return "porcupine-json"
+    if (/"input"\s*:/i.test(text) && /"call"\s*:/i.test(text) && !/"op"\s*:[^]*"client"\s*:|"client"\s*:[^]*"op"\s*:/.test(first)) return "porcupine-json"
     if (text.startsWith("[") && /"client"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
     if (text.startsWith("[") || (/"process"\s*:/.test(first) && !/"client"\s*:/.test(first))) return "jepsen-json"
   }
@@ -157,9 +123,7 @@ export const formatOf = (beginning: string): Format | undefined => {
   if (text === "" || /^\{\s*(?:["}]|$)/.test(text)) return "jsonl"
   if (/^\{[^{}]*:key\s/.test(text) && /^\{[^{}]*:f\s+:(?:get|put|append)\b/.test(text)) return "porcupine"
   if (/^(?:[[(]\s*(?:;.*\n\s*)*)?(?:#[\w.]+\s*)?\{\s*:|^\[\s*\]|^\(\s*\)/.test(text)) return "jepsen-edn"
-  return /^.*\bjepsen\.|^(?:INFO|WARN|ERROR)\b|^(?:\d+[.:]?\s+)?(?:\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)\s/.test(text)
-    ? "jepsen-log"
-    : undefined
+  return /^.*\bjepsen\.|^(?:INFO|WARN|ERROR)\b|^(?:\d+[.:]?\s+)?(?:\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)\s/.test(text) ? "jepsen-log" : undefined
 }
 
 /** Do names of columns come first, as where a spreadsheet has saved it? */
@@ -253,13 +217,7 @@ class Blocks {
       return reader.read(this.#bytes, this.#length, isLast)
     } catch (error) {
       const isTooLarge = error instanceof RangeError || (error as NodeJS.ErrnoException).code === "ERR_STRING_TOO_LONG"
-      throw isTooLarge
-        ? new HistoryError({
-          file: this.#options.file,
-          line: reader.line,
-          reason: `too large: ${(error as Error).message}`
-        })
-        : error
+      throw isTooLarge ? new HistoryError({ file: this.#options.file, line: reader.line, reason: `too large: ${(error as Error).message}` }) : error
     }
   }
 
@@ -276,11 +234,7 @@ class Blocks {
     const format = told ?? formatOf(beginning)
     if (format === undefined) {
       const table = isTable(beginning) ? "; of a table, each row must become a line of JSON" : ""
-      throw new HistoryError({
-        file,
-        line: 1,
-        reason: `not a history in any known format (${formatNames.join(", ")})${table}`
-      })
+      throw new HistoryError({ file, line: 1, reason: `not a history in any known format (${formatNames.join(", ")})${table}` })
     }
     const kind: FormatKind = formats[format]
     const meaning: Meaning = {
@@ -299,8 +253,7 @@ class Blocks {
       const hasLists = opNames.includes("append") && opNames.includes("read") && read.id === undefined
       const unused = unusedOptions(read, format, this.#options)
       const noted = unused.length === 0 ? read : { ...read, notes: [...read.notes ?? [], ...unused] }
-      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists)))
-        sinkOf().finish(noted)
+      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) sinkOf().finish(noted)
       else this.#found.push(fitted(noted, format, this.#options))
     }
     return kind.reader({ file, emit, transactions: sinkOf }, meaning, beginning)
@@ -330,11 +283,7 @@ const startOfLastCharacter = (bytes: Uint8Array, end: number): number => {
   return at
 }
 
-const fitted = (
-  { history, model: named, usual, ...rest }: Read,
-  format: Format,
-  { file, init, model: wanted }: ReadOptions
-): Checkable => {
+const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format, { file, init, model: wanted }: ReadOptions): Checkable => {
   const kind: FormatKind = formats[format]
   const name = typeof wanted === "object" ? undefined : wanted ?? named ?? kind.model?.(history)
   const found = typeof wanted === "object" ? wanted : workloadFor(history, name) ?? modelFor(history, name)
@@ -343,9 +292,10 @@ const fitted = (
     throw new HistoryError({ file, reason: `model ${found.name} can't begin with ${JSON.stringify(init)}` })
   }
   if (model === undefined) {
-    const reason = name === undefined
-      ? `no model has all of these operations: ${history.opNames.join(", ")}`
-      : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...workloads }).join(", ")})`
+    const reason =
+      name === undefined
+        ? `no model has all of these operations: ${history.opNames.join(", ")}`
+        : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...workloads }).join(", ")})`
     throw new HistoryError({ file, line: history.lines[0] ?? 1, reason })
   }
   const dropped = adapt(history, usual, model)
@@ -354,36 +304,20 @@ const fitted = (
     const x = history.operation(row)
     const value = Object.hasOwn(model.operations ?? {}, x.op) ? model.operations![x.op]!.value : undefined
     const isKey = usual !== undefined && value?.accepts(null) === true && !value.accepts(x.value)
-    const hint = isKey
-      ? `, and is ${JSON.stringify(x.value)}: keys are written [key value], or as the event's :key`
-      : ""
+    const hint = isKey ? `, and is ${JSON.stringify(x.value)}: keys are written [key value], or as the event's :key` : ""
     const isNil = usual !== undefined && x.op === "read" && x.value === null && x.output === null
     const other = isNil ? ", and is nil; --nil anything says that this read may have read anything" : ""
     throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}` })
   }
-  return {
-    ...rest,
-    ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }),
-    history,
-    format,
-    model
-  }
+  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model }
 }
 
 /** Notes on options about events that mean nothing for this history. Among transactions alone they are refused. */
-const unusedOptions = (
-  { hasTransactions, history, usual }: Read,
-  format: Format,
-  { fail, file, keys, nil }: ReadOptions
-): ReadonlyArray<string> =>
+const unusedOptions = ({ hasTransactions, history, usual }: Read, format: Format, { fail, file, keys, nil }: ReadOptions): ReadonlyArray<string> =>
   Object.entries({ "--fail": fail, "--nil": nil, "--keys": keys }).flatMap(([flag, value]) => {
     if (value === undefined) return []
     if (hasTransactions === true && history.length === 0) {
-      throw new HistoryError({
-        file,
-        reason:
-          `has transactions, and ${flag} is for operations on single objects; --level says what is asked of transactions`
-      })
+      throw new HistoryError({ file, reason: `has transactions, and ${flag} is for operations on single objects; --level says what is asked of transactions` })
     }
     return usual === undefined ? [`${flag} is ignored: format ${format} has no events`] : []
   })

@@ -11,15 +11,14 @@ export type Json = string | number | boolean | null | ReadonlyArray<Json> | { re
 /** Equal JSON values, and only those, have the same canonical text: fields are sorted by name. */
 export const canonical = (value: Json): string => {
   // Most values have no fields to sort.
-  if (
-    value === null || typeof value !== "object" || (Array.isArray(value) && value.every((v) => typeof v !== "object"))
-  ) {
+  if (value === null || typeof value !== "object" || (Array.isArray(value) && value.every((v) => typeof v !== "object"))) {
     return JSON.stringify(value)
   }
   return JSON.stringify(value, (_, v) =>
     v !== null && typeof v === "object" && !Array.isArray(v)
       ? Object.fromEntries(Object.entries(v).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : v)
+      : v
+  )
 }
 
 /** Longer strings JavaScript doesn't have. */
@@ -261,8 +260,7 @@ export class Texts {
   /** Are the first `length` of `bytes`, made of contents of strings, that of string `id`? */
   hasContent(id: number, bytes: Uint8Array, length: number): boolean {
     const from = this.#ends[id]! + 1
-    if (length === this.contentLength(id) && this.#bytes.compare(bytes, 0, length, from, from + length) === 0)
-      return true
+    if (length === this.contentLength(id) && this.#bytes.compare(bytes, 0, length, from, from + length) === 0) return true
     return this.#hasHalves && JSON.parse(`"${Buffer.from(bytes.subarray(0, length)).toString()}"`) === this.json(id)
   }
 

@@ -88,12 +88,7 @@ export abstract class Forms {
   }
 
   error(reason: string, at = this.at): HistoryError {
-    return new HistoryError({
-      file: this.#file,
-      line: this.line - this.#lineBreaks(at),
-      column: this.#column(at),
-      reason
-    })
+    return new HistoryError({ file: this.#file, line: this.line - this.#lineBreaks(at), column: this.#column(at), reason })
   }
 
   /** What is thrown where the block ends within what begins at `opened`. */

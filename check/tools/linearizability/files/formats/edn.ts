@@ -151,9 +151,7 @@ export class EdnForms extends Forms {
     const length = this.bytes[this.at + 1] === byte("u") ? 6 : 2
     if (this.at + length > this.end) throw this.incomplete(opened)
     const escape = this.text(this.at + 1, this.at + length)
-    const character = /^u[\da-fA-F]{4}$/.test(escape)
-      ? String.fromCharCode(parseInt(escape.slice(1), 16))
-      : escapes[escape]
+    const character = /^u[\da-fA-F]{4}$/.test(escape) ? String.fromCharCode(parseInt(escape.slice(1), 16)) : escapes[escape]
     if (character === undefined) throw this.error(`\\${escape} is no escape`)
     this.at += length - 1
     return character

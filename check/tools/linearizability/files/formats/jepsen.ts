@@ -22,12 +22,7 @@ export class MapsReader<Item> implements FormatReader {
   #isFirst = true
 
   /** `fastItem` reads the next item of `forms` without making a form of it, where it can. */
-  constructor(
-    forms: Forms,
-    sink: Sink<Item>,
-    itemOf: (form: Json) => Item | undefined,
-    fastItem?: () => Item | undefined
-  ) {
+  constructor(forms: Forms, sink: Sink<Item>, itemOf: (form: Json) => Item | undefined, fastItem?: () => Item | undefined) {
     this.#forms = forms
     this.#sink = sink
     this.#itemOf = itemOf
@@ -70,9 +65,7 @@ export class MapsReader<Item> implements FormatReader {
     if (this.#sink.quick !== undefined && forms.passBy(this.#sink.quick)) return
     const { at, line } = forms
     const item = this.#fastItem?.() ?? this.#itemOf(forms.form())
-    const wrong = item === undefined
-      ? "not an event: expected a map of process, type, f and value"
-      : this.#sink.add(item, line)
+    const wrong = item === undefined ? "not an event: expected a map of process, type, f and value" : this.#sink.add(item, line)
     if (wrong !== undefined) throw forms.error(wrong, at)
   }
 

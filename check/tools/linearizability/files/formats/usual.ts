@@ -11,9 +11,7 @@ const logLine = new RegExp(String.raw`^(?:.*[\s\]])?(\d{1,9})\s+(${type})\s+(:[\
 /** The event in a line such as `INFO  jepsen.util - 3  :invoke  :cas  [1 4]`. */
 export const eventInLog = (line: string): Event | undefined => {
   const found = logLine.exec(line)
-  return found === null
-    ? undefined
-    : { process: Number(found[1]), type: found[2], f: found[3], value: valueOf(found[4]!) }
+  return found === null ? undefined : { process: Number(found[1]), type: found[2], f: found[3], value: valueOf(found[4]!) }
 }
 
 const valueOf = (text: string): Json => {
