@@ -16,6 +16,7 @@ import { prefixesBefore } from "./prefixes.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
 import type { Explanation, Prefix } from "../history/Result.ts"
+import { missedByStaleRead, staleReadReason } from "./staleRead.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
 import { evidenceOf, weakened } from "./weakening.ts"
@@ -60,6 +61,8 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
   const blocked = known[fits]!
   const now = part.returns[blocked]!
   const all = known.slice(0, fails)
+  const violation = { model, part, operations, isRead, blocked }
+  const missed = missedByStaleRead(violation, procedure, budget)
   const { forgets, isMinimal, members } = coreOf(
     all,
     evidenceOf(atReturn(fails)),
@@ -67,14 +70,15 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     () => recentCore(part, now, operations, isRead, model, budget)
   )
 
-  const callWords = (x: Operation): string =>
-    `client ${history.clientName(x.client)}'s ${(model.describe ?? describeCall)(x)}`
+  const clientOf = (x: Operation): string => `client ${history.clientName(x.client)}`
+  const callWords = (x: Operation): string => `${clientOf(x)}'s ${(model.describe ?? describeCall)(x)}`
   const words = (i: number): string => callWords(operations[i]!)
-  const said = forgets ? undefined : evidenceOf(decideSome(now, members))
+  const stale = missed && staleReadReason(violation, missed, members, clientOf)
+  const said = forgets || stale !== undefined ? undefined : evidenceOf(decideSome(now, members))
   const core = [...members].sort((x, y) => part.calls[x]! - part.calls[y]!)
   const before = atReturn(fits)
   const row = (i: number): number => part.rows[i]!
-  const reason = said?.reason.replaceAll(/#(\d+)/g, (_, i: string) => words(Number(i)))
+  const reason = stale ?? said?.reason.replaceAll(/#(\d+)/g, (_, i: string) => words(Number(i)))
     ?? `no order has a place for ${listed(core.map(words))}, ${forgets ? "whatever came before" : "whatever all others did"}`
   const causes = abridgedCause(operations[blocked]!, core.map((i) => operations[i]!), operations, model.init)
   return {

@@ -17,7 +17,8 @@ export const describeState = (model: Model, state: unknown, names: ClientNames =
   model.describeState?.(state, (client) => String(names.get(client) ?? client))
     ?? (typeof state === "string" ? abridged(state) : short(state as Json))
 
-const short = (value: Json): string => abridged(canonical(value))
+/** A value as JSON, abridged if it is long. */
+export const short = (value: Json): string => abridged(canonical(value))
 
 export const ABRIDGED_ABOVE = 64
 

@@ -33,7 +33,7 @@ describe("an explanation", () => {
     ]
     const { before, blocked, context, core, isMinimal, prefixes, reason } = explain(history, register)
     expect({ before, blocked, context, core, isMinimal }).toEqual({ before: 3, blocked: 4, context: [2], core: [1, 3, 4], isMinimal: true })
-    expect(reason).toContain("client 3's read() -> 1")
+    expect(reason).toContain("a stale read: client 3's read() returned the old value 1")
     expect(prefixes[0]!.order).toEqual([0, 1, 2, 3])
     expect(prefixes[0]!.states).toEqual(["7", "1", "2", "2"])
     expect(prefixes[0]!.next).toEqual([{ row: 4, why: "not allowed in state 2" }])

@@ -101,7 +101,7 @@ test("the labs' operations are read with their versions and errors", async () =>
   const stale = await verify(
     text.replace("ErrMaybe", "OK").replace('"a","Version":1,"Err":"OK"', '"","Version":0,"Err":"ErrNoKey"')
   )
-  expect(stale.bad).toMatchObject([{ reason: expect.stringMatching(/get.* found version 0, but .*put.* version 1/) }])
+  expect(stale.bad).toMatchObject([{ reason: expect.stringMatching(/stale read: .*get.* old value null, .*put/) }])
   const twice = await verify(text.replace("ErrMaybe", "OK").replace("ErrVersion", "OK"))
   expect(twice.bad).toMatchObject([{ reason: expect.stringContaining("both replaced version 0") }])
 })

@@ -1,0 +1,96 @@
+// Recognizes a stale read. A read is stale if the history up to its return has no order, but has one when the read may
+// take effect before its call. The definition holds for every model, and any decision procedure can test it.
+import { describeCall, short } from "../history/describe.ts"
+import type { Operation } from "../history/History.ts"
+import type { Model } from "../history/Model.ts"
+import { inWhole } from "../history/parts.ts"
+import type { Budget, Part, Procedure } from "../history/Procedure.ts"
+import { canonical } from "../history/Texts.ts"
+import type { Json } from "../history/Texts.ts"
+import { weakened } from "./weakening.ts"
+
+/** A part that stopped being linearizable with the return of operation `blocked`. */
+interface Violation {
+  readonly model: Model
+  readonly part: Part
+  readonly operations: ReadonlyArray<Operation>
+  readonly isRead: ReadonlyArray<boolean>
+  readonly blocked: number
+}
+
+/** If `blocked` is a stale read: the operations that follow it in an order where it takes effect early enough. */
+export const missedByStaleRead = (
+  { blocked, isRead, model, operations, part }: Violation,
+  procedure: Procedure,
+  budget: Budget
+): ReadonlyArray<number> | undefined => {
+  const now = performance.now()
+  if (!isPlainRead(model, operations[blocked]!) || now > budget.deadline) return undefined
+  // A pending compare-and-set that fails later is dropped: it cannot have written the old value.
+  const { kept, weaker } = weakened(part, part.returns[blocked]!, () => true, (i) => isRead[i]!)
+  const read = kept.indexOf(blocked)
+  // The core needs the other half of the time.
+  const found = procedure(calledFirst(weaker, read), { ...budget, deadline: (now + budget.deadline) / 2 })
+  const whole = inWhole(found, movedToFront(kept, read))
+  return whole.verdict === "ok" ? Array.from(whole.order.subarray(whole.order.indexOf(blocked) + 1)) : undefined
+}
+
+/** The sentence for a stale read. `missed` is from `missedByStaleRead`, and `clientOf` names an operation's client. */
+export const staleReadReason = (
+  { blocked, isRead, model, operations, part }: Violation,
+  missed: ReadonlyArray<number>,
+  core: ReadonlySet<number>,
+  clientOf: (x: Operation) => string
+): string | undefined => {
+  const isOver = (i: number): boolean => part.returns[i]! < part.calls[blocked]! && part.answered[i] === 1
+  // The read fits nowhere after the last of these. One of the core is preferred, because the timeline shows it.
+  const proof = missed.findLast((i) => core.has(i) && isOver(i)) ?? missed.findLast(isOver)
+  if (proof === undefined) return undefined
+  const describe = model.describe ?? describeCall
+  const words = (i: number): string => `${clientOf(operations[i]!)}'s ${describe(operations[i]!)}`
+  const { op, output, value } = operations[blocked]!
+  const call = `${clientOf(operations[blocked]!)}'s ${op}(${value === null ? "" : short(value)})`
+  const stale = `a stale read: ${call} returned the old value ${short(output)}`
+  const writes = isRead[proof]! || isPlainRead(model, operations[proof]!)
+    ? missed.slice(0, missed.indexOf(proof)).filter((i) => !isRead[i]! && shows(operations[proof]!, operations[i]!))
+    : [proof]
+  const write = writes.findLast(isOver) ?? writes.at(-1)
+  if (write === undefined) return `${stale}, although ${words(proof)} had seen a newer one before the read began`
+  const verb = valueWritten(operations[write]!) === undefined ? "changed" : "overwritten"
+  const by = `${stale}, although ${words(write)} had ${verb} it`
+  return isOver(write)
+    ? `${by} and completed before the read began`
+    : `${by}, as ${words(proof)} had seen before the read began`
+}
+
+/** A read whatever it returns, unlike a failed compare-and-set or a dequeue that finds nothing. */
+const isPlainRead = (model: Model, x: Operation): boolean =>
+  x.return !== null && (model.reads?.({ ...x, return: null, output: null }) ?? (x.op === "read" || x.op === "get"))
+
+/** Whether the result of `read` has the value that `write` wrote or added. */
+const shows = ({ output }: Operation, write: Operation): boolean => {
+  const { op, value } = write
+  if (op === "append") return typeof output === "string" && typeof value === "string" && output.includes(value)
+  if (op === "add") return Array.isArray(output) && output.some((added: Json) => canonical(added) === canonical(value))
+  return valueWritten(write) === canonical(output)
+}
+
+/** The JSON text of the value with which an operation replaces the state. */
+const valueWritten = ({ op, value }: Operation): string | undefined => {
+  if (op === "cas" && Array.isArray(value)) return canonical((value as ReadonlyArray<Json>)[1] ?? null)
+  return op === "write" || op === "put" || op === "delete" ? canonical(value) : undefined
+}
+
+/** The part in which operation `i` is called before all others, and so becomes operation 0. */
+const calledFirst = ({ answered, calls, returns, rows }: Part, i: number): Part => {
+  const shifted = (rank: number): number => (rank < calls[i]! ? rank + 1 : rank)
+  return {
+    rows: movedToFront(rows, i),
+    calls: movedToFront(calls.map(shifted), i).fill(calls[0]!, 0, 1),
+    returns: movedToFront(returns.map(shifted), i),
+    answered: movedToFront(answered, i)
+  }
+}
+
+const movedToFront = <A extends Int32Array | Uint8Array>(column: A, i: number): A =>
+  column.slice().copyWithin(1, 0, i).fill(column[i]!, 0, 1) as A
