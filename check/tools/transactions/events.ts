@@ -8,6 +8,7 @@ import { nameOf } from "../linearizability/files/formats/values.ts"
 import { HistoryError } from "../linearizability/history/History.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { canonical } from "../linearizability/history/Texts.ts"
+import { addSteps } from "./addSteps.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { mergeByTime } from "./merge.ts"
 import { refutedMismatch, unprovenMismatch } from "./mismatches.ts"
@@ -104,6 +105,10 @@ export class TransactionEvents implements TransactionSink {
     const { history } = this
     const refuse = (reason: string, line?: number): HistoryError =>
       new HistoryError({ file: this.#file, ...(line === undefined ? {} : { line }), reason })
+    if (read.steps !== undefined && this.#only !== undefined) {
+      throw refuse("--key is for independent tests, and these transactions may be on any objects")
+    }
+    const stepNotes = read.steps === undefined ? [] : addSteps(history, read.steps, this.#file)
     const plain = plainTransactions(read, this.#file, this.#hasKeys === undefined ? this.#only : undefined)
     if (this.#hasKeys === true && plain.transactions.length > 0) {
       throw refuse(SOME_HAVE_KEYS, plain.transactions[0]!.line)
@@ -129,7 +134,7 @@ export class TransactionEvents implements TransactionSink {
     history.timestamps = this.#stamps.ranks(history.length)
     history.hasRealTime = read.hasRealTime ?? true
     history.hasProcesses = read.hasProcesses ?? true
-    history.processNames = plain.processNames
+    if (read.steps === undefined) history.processNames = plain.processNames
     if (plain.transactions.length > 0) {
       const rows = mergeByTime(history, this.#clocks)
       const merged = mismatches.map((row) => rows[row]!)
@@ -141,6 +146,7 @@ export class TransactionEvents implements TransactionSink {
     }
     const { unreadable } = this.#stamps
     this.notes = [
+      ...stepNotes,
       ...plain.notes,
       ...(unreadable === 0 ? [] : [`ignored timestamps that are no numbers: ${unreadable}`])
     ]

@@ -11,6 +11,7 @@ import { JepsenLogReader } from "./formats/jepsenLog.ts"
 import { JsonForms } from "./formats/json.ts"
 import { JsonlReader } from "./formats/jsonl.ts"
 import { JsonOperations } from "./formats/jsonOperations.ts"
+import { isPlume, PlumeReader } from "./formats/plume.ts"
 import { PorcupineOperations } from "./formats/porcupineOperations.ts"
 import { HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
@@ -64,12 +65,14 @@ const formats = {
     fail: "no-effect",
     nil: "absent",
     model: (history) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op)) ? undefined : hasAnswer(history, "get", null) ? "kv" : "kv-empty")
-  }
+  },
+  plume: { reader: (reading) => new PlumeReader(reading), fail: "no-effect", nil: "absent" }
 } satisfies Record<string, FormatKind>
 
 /**
  * `jsonl` is Lockstep's own; `jepsen-edn` and `jepsen-json` are histories of Jepsen, Knossos and Elle, `jepsen-log` is
- * what Jepsen logs; `porcupine` has the labs' map, and `porcupine-json` Porcupine's operations.
+ * what Jepsen logs; `porcupine` has the labs' map, and `porcupine-json` Porcupine's operations. `plume` has one step
+ * of a transaction on each line.
  */
 export type Format = keyof typeof formats
 
@@ -118,6 +121,7 @@ export const formatOf = (beginning: string): Format | undefined => {
     if (text.startsWith("[") && /"client"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
     if (text.startsWith("[") || (/"process"\s*:/.test(first) && !/"client"\s*:/.test(first))) return "jepsen-json"
   }
+  if (isPlume(text)) return "plume"
   // Only EDN has comments.
   if (text === "" && beginning.trim() !== "") return "jepsen-edn"
   if (text === "" || /^\{\s*(?:["}]|$)/.test(text)) return "jsonl"

@@ -2,6 +2,7 @@
 import type { History } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { Event, EventStore } from "./events.ts"
+import type { StepTable } from "./StepTable.ts"
 
 /** A history as a file has it. Of the histories in a bundle each has its id, its model and perhaps its verdict. */
 export interface Read {
@@ -19,6 +20,8 @@ export interface Read {
   readonly keyForms?: ReadonlyMap<string, Json>
   /** The file has transactions, and `history` has the plain operations among them. */
   readonly hasTransactions?: boolean
+  /** The transactions of a file without events. */
+  readonly steps?: StepTable
   /** False if a completion has no invocation; and if such a one names no process. */
   readonly hasRealTime?: boolean
   readonly hasProcesses?: boolean
