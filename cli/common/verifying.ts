@@ -16,6 +16,7 @@ import type { ExplainedAnomaly } from "../../check/tools/transactions/explain.ts
 import { anomalyLines } from "../../check/tools/transactions/anomalyText.ts"
 import { breakAll } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
+import { readerAtPromisedLevel } from "../../check/tools/transactions/promisedLevel.ts"
 import { transactionsAt } from "../../check/tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../check/tools/transactions/verify.ts"
 import type { EndingName } from "./exitCodes.ts"
@@ -105,8 +106,9 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       init: initial,
       asTransactions: level !== undefined,
       consistency,
-      transactions: (file, format) => {
-        const reader = transactionsAt(level ?? defaults.level, timeout * 1000, key, memory * 2 ** 20, { init: initial, notes })(file, format)
+      transactions: (file, format, promised = []) => {
+        const reader = readerAtPromisedLevel(level, promised, (chosen = defaults.level) =>
+          transactionsAt(chosen, timeout * 1000, key, memory * 2 ** 20, { init: initial, notes })(file, format))
         if (forOperations === undefined) return reader
         const refuse = () => {
           throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
@@ -115,6 +117,7 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       },
       key,
       staleBound,
+      keepGoing: true,
       signal,
       threads,
       explanations: !verdictOnly,
@@ -129,6 +132,7 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       }
     })
     const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(verdictOnly ? withoutSteps(report) : report, shown)
+    if (report.refused !== undefined) return { text, ending: "badInput", message: report.refused[0]!.message }
     const [one] = shown
     const [first] = report.histories
     const checked = report.histories.length !== 1 ? {} : one === undefined ? { transactions: first as TransactionsReport } : { checked: { ...one, file: one.report.file } }
@@ -166,11 +170,12 @@ const nameOnly = ({ breaks, meaning, name }: ExplainedAnomaly): ExplainedAnomaly
 
 type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
 
-/** Of the folders, the files that are no histories: nobody should think that they were checked. */
-const passedOver = ({ skipped, traces }: VerifyReport): ReadonlyArray<string> => {
+/** Of the folders, the files that were refused or are no histories: nobody should think that they were checked. */
+const passedOver = ({ refused = [], skipped, traces }: VerifyReport): ReadonlyArray<string> => {
   const some = (files: ReadonlyArray<string>) => `${files.slice(0, 3).join(", ")}${files.length > 3 ? ` and ${grouped(files.length - 3)} more` : ""}`
   const others = skipped.filter((file) => !traces.includes(file))
   return [
+    ...refused.map(({ message }) => `refused  ${message}`),
     ...others.length === 0 ? [] : [`(passed over: ${some(others)})`],
     ...traces.length === 0 ? [] : [`(traces, which lockstep validate checks: ${some(traces)})`]
   ]

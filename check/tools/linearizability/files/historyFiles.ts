@@ -3,10 +3,11 @@ import { basename, dirname, join } from "node:path"
 import { HistoryError } from "../history/History.ts"
 import { blocksOf, STANDARD_INPUT } from "./blocks.ts"
 import { formatOf } from "./read.ts"
+import { historyNames, isStartTime, testNames, withoutRepeatedRuns } from "./runs.ts"
 import { asUtf8 } from "./utf8.ts"
 
 // Not imported, as in blocks.ts.
-const { readdirSync, statSync } = process.getBuiltinModule("node:fs")
+const { existsSync, readdirSync, statSync } = process.getBuiltinModule("node:fs")
 
 /** The files to be read: of a folder, those that look like histories, unless `areAll` are; the others are skipped, traces among them. */
 export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, signal: AbortSignal | undefined) => {
@@ -21,11 +22,14 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const before = files.length
     const below = filesBelow(path)
     const runs = runsIn(below)
+    const ofRuns = new Set([...runs].map(fileOfRun))
     for (const file of below) {
       if (signal?.aborted === true) return { files, skipped, traces }
       const kind = areAll
         ? "history"
-        : isSaidElsewhere(file, below, runs) || isOfServer(file, below)
+        : isInside(file, runs)
+        ? (ofRuns.has(file) ? "history" : "other")
+        : isSaidElsewhere(file, below) || isOfServer(file, below)
         ? "other"
         : await kindOf(file)
       if (kind === "history") files.push(file)
@@ -36,24 +40,35 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const others = traces.length === 0 ? "" : `: what servers did, such as ${traces[0]}, is for lockstep validate`
     throw new HistoryError({ file: path, reason: `a folder without histories${others}` })
   }
-  return { files, skipped, traces }
+  return { files: withoutRepeatedRuns(files), skipped, traces }
 }
 
-/** What a run of Jepsen leaves beside each other: the same history, the best first; and what was found out about it. */
-const ofJepsen = ["history.edn", "history.txt", "jepsen.log"]
-
 /** The folders that runs have left. Deeper down are the logs of the database, and the history once more, key by key. */
-const runsIn = (below: ReadonlyArray<string>): ReadonlyArray<string> =>
-  below.filter((file) => /^test\.(?:jepsen|fressian)$/.test(basename(file))).map(dirname).filter((run) =>
-    ofJepsen.some((name) => below.includes(join(run, name)))
+const runsIn = (below: ReadonlyArray<string>): ReadonlySet<string> => {
+  const isOfRun = (file: string): boolean =>
+    historyNames.includes(basename(file))
+    && (isStartTime(basename(dirname(file))) || existsSync(join(dirname(file), "node-logs")))
+  // Without a history of Jepsen's, a stored test hides no other history, such as a converted one.
+  const isTest = (file: string): boolean =>
+    testNames.includes(basename(file))
+    && (fileOfRun(dirname(file)) !== file || !below.some((other) => dirname(other) === dirname(file) && isOther(other)))
+  const isOther = (file: string): boolean => /(?<!results)\.(?:jsonl?|ndjson|edn)(?:\.gz)?$/.test(basename(file))
+  return new Set(below.filter((file) => isTest(file) || isOfRun(file)).map(dirname))
+}
+
+const isInside = (file: string, runs: ReadonlySet<string>): boolean =>
+  dirname(file) !== file && (runs.has(dirname(file)) || isInside(dirname(file), runs))
+
+/** The one file that stands for a run: its best history, or else the stored test, which is then refused. */
+const fileOfRun = (run: string): string | undefined =>
+  [...historyNames.flatMap((name) => [name, `${name}.gz`]), ...testNames].map((name) => join(run, name)).find(
+    existsSync
   )
 
-const isSaidElsewhere = (file: string, below: ReadonlyArray<string>, runs: ReadonlyArray<string>): boolean => {
+const isSaidElsewhere = (file: string, below: ReadonlyArray<string>): boolean => {
   const name = basename(file)
-  if (runs.some((run) => file.startsWith(join(run, "/")) && (dirname(file) !== run || !ofJepsen.includes(name))))
-    return true
   if (name === "results.edn") return true
-  return ofJepsen.slice(0, Math.max(0, ofJepsen.indexOf(name))).some((better) =>
+  return historyNames.slice(0, Math.max(0, historyNames.indexOf(name))).some((better) =>
     below.includes(join(dirname(file), better))
   )
 }

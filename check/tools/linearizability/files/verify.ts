@@ -20,6 +20,7 @@ import type { PromiseOptions, PromiseReport } from "../weaker/promises.ts"
 import { isWorkload } from "../workloads/Workload.ts"
 import { readHistories } from "./read.ts"
 import type { Checkable, Format, ReadOptions } from "./read.ts"
+import { runPromise } from "./runPromise.ts"
 import { worst } from "../history/Result.ts"
 import type { CheckResult, Verdict } from "../history/Result.ts"
 
@@ -50,9 +51,17 @@ export interface VerifyReport {
   readonly skipped: ReadonlyArray<string>
   /** Those of them that are traces of what servers did. */
   readonly traces: ReadonlyArray<string>
+  /** With `keepGoing`, the files that could not be checked, if there are any. The verdict is then at best `unknown`. */
+  readonly refused?: ReadonlyArray<Refusal>
   readonly verdict: Verdict
-  /** 0 holds, 1 violated, 3 undecided. */
-  readonly exitCode: 0 | 1 | 3
+  /** 0 holds, 1 violated, 2 a file was refused, 3 undecided. */
+  readonly exitCode: 0 | 1 | 2 | 3
+}
+
+export interface Refusal {
+  readonly file: string
+  /** One line, with the file, the place and the reason. */
+  readonly message: string
 }
 
 /** What was checked, and what came of it. Without a result where something weaker was asked for than linearizability. */
@@ -75,8 +84,15 @@ export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format
   readonly threads?: number
   /** Refuses several histories, if possible before the first one is checked: says who can't have more. */
   readonly onlyOneFor?: string | undefined
-  /** Takes histories of transactions, which otherwise are refused (check/tools/transactions has it). */
-  readonly transactions?: ((file: string, format: Format) => TransactionsReader) | undefined
+  /**
+   * Takes histories of transactions, which otherwise are refused (check/tools/transactions has it). `promised`: the
+   * consistency models that the directory of the run names.
+   */
+  readonly transactions?:
+    | ((file: string, format: Format, promised?: ReadonlyArray<string>) => TransactionsReader)
+    | undefined
+  /** Among several files, one that cannot be checked goes into the report's `refused`, and the others are checked. */
+  readonly keepGoing?: boolean | undefined
   /** Judges plain operations as transactions of one step; it needs `transactions`. */
   readonly asTransactions?: boolean | undefined
   /** Called after each history of operations. */
@@ -105,15 +121,16 @@ const exitCodes = { ok: 0, illegal: 1, unknown: 3 } as const
  * `timeoutMs` is for one history. Rejects with a `HistoryError` at the first file that cannot be read or is malformed,
  * for a folder without histories, and for a model that can't be had.
  */
-export const verifyFiles = async (paths: ReadonlyArray<string>, options: VerifyOptions = {}): Promise<VerifyReport> => {
-  const { fail, format, init, keys, nil, onChecked, onRead, signal, threads: count = 1 } = options
+export const verifyFiles = async (paths: ReadonlyArray<string>, given: VerifyOptions = {}): Promise<VerifyReport> => {
+  const { format, init, keys, nil, onChecked, onlyOneFor, onRead, signal, threads: count = 1 } = given
   if (paths.length === 0) throw new TypeError("no paths: there is nothing to verify")
   const isAborted = () => signal?.aborted === true
-  const model = options.model === undefined ? undefined : await loadModel(options.model)
+  const model = given.model === undefined ? undefined : await loadModel(given.model)
+  const refused: Array<Refusal> = []
   const histories: Array<HistoryReport> = []
   const { files, skipped, traces } = await filesIn(paths, format !== undefined, signal)
   const refuseMore = (file: string, found: string) => {
-    if (options.onlyOneFor !== undefined) throw new HistoryError({ file, reason: `${found}, but ${options.onlyOneFor} is about one history` })
+    if (onlyOneFor !== undefined) throw new HistoryError({ file, reason: `${found}, but ${onlyOneFor} is about one history` })
   }
   if (files.length > 1) refuseMore(paths.join(" "), `${files.length} files`)
   let breath = performance.now() + BREATH_MS
@@ -129,23 +146,24 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, options: VerifyO
     let start = performance.now()
     let transactions: TransactionsReader | undefined
     try {
+      const { amend, options, promised } = runPromise(file, given, files.length > 1)
       const read = readHistories(blocksOf(file, signal), {
-        transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format))),
+        transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format, promised))),
         asTransactions: options.asTransactions,
         file: name,
         format,
-        fail,
+        fail: options.fail,
         nil,
         keys,
         init,
-        model,
+        model: model ?? options.model,
         onProgress: (operations) => onRead?.(name, operations)
       })
       for await (const whole of read) {
         if (histories.length === 1) refuseMore(name, "several histories")
         const history = options.key === undefined ? whole : onKey(whole, options.key, name)
         const { report: own, result } = await checkOne(name, history, (performance.now() - start) / 1000, options, check)
-        const report = options.asTransactions === true ? options.transactions!(name, history.format).reportOfPlain(history, own) : own
+        const report = amend(options.asTransactions === true ? options.transactions!(name, history.format).reportOfPlain(history, own) : own)
         histories.push(report)
         if (report.promise === own.promise) onChecked?.(report, { history: history.history, model: history.model, ...(result === undefined ? {} : { result }) })
         if (performance.now() > breath) {
@@ -156,13 +174,16 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, options: VerifyO
         if (isAborted()) break
         start = performance.now()
       }
-      if (transactions !== undefined && !isAborted()) histories.push(transactions.report((performance.now() - start) / 1000))
+      if (transactions !== undefined && !isAborted()) histories.push(amend(transactions.report((performance.now() - start) / 1000)))
     } catch (error) {
-      if (!isAborted()) throw error
+      if (isAborted()) break
+      if (given.keepGoing !== true || files.length === 1 || !(error instanceof HistoryError)) throw error
+      refused.push({ file: name, message: error.message })
     }
   }
   await threads?.close()
   const verdict = worst(histories.map((h) => h.verdict))
+  if (refused.length > 0) return { histories, skipped, traces, refused, verdict: worst([verdict, "unknown"]), exitCode: 2 }
   return { histories, skipped, traces, verdict, exitCode: exitCodes[verdict] }
 }
 

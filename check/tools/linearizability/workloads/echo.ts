@@ -1,0 +1,33 @@
+// The echo workload of Maelstrom.
+import { canonical } from "../history/Texts.ts"
+import type { Json } from "../history/Texts.ts"
+import { anything } from "../models/shapes.ts"
+import { firstOf, isAnswered, mention } from "./Workload.ts"
+import type { Workload } from "./Workload.ts"
+
+/** Maelstrom records the whole body of the reply. */
+const isEcho = (value: Json, reply: Json): boolean => {
+  const body = reply as { readonly [field: string]: Json } | null
+  const echoed = body?.[":echo"] ?? body?.["echo"]
+  return echoed !== undefined && canonical(echoed) === canonical(value)
+}
+
+/** `echo` returns a map whose field `echo` is the operation's value. */
+export const echo: Workload<null> = {
+  name: "echo",
+  promise: "exact echoes",
+  operations: { echo: { value: anything, output: anything } },
+  init: null,
+  step: (state, x) => x.return === null || isEcho(x.value, x.output) ? state : undefined,
+  judge: (history, rows) => {
+    const { outputs, texts, values } = history
+    const answered = rows.filter((row) => isAnswered(history, row))
+    if (answered.length === 0) return { verdict: "unknown", reason: "no echo was answered" }
+    const wrong = answered.filter((row) => !isEcho(texts.json(values[row]!), texts.json(outputs[row]!)))
+    const [first] = wrong
+    if (first === undefined) return { verdict: "ok" }
+    const reason = `${mention(history, first)} sent ${texts.text(values[first]!)}, and the reply was `
+      + `${texts.text(outputs[first]!)}${firstOf(wrong.length, answered.length, "replies")}`
+    return { verdict: "illegal", rows: [first], reason }
+  }
+}
