@@ -4,7 +4,12 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Budget } from "../history/Procedure.ts"
 
-export type WorkloadPromise = "the bank invariant" | "uniqueness" | "eventual consistency" | "log consistency"
+export type WorkloadPromise =
+  | "the bank invariant"
+  | "uniqueness"
+  | "eventual consistency"
+  | "log consistency"
+  | "exact echoes"
 
 /** A sequential object, together with the property that `checkWorkload` checks in place of linearizability. */
 export interface Workload<S = any> extends Model<S> {
