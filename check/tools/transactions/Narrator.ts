@@ -71,6 +71,15 @@ export class Narrator {
     return this.#key("first" in claim ? claim.first : claim.read)
   }
 
+  /** The two operations that a dependency joins, as positions in their transactions. */
+  joinedBy(given: Claim): readonly [from: number, to: number] | undefined {
+    const claim = this.#restated(given)
+    const at = (operation: number) => operation - this.history.starts.at(this.history.ownerOf(operation))
+    if ("first" in claim) return [at(claim.first), at(claim.second)]
+    if (!("write" in claim)) return undefined
+    return claim.is === "observed" ? [at(claim.write), at(claim.read)] : [at(claim.read), at(claim.write)]
+  }
+
   tell(claim: Claim): string {
     return this.#sentence(this.#restated(claim))
   }

@@ -53,6 +53,8 @@ export interface ExplainedAnomaly {
     readonly to: string
     readonly kind: "ww" | "wr" | "rw" | "realtime" | "process"
     readonly key?: string
+    /** The positions in the `operations` of `from` and of `to` that the step joins. An order in time has none. */
+    readonly joins?: readonly [from: number, to: number]
     readonly reason: string
     /**
      * `assumed`: the step holds in one order of the writes. `unconfirmed`: no reason passed the check, which is a
@@ -107,7 +109,7 @@ export const explain = (
   anomaly: Fault | Cycle,
   recorded: Transactions = placement.history
 ): ExplainedAnomaly => {
-  const found = "steps" in anomaly 
+  const found = "steps" in anomaly
     ? nameArgument(placement, chooseCycle(placement, anomaly), anomaly.breaks)
     : findingOf(placement, anomaly)
   const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
@@ -175,7 +177,9 @@ const stepsOf = (history: Transactions, { claims, steps }: Argument, narrator: N
     if (claim === undefined) return { ...ends, reason: UNCONFIRMED, basis: "unconfirmed" }
     const key = narrator.keyOf(claim)
     const basis = isAssumed(claim) ? "assumed" : "observed"
-    return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.tell(claim), basis }
+    const joins = narrator.joinedBy(claim)
+    const where = { ...(key === undefined ? {} : { key }), ...(joins === undefined ? {} : { joins }) }
+    return { ...ends, ...where, reason: narrator.tell(claim), basis }
   })
 }
 

@@ -37,7 +37,11 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
 }
 
 /** The faults that no dirty read explains. */
-export const UNEXPLAINED: ReadonlySet<FaultName> = new Set(["thin-air-read", "duplicate-elements", "incompatible-order"])
+export const UNEXPLAINED: ReadonlySet<FaultName> = new Set([
+  "thin-air-read",
+  "duplicate-elements",
+  "incompatible-order"
+])
 
 /** The faults that break read uncommitted, given those of a history without dirty reads. */
 export const withDirtyReads = (faults: ReadonlyArray<Fault>): ReadonlyArray<Fault> =>

@@ -20,6 +20,8 @@ export interface TransactionsReport extends HistoryReport {
   /** Main levels above `strongest` that may hold too: they were not decided. */
   readonly undecidedLevels: ReadonlyArray<Level>
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
+  /** The reasons why kinds may be missing from `anomalies`, or counts too low. */
+  readonly incomplete?: ReadonlyArray<string>
 }
 
 /** What else may be said of a check. */
@@ -42,7 +44,7 @@ export const transactionsAt =
       const start = performance.now()
       const { history } = events
       const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes)
-      const { anomalies, reason, strongest, undecidedLevels, verdict } = withMismatches(result, events)
+      const { anomalies, incomplete, reason, strongest, undecidedLevels, verdict } = withMismatches(result, events)
       const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch]
       const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch]
       return {
@@ -62,6 +64,7 @@ export const transactionsAt =
         ...(reason === undefined ? {} : { nothing: reason }),
         ...(notes.length === 0 ? {} : { notes }),
         anomalies,
+        ...(incomplete === undefined ? {} : { incomplete }),
         readSeconds,
         seconds: (performance.now() - start) / 1000
       }
@@ -117,7 +120,8 @@ const withMismatches = (result: TransactionsVerdict, { doubt, refuted }: Transac
   const { level, verdict } = result
   if (doubt === undefined || verdict === "illegal") return result
   if (refuted !== undefined && includes(level, refuted.breaks)) {
-    return { anomalies: [refuted], level, strongest: undefined, undecidedLevels: [], verdict: "illegal" }
+    const anomalies = [{ ...refuted, count: 1, unit: "examples" as const }]
+    return { anomalies, level, strongest: undefined, undecidedLevels: [], verdict: "illegal" }
   }
   return verdict === "ok" ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" } : result
 }
