@@ -9,6 +9,7 @@ import { DRAWN, inTime, shortageOf } from "./limits.ts"
 import type { Limits } from "./limits.ts"
 import type { Deadline } from "./Deadline.ts"
 import type { Placement } from "./Placement.ts"
+import { hasOrderOfReads } from "./readsFrom.ts"
 import { replay } from "./replay.ts"
 import { cycleFor, search, searchRegisters } from "./search.ts"
 import type { Refutation } from "./search.ts"
@@ -88,7 +89,11 @@ export class Decisions {
   #decide(placement: Placement, level: Level): Decision {
     placement.patience.look()
     const rung = rungOf(level)
-    if (!rung.antidependencies) return cycleFor(placement, concluded(placement, placement.chains), rung)
+    if (!rung.antidependencies) {
+      const isByReads = placement.history.workload === "register" && rung.time !== "all"
+      if (isByReads && hasOrderOfReads(placement, rung.time === "processes")) return "ok"
+      return cycleFor(placement, concluded(placement, placement.chains), rung)
+    }
     if (placement.history.workload === "append") return search(placement, rung)
     return searchRegisters(placement, rung, level === this.strictest ? this.#replayed : undefined)
   }

@@ -42,20 +42,7 @@ export const place = (history: Transactions, patience: Deadline): Placement | Re
   const operations = kinds.length
   const owners = new Int32Array(operations)
   for (let t = 0; t < length; t++) owners.fill(t, history.starts.at(t), history.endOf(t))
-
-  const table = new Pairs()
-  /** For the first write of a value, a second one. */
-  const repeats = new Map<number, number>()
-  // Who was aborted may write the same once more. Nobody may read the first attempt, so whoever reads it has it from the last.
-  for (const isAborted of [false, true]) {
-    for (let i = 0; i < operations; i++) {
-      patience.spend()
-      if (kinds.at(i) !== WRITE || (outcomes.at(owners[i]!) === ABORTED) !== isAborted) continue
-      const other = table.get(keys.at(i), values.at(i))
-      if (other === MISSING) table.set(keys.at(i), values.at(i), i)
-      else if (!isAborted && !repeats.has(other)) repeats.set(other, i)
-    }
-  }
+  const { repeats, table } = writesOf(history, patience)
 
   const seen = history.versions
   const initial = Int32Array.from({ length: keyCount }, (_, key) => seen.initial(key))
@@ -78,8 +65,13 @@ export const place = (history: Transactions, patience: Deadline): Placement | Re
     writers[next++] = i
   }
   // Only the reads of committed transactions count. A read commits its writer, whose reads then count too.
-  const committed = Uint8Array.from({ length }, (_, t) => (outcomes.at(t) === COMMITTED ? 1 : 0))
-  const pending = Array.from(committed.keys()).filter((t) => committed[t] === 1).reverse()
+  const committed = new Uint8Array(length)
+  const pending: Array<number> = []
+  for (let t = length - 1; t >= 0; t--) {
+    if (outcomes.at(t) !== COMMITTED) continue
+    committed[t] = 1
+    pending.push(t)
+  }
   const isLive = (write: number): boolean => write >= 0 && outcomes.at(owners[write]!) !== ABORTED
   const commit = (write: number): void => {
     if (!isLive(write) || committed[owners[write]!] === 1) return
@@ -124,6 +116,28 @@ export const place = (history: Transactions, patience: Deadline): Placement | Re
   }
   if (history.workload === "append") followOwn(placement)
   return placement
+}
+
+/** The first write of each value to each object, and for such a write a second one that is not aborted. */
+const writesOf = (history: Transactions, patience: Deadline): { table: Pairs; repeats: Map<number, number> } => {
+  const { keys, kinds, length, outcomes, values } = history
+  let writes = 0
+  for (let i = 0; i < kinds.length; i++) if (kinds.at(i) === WRITE) writes++
+  const table = new Pairs(writes)
+  const repeats = new Map<number, number>()
+  const add = (t: number, isAborted: boolean): void => {
+    for (let i = history.starts.at(t), end = history.endOf(t); i < end; i++) {
+      patience.spend()
+      if (kinds.at(i) !== WRITE) continue
+      const other = table.get(keys.at(i), values.at(i))
+      if (other === MISSING) table.set(keys.at(i), values.at(i), i)
+      else if (!isAborted && !repeats.has(other)) repeats.set(other, i)
+    }
+  }
+  // A retry may write the values of an aborted attempt, and a read of them is then a read from the retry.
+  for (let t = 0; t < length; t++) if (outcomes.at(t) !== ABORTED) add(t, false)
+  for (let t = 0; t < length; t++) if (outcomes.at(t) === ABORTED) add(t, true)
+  return { table, repeats }
 }
 
 /** For a history in which no read returns a repeated value. */

@@ -10,6 +10,7 @@ import { LATE } from "./limits.ts"
 import type { Limits } from "./limits.ts"
 import { nameOf } from "./anomalyNames.ts"
 import { Deadline } from "./Deadline.ts"
+import { needsLongSearch } from "./needsLongSearch.ts"
 import type { Placement } from "./Placement.ts"
 import type { Refutation } from "./search.ts"
 import type { Transactions } from "./Transactions.ts"
@@ -74,8 +75,9 @@ export const judge = (
     if (first === "unknown") decisions.of(decisions.strictest, within(left() * STRICT_SHARE))
   }
   const verdict = decisions.verdictOn(level)
-  const spare = spareTime(left())
-  if (verdict === "ok" && others.length > 0) decisions.replay(spare)
+  const isHopeless = verdict === "ok" && !rungOf(level).antidependencies && needsLongSearch(placement)
+  const spare = spareTime(isHopeless ? -Infinity : left())
+  if (verdict === "ok" && others.length > 0 && !isHopeless) decisions.replay(spare)
   const undecidedLevels: Array<Level> = []
   let strongest = verdict === "ok" ? level : undefined
   for (const other of others) {

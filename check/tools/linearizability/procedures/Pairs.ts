@@ -6,9 +6,15 @@ export const MISSING = -2147483648
 /** From (a, b) to an integer other than MISSING; `a` and `b` are not negative. Open addressing on typed arrays. */
 export class Pairs {
   /** Three numbers each: a + 1 (0: free), b, value. */
-  #table = new Int32Array(3 << 6)
+  #table: Int32Array
   #mask = (1 << 6) - 1
   #size = 0
+
+  /** The table holds `expected` pairs without growing. */
+  constructor(expected: number = 0) {
+    while (2 * expected > this.#mask) this.#mask = 2 * this.#mask + 1
+    this.#table = new Int32Array(3 * (this.#mask + 1))
+  }
 
   get bytes(): number {
     return this.#table.byteLength

@@ -403,10 +403,10 @@ describe("usual lines and unusual lines", () => {
           else open.delete(e.process)
           return f === undefined ? { ...e, type: "invoke" } : { ...e, f, type: e.type === "invoke" ? "ok" : e.type }
         })
-        const inEdn = (space: string) =>
-          told.map((e) => `{${space}:process ${e.process}, :type :${e.type}, :f :${e.f}${keyed ? `, :key "${e.f}"` : ""}, :value ${e.value}}`)
-        const found = await outcome(inEdn(""), "jepsen-edn")
-        expect(found).toStrictEqual(await outcome(inEdn(" "), "jepsen-edn"))
+        const inEdn = (first: string) =>
+          told.map((e) => `{${first} ${e.process}, :type :${e.type}, :f :${e.f}${keyed ? `, :key "${e.f}"` : ""}, :value ${e.value}}`)
+        const found = await outcome(inEdn(":process"), "jepsen-edn")
+        expect(found).toStrictEqual(await outcome(inEdn('":process"'), "jepsen-edn"))
         const inLog = (before: string) => jepsen(...told.map((e) => `${e.process}\t:${e.type}\t:${e.f}\t${before}${e.value}`))
         const logged = await outcome(inLog(""), "jepsen-log")
         expect(logged).toStrictEqual(await outcome(inLog("#_0 "), "jepsen-log"))

@@ -86,9 +86,15 @@ describe("the text format of Plume", () => {
     expect(report).toMatchObject({ verdict: "ok", operations: 2 })
   })
 
-  it("reads a file of many blocks", async () => {
-    const report = await verify(generatePlume(10_000), "read-committed")
-    expect(report).toMatchObject({ verdict: "ok", operations: 10_000 })
+  it("decides read committed for a long file of whole sessions, and leaves the stronger levels undecided", async () => {
+    const text = generatePlume(6_000)
+    expect(await verify(text, "strong-session-read-committed")).toMatchObject({
+      verdict: "ok",
+      operations: 6_000,
+      undecidedLevels: ["strict-serializable", "serializable", "snapshot-isolation"]
+    })
+    const cycle = "w(1,-1,1,7001) r(2,-1,1,7001) w(2,-1,2,7002) r(1,-1,2,7002)"
+    expect(await outcome(`${text}${cycle}`, "read-committed")).toBe("G1c")
   })
 
   it.each([
