@@ -60,7 +60,7 @@ export class TransactionEvents implements TransactionSink {
   /** Takes the next event of a history that comes from no file. Returns what is wrong with it, if something is. */
   add(event: Event, line: number): string | undefined {
     const reading = { file: this.#file, emit: (read: Read) => this.finish(read), transactions: () => this }
-    return (this.#reader ??= new Events(reading, { fail: "no-effect", nil: "absent" })).add(event, line)
+    return (this.#reader ??= new Events(reading, { fail: "no-effect" })).add(event, line)
   }
 
   /** Ends the events that `add` took. */

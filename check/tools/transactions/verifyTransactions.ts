@@ -1,4 +1,5 @@
 // The library function that checks a history of transactions for an isolation level.
+import { NO_UPDATE } from "../linearizability/history/outcomes.ts"
 import type { Verdict } from "../linearizability/history/Result.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { checkTransactions } from "./check.ts"
@@ -6,6 +7,7 @@ import type { ExplainedAnomaly } from "./explain.ts"
 import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { listAnomalies } from "./listAnomalies.ts"
+import { hasUpdate } from "./outcomes.ts"
 import { timestampNote } from "./timestamps.ts"
 import { transactionsOf } from "./Transaction.ts"
 import type { Transaction } from "./Transaction.ts"
@@ -43,6 +45,16 @@ export const verifyTransactions = (
 ): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
+  if (result.verdict === "ok" && !hasUpdate(history)) {
+    return {
+      ...result,
+      verdict: "unknown",
+      reason: NO_UPDATE,
+      strongest: undefined,
+      undecidedLevels: [],
+      anomalies: []
+    }
+  }
   if (placement === undefined) return { ...result, anomalies: [] }
   const list = listAnomalies({ ...result, placement }, history, memory)
   const timestampMismatch = includes(result.level, "snapshot-isolation") ? timestampNote(placement) : undefined

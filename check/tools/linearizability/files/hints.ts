@@ -8,6 +8,7 @@ import { answersNumbers, hasAnswer } from "../models/index.ts"
 import { allowsEverything, neverAllowed } from "../models/validateModel.ts"
 import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
+import { finalReadNotes } from "../workloads/finalReads.ts"
 
 /** The options that the user gave explicitly, and that are therefore not guesses. */
 export interface Told {
@@ -20,10 +21,10 @@ export const hintsFor = (
   history: History,
   format: Format,
   model: Model,
-  { bad, undecided, verdict }: PromiseReport,
+  { bad, promise, undecided, verdict }: PromiseReport,
   told: Told
 ): ReadonlyArray<string> => {
-  const hints: Array<string> = []
+  const hints: Array<string> = [...finalReadNotes(history, promise === "eventual consistency")]
   const isTold = told.model !== undefined
   if (verdict === "ok" && allowsEverything(history, model))
     hints.push(`model ${model.name} allows whatever is answered: does its step look at the output?`)

@@ -15,6 +15,7 @@ import { isPlume, PlumeReader } from "./formats/plume.ts"
 import { PorcupineOperations } from "./formats/porcupineOperations.ts"
 import { HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
+import { largeIntegerIn } from "../history/largeIntegers.ts"
 import { misfit } from "../history/Model.ts"
 import { firstMisfit } from "../history/validateOperations.ts"
 import type { Model } from "../history/Model.ts"
@@ -22,6 +23,7 @@ import { answersNumbers, hasAnswer, modelFor, models } from "../models/index.ts"
 import type { Json } from "../history/Texts.ts"
 import { beginningWith } from "../models/initialValue.ts"
 import { workloadFor, workloads } from "../workloads/index.ts"
+import { takeNilForAnything, takeNilForEmpty } from "./nilReads.ts"
 import { asUtf8 } from "./utf8.ts"
 
 interface FormatKind {
@@ -82,6 +84,8 @@ export const formatNames = Object.keys(formats) as ReadonlyArray<Format>
 export interface Checkable extends Omit<Read, "model"> {
   readonly format: Format
   readonly model: Model
+  /** The rows of the reads that count as unknown because they answered nil. */
+  readonly nilReads?: ReadonlyArray<number>
 }
 
 export interface ReadOptions {
@@ -242,8 +246,6 @@ class Blocks {
     }
     const kind: FormatKind = formats[format]
     const meaning: Meaning = {
-      nil: nil ?? (asTransactions === true ? "absent" : kind.nil),
-      nilAmongTransactions: nil,
       fail: fail ?? kind.fail,
       keys,
       model: typeof model === "object" ? model.name : model,
@@ -257,8 +259,10 @@ class Blocks {
       const hasLists = opNames.includes("append") && opNames.includes("read") && read.id === undefined
       const unused = unusedOptions(read, format, this.#options)
       const noted = unused.length === 0 ? read : { ...read, notes: [...read.notes ?? [], ...unused] }
-      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) sinkOf().finish(noted)
-      else this.#found.push(fitted(noted, format, this.#options))
+      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) {
+        const nils = nil === "anything" ? takeNilForAnything(read.history).notes : []
+        sinkOf().finish({ ...noted, notes: [...noted.notes ?? [], ...nils] })
+      } else this.#found.push(fitted(noted, format, this.#options))
     }
     return kind.reader({ file, emit, transactions: sinkOf }, meaning, beginning)
   }
@@ -287,10 +291,18 @@ const startOfLastCharacter = (bytes: Uint8Array, end: number): number => {
   return at
 }
 
-const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format, { file, init, model: wanted }: ReadOptions): Checkable => {
+const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format, options: ReadOptions): Checkable => {
+  const { asTransactions, file, init, model: wanted, nil } = options
   const kind: FormatKind = formats[format]
   const name = typeof wanted === "object" ? undefined : wanted ?? named ?? kind.model?.(history)
-  const found = typeof wanted === "object" ? wanted : workloadFor(history, name) ?? modelFor(history, name)
+  const choose = () => typeof wanted === "object" ? wanted : workloadFor(history, name) ?? modelFor(history, name)
+  const first = choose()
+  const hasEvents = usual !== undefined
+  const empties = first === undefined || (hasEvents && nil === "anything") ? [] : takeNilForEmpty(history, first)
+  const isAnything = hasEvents && (nil ?? (asTransactions === true ? "absent" : kind.nil)) === "anything"
+  const nils = isAnything ? takeNilForAnything(history) : { rows: [], notes: [] }
+  // The answers that remain tell the dialect of a map.
+  const found = nils.rows.length === 0 ? first : choose()
   const model = found === undefined || init === undefined ? found : beginningWith(found, init)
   if (found !== undefined && model === undefined) {
     throw new HistoryError({ file, reason: `model ${found.name} can't begin with ${JSON.stringify(init)}` })
@@ -302,7 +314,7 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
         : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...workloads }).join(", ")})`
     throw new HistoryError({ file, line: history.lines[0] ?? 1, reason })
   }
-  const dropped = adapt(history, usual, model)
+  const dropped = [...empties, ...nils.notes, ...adapt(history, usual, model)]
   const row = firstMisfit(history, model)
   if (row !== undefined) {
     const x = history.operation(row)
@@ -311,9 +323,11 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
     const hint = isKey ? `, and is ${JSON.stringify(x.value)}: keys are written [key value], or as the event's :key` : ""
     const isNil = usual !== undefined && x.op === "read" && x.value === null && x.output === null
     const other = isNil ? ", and is nil; --nil anything says that this read may have read anything" : ""
-    throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}` })
+    const large = largeIntegerIn(value?.accepts(x.value) === false ? x.value : x.output)
+    const limit = large === undefined ? "" : `; ${large} is beyond the limit of 2^53 for numbers that a model computes with`
+    throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}${limit}` })
   }
-  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model }
+  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model, nilReads: nils.rows }
 }
 
 /** Notes on options about events that mean nothing for this history. Among transactions alone they are refused. */

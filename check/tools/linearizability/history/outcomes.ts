@@ -24,3 +24,6 @@ export const outcomesOf = (history: History, nilReads: number = 0): Outcomes => 
   }
   return { succeeded: length - failed - unknown, failed, unknown }
 }
+
+/** Why a history is undecided although it is legal: an object that ignores all updates would pass. */
+export const NO_UPDATE = "no update succeeded or was seen by a read, so there is nothing to check"

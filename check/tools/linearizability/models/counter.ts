@@ -1,6 +1,7 @@
 // A counter.
 import { counting } from "../procedures/counting.ts"
 import type { History } from "../history/History.ts"
+import { exactSum } from "../history/largeIntegers.ts"
 import type { Model } from "../history/Model.ts"
 import type { Part } from "../history/Procedure.ts"
 import { orGeneral } from "../procedures/race.ts"
@@ -14,18 +15,23 @@ interface Rounded {
   readonly size: number
 }
 
-type Count = number | Rounded
+/** A string is an integer beyond 2^53. */
+type Count = number | string | Rounded
 
 const plus = (count: Count, by: number): Count => {
   if (by === 0) return count
-  if (Number.isInteger(count) && Number.isInteger(by)) return (count as number) + by
-  const { adds, size, sum } = typeof count === "number" ? { adds: 0, size: Math.abs(count), sum: count } : count
+  const isInteger = typeof count === "string" || Number.isInteger(count)
+  if (isInteger && Number.isInteger(by)) return exactSum(count as number | string, by)
+  const { adds, size, sum } = typeof count === "object" ? count : { adds: 0, size: Math.abs(Number(count)), sum: Number(count) }
   return { sum: decimalSum(sum, by), adds: adds + 1, size: decimalSum(size, Math.abs(by)) }
 }
 
 /** Does the counter show this? 0.1 and 0.2 make 0.3, and for many programs 0.30000000000000004. */
-const shows = (count: Count, output: unknown): boolean =>
-  typeof count === "number" ? output === count : Math.abs((output as number) - count.sum) <= (count.adds + 2) * Number.EPSILON * count.size
+const shows = (count: Count, output: unknown): boolean => {
+  if (typeof count === "number") return output === count
+  if (typeof count === "string") return Number.isInteger(output) && BigInt(output as number) === BigInt(count)
+  return Math.abs((output as number) - count.sum) <= (count.adds + 2) * Number.EPSILON * count.size
+}
 
 /** The sum as on paper: it has as many decimals as the longer of both. */
 const decimalSum = (a: number, b: number): number => Number((a + b).toFixed(Math.min(100, Math.max(decimals(a), decimals(b)))))
@@ -54,7 +60,7 @@ export const counter: Model = {
   reads: (x) => x.op === "read" || x.value === 0,
   alike: sameCall,
   from: (value) => (typeof value === "number" ? { ...counter, init: value } : undefined),
-  describeState: (count: Count) => String(typeof count === "number" ? count : count.sum),
+  describeState: (count: Count) => String(typeof count === "object" ? count.sum : count),
   procedure: (history, model) => orGeneral(history, model, counting(history), replayer(history))
 }
 

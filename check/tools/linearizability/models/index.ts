@@ -1,5 +1,6 @@
 // All models, by name.
 import type { History } from "../history/History.ts"
+import { isLargeInteger } from "../history/largeIntegers.ts"
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 import { counter } from "./counter.ts"
@@ -61,7 +62,9 @@ const readsEmpty = ({ opNames, ops, outputs, returns, length, texts }: History):
 export const answersNumbers = ({ opNames, ops, outputs, returns, length, texts }: History, name: string): boolean => {
   const op = opNames.indexOf(name)
   for (let i = 0; i < length; i++) {
-    if (ops[i] === op && Number.isFinite(returns[i]) && outputs[i] !== 0) return typeof texts.json(outputs[i]!) === "number"
+    if (ops[i] !== op || !Number.isFinite(returns[i]) || outputs[i] === 0) continue
+    const answer = texts.json(outputs[i]!)
+    return typeof answer === "number" || isLargeInteger(answer)
   }
   return false
 }

@@ -16,6 +16,11 @@ export interface Workload<S = any> extends Model<S> {
   readonly promise: WorkloadPromise
   /** Checks the operations on one key. `rows` are in the order of their calls, and include failed operations. */
   readonly judge: (history: History, rows: ReadonlyArray<number>, budget: Budget) => Judgement
+  /**
+   * Do these answered reads of one key show the effect of an update? A workload with this function is undecided if no
+   * update succeeded or was seen.
+   */
+  readonly seesUpdate?: (history: History, reads: ReadonlyArray<number>) => boolean
 }
 
 /** The result for one key. `notes` say what was assumed or not judged. */

@@ -1,4 +1,5 @@
 // Jepsen's bank workload: transfers move money between accounts, and each read returns all balances.
+import { exactSum, isLargeInteger } from "../history/largeIntegers.ts"
 import type { ShapeOf } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 import { anything, nothing } from "../models/shapes.ts"
@@ -8,12 +9,15 @@ import type { Judgement, Workload } from "./Workload.ts"
 /** By account; in a list, the accounts are the positions. */
 type Balances = Readonly<Record<string, number | null>>
 
+/** Beyond 2^53, a string of digits. */
+type Total = number | string
+
 interface Rules {
   readonly allowsNegative: boolean
   /** Unless given, the total that most reads have. */
-  readonly total?: number
-  /** Unless given, any account may exist. */
-  readonly accounts?: ReadonlySet<string>
+  readonly total?: Total
+  /** The initial balances. Unless given, any account may exist. */
+  readonly accounts?: Balances
 }
 
 const balances: ShapeOf = {
@@ -22,13 +26,13 @@ const balances: ShapeOf = {
     typeof v === "object" && v !== null && Object.values(v).every((b) => b === null || Number.isSafeInteger(b))
 }
 
-const totalOf = (read: Balances): number =>
-  Object.values(read).reduce<number>((sum, balance) => sum + (balance ?? 0), 0)
+const totalOf = (read: Balances): Total =>
+  Object.values(read).reduce<Total>((sum, balance) => exactSum(sum, balance ?? 0), 0)
 
 /** What is wrong with a read, or `undefined`. `source` says where the expected total comes from. */
 const faultOf = (read: Balances, { accounts, allowsNegative, total }: Rules, source = ""): string | undefined => {
   for (const account in read) {
-    if (accounts?.has(account) === false) return `has account ${account}, which does not exist`
+    if (accounts && !Object.hasOwn(accounts, account)) return `has account ${account}, which does not exist`
     if (read[account] === null) return `has no balance for account ${account}`
   }
   if (total !== undefined && totalOf(read) !== total) return `has a total of ${totalOf(read)}, not ${total}${source}`
@@ -38,9 +42,13 @@ const faultOf = (read: Balances, { accounts, allowsNegative, total }: Rules, sou
 
 const judge = (rules: Rules): Workload["judge"] => (history, rows): Judgement => {
   const reads = named(history, rows, "read").filter((row) => isAnswered(history, row))
-  if (reads.length === 0) return { verdict: "unknown", reason: "no read was answered" }
+  if (reads.length === 0) return { verdict: "unknown", reason: "no read returned a value" }
   const balancesOf = (row: number): Balances => history.texts.json(history.outputs[row]!) as Balances
-  const byTotal = Map.groupBy(reads, (row) => totalOf(balancesOf(row)))
+  const withAccounts = reads.filter((row) => Object.keys(balancesOf(row)).length > 0)
+  if (withAccounts.length === 0 && (rules.total ?? 0) === 0) {
+    return { verdict: "unknown", reason: "no read returned an account" }
+  }
+  const byTotal = Map.groupBy(withAccounts.length > 0 ? withAccounts : reads, (row) => totalOf(balancesOf(row)))
   const [usual, agreeing] = [...byTotal].reduce((most, other) => (other[1].length > most[1].length ? other : most))
   const isInferred = rules.total === undefined
   const all = { total: usual, ...rules }
@@ -65,8 +73,15 @@ const judge = (rules: Rules): Workload["judge"] => (history, rows): Judgement =>
   }
 }
 
+/** A transfer was seen if a read differs from the initial balances or, without those, from another read. */
+const seesUpdate = ({ accounts }: Rules): NonNullable<Workload["seesUpdate"]> => ({ outputs, texts }, reads) => {
+  const all = reads.map((row) => texts.json(outputs[row]!) as Balances)
+  const first = accounts ?? all[0] ?? {}
+  return all.some((read) => Object.keys({ ...first, ...read }).some((name) => (read[name] ?? 0) !== (first[name] ?? 0)))
+}
+
 /** A state is the total; null until a read tells it. */
-const bankWith = (name: string, rules: Rules): Workload<number | null> => ({
+const bankWith = (name: string, rules: Rules): Workload<Total | null> => ({
   name,
   promise: "the bank invariant",
   operations: { transfer: { value: anything, output: anything }, read: { value: nothing, output: balances } },
@@ -78,19 +93,22 @@ const bankWith = (name: string, rules: Rules): Workload<number | null> => ({
   },
   from: (value: Json) => {
     const { allowsNegative } = rules
-    if (Number.isSafeInteger(value)) return bankWith(name, { allowsNegative, total: value as number })
+    if (Number.isSafeInteger(value) || isLargeInteger(value)) {
+      return bankWith(name, { allowsNegative, total: value as Total })
+    }
     if (!balances.accepts(value)) return undefined
     return bankWith(name, {
       allowsNegative,
       total: totalOf(value as Balances),
-      accounts: new Set(Object.keys(value!))
+      accounts: value as Balances
     })
   },
-  judge: judge(rules)
+  judge: judge(rules),
+  seesUpdate: seesUpdate(rules)
 })
 
 /** Every read has the same total, and no balance is negative. It begins with a total, or with the balances. */
-export const bank: Workload<number | null> = bankWith("bank", { allowsNegative: false })
+export const bank: Workload<Total | null> = bankWith("bank", { allowsNegative: false })
 
 /** The same with Jepsen's `:negative-balances? true`. */
-export const bankOverdraft: Workload<number | null> = bankWith("bank-overdraft", { allowsNegative: true })
+export const bankOverdraft: Workload<Total | null> = bankWith("bank-overdraft", { allowsNegative: true })

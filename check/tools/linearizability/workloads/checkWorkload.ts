@@ -1,9 +1,11 @@
 // Checks a history for the property of its workload, key by key.
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
+import { NO_UPDATE } from "../history/outcomes.ts"
 import { validateOperations } from "../history/validateOperations.ts"
 import { worst } from "../history/Result.ts"
 import type { Verdict } from "../history/Result.ts"
+import { isAnswered, named } from "./Workload.ts"
 import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts"
 
 export interface WorkloadResult {
@@ -19,6 +21,13 @@ export interface WorkloadOptions {
   readonly memoryBytes?: number
 }
 
+const hasUpdate = (history: History, rows: ReadonlyArray<number>, { seesUpdate }: Workload): boolean => {
+  if (seesUpdate === undefined) return true
+  const answered = rows.filter((row) => isAnswered(history, row))
+  const reads = named(history, answered, "read")
+  return reads.length < answered.length || seesUpdate(history, reads)
+}
+
 /** Throws a TypeError at an operation that the workload does not have. */
 export const checkWorkload = (
   operations: History | ReadonlyArray<Operation>,
@@ -29,10 +38,14 @@ export const checkWorkload = (
   validateOperations(history, workload)
   const { calls, keyNames } = history
   const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes }
-  const keys = Array.from(Map.groupBy(calls.keys(), (row) => history.keys[row]!), ([key, rows]) => ({
+  const byKey = Map.groupBy(calls.keys(), (row) => history.keys[row]!)
+  const judged = Array.from(byKey, ([key, rows]) => ({
     key: keyNames[key]!,
     ...workload.judge(history, rows.sort((a, b) => calls[a]! - calls[b]!), budget)
   }))
+  const isEmpty = judged.every(({ verdict }) => verdict === "ok")
+    && !byKey.values().some((rows) => hasUpdate(history, rows, workload))
+  const keys = isEmpty ? judged.map((key) => ({ ...key, verdict: "unknown" as const, reason: NO_UPDATE })) : judged
   return {
     promise: workload.promise,
     verdict: keys.length === 0 ? "unknown" : worst(keys.map((k) => k.verdict)),

@@ -53,7 +53,8 @@ const convergentCounter = (name: string, delta: ShapeOf): Workload => ({
   operations: { add: { value: delta, output: anything }, read: { value: nothing, output: integer } },
   init: counter.init,
   step: (count, x) => counter.step(count, x.op === "add" ? { ...x, output: null } : x),
-  judge
+  judge,
+  seesUpdate: ({ outputs, texts }, reads) => reads.some((row) => texts.json(outputs[row]!) !== 0)
 })
 
 /**

@@ -76,7 +76,8 @@ const convergentSet = (name: string, add: string): Workload<ReadonlyArray<string
   operations: { [add]: { value: anything, output: anything }, read: { value: nothing, output: list } },
   init: set.init,
   step: (elements, x) => set.step(elements, x.op === add ? { ...x, op: "add", output: null } : x),
-  judge
+  judge,
+  seesUpdate: (history, reads) => reads.some((row) => elementsOf(history, row).length > 0)
 })
 
 /**

@@ -12,6 +12,8 @@ export interface Phases {
   readonly reads: ReadonlyArray<number>
   /** Those of them that are final. */
   readonly finals: ReadonlyArray<number>
+  /** The reads that would be final, had they returned a value. */
+  readonly lost: ReadonlyArray<number>
   /** The judgement if no read is wrong. */
   readonly otherwise: Judgement
 }
@@ -32,6 +34,8 @@ export const phasesOf = (history: History, rows: ReadonlyArray<number>): Phases 
   const meant = hasMarks ? marked : new Set(new Map(rows.map((row) => [clients[row]!, row])).values())
   const candidates = reads.filter((row) => meant.has(row))
   const finals = candidates.filter((row) => calls[row]! > quietFrom)
+  const lost = named(history, rows, "read")
+    .filter((row) => meant.has(row) && !isAnswered(history, row) && calls[row]! > quietFrom)
   const early = candidates.length - finals.length
   const notes = [
     ...!hasMarks && finals.length > 0
@@ -41,11 +45,26 @@ export const phasesOf = (history: History, rows: ReadonlyArray<number>): Phases 
       ? [`marked final reads that began before the updates ended count as ordinary reads: ${early}`]
       : []
   ]
-  const reason = reads.length === 0 ? "no read was answered" : "no final read was answered after the last update"
+  const reason = reads.length === 0
+    ? "no read returned a value"
+    : "no final read returned a value after the last update"
   return {
     updates,
     reads,
     finals,
+    lost,
     otherwise: finals.length > 0 ? { verdict: "ok", notes } : { verdict: "unknown", reason, notes }
   }
+}
+
+/** A note on the final reads without a value, on all keys. Unless the object `converges`, only marked reads count. */
+export const finalReadNotes = (history: History, converges: boolean): ReadonlyArray<string> => {
+  const { calls, final: marked, keys } = history
+  const lost = converges && marked.size === 0
+    ? [...Map.groupBy(calls.keys(), (row) => keys[row]!).values()]
+      .flatMap((rows) => phasesOf(history, rows.sort((a, b) => calls[a]! - calls[b]!)).lost)
+    : named(history, [...marked], "read").filter((row) => !isAnswered(history, row))
+  if (lost.length === 0) return []
+  const reads = lost.length === 1 ? "1 final read" : `${lost.length} final reads`
+  return [`${reads} returned no value, so a replica may have diverged unnoticed`]
 }

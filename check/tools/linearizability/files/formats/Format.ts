@@ -42,14 +42,12 @@ export type NilMeans = (typeof nilMeanings)[number]
 /** What a format means by its events, where formats differ or somebody has told. */
 export interface Meaning {
   readonly fail: FailMeans
-  readonly nil: NilMeans
+  readonly nil?: NilMeans
   /** Found out unless told. */
   readonly keys?: KeyPlace | undefined
   /** The name of the model, if somebody has given one; an own model has all names as they are. */
   readonly model?: string | undefined
   readonly isOwnModel?: boolean
-  /** The meaning of nil for plain reads in a file with transactions: `absent` unless told. */
-  readonly nilAmongTransactions?: NilMeans | undefined
   /** Plain operations are to be judged as transactions of one step. */
   readonly asTransactions?: boolean | undefined
 }

@@ -1,6 +1,6 @@
 // Stores paired events of plain operations, which are on single objects, as a history.
 import { FAILED, HistoryError, HistoryWriter, UNKNOWN } from "../../history/History.ts"
-import type { ClientNames, History } from "../../history/History.ts"
+import type { ClientNames } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { Event, EventStore, Outcome } from "./events.ts"
 import type { Meaning, Read } from "./Format.ts"
@@ -81,7 +81,7 @@ export class PlainEvents implements EventStore {
       return isDrain ? "nobody knows how much this drain took: histories with such a one can't be checked" : undefined
     }
     if (outcome === "fail") this.#fail(row, op, event, clock)
-    else if (isDrain) return this.#drain(row, value, clock)
+    else if (isDrain) return this.#drain(row, event.value === null ? [] : value, clock)
     else if (event.value === undefined && !mannerOf(op).hasValue && mannerOf(op).answers === "its value") {
       return `this ${op} is ok, but has no value: what has it answered?`
     } else this.#writer.complete(row, clock, this.#writer.texts.of(value))
@@ -93,10 +93,11 @@ export class PlainEvents implements EventStore {
     if (!Array.isArray(elements)) return "a drain answers the list of what it has dequeued"
     const writer = this.#writer
     const { call, client, key, op } = writer.invocation(row)
-    for (const element of [...elements as ReadonlyArray<Json>, null]) {
+    const [first = null, ...rest] = [...elements as ReadonlyArray<Json>, null]
+    writer.complete(row, clock, writer.texts.of(first))
+    for (const element of rest) {
       writer.addRow(client, op, key, 0, call, clock, writer.texts.of(element), this.#drains.get(row)!)
     }
-    writer.complete(row, FAILED, 0)
     this.#drains.delete(row)
     this.#hasLongDrain ||= elements.length > 1
     return undefined
@@ -140,32 +141,14 @@ export class PlainEvents implements EventStore {
       model: told.model,
       keys
     })
-    const nil = isAmongTransactions ? told.nilAmongTransactions : told.nil
-    const forgotten = nil === "anything" ? forgetNil(history) : 0
-    const reads = forgotten === 1 ? "a read" : `${forgotten} reads`
     return {
       history,
       ...more,
       keyForms: keyForms ?? this.#keyForms,
       notes: [
         ...notes,
-        ...(forgotten === 0
-          ? []
-          : [`${reads} of nil may have read anything; --nil absent says that nothing was there`]),
         ...(this.#hasLongDrain && told.model !== "unordered-queue" ? ["the order within a drain is not checked"] : [])
       ]
     }
   }
-}
-
-/** Makes the outcome of each read of nil unknown, and counts these reads. */
-const forgetNil = ({ length, opNames, ops, outputs, returns }: History): number => {
-  const reads = opNames.map((op) => op === "read" || op === "get")
-  let forgotten = 0
-  for (let i = 0; i < length; i++) {
-    if (!reads[ops[i]!] || outputs[i] !== 0 || !Number.isFinite(returns[i])) continue
-    returns[i] = UNKNOWN
-    forgotten++
-  }
-  return forgotten
 }

@@ -190,7 +190,7 @@ test("a key without a final read makes the history undecided, and an empty histo
   const history = inTurn(["add", 1, null], ["add", 1, null, { key: "other" }], ["read", null, [1]])
   expect(checkWorkload(history, gSet)).toMatchObject({
     verdict: "unknown",
-    keys: [{ verdict: "ok" }, { reason: "no read was answered" }]
+    keys: [{ verdict: "ok" }, { reason: "no read returned a value" }]
   })
   expect(checkWorkload([], gSet).verdict).toBe("unknown")
 })

@@ -32,7 +32,10 @@ export const bankDefinition =
         )
       )
     )
-    return !isRight ? "illegal" : reads.length < (initial === undefined ? 2 : 1) ? "unknown" : "ok"
+    const states = [...reads, ...initial ? [Object.entries(initial)] : []]
+    const isSeen = new Set(states.map((state) => String(state.filter(([, balance]) => balance !== 0)))).size > 1
+    const isEmpty = states.length < 2 || !(isSeen || updatesOf(history).some(isAnswered))
+    return !isRight ? "illegal" : isEmpty ? "unknown" : "ok"
   }
 
 const isFinal = (read: Operation, history: ReadonlyArray<Operation>): boolean => {
@@ -55,7 +58,9 @@ const convergence = (
     const required = isFinal(read, history) ? possible.filter(isAnswered) : []
     return explains(read, subsets(possible).filter((seen) => required.every((x) => seen.includes(x))), history)
   })
-  return !isRight ? "illegal" : readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
+  const isSeen = readsOf(history).some(({ output }) => !["0", "[]"].includes(JSON.stringify(output)))
+  const hasUpdate = isSeen || updatesOf(history).some(isAnswered)
+  return !isRight ? "illegal" : hasUpdate && readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
 }
 
 export const setDefinition: Definition = convergence((read, choices, history) => {
