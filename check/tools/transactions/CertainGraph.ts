@@ -1,4 +1,6 @@
 // The dependencies that hold in every order of the writes. They need no search, and wrong reads are left out.
+import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
+import { operationsOf } from "./claims.ts"
 import { realTime, RW, sessions, TIME, WR, WW } from "./Dependencies.ts"
 import { digraph } from "./Digraph.ts"
 import type { Digraph, Emit } from "./Digraph.ts"
@@ -26,6 +28,8 @@ export class CertainGraph {
   readonly #isUpdate: Uint8Array
   /** For each key, the last writes of transactions: all for a register, and the unread ones for a list. */
   readonly #unplaced = new Map<number, Array<number>>()
+  /** For each version of a register, the writes to it by transactions that read from the writer of the version. */
+  readonly #overwriters = new Map<number, Array<number>>()
   /** For each operation, the first one of its transaction on its key. */
   readonly #firsts: Int32Array
 
@@ -49,6 +53,7 @@ export class CertainGraph {
         add(this.updaters, versions[first]!, owners[i]!)
       } else if (versions[i]! >= firstUnseen) blind.add(keys.at(i))
     }
+    if (workload === "register") this.#findOverwriters()
     this.hasOpenOrder = [...this.#unplaced]
       .some(([key, writes]) => writes.length > (blind.has(key) ? 1 : FAN_OUT))
   }
@@ -64,6 +69,24 @@ export class CertainGraph {
       if (time === "all") realTime(placement, 0, length, emit)
       else if (time === "processes") sessions(placement, (before, t) => emit(before, t, TIME))
     })
+  }
+
+  #findOverwriters(): void {
+    const placement = this.#placement
+    const { history, owners, patience, versions } = placement
+    const made = new Pairs()
+    const writes = [...this.#unplaced.values()].flat()
+    for (const write of writes) made.set(owners[write]!, history.keys.at(write), versions[write]!)
+    for (const [t, own] of Map.groupBy(writes, (write) => owners[write]!)) {
+      const reads = operationsOf(history, t).filter((i) => history.kinds.at(i) === READ && this.#counts(i))
+      for (const maker of new Set(reads.map((read) => makerOf(placement, versions[read]!)))) {
+        for (const write of maker === NONE || maker === t ? [] : own) {
+          patience.spend()
+          const version = made.get(maker, history.keys.at(write))
+          if (version !== MISSING) add(this.#overwriters, version, write)
+        }
+      }
+    }
   }
 
   #dependencies(emit: Emit): void {
@@ -86,14 +109,12 @@ export class CertainGraph {
       emit(makerOf(placement, version), t, WR)
       if (previous[i] !== NONE) continue
       const isUpdate = this.#isUpdate[i] === 1
-      if (!isList && version !== initial[key]) {
-        if (!isUpdate) { for (const other of this.updaters.get(version)?.slice(0, FAN_OUT) ?? []) emit(t, other, RW) }
-        continue
-      }
       const later = version === ends[key]
-        ? this.#unplaced.get(key)?.slice(0, FAN_OUT) ?? []
-        : [writers[history.versions.after(version)]!]
-      for (const write of later) {
+        ? this.#unplaced.get(key)
+        : isList
+        ? [writers[history.versions.after(version)]!]
+        : this.#overwriters.get(version)
+      for (const write of later?.slice(0, FAN_OUT) ?? []) {
         // A lost update is counted as such, and not again as a cycle.
         const base = this.#firsts[write]!
         if (!isUpdate || this.#isUpdate[base] === 0 || versions[base] !== version) emit(t, owners[write]!, RW)

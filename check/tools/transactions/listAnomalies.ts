@@ -1,12 +1,20 @@
 // The anomalies of a report: each kind once, with its count and one example.
 import { levelAgainst } from "./anomalyNames.ts"
 import { censusOf } from "./census.ts"
+import { checkTransactions } from "./check.ts"
 import { explain } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import type { TransactionsResult } from "./judge.ts"
 import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
+import { inTime } from "./limits.ts"
+import type { Placement } from "./Placement.ts"
+import { allFaultsIn } from "./readAnomalies.ts"
+import { UNREAD } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
+
+/** The time for a search that only adds to the list. */
+const SEARCH_MS = 2000
 
 export interface AnomalyList {
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
@@ -19,6 +27,7 @@ export interface AnomalyList {
 export const listAnomalies = (
   result: TransactionsResult,
   history: Transactions,
+  deadline: number = Infinity,
   memory: number = Infinity
 ): AnomalyList => {
   const { placement, reason, undecidedLevels, verdict } = result
@@ -29,6 +38,7 @@ export const listAnomalies = (
     const isShown = all.some((known) => known.name === name && !isOpen(known))
     if (!isShown) all.push(explain(tally.placement, tally.example, history))
   }
+  if (gaps.length > 0) all.push(...behindWrongReads(placement, result, history, deadline, memory))
   // An open argument shows only that a level is violated, which a definite anomaly may show already.
   const definite = all.filter((anomaly) => !isOpen(anomaly))
   const isImplied = (open: ExplainedAnomaly): boolean =>
@@ -44,6 +54,24 @@ export const listAnomalies = (
     undecidedLevels: undecidedLevels.filter((level) => !anomalies.some((found) => includes(level, refuted(found)))),
     ...(incomplete.length === 0 ? {} : { incomplete })
   }
+}
+
+/** The search for an order of writes is skipped if a read is wrong. Here it runs without the wrong reads. */
+const behindWrongReads = (
+  placement: Placement,
+  { anomalies, level }: TransactionsResult,
+  recorded: Transactions,
+  deadline: number,
+  memory: number
+): ReadonlyArray<ExplainedAnomaly> => {
+  const { history } = placement
+  const wasSkipped = includes(level, "snapshot-isolation") && anomalies.some((anomaly) => "read" in anomaly)
+  if (!wasSkipped || history.workload !== "register") return []
+  const rest = history.only(Array.from({ length: history.length }, (_, t) => t))
+  for (const { read } of inTime(() => allFaultsIn(placement)) ?? []) rest.values.set(read, UNREAD)
+  const found = checkTransactions(rest, level, Math.min(deadline, performance.now() + SEARCH_MS), memory)
+  return found.anomalies.filter((anomaly) => "steps" in anomaly)
+    .map((cycle) => explain({ ...found.placement!, patience: placement.patience }, cycle, recorded))
 }
 
 const isOpen = ({ alternative, isOneOfMany }: ExplainedAnomaly): boolean => isOneOfMany && alternative === undefined

@@ -56,7 +56,7 @@ export const verifyTransactions = (
     }
   }
   if (placement === undefined) return { ...result, anomalies: [] }
-  const list = listAnomalies({ ...result, placement }, history, memory)
+  const list = listAnomalies({ ...result, placement }, history, deadline, memory)
   const timestampMismatch = includes(result.level, "snapshot-isolation") ? timestampNote(placement) : undefined
   return { ...result, ...list, ...(timestampMismatch === undefined ? {} : { timestampMismatch }) }
 }

@@ -16,7 +16,7 @@ import type { Transaction } from "../../../tools/transactions/Transaction.ts"
 import type { Workload } from "../../../tools/transactions/Transactions.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { holds } from "./bruteForce.ts"
-import { levelAgainst } from "./names.ts"
+import { avoidsSingle, levelAgainst } from "./names.ts"
 import { randomTransactions } from "./randomTransactions.ts"
 import type { Variant } from "./randomTransactions.ts"
 
@@ -61,12 +61,16 @@ const objection = (
 ): string | undefined => {
   const history = transactionsOf(transactions, init)
   const kept = new Set(levels.filter((level) => holds(level, transactions, init)))
+  const names = new Set<string>()
   for (const level of levels) {
     const result = check(history, level)
     const { reason = "", strongest, verdict } = result
     const { anomalies, undecidedLevels } = listAnomalies(result, history)
     const misnamed = anomalies.find(({ name }) => kept.has(levelAgainst(name)))?.name
     if (misnamed !== undefined) return `${level}: ${misnamed} is named, and ${levelAgainst(misnamed)} holds`
+    const unconfirmed = anomalies.find(({ steps }) => steps.some(({ basis }) => basis === "unconfirmed"))
+    if (unconfirmed !== undefined) return `${level}: a step of ${unconfirmed.name} has no reason`
+    for (const { name } of anomalies) names.add(name)
     if (counts !== undefined) counts[verdict]++
     if (verdict === "unknown") {
       const isExcused = /nothing to check$|dirty read/.test(reason) || (repeats && reason.endsWith("whose it was"))
@@ -86,7 +90,8 @@ const objection = (
     const missed = expected.find((other) => !isReported(other))
     if (missed !== undefined) return `${level}: ${missed} holds, and is neither reported nor undecided`
   }
-  return undefined
+  const claimsSingle = !repeats && kept.has("read-committed") && (names.has("G-single") || names.has("lost-update"))
+  return claimsSingle && avoidsSingle(transactions) ? "a G-single is named, and an order of writes has none" : undefined
 }
 
 /** Leaves out transactions and operations as long as the checker is wrong about the rest. */

@@ -86,6 +86,18 @@ describe("every kind is counted", () => {
     })
   })
 
+  test("in registers whose order follows from a read of another key", () => {
+    const skew = "w x 1, w y 1\nr x 1, w y 2\nr y 1, w x 2"
+    expect(counts(beside(skew, skew))).toEqual({ "G2-item": "2 groups" })
+  })
+
+  test("and a wrong read hides no cycle that needs a search", () => {
+    expect(counts("aborted w y 1\nr y 1\nw x 1\n> w x 2\n> r x 1")).toEqual({
+      G1a: "1 reads",
+      "G-single-realtime": "1 examples"
+    })
+  })
+
   test("behind an aborted element", () => {
     const history = "aborted append x 9\nappend x 1, append y 1\nr x [9 1], r y []"
     expect(counts(history)).toEqual({ G1a: "1 reads", "G-single": "1 groups" })

@@ -4,6 +4,8 @@ import { expect, test } from "vitest"
 import { checkTransactions } from "../../../../../check/tools/transactions/check.ts"
 import { campaign } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import type { CampaignOptions } from "../../../../../check/runs/histories/transactions/campaign.ts"
+import { avoidsSingle } from "../../../../../check/runs/histories/transactions/names.ts"
+import { fromNotation } from "../../../tools/transactions/historyNotation.ts"
 
 test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "append" },
@@ -23,6 +25,13 @@ test("registers that more transactions write are decided as well", () => {
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(300)
   expect(illegal).toBeGreaterThan(100)
+})
+
+test("brute force tells a G-single from the other cycles", () => {
+  expect(avoidsSingle(fromNotation("w x 1, w y 1\nw x 2, w y 2\nr x 1, r y 2"))).toBe(false)
+  expect(avoidsSingle(fromNotation("r x [], append x 1\nr x [], append x 2"))).toBe(false)
+  expect(avoidsSingle(fromNotation("append x 1\nr x [1], r y []\nappend y 1\nr y [1], r x []"))).toBe(true)
+  expect(avoidsSingle(fromNotation("r x nil, w y 1\nr y nil, w x 1"))).toBe(true)
 })
 
 test("a wrong verdict is found out, with a history that cannot be smaller", () => {
