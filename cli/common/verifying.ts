@@ -13,7 +13,7 @@ import type { Format } from "../../check/tools/linearizability/files/read.ts"
 import { verifyFiles } from "../../check/tools/linearizability/files/verify.ts"
 import type { Checked, HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import type { ExplainedAnomaly } from "../../check/tools/transactions/explain.ts"
-import { anomalyLines } from "../../check/tools/transactions/anomalyText.ts"
+import { anomalyLines, summaryLines } from "../../check/tools/transactions/anomalyText.ts"
 import { breakAll } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
 import { readerAtPromisedLevel } from "../../check/tools/transactions/promisedLevel.ts"
@@ -158,15 +158,15 @@ const valueOf = (text: string): Json => {
   }
 }
 
-/** The report with only the names of anomalies. */
+/** The report with only the names and counts of anomalies. */
 const withoutSteps = (report: VerifyReport): VerifyReport => ({
   ...report,
   histories: report.histories.map((h) =>
     "anomalies" in h ? { ...h, anomalies: (h as TransactionsReport).anomalies.map(nameOnly) } : h)
 })
 
-const nameOnly = ({ breaks, meaning, name }: ExplainedAnomaly): ExplainedAnomaly =>
-  ({ breaks, meaning, name, isOneOfMany: false, notes: [], steps: [], transactions: [] })
+const nameOnly = ({ alternative: _, reason: __, ...kind }: ExplainedAnomaly): ExplainedAnomaly =>
+  ({ ...kind, isOneOfMany: false, notes: [], steps: [], transactions: [] })
 
 type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
 
@@ -248,7 +248,7 @@ export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> =
   + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}; ${byOutcome(h)}`,
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
-  ...levelLines(h).map((line) => `         ${line}`),
+  ...[...levelLines(h), ...summaryLines(h.anomalies, h.incomplete)].map((line) => `         ${line}`),
   ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
 ]
 

@@ -272,8 +272,9 @@ export class Evidence {
       const access = accesses.get(history.keys.at(i)) ?? { firstRead: NONE, firstWrite: NONE, lastWrite: NONE }
       accesses.set(history.keys.at(i), access)
       if (history.kinds.at(i) === WRITE) {
-        if (access.firstWrite === NONE) access.firstWrite = i
-        access.lastWrite = i
+        // In the order of versions: a list may show the appends of one transaction in another order than their own.
+        if (access.firstWrite === NONE || versions[i]! < versions[access.firstWrite]!) access.firstWrite = i
+        if (access.lastWrite === NONE || versions[i]! > versions[access.lastWrite]!) access.lastWrite = i
       } else if (access.firstRead === NONE) access.firstRead = i
     }
     this.#accesses.set(transaction, accesses)

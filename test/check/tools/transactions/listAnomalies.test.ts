@@ -38,6 +38,10 @@ describe("a name is true", () => {
   })
 })
 
+test("a cycle is explained where a list reverses the appends of one transaction", () => {
+  expect(counts("append x 1, append x 2\nappend x 3\nr x [2 3 1]")).toEqual({ G0: "1 groups", G1b: "1 reads" })
+})
+
 const readSkew = "append x 1, append y 1\nr x [1], r y []"
 const writeSkew = "r x [], append y 1\nr y [], append x 1"
 const lostUpdate = "r x [], append x 1\nr x [], append x 2\nr x [], append x 3\nr x [1 2 3]"
