@@ -1,6 +1,7 @@
 // Selects the history files of a directory, and skips other files that tests and programs leave there.
 import { basename, dirname, join } from "node:path"
 import { HistoryError } from "../history/History.ts"
+import { withPollResults } from "../workloads/kafkaFile.ts"
 import { blocksOf, STANDARD_INPUT } from "./blocks.ts"
 import { formatOf } from "./read.ts"
 import { historyNames, isStartTime, testNames, withoutRepeatedRuns } from "./runs.ts"
@@ -40,7 +41,9 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const others = traces.length === 0 ? "" : `: what servers did, such as ${traces[0]}, is for lockstep validate`
     throw new HistoryError({ file: path, reason: `a folder without histories${others}` })
   }
-  return { files: withoutRepeatedRuns(files), skipped, traces }
+  const chosen = withoutRepeatedRuns(files).map((file) => (areAll ? file : withPollResults(file)))
+  const isChosen = new Set(chosen)
+  return { files: chosen, skipped: skipped.filter((file) => !isChosen.has(file)), traces }
 }
 
 /** The folders that runs have left. Deeper down are the logs of the database, and the history once more, key by key. */

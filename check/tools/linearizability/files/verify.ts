@@ -8,6 +8,7 @@ import { APPLIED, FAILED, HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Event } from "./formats/events.ts"
 import type { Sink, TransactionSink } from "./formats/Format.ts"
+import { needOfClients } from "./formats/Omissions.ts"
 import { filesIn } from "./historyFiles.ts"
 import { hintsFor } from "./hints.ts"
 import { isPath, loadModel } from "./loadModel.ts"
@@ -196,13 +197,15 @@ const onKey = (whole: Checkable, key: string, file: string): Checkable => {
 
 const checkOne = async (
   file: string,
-  { expected, format, history, id, model, notes = [], passedOver = [] }: Checkable,
+  { expected, format, hasProcesses, history, id, model, notes = [], passedOver = [] }: Checkable,
   readSeconds: number,
   options: VerifyOptions,
   check: Parameters<typeof checkPromise>[3]
 ) => {
   const start = performance.now()
   try {
+    const need = hasProcesses === false ? needOfClients(model, options) : undefined
+    if (need !== undefined) throw new HistoryError({ file, reason: `${need} needs the "client" of each operation` })
     const other = optionOfOtherPromise(options)
     if (isWorkload(model) && other !== undefined) {
       throw new HistoryError({ file, reason: `${model.name} is checked for ${model.promise}, so ${other} does not apply` })

@@ -6,12 +6,14 @@ import { Times } from "./exact.ts"
 import type { FormatReader, Reading } from "./Format.ts"
 import { MapsReader } from "./jepsen.ts"
 import { JsonForms } from "./json.ts"
+import { Omissions } from "./Omissions.ts"
 import type { StrictLines } from "./strict.ts"
 
 export class JsonOperations implements FormatReader {
   missing: (() => Promise<void>) | undefined = () => this.#load()
   readonly #reading: Reading
   readonly #writer = new HistoryWriter()
+  readonly #omissions = new Omissions()
   readonly #maps: MapsReader<Json>
   #strict: StrictLines | undefined
 
@@ -39,12 +41,13 @@ export class JsonOperations implements FormatReader {
 
   async #load() {
     const { StrictLines } = await import("./strict.ts")
-    this.#strict = new StrictLines(this.#reading, this.#writer, new Times())
+    this.#strict = new StrictLines(this.#reading, this.#writer, new Times(), this.#omissions)
     this.missing = undefined
   }
 
   end() {
     this.#maps.end()
-    if (this.#strict!.isBundle !== true) this.#reading.emit({ history: this.#writer.end() })
+    if (this.#strict!.isBundle) return
+    this.#reading.emit(this.#omissions.resolve(this.#writer.end(), this.#reading.file))
   }
 }

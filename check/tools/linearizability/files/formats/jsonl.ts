@@ -7,6 +7,7 @@ import { Texts } from "../../history/Texts.ts"
 import { viewOf } from "../../history/viewOf.ts"
 import { BACKSLASH, COLON, endOfLine, isDigit, LINE_FEED, QUOTE, SPACE, startsWith, TAB } from "./Format.ts"
 import type { FormatReader, Reading } from "./Format.ts"
+import { Omissions } from "./Omissions.ts"
 import type { StrictLines } from "./strict.ts"
 import { Times } from "./exact.ts"
 
@@ -25,8 +26,8 @@ const quoted = fields.map((name) => Buffer.from(`"${name}"`))
 const lengths = Int32Array.from(quoted, (name) => name.length)
 const firstWords = Int32Array.from(quoted, (name) => name.readInt32LE(0))
 const lastWords = Int32Array.from(quoted, (name) => name.readInt32LE(name.length - 4))
-/** All but `applied` and `stale`. */
-const REQUIRED = 0b0111_1111
+/** A line without one of these is for strict.ts. */
+const REQUIRED = (1 << CLIENT) | (1 << OP) | (1 << KEY) | (1 << CALL) | (1 << RETURN)
 
 const [NULL, TRUE, FALSE] = ["null", "true", "false"].map((word) => Buffer.from(word)) as [Buffer, Buffer, Buffer]
 
@@ -39,6 +40,7 @@ export class JsonlReader implements FormatReader {
   readonly #reading: Reading
   readonly #writer = new HistoryWriter()
   readonly #times = new Times()
+  readonly #omissions = new Omissions()
   readonly #opNumbers: Names
   readonly #keyNumbers: Names
   #strict: StrictLines | undefined
@@ -77,12 +79,12 @@ export class JsonlReader implements FormatReader {
 
   async #loadStrict() {
     const { StrictLines } = await import("./strict.ts")
-    this.#strict = new StrictLines(this.#reading, this.#writer, this.#times)
+    this.#strict = new StrictLines(this.#reading, this.#writer, this.#times, this.#omissions)
     this.missing = undefined
   }
 
   end() {
-    if (this.#strict?.isBundle !== true) this.#reading.emit({ history: this.#writer.end() })
+    if (this.#strict?.isBundle !== true) this.#reading.emit(this.#omissions.resolve(this.#writer.end(), this.#reading.file))
   }
 
   /** Reads the operation in the line at `at` and returns the start of the next line, or UNUSUAL. */
@@ -180,6 +182,8 @@ export class JsonlReader implements FormatReader {
     const returned = applied === FALSE ? FAILED : known ?? (applied === TRUE ? APPLIED : UNKNOWN)
     const row = this.#writer.addRow(client, op, key, value, call, returned, output, this.line)
     if (isStale) this.#writer.markStale(row)
+    if ((seen & (1 << VALUE)) === 0) this.#omissions.add("value", row)
+    if ((seen & (1 << OUTPUT)) === 0) this.#omissions.add("output", row)
     return i + 1
   }
 

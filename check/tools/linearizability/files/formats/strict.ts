@@ -7,6 +7,7 @@ import { whose } from "./wrongCommandHint.ts"
 import type { Reading } from "./Format.ts"
 import { endOfJson, parseJson } from "./json.ts"
 import { Times } from "./exact.ts"
+import { omissible, Omissions } from "./Omissions.ts"
 
 const Time = Schema.Union([
   Schema.Int.annotate({ message: "Expected an integer: times are counted in whole units, such as nanoseconds" }),
@@ -15,13 +16,13 @@ const Time = Schema.Union([
 
 /** One line of a history. */
 const Line = Schema.Struct({
-  client: Schema.Int.check(Schema.isBetween({ minimum: -(2 ** 31), maximum: 2 ** 31 - 1 })),
+  client: Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: -(2 ** 31), maximum: 2 ** 31 - 1 }))),
   op: Schema.String,
-  key: Schema.String,
-  value: Schema.Json,
+  key: Schema.optionalKey(Schema.String),
+  value: Schema.optionalKey(Schema.Json),
   call: Time,
-  return: Schema.NullOr(Time),
-  output: Schema.Json,
+  return: Schema.optionalKey(Schema.NullOr(Time)),
+  output: Schema.optionalKey(Schema.Json),
   applied: Schema.optionalKey(Schema.Boolean),
   stale: Schema.optionalKey(Schema.Boolean),
   final: Schema.optionalKey(Schema.Boolean)
@@ -50,11 +51,13 @@ export class StrictLines {
   readonly #reading: Reading
   readonly #writer: HistoryWriter
   readonly #times: Times
+  readonly #omissions: Omissions
 
-  constructor(reading: Reading, writer: HistoryWriter, times: Times) {
+  constructor(reading: Reading, writer: HistoryWriter, times: Times, omissions: Omissions) {
     this.#reading = reading
     this.#writer = writer
     this.#times = times
+    this.#omissions = omissions
   }
 
   /** `text` is not blank. */
@@ -80,7 +83,7 @@ export class StrictLines {
     else {
       const x = decodeLine(json)
       if (Result.isFailure(x)) throw this.#error(line, `not an operation: ${oneLine(x.failure.message)}${whose(json, "verify")}`)
-      this.#add(this.#writer, this.#times, x.success, line)
+      this.#add(this.#writer, this.#times, this.#omissions, x.success, line)
     }
   }
 
@@ -90,21 +93,27 @@ export class StrictLines {
     const { id, model, verdict, ops } = bundled.success
     const writer = new HistoryWriter()
     const times = new Times()
-    for (const x of ops) this.#add(writer, times, x, line)
+    const omissions = new Omissions()
+    for (const x of ops) this.#add(writer, times, omissions, x, line)
     const expected = verdict === undefined ? {} : { expected: verdict === "Ok" ? "ok" as const : "illegal" as const }
-    this.#reading.emit({ history: writer.end(), id, model, ...expected })
+    this.#reading.emit({ ...omissions.resolve(writer.end(), this.#reading.file), id, model, ...expected })
   }
 
-  #add(writer: HistoryWriter, times: Times, x: Line, line: number) {
-    if (x.return !== null && x.return < x.call) {
-      throw this.#error(line, `${x.op} of client ${x.client} returns at ${x.return}, before its call at ${x.call}`)
+  #add(writer: HistoryWriter, times: Times, omissions: Omissions, x: Line, line: number) {
+    const { client = 0, key = "", op, output = null, return: end = null, value = null } = x
+    if (x.return === undefined && x.output !== undefined && x.applied === undefined) {
+      throw this.#error(line, `${op} has an "output" but no "return"; for an unknown outcome, write "return":null`)
+    }
+    if (end !== null && end < x.call) {
+      const of = x.client === undefined ? "" : ` of client ${client}`
+      throw this.#error(line, `${op}${of} returns at ${end}, before its call at ${x.call}`)
     }
     const call = this.#time(times, x.call, line)
-    const known = x.return === null ? undefined : this.#time(times, x.return, line)
+    const known = end === null ? undefined : this.#time(times, end, line)
     const returned = x.applied === false ? FAILED : known ?? (x.applied === true ? APPLIED : UNKNOWN)
     const { texts } = writer
-    const { client, op, key, value, output } = x
     const row = writer.addRow(client + 0, writer.op(op), writer.key(key), texts.of(value), call, returned, texts.of(output), line)
+    for (const field of omissible) if (x[field] === undefined) omissions.add(field, row)
     if (x.stale === true) writer.markStale(row)
     if (x.final === true) writer.markFinal(row)
   }

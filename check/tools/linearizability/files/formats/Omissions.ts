@@ -1,0 +1,65 @@
+// The fields that a history in Lockstep's own format leaves out. An omission is accepted if it has only one meaning.
+import { APPLIED, FAILED, HistoryError } from "../../history/History.ts"
+import type { History } from "../../history/History.ts"
+import type { Model } from "../../history/Model.ts"
+import type { Read } from "./Format.ts"
+
+export const omissible = ["client", "key", "value", "output"] as const
+type Field = (typeof omissible)[number]
+
+/** For these operations, an omitted field may stand for null, 0, "" or false, or may have been forgotten. */
+const needing = {
+  value: ["write", "put", "append", "cas", "add", "remove", "contains", "enq", "broadcast", "echo"],
+  output: ["read", "get", "deq", "contains", "cas", "tryacquire", "generate", "echo"]
+}
+
+/** The only answer that these operations have, unless the file shows others. */
+const grants = ["acquire", "release"]
+
+/** Collects the rows of one history that lack a field. The reader stores null for them, and "" for a key. */
+export class Omissions {
+  readonly #rows: Record<Field, Array<number>> = { client: [], key: [], value: [], output: [] }
+
+  add(field: Field, row: number): void {
+    this.#rows[field].push(row)
+  }
+
+  /** Completes the history. Throws a `HistoryError` if an omission is ambiguous. */
+  resolve(history: History, file: string): Pick<Read, "history" | "hasProcesses" | "notes"> {
+    const { clients, length, lines, opNames, ops, outputs, returns, texts, values } = history
+    const refusal = (row: number, field: Field, why: string): HistoryError =>
+      new HistoryError({ file, line: lines[row]!, reason: `${opNames[ops[row]!]} has no "${field}", ${why}` })
+    for (const field of ["client", "key"] as const) {
+      const rows = this.#rows[field]
+      if (rows.length > 0 && rows.length < length) throw refusal(rows[0]!, field, "but other operations have one")
+    }
+    const answered = this.#rows.output.filter((row) => returns[row]! < APPLIED && returns[row] !== FAILED)
+    for (const [field, rows, column] of [["value", this.#rows.value, values], ["output", answered, outputs]] as const) {
+      if (rows.length === 0) continue
+      const isNeeded = opNames.map((op) => needing[field].includes(op))
+      for (let row = 0; row < length; row++) if (column[row] !== 0) isNeeded[ops[row]!] = true
+      const row = rows.find((one) => isNeeded[ops[one]!])
+      if (row !== undefined) throw refusal(row, field, `which could mean several things; for null, write "${field}":null`)
+    }
+    for (const row of answered) if (grants.includes(opNames[ops[row]!]!)) outputs[row] = texts.of(true)
+    if (this.#rows.client.length === 0) return { history }
+    for (let row = 0; row < length; row++) clients[row] = row
+    return { history, hasProcesses: false, notes: ['no operation has a "client": each counts as a client of its own'] }
+  }
+}
+
+/** The linearizability of these models, and the property of these workloads, do not depend on who runs an operation. */
+const anonymous = [
+  ["register", "cas", "versioned", "kv", "kv-empty", "versioned-kv", "set", "counter", "queue", "unordered-queue"],
+  ["mutex", "shard", "bank", "bank-overdraft", "unique-ids", "echo"]
+].flat()
+
+/** What needs the clients of a history, in words; `undefined` if nothing does. */
+export const needOfClients = (
+  { name }: Model,
+  options: { readonly consistency?: string | undefined; readonly asTransactions?: boolean | undefined }
+): string | undefined => {
+  if (options.consistency === "sequential") return "--consistency sequential"
+  if (options.asTransactions === true) return "--level"
+  return anonymous.includes(name) ? undefined : `model ${name}`
+}

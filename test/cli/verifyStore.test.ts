@@ -1,0 +1,127 @@
+// Goal: `verify` gives each run of a Maelstrom store one verdict, on what the run promised. Method: small stores.
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, relative } from "node:path"
+import { afterAll, expect, test } from "vitest"
+import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
+import { verifyHistories } from "../../cli/common/verifying.ts"
+import type { Verified } from "../../cli/common/verifying.ts"
+import { flagsOf } from "../../cli/quickly.ts"
+
+const root = mkdtempSync(join(tmpdir(), "lockstep-store-"))
+afterAll(() => rmSync(root, { recursive: true }))
+
+const START = "20250304T050607.089+0100"
+
+/** Each operation is its process, its name, the value of its invocation and that of its completion. */
+type Operations = ReadonlyArray<readonly [number, string, string, string]>
+
+const eventsBy = (event: (process: number, type: string, f: string, value: string) => string) =>
+(operations: Operations): string =>
+  operations.flatMap(([p, f, sent, got]) => [event(p, "invoke", f, sent), event(p, "ok", f, got)]).join("\n")
+const edn = eventsBy((p, type, f, value) => `{:type :${type}, :process ${p}, :f :${f}, :value ${value}}`)
+const log = eventsBy((p, type, f, value) => `INFO  jepsen.util - ${p}\t:${type}\t:${f}\t${value}`)
+const command = (args: string): string => `INFO  jepsen.core - Command line:\nlein run test ${args}\n`
+
+const staleCounter: Operations = [[0, "add", "7", "7"], [1, "read", "nil", "0"], [1, "read", "nil", "7"]]
+const staleSet: Operations = [[0, "add", "7", "7"], [1, "read", "nil", "[]"], [1, "read", "nil", "[7]"]]
+const staleRegister: Operations = [[0, "txn", "[[:w 1 4]]", "[[:w 1 4]]"], [1, "txn", "[[:r 1 nil]]", "[[:r 1 nil]]"], [
+  1,
+  "txn",
+  "[[:r 1 nil]]",
+  "[[:r 1 4]]"
+]]
+const echoed = (reply: string): Operations => [[0, "echo", '"hi"', `{:type "echo_ok", :echo "${reply}"}`]]
+
+const newStore = (): string => mkdtempSync(join(root, "store-"))
+
+const addRun = (store: string, name: string, files: Readonly<Record<string, string>>): string => {
+  const run = join(store, name, START)
+  mkdirSync(join(run, "node-logs"), { recursive: true })
+  for (const [file, text] of Object.entries({ "node-logs/n0.log": "started", ...files })) {
+    writeFileSync(join(run, file), text, "latin1")
+  }
+  return run
+}
+
+const verify = (...args: ReadonlyArray<string>): Promise<Verified> =>
+  verifyHistories(flagsOf(args)!, new AbortController().signal)
+
+const reportOn = async (...args: ReadonlyArray<string>): Promise<VerifyReport> =>
+  JSON.parse((await verify(...args, "--json")).text!) as VerifyReport
+
+const verdicts = async (...args: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
+  (await reportOn(...args)).histories.map(({ model, promise, verdict }) => `${verdict} ${model}, ${promise}`)
+
+test.each([["g-counter", staleCounter], ["pn-counter", staleCounter], ["g-set", staleSet]])(
+  "the directory's name chooses %s, for every path to the run",
+  async (workload, operations) => {
+    const store = newStore()
+    const run = addRun(store, workload, { "history.edn": edn(operations) })
+    symlinkSync(run, join(store, "latest"))
+    for (const path of [store, run, join(run, "history.edn"), join(store, "latest")]) {
+      expect(await verdicts(path)).toEqual([`ok ${workload}, eventual consistency`])
+    }
+    expect((await verify(run)).text).toContain(`the run's directory names the workload ${workload}`)
+  }
+)
+
+test("the command line counts before the directory's name, and a flag before both", async () => {
+  const run = addRun(newStore(), "g-set", { "history.edn": edn(staleCounter), "jepsen.log": command("-w g-counter") })
+  expect(await verdicts(run)).toEqual(["ok g-counter, eventual consistency"])
+  expect(await verdicts(run, "--model", "counter")).toEqual(["illegal counter, linearizability"])
+  expect((await verify(run, "--model", "counter")).text).toContain("--model overrides the run's workload, g-counter")
+})
+
+test.each([
+  ["jepsen.log", command("--consistency-models read-committed --availability total")],
+  ["jepsen.log", command("--consistency-models=read-uncommitted,read-committed")],
+  ["jepsen.log", "INFO  jepsen.core - Running test:\n{:rate 5\n :consistency-models (:read-committed)\n :args []}"],
+  ["test.jepsen", "JEPSEN\xe3\x14--consistency-models\xe3\x0eread-committed\xca\xf7"]
+])("%s chooses the level (%#)", async (file, text) => {
+  const run = addRun(newStore(), "txn-rw-register", { "history.edn": edn(staleRegister), [file]: text })
+  expect(await verdicts(run)).toEqual(["ok rw-register, read committed"])
+  expect((await verify(run)).text).toMatch(/the run's directory promises .*read-committed/)
+  expect(await verdicts(run, "--level", "strict-serializable")).toEqual(["illegal rw-register, strict serializability"])
+})
+
+test("a promised model without a checker is undecided", async () => {
+  const files = { "history.edn": edn(staleRegister), "jepsen.log": command("--consistency-models causal-cerone") }
+  const { ending, text } = await verify(addRun(newStore(), "txn-rw-register", files))
+  expect([ending, text]).toEqual(["undecided", expect.stringContaining("causal-cerone was not checked")])
+})
+
+test("links to a run, copies in their place and history.txt cause no second verdict", async () => {
+  const store = newStore()
+  const run = addRun(store, "echo", { "history.edn": edn(echoed("hi")), "history.txt": log(echoed("hi")) })
+  symlinkSync(run, join(store, "current"))
+  symlinkSync(run, join(store, "echo", "latest"))
+  cpSync(run, join(store, "latest"), { recursive: true })
+  for (const paths of [[store], ["current", "echo", "latest"].map((name) => join(store, name))]) {
+    const { histories } = await reportOn(...paths)
+    expect(histories.map((h) => [relative(run, h.file), h.verdict])).toEqual([["history.edn", "ok"]])
+  }
+})
+
+test("an aborted run is undecided, and the log of a complete run is checked", async () => {
+  const text = `${command("-w g-counter")}${log(staleCounter)}\n`
+  const verdictOf = async (jepsenLog: string): Promise<string> =>
+    (await reportOn(addRun(newStore(), "g-counter", { "jepsen.log": jepsenLog }))).verdict
+  expect(await verdictOf(text)).toBe("unknown")
+  expect(await verdictOf(`${text}${log([[2, "read", "nil", "0"]])}`)).toBe("unknown")
+  expect(await verdictOf(`${text}INFO  jepsen.core - Run complete, writing`)).toBe("ok")
+})
+
+test("a run that cannot be read has its own line, hides no other, and is no pass", async () => {
+  const store = newStore()
+  addRun(store, "broadcast", { "history.edn": "{:type :invoke, :process" })
+  addRun(store, "g-counter", { "history.edn": edn(staleCounter) })
+  addRun(store, "kafka", { "test.jepsen": "JEPSEN" })
+  expect(await reportOn(store)).toMatchObject({ verdict: "unknown", exitCode: 2, refused: { length: 2 } })
+  addRun(store, "echo", { "history.edn": edn(echoed("ho")) })
+  const { ending, text } = await verify(store)
+  expect(ending).toBe("badInput")
+  const lines = text!.replaceAll(store, "").matchAll(/^(\w+) +\/([\w-]+)/gm)
+  expect(Array.from(lines, ([, verdict, name]) => `${verdict} ${name}`))
+    .toEqual(["illegal echo", "ok g-counter", "refused broadcast", "refused kafka"])
+})
