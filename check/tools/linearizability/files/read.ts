@@ -122,7 +122,7 @@ export const formatOf = (beginning: string): Format | undefined => {
   if (/^\[?\s*\{\s*"/.test(text)) {
     const [first] = text.split("}", 2) as [string]
     if (/"input"\s*:/i.test(text) && /"call"\s*:/i.test(text) && !/"op"\s*:[^]*"client"\s*:|"client"\s*:[^]*"op"\s*:/.test(first)) return "porcupine-json"
-    if (text.startsWith("[") && /"client"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
+    if (text.startsWith("[") && /"(?:client|call)"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
     if (text.startsWith("[") || (/"process"\s*:/.test(first) && !/"client"\s*:/.test(first))) return "jepsen-json"
   }
   if (isPlume(text)) return "plume"
