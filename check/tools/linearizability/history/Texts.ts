@@ -87,6 +87,9 @@ export class Texts {
 
   /** The number of a value. */
   of(value: Json): number {
+    if (value === null && this.#length > 0) return 0
+    const end = writeIntegerText(value, scratch, 0)
+    if (end !== NOT_WRITTEN) return this.ofBytes(scratch, 0, end)
     if (value === null || typeof value !== "object") {
       const known = this.#scalars.get(value)
       if (known !== undefined) return known
@@ -96,8 +99,6 @@ export class Texts {
       this.#values[id] = value === 0 ? 0 : value
       return id
     }
-    const end = writeIntegerText(value, scratch, 0)
-    if (end !== NOT_WRITTEN) return this.ofBytes(scratch, 0, end)
     const text = canonical(value)
     const id = this.#ofText(text)
     // Whoever asks for it gets its fields in the order in which they came first.
@@ -210,25 +211,6 @@ export class Texts {
     return this.first(id) === OPEN_BRACKET
   }
 
-  /** The numbers of the two elements of list `id`, if it has two, and no strings in them. Nothing is parsed. */
-  integerPair(id: number): readonly [number, number] | undefined {
-    const bytes = this.#bytes
-    const start = this.#ends[id]! + 1
-    const end = this.#ends[id + 1]! - 1
-    let comma = 0
-    for (let at = start, depth = 0; at < end; at++) {
-      const next = bytes[at]
-      if (next === OPEN_BRACKET) depth++
-      else if (next === CLOSE_BRACKET) depth--
-      else if (next === QUOTE) return undefined
-      else if (next === COMMA && depth === 0) {
-        if (comma !== 0) return undefined
-        comma = at
-      }
-    }
-    return comma === 0 ? undefined : [this.ofBytes(bytes, start, comma), this.ofBytes(bytes, comma + 1, end)]
-  }
-
   /** Is value `id` a string? */
   isString(id: number): boolean {
     return this.first(id) === QUOTE
@@ -287,6 +269,4 @@ export class Texts {
 const LONG = 48
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
-const COMMA = 0x2c
 const OPEN_BRACKET = 0x5b
-const CLOSE_BRACKET = 0x5d

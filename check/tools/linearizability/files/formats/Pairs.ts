@@ -1,48 +1,63 @@
-// Takes values `[key value]` apart, each once, by their numbers in a history's texts.
+// Values of events that may be `[key value]`. Most such pairs differ, and are needed only in parts. So a pair that begins
+// with a number is kept as the numbers of its parts, under a negative number, and gets a text only when it needs one.
+import { longer } from "../../history/arrays.ts"
 import type { Json, Texts } from "../../history/Texts.ts"
 
-/** In place of a number: the value is no pair. */
+/** In place of the number of a key: the value is no pair. */
 export const NO_PAIR = -1
-const NOT_SEEN = -2
 
-/** The parts of the values that the texts have at its construction. */
+type Parts = readonly [key: number, value: number, isTriple: boolean]
+
 export class Pairs {
   readonly #texts: Texts
-  readonly #keys: Int32Array
-  readonly #values: Int32Array
-  /** The values that are `[key from to]`, which a compare-and-set may write for `[key [from to]]`. */
-  readonly #triples = new Set<number>()
+  /** The pair with the number `~n` has its key at `n`, and its value at `n + 1`. */
+  #parts: Int32Array = new Int32Array(1 << 8)
+  #length = 0
+  /** The parts of the lists that have texts. */
+  readonly #parsed = new Map<number, Parts | undefined>()
 
   constructor(texts: Texts) {
     this.#texts = texts
-    this.#keys = new Int32Array(texts.length).fill(NOT_SEEN)
-    this.#values = new Int32Array(texts.length)
   }
 
-  /** The number of the key in a value of this operation, or `NO_PAIR`. */
+  /** The number of a value: that of its text, or a negative one. */
+  of(value: Json): number {
+    const texts = this.#texts
+    if (!Array.isArray(value) || value.length !== 2 || typeof value[0] !== "number") return texts.of(value)
+    const at = this.#length
+    if (at === this.#parts.length) this.#parts = longer(this.#parts, 2 * at)
+    this.#parts[at] = texts.of(value[0])
+    this.#parts[at + 1] = texts.of(value[1] as Json)
+    this.#length += 2
+    return ~at
+  }
+
+  /** The number of the text of the whole value. */
+  whole(id: number): number {
+    const texts = this.#texts
+    return id >= 0 ? id : texts.of([texts.json(this.#parts[~id]!), texts.json(this.#parts[~id + 1]!)])
+  }
+
+  /** The number of the key's text, or `NO_PAIR`. A compare-and-set may write `[key from to]` for `[key [from to]]`. */
   key(op: string, id: number): number {
-    if (this.#keys[id] === NOT_SEEN) this.#split(id)
-    return op !== "cas" && this.#triples.size > 0 && this.#triples.has(id) ? NO_PAIR : this.#keys[id]!
+    if (id < 0) return this.#parts[~id]!
+    const parts = this.#partsOf(id)
+    return parts === undefined || (parts[2] && op !== "cas") ? NO_PAIR : parts[0]
   }
 
-  /** The number of the value behind the key that `key` has found. */
+  /** The number of the text behind the key, where `key` has found one. */
   value(id: number): number {
-    return this.#values[id]!
+    return id < 0 ? this.#parts[~id + 1]! : this.#partsOf(id)![1]
   }
 
-  #split(id: number): void {
+  #partsOf(id: number): Parts | undefined {
     const texts = this.#texts
-    const parts = texts.isList(id) ? texts.integerPair(id) ?? this.#parsed(id) : undefined
-    this.#keys[id] = parts?.[0] ?? NO_PAIR
-    this.#values[id] = parts?.[1] ?? NO_PAIR
-  }
-
-  #parsed(id: number): readonly [number, number] | undefined {
-    const texts = this.#texts
-    const list = texts.json(id) as ReadonlyArray<Json>
-    if (list.length === 2) return [texts.of(list[0]!), texts.of(list[1]!)]
-    if (list.length !== 3) return undefined
-    this.#triples.add(id)
-    return [texts.of(list[0]!), texts.of(list.slice(1))]
+    if (!texts.isList(id)) return undefined
+    if (!this.#parsed.has(id)) {
+      const list = texts.json(id) as ReadonlyArray<Json>
+      const rest = list.length === 2 ? list[1] : list.length === 3 ? list.slice(1) : undefined
+      this.#parsed.set(id, rest === undefined ? undefined : [texts.of(list[0]!), texts.of(rest), list.length === 3])
+    }
+    return this.#parsed.get(id)
   }
 }

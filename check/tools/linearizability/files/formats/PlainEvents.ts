@@ -4,6 +4,7 @@ import type { ClientNames } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { Event, EventStore, Outcome } from "./events.ts"
 import type { Meaning, Read } from "./Format.ts"
+import { Pairs } from "./Pairs.ts"
 import { mannerOf, meant, nameOf } from "./values.ts"
 
 /** Our words for operations that Jepsen calls otherwise; an own model may have some of them itself. */
@@ -26,10 +27,12 @@ export class PlainEvents implements EventStore {
   readonly #file: string
   readonly #meaning: Meaning
   readonly #writer = new HistoryWriter()
+  readonly #pairs = new Pairs(this.#writer.texts)
   /** By `f`, as it is written. */
   readonly #kinds = new Map<string, Kind>()
   /** The lines of open drains, by row. */
   readonly #drains = new Map<number, number>()
+  #onlyKey: number | undefined
   #hasLongDrain = false
   /** Do events name keys? */
   #haveKeys: boolean | undefined
@@ -59,7 +62,7 @@ export class PlainEvents implements EventStore {
     const writer = this.#writer
     const { isDrain, number } = this.#kindOf(f)
     if (key !== null && typeof key !== "string") this.#keyForms.set(nameOf(key), key)
-    const row = writer.addRow(client, number, this.#keyOf(key), writer.texts.of(value), clock, UNKNOWN, 0, line)
+    const row = writer.addRow(client, number, this.#keyOf(key), this.#pairs.of(value), clock, UNKNOWN, 0, line)
     if (isDrain) this.#drains.set(row, line)
     if (final === true) writer.markFinal(row)
     return row
@@ -84,7 +87,7 @@ export class PlainEvents implements EventStore {
     else if (isDrain) return this.#drain(row, event.value === null ? [] : value, clock)
     else if (event.value === undefined && !mannerOf(op).hasValue && mannerOf(op).answers === "its value") {
       return `this ${op} is ok, but has no value: what has it answered?`
-    } else this.#writer.complete(row, clock, this.#writer.texts.of(value))
+    } else this.#writer.complete(row, clock, this.#pairs.of(value))
     return undefined
   }
 
@@ -115,7 +118,7 @@ export class PlainEvents implements EventStore {
   }
 
   #keyOf(key: Json): number {
-    return this.#writer.key(key === null ? ONLY_KEY : nameOf(key))
+    return key === null ? this.#onlyKey ??= this.#writer.key(ONLY_KEY) : this.#writer.key(nameOf(key))
   }
 
   #kindOf(f: string): Kind {
@@ -136,7 +139,7 @@ export class PlainEvents implements EventStore {
       throw new HistoryError({ file, line: drain, reason: "this drain has no end, and nobody knows how much it took" })
     }
     const keys = this.#haveKeys === true ? "none" : isAmongTransactions ? "in-values" : told.keys
-    const { history, keyForms, notes, ...more } = meant(this.#writer.end(clientNames), {
+    const { history, keyForms, notes, ...more } = meant(this.#writer.end(clientNames), this.#pairs, {
       file,
       model: told.model,
       keys

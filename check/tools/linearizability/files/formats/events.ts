@@ -60,7 +60,8 @@ export class Events implements Sink<Event> {
   readonly #meaning: Meaning
   readonly #plain: PlainEvents
   #transactions: TransactionSink | undefined
-  readonly #open = new Map<number, Invocation>()
+  /** Entries stay: a Map that loses as many entries as it gets is rebuilt again and again. */
+  readonly #open = new Map<number, Invocation | undefined>()
   readonly #clients = new Clients()
   /** How many events each process has that is no client. */
   readonly #others = new Map<string, number>()
@@ -140,7 +141,7 @@ export class Events implements Sink<Event> {
       return `${who} invokes ${now} while ${its} of line ${open.line} is open`
     }
     const wrong = open.store.complete(open.row, type, event, clock)
-    if (wrong === undefined) this.#open.delete(client)
+    if (wrong === undefined) this.#open.set(client, undefined)
     return wrong
   }
 

@@ -1,9 +1,11 @@
 // Interprets the values of events once all are read: the text `[0 1]` may be an element, a key with its value, a
 // version with its value, or a set of two. An ambiguous value is rejected or reported.
+import { longer } from "../../history/arrays.ts"
 import { APPLIED, FAILED, History, HistoryError } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { KeyPlace } from "./Format.ts"
-import { NO_PAIR, Pairs } from "./Pairs.ts"
+import { NO_PAIR } from "./Pairs.ts"
+import type { Pairs } from "./Pairs.ts"
 
 /** How an operation is written: whether its invocation has a value, and what its `:ok` answers. */
 export interface Manner {
@@ -56,13 +58,15 @@ export interface Told {
   readonly model: string | undefined
 }
 
-/** Interprets the values. The outputs of `history` are the raw values of its `:ok` events. */
-export const meant = (history: History, { file, keys, model }: Told): Meant => {
+/** Interprets the values, which are numbers of `pairs`. The outputs are the raw values of the `:ok` events. */
+export const meant = (history: History, pairs: Pairs, { file, keys, model }: Told): Meant => {
   const notes: Array<string> = []
-  const pairs = new Pairs(history.texts)
   const place = keys ?? keyPlaceOf(history, pairs, file)
   const keyForms = new Map<string, Json>()
   const keyed = place === "in-values" ? split(history, pairs, file, model, notes, keyForms) : history
+  for (const column of [keyed.values, keyed.outputs]) {
+    for (let row = 0; row < keyed.length; row++) column[row] = pairs.whole(column[row]!)
+  }
   const isVersioned = areVersioned(keyed)
   if (isVersioned) dropVersions(keyed, model !== "register" && model !== "cas")
   return {
@@ -94,7 +98,7 @@ const keyPlaceOf = (history: History, pairs: Pairs, file: string): KeyPlace => {
   for (let row = 0; row < length; row++) {
     const op = opNames[ops[row]!]!
     const key = pairs.key(op, values[row]!)
-    const value = pairs.value(values[row]!)
+    const value = key === NO_PAIR ? 0 : pairs.value(values[row]!)
     if (key === NO_PAIR || (op === "cas" && !texts.isList(value))) {
       without ??= row
       continue
@@ -104,7 +108,7 @@ const keyPlaceOf = (history: History, pairs: Pairs, file: string): KeyPlace => {
     isCertain ||= haveValues[ops[row]!] ? op === "cas" : value === 0 || texts.text(value) === "[null,null]"
   }
   if (!isCertain && hasNames && without === undefined && completed !== undefined) {
-    const value = history.texts.text(history.values[completed]!)
+    const value = texts.text(pairs.whole(values[completed]!))
     const reason = `${value} may be a key with its value, or all a value: say --keys in-values or --keys none`
     throw new HistoryError({ file, line: history.lines[completed]!, reason })
   }
@@ -134,16 +138,15 @@ const split = (
     numbers.set(name, keyNames.length)
     return keyNames.push(name) - 1
   }
-  /** The numbers of the keys, by those of their texts. */
-  const known = new Map<number, number>()
+  /** By the number of a key's text: that of the key plus one, or 0. */
+  let known = new Int32Array(0)
   const keyOf = (id: number): number => {
-    let key = known.get(id)
-    if (key === undefined) {
-      const form = texts.json(id)
-      if (typeof form !== "string") keyForms.set(nameOf(form), form)
-      known.set(id, key = numberOf(nameOf(form)))
-    }
-    return key
+    if (id >= known.length) known = longer(known, 2 * id + 1)
+    if (known[id] !== 0) return known[id]! - 1
+    const form = texts.json(id)
+    if (typeof form !== "string") keyForms.set(nameOf(form), form)
+    known[id] = numberOf(nameOf(form)) + 1
+    return known[id] - 1
   }
   const keys = new Int32Array(length)
   const given = new Int32Array(length)
@@ -155,7 +158,7 @@ const split = (
     given[i] = pairs.value(values[i]!)
   }
   const keyed = new History({ ...history, keys, keyNames, values: given })
-  const areSets = model !== "counter" && haveSets(keyed)
+  const areSets = model !== "counter" && haveSets(keyed, pairs)
   if (areSets) notes.push("answers such as [0,1] are taken for sets of two; --model counter takes them for [key value]")
   for (let i = 0; i < length; i++) {
     // An answer that is no pair stands for itself.
@@ -164,25 +167,22 @@ const split = (
     if (key === NO_PAIR) continue
     if (keyOf(key) === keys[i]) outputs[i] = pairs.value(outputs[i]!)
     else if (mannerOf(op).answers === "its value") {
-      throw new HistoryError({
-        file,
-        line: lines[i]!,
-        reason: `the answer ${texts.text(outputs[i]!)} is not of the key in ${texts.text(values[i]!)}`
-      })
+      const [answer, asked] = [outputs[i]!, values[i]!].map((id) => texts.text(pairs.whole(id)))
+      throw new HistoryError({ file, line: lines[i]!, reason: `the answer ${answer} is not of the key in ${asked}` })
     }
   }
   return keyed
 }
 
 /** Are all answers to reads lists of different elements that were added to the key, some of them of two? */
-const haveSets = ({ keys, length, opNames, ops, outputs, returns, texts, values }: History): boolean => {
+const haveSets = ({ keys, length, opNames, ops, outputs, returns, texts, values }: History, pairs: Pairs): boolean => {
   if (!opNames.includes("add") || !opNames.includes("read")) return false
   const added = new Set<string>()
   for (let i = 0; i < length; i++) if (opNames[ops[i]!] === "add") added.add(`${keys[i]} ${values[i]}`)
   let isThere = false
   for (let i = 0; i < length; i++) {
     if (opNames[ops[i]!] !== "read" || !(returns[i]! < APPLIED) || returns[i] === FAILED || outputs[i] === 0) continue
-    const answer = texts.json(outputs[i]!)
+    const answer = texts.json(pairs.whole(outputs[i]!))
     if (!Array.isArray(answer)) return false
     const elements = new Set((answer as List).map((element) => texts.of(element)))
     if (elements.size !== answer.length || ![...elements].every((element) => added.has(`${keys[i]} ${element}`)))

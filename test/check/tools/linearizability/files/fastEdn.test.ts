@@ -135,10 +135,11 @@ test("lists have their canonical texts, and pairs have their parts", () => {
       ? random.of(random.percent(80) ? scalars.slice(0, 5) : scalars)
       : Array.from({ length: random.of([0, 1, 2, 2, 2, 3, 9]) }, () => valueOf(depth - 1))
   const texts = new Texts()
-  const all = Array.from({ length: RUNS }, () => valueOf(3)).map((value) => ({ value, id: texts.of(value) }))
   const pairs = new Pairs(texts)
-  for (const { id, value } of all) {
-    expect(texts.text(id)).toBe(canonical(value))
+  for (let run = 0; run < RUNS; run++) {
+    const value = valueOf(3)
+    const id = pairs.of(value)
+    expect(texts.text(pairs.whole(id))).toBe(canonical(value))
     const list = (Array.isArray(value) ? value : []) as ReadonlyArray<Json>
     for (const op of ["cas", "write"]) {
       const parts = list.length === 2 ? list : list.length === 3 && op === "cas" ? [list[0]!, list.slice(1)] : []
