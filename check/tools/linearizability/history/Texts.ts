@@ -196,6 +196,7 @@ export class Texts {
 
   /** Value `id` itself. */
   json(id: number): Json {
+    if (id === 0) return null
     // Without holes it stays an array that is quick to look into.
     while (this.#values.length < this.#length) this.#values.push(undefined)
     return (this.#values[id] ??= this.#plainString(id) ?? (JSON.parse(this.text(id)) as Json))
