@@ -82,7 +82,9 @@ const subcommands = await Promise.all([
     command("drive", "Find bugs in any Raft implementation: play its network, clocks and crashes", async () =>
       (await import("./commands/drive.ts")).drive),
     command("verify", "Check histories for linearizability or isolation, and explain violations", async () =>
-      (await import("./commands/verify.ts")).verify)
+      (await import("./commands/verify.ts")).verify),
+    command("record", "Run transactions on PostgreSQL and report the isolation level that holds", async () =>
+      (await import("./commands/record.ts")).record)
   ),
   group(
     "CLUSTER",
@@ -110,12 +112,20 @@ const lockstep = Command.make("lockstep").pipe(
   Command.withSubcommands(subcommands)
 )
 
+/** The message on one line. It may quote a misplaced argument, so passwords are masked. */
+const usageError = (message: string): string =>
+  process.argv
+    .flatMap((word) => /\w+:\/\/.*@.*|password=.*/is.exec(word) ?? [])
+    .flatMap((secret) => [JSON.stringify(secret).slice(1, -1), secret])
+    .reduce((text, secret) => text.replaceAll(secret, "***"), message)
+    .replace(/\s+/g, " ")
+
 /** Bad usage is one line on stderr, like any other bad input. */
 const presenter = CliOutput.layerPresenter({
   present: (event) =>
     event._tag === "InvalidInvocation"
       ? Console.error(
-        `${event.commandPath.join(" ")}: ${event.errors.map((e) => e.message.replace(/\s+/g, " ")).join("; ")} (see ${event.commandPath.join(" ")} --help)`
+        `${event.commandPath.join(" ")}: ${event.errors.map((e) => usageError(e.message)).join("; ")} (see ${event.commandPath.join(" ")} --help)`
       )
       : CliOutput.defaultPresenter.present(event)
 })

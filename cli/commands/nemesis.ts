@@ -2,10 +2,8 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as Option from "effect/Option"
-import * as Result from "effect/Result"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { mkdirSync, readdirSync } from "node:fs"
 import { findProgram } from "../../check/tools/support/findProgram.ts"
 import { clockFaults } from "../../check/runs/nemesis/clockFaults.ts"
 import { findFaketime } from "../../check/runs/nemesis/FaultyClocks.ts"
@@ -32,6 +30,7 @@ import { explanationText } from "../../check/tools/linearizability/pictures/Time
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"
 import { json, result } from "../common/results.ts"
+import { emptyDirectory, within } from "../common/runFlags.ts"
 import { transactionLines } from "../common/verifying.ts"
 import { progress } from "../common/progress.ts"
 import { amount, grouped, table } from "../../check/tools/pages/text.ts"
@@ -100,17 +99,8 @@ const folderFor = Effect.fnUntraced(function*(asked: Option.Option<string>) {
     const files = yield* FileSystem.FileSystem
     return yield* files.makeTempDirectoryScoped({ prefix: "lockstep-nemesis-" })
   }
-  const folder = asked.value
-  const found = Result.try(() => {
-    mkdirSync(folder, { recursive: true })
-    return readdirSync(folder).length
-  })
-  if (Result.isFailure(found)) return yield* badInput(`--data: ${(found.failure as Error).message}`)
-  return found.success === 0 ? folder : yield* badInput(`--data: ${folder} isn't empty`)
+  return yield* emptyDirectory(asked.value)
 })
-
-const within = (flag: string, n: number, least: number, most: number) =>
-  n >= least && n <= most ? Effect.void : Effect.fail(badInput(`--${flag}: expected ${least} to ${most}, got ${n}`))
 
 const faultsNamed = (names: Option.Option<string>, known: typeof ownFaults) =>
   Option.isNone(names)

@@ -16,6 +16,7 @@ import type { FaultLoopOptions } from "../FaultLoop.ts"
 import { processes, ServerProcess } from "../Processes.ts"
 import { Watch } from "../Watch.ts"
 import type { Watched } from "../Watch.ts"
+import { hadNoEffect } from "./Target.ts"
 import type { Place, Reads, Target, TargetClient } from "./Target.ts"
 
 export interface TargetOptions extends FaultLoopOptions {
@@ -111,9 +112,7 @@ const clientOf = (connected: TargetClient): Client => (operation, patience) =>
         if (output !== undefined) throw new TypeError(`${output}, but is ${JSON.stringify(response)}`)
         return { type: "answered", response }
       },
-      (error: { readonly applied?: unknown } | undefined): Outcome => ({
-        type: error?.applied === false ? "none" : "unknown"
-      })
+      (error: unknown): Outcome => ({ type: hadNoEffect(error) ? "none" : "unknown" })
     )
   ).pipe(Effect.timeoutOrElse({ duration: patience, orElse: () => Effect.succeed<Outcome>({ type: "unknown" }) }))
 
