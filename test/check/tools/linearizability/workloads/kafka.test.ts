@@ -40,14 +40,36 @@ const randomCalls = (random: Random): ReadonlyArray<Call> => {
   const free = [0, 0]
   return Array.from({ length: 2 + random.below(7) }, (_, i): Call => {
     const client = random.below(2)
-    const kinds = ["send", "send", "txn", "assign", "poll", "poll", "poll", "poll", "assign", "subscribe", "crash"] as const
+    const kinds = [
+      "send",
+      "send",
+      "txn",
+      "assign",
+      "poll",
+      "poll",
+      "poll",
+      "poll",
+      "assign",
+      "subscribe",
+      "crash"
+    ] as const
     const kind = random.of(i < 2 ? kinds.slice(0, 4) : kinds)
     const outcome = kind === "crash" || random.percent(7) ? "info" : random.percent(7) ? "fail" : "ok"
-    const sends = kind === "txn" ? [random.percent(50), random.percent(50)] : { send: [true], poll: [false] }[kind as string]
+    const sends = kind === "txn"
+      ? [random.percent(50), random.percent(50)]
+      : { send: [true], poll: [false] }[kind as string]
     const call = Math.max(2 * i, free[client]!)
     free[client] = call + random.of([2, 2, 2, 3, 6])
     const steps = (sends ?? []).map((isSend) => stepOf(isSend, client, outcome))
-    return { client, op: kind, outcome, call, return: free[client] - 1, steps, keys: keys.filter(() => random.percent(75)) }
+    return {
+      client,
+      op: kind,
+      outcome,
+      call,
+      return: free[client] - 1,
+      steps,
+      keys: keys.filter(() => random.percent(75))
+    }
   }).sort((a, b) => a.call - b.call)
 }
 
@@ -137,7 +159,12 @@ test.each<readonly [string, ...ReadonlyArray<Written>]>([
   [
     "skipped message: the poll of line 7 has message 7 at offset 0 of key k, and next, for the same client, "
     + "the poll of line 11 has message 9 at offset 5, although the send of line 3 has message 8 at offset 2",
-    ...[send(0, 0, 7), send(0, 2, 8), send(0, 5, 9), poll(1, "[0 7]"), assign(1), poll(1, "[5 9]")]
+    send(0, 0, 7),
+    send(0, 2, 8),
+    send(0, 5, 9),
+    poll(1, "[0 7]"),
+    assign(1),
+    poll(1, "[5 9]")
   ],
   [
     "future read: the poll of line 1 has message 7 at offset 0 of key k from the send of line 3, "
@@ -148,7 +175,10 @@ test.each<readonly [string, ...ReadonlyArray<Written>]>([
   [
     "unseen message (the first of 2): the send of line 1 has message 7 at offset 0 of key k, which no poll returned, "
     + "although the poll of line 7 is final and found no more messages there",
-    ...[send(0, 0, 7), send(0, 1, 8), assign(1), poll(1, "")]
+    send(0, 0, 7),
+    send(0, 1, 8),
+    assign(1),
+    poll(1, "")
   ]
 ])("a kafka file is recognized, and its anomaly is explained (%#)", async (reason, ...operations) => {
   expect(await verify(...operations)).toMatchObject({ model: "kafka", verdict: "illegal", bad: [{ reason }] })
@@ -164,7 +194,16 @@ test("a kafka report names each kind of anomaly", async () => {
 test("a client may poll again after a crash, a new assignment or a subscription", async () => {
   const again = poll(1, "[3 7]")
   const crash: Written = [1, "crash", "nil", "nil", "info"]
-  const changes = [crash, again, assign(1, '["other"]'), assign(1), again, assign(1, '["k"]', "subscribe"), again, again]
+  const changes = [
+    crash,
+    again,
+    assign(1, '["other"]'),
+    assign(1),
+    again,
+    assign(1, '["k"]', "subscribe"),
+    again,
+    again
+  ]
   expect((await verify(send(0, 3, 7), again, ...changes, [2, "poll", "[[:poll]]", "[[:poll nil]]"])).verdict).toBe("ok")
 })
 

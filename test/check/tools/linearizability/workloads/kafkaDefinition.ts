@@ -55,7 +55,11 @@ const isSubscribed = (calls: Calls, at: Call): boolean =>
 const explains = (log: Log, key: string, calls: Calls): boolean => {
   const items = calls.flatMap((x) =>
     x.steps.flatMap((step) =>
-      ("send" in step ? [step.send] : step.poll).filter((item) => item.key === key).map((item) => ({ ...item, x, step }))
+      ("send" in step ? [step.send] : step.poll).filter((item) => item.key === key).map((item) => ({
+        ...item,
+        x,
+        step
+      }))
     )
   )
   if (items.some(({ message, offset }) => offset !== undefined && log[offset] !== message)) return false
