@@ -4,6 +4,7 @@
  */
 import { HistoryError } from "../../check/tools/linearizability/history/History.ts"
 import type { FailMeans, KeyPlace, NilMeans } from "../../check/tools/linearizability/files/formats/Format.ts"
+import { parseJson } from "../../check/tools/linearizability/files/formats/json.ts"
 import type { History } from "../../check/tools/linearizability/history/History.ts"
 import type { Explanation } from "../../check/tools/linearizability/history/Result.ts"
 import type { Json } from "../../check/tools/linearizability/history/Texts.ts"
@@ -152,7 +153,7 @@ export const boundIn = (word: string): number => word === "unbounded" ? Infinity
 
 const valueOf = (text: string): Json => {
   try {
-    return JSON.parse(text) as Json
+    return parseJson(text) as Json
   } catch {
     return text
   }

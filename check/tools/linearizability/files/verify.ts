@@ -4,11 +4,12 @@ import { setImmediate } from "node:timers/promises"
 import { blocksOf, nameOf } from "./blocks.ts"
 import { checkLinearizable } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
-import { APPLIED, FAILED, HistoryError } from "../history/History.ts"
+import { FAILED, HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Event } from "./formats/events.ts"
 import type { Sink, TransactionSink } from "./formats/Format.ts"
 import { needOfClients } from "./formats/Omissions.ts"
+import { withoutEvidence, withoutResults } from "./emptyChecks.ts"
 import { filesIn } from "./historyFiles.ts"
 import { hintsFor } from "./hints.ts"
 import { isPath, loadModel } from "./loadModel.ts"
@@ -192,12 +193,15 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, given: VerifyOpt
 const onKey = (whole: Checkable, key: string, file: string): Checkable => {
   const history = whole.history.onKey(key)
   if (history === undefined) throw new HistoryError({ file, reason: `has no operation on key ${JSON.stringify(key)}` })
-  return { ...whole, history }
+  const { keyNames, keys } = whole.history
+  const rows = Array.from(keys.keys()).filter((row) => keyNames[keys[row]!] === key)
+  const nilReads = new Set(whole.nilReads)
+  return { ...whole, history, nilReads: rows.flatMap((row, i) => nilReads.has(row) ? [i] : []) }
 }
 
 const checkOne = async (
   file: string,
-  { expected, format, hasProcesses, history, id, model, notes = [], passedOver = [] }: Checkable,
+  { expected, format, hasProcesses, history, id, model, nilReads = [], notes = [], passedOver = [] }: Checkable,
   readSeconds: number,
   options: VerifyOptions,
   check: Parameters<typeof checkPromise>[3]
@@ -212,14 +216,15 @@ const checkOne = async (
     }
     const { report, result } = await checkPromise(history, model, options, check)
     const isOwnModel = options.model !== undefined && isPath(options.model)
-    const empty = nothingIn(history, passedOver)
-    const isVacuous = report.verdict === "ok" && !isOwnModel && !isWorkload(model) && !hasObservation(history)
+    const empty = withoutResults(history, nilReads.length, passedOver)
+    const isLegal = report.verdict === "ok" && !isWorkload(model)
+    const vacuous = isLegal ? withoutEvidence(history, model, nilReads.length, isOwnModel) : undefined
     // A bundle is a corpus for checkers, with the verdicts of the definition: there a note says it.
-    const nothing = empty ?? (isVacuous && id === undefined ? NO_READ : undefined)
+    const nothing = empty ?? (id === undefined ? vacuous : undefined)
     const said = [
       ...notes,
       ...report.notes ?? [],
-      ...(isVacuous && nothing === undefined ? [NO_READ] : []),
+      ...(vacuous !== undefined && nothing === undefined ? [vacuous] : []),
       ...(empty === undefined ? notesOn(passedOver) : []),
       ...unusedMarks(history, options),
       ...hintsFor(history, format, model, report, options)
@@ -230,7 +235,7 @@ const checkOne = async (
       format,
       model: model.name,
       operations: history.returns.reduce((count, returned) => (returned === FAILED ? count : count + 1), 0),
-      outcomes: outcomesOf(history),
+      outcomes: outcomesOf(history, nilReads.length),
       ...(expected === undefined ? {} : { expected }),
       ...report,
       ...(nothing === undefined ? {} : { verdict: "unknown" as const, nothing }),
@@ -261,23 +266,4 @@ export const notesOn = (passedOver: ReadonlyArray<string>): ReadonlyArray<string
 const unusedMarks = ({ stale }: History, { staleBound }: VerifyOptions): ReadonlyArray<string> => {
   if ((stale.size === 0) === (staleBound === undefined)) return []
   return [stale.size === 0 ? '--stale-bound is ignored: no read is marked "stale"' : 'the marks "stale" are ignored without --stale-bound']
-}
-
-const NO_READ = "no read was answered, so there is nothing to check"
-
-/**
- * Does any answer depend on the object's state? Updates that answer nothing fit every order. In a history without reads, a
- * failed compare-and-set counts as an answer.
- */
-const hasObservation = ({ opNames, ops, outputs, returns }: History): boolean => {
-  const isRead = opNames.map((op) => op === "read" || op === "get" || op === "deq")
-  const cas = isRead.includes(true) ? -1 : opNames.indexOf("cas")
-  return returns.some((returned, i) => returned === FAILED ? ops[i] === cas : returned < APPLIED && (outputs[i] !== 0 || isRead[ops[i]!]!))
-}
-
-/** Where nobody was answered, any model would do. */
-const nothingIn = ({ length, returns }: History, passedOver: ReadonlyArray<string>): string | undefined => {
-  if (returns.some((returned) => returned < APPLIED && returned !== FAILED)) return undefined
-  const others = passedOver.length === 0 ? "" : `; passed over: ${passedOver.join(", ")}`
-  return length === 0 ? `there is no operation to check${others}` : `no operation was answered, so there is nothing to check${others}`
 }

@@ -42,7 +42,6 @@ export type NilMeans = (typeof nilMeanings)[number]
 /** What a format means by its events, where formats differ or somebody has told. */
 export interface Meaning {
   readonly fail: FailMeans
-  readonly nil?: NilMeans
   /** Found out unless told. */
   readonly keys?: KeyPlace | undefined
   /** The name of the model, if somebody has given one; an own model has all names as they are. */

@@ -7,7 +7,8 @@ import { gzipSync } from "node:zlib"
 import { expect, onTestFinished, test } from "vitest"
 import { lockstep } from "../../../../support/Program.ts"
 
-const history = `{"client":1,"op":"get","key":"k","value":null,"call":1,"return":2,"output":null}\n`
+const history = `{"client":1,"op":"put","key":"k","value":"a","call":1,"return":2,"output":null}
+{"client":1,"op":"get","key":"k","value":null,"call":3,"return":4,"output":"a"}\n`
 
 test.for(["jsonl", "jsonl.gz"])(
   "each of 300 files named *.%s is closed when its beginning has been looked at",

@@ -362,7 +362,8 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found(`[${put},${get("a")}]`)).toBe("ok kv-empty")
     expect(await found(`${put}\n${get("")}`)).toMatch(/^illegal kv-empty/)
     // Never heard of again.
-    expect(await found(`${put.replace("1700000000000000002", "9223372036854775807")}\n${get("")}`)).toBe("ok kv-empty")
+    expect(await found(`${put.replace("1700000000000000002", "9223372036854775807")}\n${get("")}`))
+      .toMatch(/^unknown kv-empty no update/)
     // What says more than the labs' map, or less, is something else.
     expect(await found(put.replace('"Value":""', '"Value":"","Err":"ErrVersion"'))).toMatch(
       /^1:1: this has "err".* it needs an own --model$/
@@ -536,7 +537,7 @@ describe("what may mend a verdict is named", () => {
       "nobody wrote 7 to a and 8 to b; if they were there at first, --key and --init say it of each key alone"
     ])
     for (const [key, init] of [["a", 7], ["b", 8]] as const)
-      expect(await found(events, { key, init })).toBe("ok register")
+      expect(await found(events, { key, init })).toMatch(/^unknown register no update/)
   })
 
   test("an operation that an own model calls otherwise", async () => {
@@ -579,7 +580,7 @@ describe("what may mend a verdict is named", () => {
       expect.stringContaining("--fail no-effect"),
       expect.stringContaining("--nil anything")
     ])
-    expect(await found(log, { fail: "no-effect", nil: "anything" })).toMatch(/^unknown cas no read was answered/)
+    expect(await found(log, { fail: "no-effect", nil: "anything" })).toMatch(/^unknown cas every answered read/)
     const counted = [
       "0 :invoke :read nil",
       "0 :ok :read nil",

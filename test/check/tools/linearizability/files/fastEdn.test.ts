@@ -107,7 +107,7 @@ test("the fast paths give the transactions, notes and mistakes of the general re
         said = [read.notes, read.passedOver]
         store.finish(read)
       }
-      const events = new Events({ file: "h", emit, transactions: () => store }, { fail: "no-effect", nil: "absent" })
+      const events = new Events({ file: "h", emit, transactions: () => store }, { fail: "no-effect" })
       const quick = (bytes: Uint8Array, at: number, line: number) => {
         const end = events.quick(bytes, at, line)
         if (end !== -1 && /:node|:error/.test(Buffer.from(bytes.subarray(at, end)).toString())) scanned++

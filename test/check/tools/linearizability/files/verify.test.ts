@@ -141,7 +141,7 @@ describe("verifyFiles", () => {
     const seen: Array<number> = []
     const text = textOf(...Array.from({ length: 50_000 }, (_, i) => ({ op: "get", value: null, call: 2 * i, return: 2 * i + 1 })))
     const report = await verifyFiles([write("packed", gzipSync(text))], { onRead: (_, operations) => seen.push(operations) })
-    expect(report.histories.map((h) => [h.operations, h.verdict])).toEqual([[50_000, "ok"]])
+    expect(report.histories.map((h) => [h.operations, h.verdict])).toEqual([[50_000, "unknown"]])
     expect(seen.length).toBeGreaterThan(3)
     expect(seen.toSorted((a, b) => a - b)).toEqual(seen)
   })

@@ -110,7 +110,7 @@ test("a Put with ErrMaybe writes if its version is current throughout; a Put tha
   const [, get, put] = example("versioned-kv.json").split("\n") as [string, string, string]
   const later = get.replace('"Call":1,', '"Call":50,').replace('"Return":5},', '"Return":60}')
   expect((await verify(`[${put}${later}]`)).verdict).toBe("illegal")
-  expect((await verify(`[${put.replace('"Return":40', '"Return":null')}${later}]`)).verdict).toBe("ok")
+  expect((await verify(`[${put.replace('"Return":40', '"Return":null')}${later}]`)).nothing).toMatch(/^no update/)
 })
 
 test.each([

@@ -1,0 +1,73 @@
+// Histories that any object would pass, and the reasons why `verify` does not call them `ok`.
+import { APPLIED, FAILED } from "../history/History.ts"
+import type { History, Operation } from "../history/History.ts"
+import type { Model } from "../history/Model.ts"
+import { NO_UPDATE } from "../history/outcomes.ts"
+import { withoutBorrowed } from "../models/derivedModels.ts"
+import { isAnswered } from "../workloads/Workload.ts"
+
+// As an import it takes longer to load.
+const { isDeepStrictEqual } = process.getBuiltinModule("node:util")
+
+const ONLY_NIL = "every answered read returned nil, so there is nothing to check"
+
+/** A failure is an answer too. */
+const none = (what: string, { returns }: History): string =>
+  `no ${what} ${returns.includes(FAILED) ? "succeeded" : "was answered"}, so there is nothing to check`
+
+/** The reason, if no operation has a result. `nilReads` reads have none because nil may mean anything. */
+export const withoutResults = (
+  history: History,
+  nilReads: number,
+  passedOver: ReadonlyArray<string>
+): string | undefined => {
+  if (history.returns.some((returned) => returned < APPLIED && returned !== FAILED)) return undefined
+  const others = passedOver.length === 0 ? "" : `; passed over: ${passedOver.join(", ")}`
+  if (history.length === 0) return `there is no operation to check${others}`
+  return `${nilReads > 0 ? ONLY_NIL : none("operation", history)}${others}`
+}
+
+/** The reason, if a legal history shows nothing about its object. */
+export const withoutEvidence = (
+  history: History,
+  model: Model,
+  nilReads: number,
+  isOwnModel: boolean
+): string | undefined => {
+  if (!isOwnModel && !hasObservation(history)) return nilReads > 0 ? ONLY_NIL : none("read", history)
+  return isUntouched(history, withoutBorrowed(model), isOwnModel) ? NO_UPDATE : undefined
+}
+
+/**
+ * Does any answer depend on the object's state? Updates that answer nothing fit every order. In a history without
+ * reads, a failed compare-and-set counts as an answer.
+ */
+const hasObservation = ({ opNames, ops, outputs, returns }: History): boolean => {
+  const isRead = opNames.map((op) => op === "read" || op === "get" || op === "deq")
+  const cas = isRead.includes(true) ? -1 : opNames.indexOf("cas")
+  return returns.some((returned, i) =>
+    returned === FAILED ? ops[i] === cas : returned < APPLIED && (outputs[i] !== 0 || isRead[ops[i]!]!)
+  )
+}
+
+/**
+ * Does the initial state explain every answer, with no update among the answered operations? A custom model may have no
+ * updates at all, so its history must also have an update that failed or stayed unknown.
+ */
+const isUntouched = (history: History, model: Model, isOwnModel: boolean): boolean => {
+  const isUpdate = (x: Operation, next: unknown): boolean => {
+    if (model.reads !== undefined) return !model.reads(x)
+    if (!isOwnModel && x.op === "read") return false
+    return !(model.equal?.(model.init, next) ?? isDeepStrictEqual(model.init, next))
+  }
+  let hasUpdates = !isOwnModel
+  for (let row = 0; row < history.length; row++) {
+    const hasAnswer = isAnswered(history, row)
+    if (!hasAnswer && hasUpdates) continue
+    const x = history.operation(row)
+    const next: unknown = model.step(model.init, x)
+    if (hasAnswer && (next === undefined || isUpdate(x, next))) return false
+    hasUpdates ||= !hasAnswer && next !== undefined && isUpdate(x, next)
+  }
+  return hasUpdates
+}
