@@ -69,7 +69,7 @@ export class PostgresTable {
         await connection.query(`DROP TABLE IF EXISTS ${this.name}`).finally(() => connection.close())
         return
       } catch (error) {
-        if (attempt === dropAttempts || performance.now() >= end) throw error
+        if (attempt === dropAttempts || performance.now() + dropPauseMs >= end) throw error
         await sleep(dropPauseMs)
       }
     }
