@@ -51,16 +51,23 @@ export const staleReadReason = (
   const { op, output, value } = operations[blocked]!
   const call = `${clientOf(operations[blocked]!)}'s ${op}(${value === null ? "" : short(value)})`
   const stale = `a stale read: ${call} returned the old value ${short(output)}`
-  const writes = isRead[proof]! || isPlainRead(model, operations[proof]!)
-    ? missed.slice(0, missed.indexOf(proof)).filter((i) => !isRead[i]! && shows(operations[proof]!, operations[i]!))
-    : [proof]
-  const write = writes.findLast(isOver) ?? writes.at(-1)
+  const write = isRead[proof]! || isPlainRead(model, operations[proof]!) ? writeSeenBy(proof) : proof
   if (write === undefined) return `${stale}, although ${words(proof)} had seen a newer one before the read began`
   const verb = valueWritten(operations[write]!) === undefined ? "changed" : "overwritten"
   const by = `${stale}, although ${words(write)} had ${verb} it`
   return isOver(write)
     ? `${by} and completed before the read began`
     : `${by}, as ${words(proof)} had seen before the read began`
+
+  /** A missed write whose effect `read` saw: a completed addition if there is one, or else the last write. */
+  function writeSeenBy(read: number): number | undefined {
+    const seen = missed.slice(0, missed.indexOf(read)).filter((i) =>
+      !isRead[i]! && shows(operations[read]!, operations[i]!) && !shows(operations[blocked]!, operations[i]!)
+    )
+    const last = seen.findLast((i) => isOver(i) && valueWritten(operations[i]!) === undefined) ?? seen.at(-1)
+    // A compare-and-set without an answer may have changed nothing.
+    return last !== undefined && operations[last]!.op === "cas" && operations[last]!.return === null ? undefined : last
+  }
 }
 
 /** A read whatever it returns, unlike a failed compare-and-set or a dequeue that finds nothing. */

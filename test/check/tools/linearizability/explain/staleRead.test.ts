@@ -53,6 +53,12 @@ test("a write that is still pending is not called completed", () => {
   )
 })
 
+test("a write from before the old value was last written is not named", () => {
+  const earlier: ReadonlyArray<Call> = [["write", 1], ["write", 2], ["write", 1]]
+  expect(reasonOf("register", [...earlier, ["write", 2, null, 30, null], ["read", null, 2], ["read", null, 1]]))
+    .toContain("although client 3's write(2) -> ? had overwritten it")
+})
+
 test.each<readonly [string, string, ReadonlyArray<Call>]>([
   ["a read from the future", "register", [["write", 1], ["read", null, 2], ["write", 2]]],
   ["a lost append", "kv", [["append", "p"], ["append", "q"], ["append", "r"], ["get", null, "pr"]]],
@@ -111,7 +117,16 @@ test.each(["register", "cas", "kv", "counter", "set"])("the claim agrees with br
     expect(reason, context).toContain(`old value ${JSON.stringify(read.output)}, although`)
     expect(reason, context).toContain(`although client ${write.client}'s ${describeCall(write)}`)
     expect(last.return ?? Infinity, context).toBeLessThan(read.call)
-    expect(orders.some((order) => order.indexOf(write.client) > order.indexOf(blocked)), context).toBe(true)
+    /** The read precedes the write, and the old value is gone from that write up to the last named operation. */
+    const bearsOut = (order: ReadonlyArray<number>): boolean => {
+      const [from, to] = [order.indexOf(write.client), order.indexOf(last.client)]
+      let state: unknown = model.init
+      return from > order.indexOf(blocked) && order.slice(0, to + 1).every((client, n) => {
+        state = model.step(state, early.find((x) => x.client === client)!)
+        return n < from || model.step(state, read) === undefined
+      })
+    }
+    expect(orders.some(bearsOut), context).toBe(true)
     if (reason.includes("completed")) expect(model.reads!(write), context).toBe(false)
   }
   expect(Math.min(counts.stale, counts.other)).toBeGreaterThan(10)
