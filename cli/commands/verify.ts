@@ -118,8 +118,10 @@ export const verify = Command.make("verify", flags, (flags) =>
     const { checked, transactions } = value
     if (transactions !== undefined) yield* writePage(flags.html, () => transactionsPicture(transactions))
     if (checked?.result !== undefined) {
-      const { file, history, model, result } = checked
-      yield* writePage(flags.html, () => historyPicture(history, model, result, { title: file }))
+      const { file, history, model, report, result } = checked
+      // These formats have times. The others only order their events.
+      const unit = report.format === "jsonl" || report.format === "porcupine-json" ? "tick" : "event"
+      yield* writePage(flags.html, () => historyPicture(history, model, result, { title: file, unit }))
     }
     if (value.ending !== undefined) return yield* new Ending({ ending: value.ending, message: value.message })
   }))

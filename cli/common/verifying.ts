@@ -65,7 +65,7 @@ const TIMELINES = 3
 export interface Verified {
   readonly text?: string
   /** Linearizable or not, what was checked; only where it was one history. */
-  readonly checked?: Checked & { readonly file: string }
+  readonly checked?: Checked & { readonly file: string; readonly report: HistoryReport }
   /** The same of a history of transactions. */
   readonly transactions?: TransactionsReport
   readonly ending?: EndingName

@@ -22,7 +22,7 @@ export const nemesisPicture = (run: Tormented, { failovers }: Report): Picture =
     to: Math.round(1000 * to)
   }))
   const title = `nemesis, seed ${seed}: ${amount(struck.length, "fault")}, ${amount(failovers, "failover")}`
-  const picture = historyPicture(history, kv, linearizable, { title, annotations })
+  const picture = historyPicture(history, kv, linearizable, { title, annotations, unit: "microsecond" })
   return { ...picture, sheets: [courseOf(run), ...transactions === undefined ? [] : transactionsPicture(transactions).sheets, ...picture.sheets] }
 }
 

@@ -12,10 +12,18 @@ export interface Picture {
   readonly operations: Operations
   /** The file's name for each client that is not called by its number. */
   readonly clientNames?: Readonly<Record<number, string | number>>
+  /** The clock of `operations`, if there are any. */
+  readonly clock?: Clock
   /** What isn't an operation, such as a partition of the network; drawn on the sheets of a history. */
   readonly annotations: ReadonlyArray<Annotation>
   /** Those with something to see come first. */
   readonly sheets: ReadonlyArray<Sheet>
+}
+
+/** What the times of operations count, and the time at which the history starts. A `tick` is an unknown unit. */
+export interface Clock {
+  readonly unit: "event" | "microsecond" | "tick"
+  readonly start: number
 }
 
 /** Something that was so from one moment to another (`null`: to the end), on the clock of the history. */
@@ -151,5 +159,12 @@ export interface CircleSheet {
     readonly isRead: boolean
   }>
   /** Positions in `transactions`, and why one comes before the other. */
-  readonly steps: ReadonlyArray<{ readonly from: number; readonly to: number; readonly kind: string; readonly reason: string }>
+  readonly steps: ReadonlyArray<{
+    readonly from: number
+    readonly to: number
+    readonly kind: string
+    readonly reason: string
+    /** The positions in the `operations` of both transactions that the step joins. An order in time has none. */
+    readonly joins?: readonly [from: number, to: number]
+  }>
 }

@@ -4,6 +4,7 @@ import { amount } from "../pages/text.ts"
 import { closingLines, operationsShown } from "./anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { breakAll } from "./levels.ts"
+import { abbreviated } from "./Narrator.ts"
 import type { TransactionsReport } from "./verify.ts"
 
 const verdictWords = { ok: "holds", illegal: "is broken", unknown: "is undecided" } as const
@@ -40,9 +41,14 @@ export const transactionsPicture = (report: TransactionsReport): Picture => ({
 
 const CYCLE = "each transaction must come before the next, and the last one before the first, so no order exists"
 
-const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
+export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
   const { meaning, name, reason, steps, transactions } = anomaly
   const at = (called: string) => transactions.findIndex((transaction) => transaction.name === called)
+  /** The position of an operation among those that are shown. */
+  const shownAt = (called: string, operation: number): number => {
+    const { cited, operations } = transactions[at(called)]!
+    return abbreviated(operations.map((_, n) => String(n)), cited).indexOf(String(operation))
+  }
   return {
     kind: "circle",
     name,
@@ -53,6 +59,12 @@ const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
       operations: operationsShown(t),
       isRead: t.operations.every((operation) => operation.startsWith("r "))
     })),
-    steps: steps.map(({ from, kind, reason: why, to }) => ({ from: at(from), to: at(to), kind, reason: why }))
+    steps: steps.map(({ from, joins, kind, reason: why, to }) => ({
+      from: at(from),
+      to: at(to),
+      kind,
+      reason: why,
+      ...(joins === undefined ? {} : { joins: [shownAt(from, joins[0]), shownAt(to, joins[1])] as const })
+    }))
   }
 }

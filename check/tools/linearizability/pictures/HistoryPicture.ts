@@ -5,7 +5,7 @@ import type { Model } from "../history/Model.ts"
 import type { CheckResult, KeyResult } from "../history/Result.ts"
 import { rowsExplained } from "./Explained.ts"
 import { HAD_NO_EFFECT, OPEN, RETURNED, TOOK_EFFECT } from "../../pages/Picture.ts"
-import type { Annotation, ObjectSheet, Picture } from "../../pages/Picture.ts"
+import type { Annotation, Clock, ObjectSheet, Picture } from "../../pages/Picture.ts"
 import { amount } from "../../pages/text.ts"
 import { operationWords, outcomeOf, shortened } from "./Words.ts"
 
@@ -13,6 +13,8 @@ export interface HistoryPictureOptions {
   /** What the history is called, such as its file. */
   readonly title: string
   readonly annotations?: ReadonlyArray<Annotation>
+  /** What the times count. The default is `tick`, an unknown unit. */
+  readonly unit?: Clock["unit"]
   /** The most operations that are in the picture; those of bad objects, near their cores, come first. */
   readonly room?: number
 }
@@ -88,10 +90,17 @@ export const historyPicture = (history: History, model: Model, result: CheckResu
     texts: texts.all,
     operations,
     ...(history.clientNames.size === 0 ? {} : { clientNames: Object.fromEntries(history.clientNames) }),
+    clock: clockOf(history, options),
     annotations: options.annotations ?? [],
     sheets
   }
 }
+
+/** Events and the microseconds of a run count from 0. Any other clock starts with the first call. */
+const clockOf = ({ calls }: History, { unit = "tick" }: HistoryPictureOptions): Clock => ({
+  unit,
+  start: unit === "tick" ? calls.reduce((first, call) => Math.min(first, call), calls[0] ?? 0) : 0
+})
 
 const columns = () => ({
   clients: [] as Array<number>,

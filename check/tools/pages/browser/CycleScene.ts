@@ -1,24 +1,21 @@
 // Draws a dependency cycle: a bar for each transaction from start to end, and an arrow to the transaction that must
 // follow it.
-import type { CircleSheet } from "../Picture.ts"
+import type { CircleSheet, Clock } from "../Picture.ts"
 import type { Drawing, Fact, Scene } from "./Scene.ts"
+import { clockName } from "./TimeAxis.ts"
 
-/** Arrows leave a bar in its first half and reach one in its second, so that two between the same bars can both be seen. */
-const leaving = 0.3
-const arriving = 0.7
+const kindWords: Readonly<Record<string, string>> = { realtime: "real time", process: "session" }
+
+const eventClock: Clock = { unit: "event", start: 0 }
 
 export const circleDrawing = ({ notes = [], reason, steps, transactions }: CircleSheet): Drawing => {
   const times = [
     ...new Set(transactions.flatMap(({ call, return: returned }) => (returned === null ? [call] : [call, returned])))
   ].sort((a, b) => a - b)
-  const columns = times.length + 1
+  const columns = times.length
   const endOf = (item: number) => {
     const { return: returned } = transactions[item]!
     return returned === null ? columns : times.indexOf(returned)
-  }
-  const within = (item: number, share: number) => {
-    const from = times.indexOf(transactions[item]!.call)
-    return from + share * (endOf(item) - from)
   }
   const titleOf = (item: number) => `${transactions[item]!.name}: ${transactions[item]!.operations.join(", ")}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
@@ -42,27 +39,26 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
       label: operations.join(", "),
       look: isRead ? "read" : "change",
       mark: "none",
-      isReadWhole: true
+      steps: operations
     })),
     points: [],
-    arrows: steps.map(({ from, to }) => ({
+    arrows: steps.map(({ from, joins, kind, to }) => ({
       item: from,
       fromLane: from,
-      from: within(from, leaving),
       toLane: to,
-      to: within(to, arriving),
-      label: ""
+      steps: joins,
+      label: kindWords[kind] ?? kind
     })),
     bands: [],
     columns,
     times: Float64Array.from(times),
-    axisName: "event",
-    axis: (column) => String(times[column] ?? ""),
+    axisName: clockName(eventClock),
+    axis: eventClock,
     items,
     marked: items,
     first: [items],
-    laneHeight: 90,
-    columnWidth: 160,
+    laneHeight: transactions.length > 3 ? 84 : 110,
+    columnWidth: 240,
     titleOf,
     factsOf
   }
@@ -92,7 +88,7 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
             item: step.from,
             sign: `${transactions[step.from]!.name} → ${transactions[step.to]!.name}`,
             text: step.reason,
-            hint: step.kind
+            hint: kindWords[step.kind] ?? step.kind
           }))
       },
       ...notes.map((note, n) => ({ title: n === 0 ? "Details" : "", note, facts: [], entries: [] }))

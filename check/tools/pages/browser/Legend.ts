@@ -14,6 +14,14 @@ const lookWords: Readonly<Record<string, string>> = {
   group3: "by group 3"
 }
 
+const arrowWords: Readonly<Record<string, string>> = {
+  ww: "a write, and a later write",
+  wr: "a write, and a read that saw it",
+  rw: "a read, and a write that it missed",
+  "real time": "ended before the next began",
+  session: "the same process ran it before the next"
+}
+
 /** `hidden` is changed when a group is hidden or shown, and `changed` is called then. */
 export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<string>, changed: () => void): ReadonlyArray<HTMLElement> => {
   const { arrows, bands, bars, points } = scene
@@ -29,7 +37,9 @@ export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<str
     ...(hasOrders ? [swatch({ "border-color": "var(--path)" }, "•12", "place in the order shown")] : []),
     ...(points.some(({ mark }) => mark === "core") ? [swatch({ border: "none" }, "◆", "last step")] : []),
     ...(points.some(({ mark }) => mark === "context") ? [swatch({ border: "none", color: "var(--mark-context)" }, "◆", "the one that it contradicts")] : []),
-    ...(arrows.length > 0 ? [swatch({ border: "none", color: "var(--arrow)" }, "→", "message")] : []),
+    ...[...new Set(arrows.map(({ label }) => label))].map((label) =>
+      swatch({ border: "none", color: "var(--arrow)", font: "inherit" }, `${label} →`, arrowWords[label] ?? "")
+    ),
     ...[...new Set(bands.map(({ group }) => group))].map((group) => {
       const box = element("input", { type: "checkbox" })
       box.checked = !hidden.has(group)

@@ -4,9 +4,10 @@ import { HAD_NO_EFFECT, OPEN, RETURNED, TOOK_EFFECT } from "../Picture.ts"
 import type { ObjectSheet, Order, Picture } from "../Picture.ts"
 import { exact } from "./Scene.ts"
 import type { Bar, Drawing, Entry, Fact, Mark, Path, Scene, Section } from "./Scene.ts"
+import { clockName } from "./TimeAxis.ts"
 
 /** With more lanes than this, which may not all be in sight, those that matter come first. */
-const lanesInSight = 10
+const lanesInSight = 7
 /** With more clients than this, those that are never active at the same time share a lane. */
 const lanesWithoutSharing = 24
 
@@ -168,7 +169,7 @@ interface Describe {
 
 /** The scene of some operations, given in the order of their calls. */
 const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Describe): Scene => {
-  const { annotations, operations } = picture
+  const { annotations, clock = { unit: "tick", start: 0 }, operations } = picture
   const { calls, clients, outcomes, reads, returns } = operations
   const found = columnsOf(items.map((item) => calls[item]!), items.map((item) => outcomes[item] === RETURNED ? returns[item]! : Infinity))
   const { starts, times } = found
@@ -212,12 +213,13 @@ const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Descr
     })),
     columns,
     times,
-    axisName: "time",
-    axis: (column) => times[column] === undefined ? "" : exact(times[column]),
+    axisName: clockName(clock),
+    axis: clock,
     items,
     marked: describe.marked,
     first: [describe.marked, describe.marked.filter((item) => describe.marks.get(item) !== "context")],
-    laneHeight: 34,
+    // Marked bars may have their labels below them.
+    laneHeight: describe.marks.size === 0 ? 34 : 48,
     columnWidth: 24,
     titleOf: describe.titleOf,
     factsOf: describe.factsOf

@@ -1,5 +1,6 @@
 // What is drawn, whatever it tells: lanes, and on them bars, points and arrows along columns. Columns are the moments at
 // which something happens, in their order and equally far apart, so that short and long operations can both be seen.
+import type { Clock } from "../Picture.ts"
 
 /** How something stands out. Never by colour alone: each has a sign or a line of its own. */
 export type Mark = "core" | "context" | "blocked" | "none"
@@ -16,8 +17,10 @@ export interface Bar {
   /** Names its colours in the style sheet: `--look-read`. */
   readonly look: string
   readonly mark: Mark
-  /** The label is read whole: beside the bar where that is too short. So are the labels of marked bars. */
+  /** The label is read whole: below the bar where that is too short. So are the labels of marked bars. */
   readonly isReadWhole?: boolean
+  /** The operations of a transaction. They are drawn in place of the label. */
+  readonly steps?: ReadonlyArray<string>
 }
 
 export interface Point {
@@ -32,9 +35,9 @@ export interface Point {
 export interface Arrow {
   readonly item: number
   readonly fromLane: number
-  readonly from: number
   readonly toLane: number
-  readonly to: number
+  /** The steps that it joins on these lanes. Without them, it joins the end of one bar and the start of the other. */
+  readonly steps: readonly [from: number, to: number] | undefined
   readonly label: string
 }
 
@@ -59,9 +62,9 @@ export interface Scene {
   readonly columns: number
   /** The time at each column; columns follow it on wish. Empty where there is no time. */
   readonly times: Float64Array
-  /** What columns are, and what stands above each. */
+  /** What columns are, and what stands above each; or the clock of `times`. */
   readonly axisName: string
-  readonly axis: (column: number) => string
+  readonly axis: ((column: number) => string) | Clock
   /** Items in the order in which they begin. */
   readonly items: ReadonlyArray<number>
   /** Items to step through, in their order. */

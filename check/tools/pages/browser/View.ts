@@ -1,14 +1,19 @@
 // A scene on a canvas: how it is drawn, and what lies under a pointer.
+import { cycleLayout } from "./CycleLayout.ts"
+import { paintCycle } from "./CycleShapes.ts"
 import { brief } from "./Scene.ts"
 import type { Bar, Mark, Path, Scene } from "./Scene.ts"
-import { arrowHead, coloursOf, cross, diamond, fitted, hatch, outlineOpen } from "./Shapes.ts"
+import { coloursOf, cross, diamond, fitted, hatch, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
+import { timeTicks } from "./TimeAxis.ts"
 import { barHeight, gutter, head } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
 
 /** Even what takes no time is so wide. */
 const leastWidth = 3
 const leastMarked = 6
+/** A label below a bar needs so many pixels. */
+const leastCaption = 20
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 
@@ -28,8 +33,10 @@ export class View {
   readonly #context: CanvasRenderingContext2D
   #isDue = false
   #lanes: Array<Array<Bar>> = []
-  /** Where words were drawn on and beside bars, in this drawing. */
+  /** Where words were drawn on and below bars, in this drawing. */
   #words: Array<readonly [x: number, y: number, width: number, height: number]> = []
+  /** For each lane, where the last label below its bars ends, in this drawing. */
+  #captionEnds = new Map<number, number>()
 
   constructor(canvas: HTMLCanvasElement, port: Viewport) {
     this.canvas = canvas
@@ -43,6 +50,12 @@ export class View {
   get scene(): Scene {
     return this.port.scene
   }
+
+  get #isCycle(): boolean {
+    return this.scene.bars[0]?.steps !== undefined
+  }
+
+  readonly #widthOf = (text: string): number => this.#context.measureText(text).width
 
   /** Another scene; the part of it that is seen stays as it was. */
   show(scene: Scene, path: Path | undefined) {
@@ -70,6 +83,8 @@ export class View {
     const point = isAtPoint ? points.findLast((p) => p.lane === lane && Math.abs(this.port.xOf(p.at) - x) < 8) : undefined
     if (point !== undefined) return point.item
     if (Math.abs(offset) > barHeight / 2) return undefined
+    // A transaction is alone on its lane, and its steps may reach beyond its bar.
+    if (this.#isCycle) return this.#lanes[lane]?.[0]?.item
     return this.#lanes[lane]?.findLast((bar) => {
       const [from, to] = this.#edges(bar)
       return x >= from - 1 && x <= to + 1
@@ -106,6 +121,7 @@ export class View {
     c.font = font
     c.lineJoin = "round"
     this.#words = []
+    this.#captionEnds.clear()
     this.#drawLanes(colour)
     this.#drawAxis(colour)
     c.save()
@@ -113,11 +129,14 @@ export class View {
     c.rect(gutter, head, this.port.width - gutter, this.port.height - head)
     c.clip()
     this.#drawBands(colour)
-    // Behind the bars, whose text stays legible.
-    this.#drawArrows(colour)
-    for (const bars of this.#lanes) this.#drawLane(bars, colour)
-    // What stands out is seen from any distance.
-    for (const bar of this.scene.bars) if (this.#standsOut(bar)) this.#drawBar(bar, colour)
+    if (this.#isCycle) {
+      const isChosen = (item: number) => item === this.selected || item === this.hovered || this.found.has(item)
+      paintCycle(c, cycleLayout(this.port, this.#widthOf), colour, isChosen)
+    } else {
+      for (const bars of this.#lanes) this.#drawLane(bars, colour)
+      // What stands out is seen from any distance.
+      for (const bar of this.scene.bars) if (this.#standsOut(bar)) this.#drawBar(bar, colour)
+    }
     this.#drawPoints(colour)
     this.#drawPath(colour)
     c.restore()
@@ -146,7 +165,7 @@ export class View {
 
   #drawAxis(colour: Colours) {
     const c = this.#context
-    const { axis, columns } = this.scene
+    const { axis } = this.scene
     c.font = smallFont
     c.fillStyle = colour("--muted")
     c.fillText(this.scene.axisName, 8, head / 2)
@@ -154,6 +173,20 @@ export class View {
     c.beginPath()
     c.rect(gutter, 0, this.port.width - gutter, head)
     c.clip()
+    if (typeof axis === "function") this.#drawColumnNames(axis)
+    else {
+      for (const { text, x } of timeTicks(this.port, axis, gutter, this.#widthOf)) {
+        c.fillText(text, x + 3, head / 2)
+        c.fillRect(x, head - 7, 1, 7)
+      }
+    }
+    c.restore()
+    c.font = font
+  }
+
+  #drawColumnNames(axis: (column: number) => string) {
+    const c = this.#context
+    const { columns } = this.scene
     let [free, before] = [gutter, ""]
     for (let n = Math.max(0, Math.floor(this.port.columnAt(gutter))); n < columns && free < this.port.width;) {
       const x = this.port.xOf(n)
@@ -168,8 +201,6 @@ export class View {
       // The next column that can be beyond this text.
       n = Math.max(n + 1, Math.floor(this.port.columnAt(free)))
     }
-    c.restore()
-    c.font = font
   }
 
   #drawBands(colour: Colours) {
@@ -249,61 +280,32 @@ export class View {
     const indent = this.scene.points.length > 0 ? 10 : 4
     const label = signs[bar.mark] + bar.label
     const inside = Math.min(to, this.port.width) - left - indent - (isOpen ? 12 : 4)
-    // What matters is read whole: where its bar is too short, beside it, over what else is on the lane.
-    const whole = c.measureText(label).width
-    const beside = isReadWhole(bar) && !isOpen && whole > inside ? this.#roomAfter(bar, to + 5) : 0
-    const isBeside = beside > inside
-    const x = isBeside ? this.#besideOf(bar, whole) : left + indent
-    const text = fitted(c, label, !isBeside ? inside : x < from ? whole : beside)
-    if (text !== "") {
-      const { width } = c.measureText(text)
-      if (isBeside) {
-        c.fillStyle = colour("--ground")
-        c.fillRect(x - 2, y + 1, width + 4, barHeight - 2)
-      }
-      c.fillStyle = colour("--text")
-      c.fillText(text, x, middle + 0.5)
-      this.#words.push([x - 2, y + 3, width + 4, barHeight - 6])
-      if (bar.look === "failed") c.fillRect(x, middle, width, 1)
-    }
+    c.fillStyle = colour("--text")
+    if (isReadWhole(bar) && this.#widthOf(label) > inside && this.#drawCaption(bar, label, inside)) return
+    const [x, text] = [left + indent, fitted(c, label, inside)]
+    if (text === "") return
+    c.fillText(text, x, middle + 0.5)
+    this.#words.push([x - 2, y + 3, this.#widthOf(text) + 4, barHeight - 6])
+    if (bar.look === "failed") c.fillRect(x, middle, this.#widthOf(text), 1)
   }
 
-  /** Where a label of this width stands beside its bar: behind it, or before it if only there it covers no other bar. */
-  #besideOf(bar: Bar, width: number): number {
-    const [from, to] = this.#edges(bar)
-    const isFree = (left: number) =>
-      left > gutter && this.#lanes[bar.lane]!.every((other) => {
-        const [start, end] = this.#edges(other)
-        return other === bar || end < left || start > left + width
-      })
-    const [before, behind] = [from - 5 - width, to + 5]
-    return !isFree(behind) && isFree(before) ? before : behind
-  }
-
-  /** From `x` to the next bar of the lane that stands out or is read whole, or to the edge. */
-  #roomAfter(bar: Bar, x: number): number {
-    const next = this.#lanes[bar.lane]!.find((other) => other.from > bar.from && (this.#standsOut(other) || isReadWhole(other)))
-    return Math.min(next === undefined ? Infinity : this.port.xOf(next.from) - 4, this.port.width) - x
-  }
-
-  #drawArrows(colour: Colours) {
+  /** Draws a label below its bar, where it covers no operation. False if there is more room `inside` the bar. */
+  #drawCaption(bar: Bar, label: string, inside: number): boolean {
     const c = this.#context
-    for (const arrow of this.scene.arrows) {
-      const [x, y] = [this.port.xOf(arrow.from), this.port.yOf(arrow.fromLane)]
-      const far = { x: this.port.xOf(arrow.to), y: this.port.yOf(arrow.toLane) }
-      const sign = Math.sign(far.y - y)
-      const start = y + sign * barHeight / 2
-      const end = far.y - sign * (barHeight / 2 + 1)
-      const isChosen = arrow.item === this.selected || arrow.item === this.hovered
-      c.strokeStyle = colour(isChosen ? "--selected" : "--arrow")
-      c.fillStyle = c.strokeStyle
-      c.lineWidth = isChosen ? 2.5 : 1.25
-      c.beginPath()
-      c.moveTo(x, start)
-      c.lineTo(far.x, end)
-      c.stroke()
-      arrowHead(c, x, start, far.x, end)
-    }
+    const next = this.#lanes[bar.lane]!.find((other) => other.from > bar.from && isReadWhole(other))
+    const start = this.#captionEnds.get(bar.lane) ?? gutter + 2
+    const end = Math.min(next === undefined ? Infinity : this.port.xOf(next.from), this.port.width) - 6
+    if (end - start <= Math.max(inside, leastCaption)) return false
+    c.font = smallFont
+    const text = fitted(c, label, end - start)
+    const width = this.#widthOf(text)
+    const x = Math.max(start, Math.min(this.port.xOf(bar.from), end - width))
+    const y = this.port.yOf(bar.lane) + barHeight / 2 + 8
+    c.fillText(text, x, y)
+    c.font = font
+    this.#words.push([x - 2, y - 6, width + 4, 12])
+    this.#captionEnds.set(bar.lane, x + width + 6)
+    return true
   }
 
   #drawPoints(colour: Colours) {

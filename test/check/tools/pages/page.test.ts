@@ -4,9 +4,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { pathToFileURL } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import type { Page } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
+import { transactionsPicture } from "../../../../check/tools/transactions/picture.ts"
+import { transactionsAt } from "../../../../check/tools/transactions/verify.ts"
+import type { TransactionsReport } from "../../../../check/tools/transactions/verify.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import { kvEmpty as kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import type { CheckResult } from "../../../../check/tools/linearizability/history/Result.ts"
@@ -128,6 +133,33 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       expect(shown.length).toBeLessThan(400)
       await page.close()
     }
+  })
+
+  it("puts a label that is too long for its bar below the bar, and not on the next operation", async () => {
+    const long = "an old value that is far too long for its bar"
+    const history = History.of([
+      operation({ client: 1, op: "put", value: long, call: 7001, return: 7002 }),
+      operation({ client: 1, op: "put", value: "b", call: 7003, return: 7004 }),
+      operation({ client: 2, op: "get", output: "b", call: 7005, return: 7006 }),
+      operation({ client: 2, op: "get", output: long, call: 7007, return: 7008 }),
+      operation({ client: 2, op: "get", output: "b", call: 7009, return: 7010 })
+    ])
+    const page = await open(historyPicture(history, kv, checkLinearizable(history, kv), { title: "long" }))
+    const [label, lane] = [await find(page, `◆ get() -> "${long}"`), await find(page, "client 2")]
+    expect(label.y - lane.y).toBeGreaterThan(15)
+    expect(await texts(page)).toEqual(expect.arrayContaining(["clock ticks", "+0", "+5"]))
+    await page.close()
+  })
+
+  it("draws the steps of a cycle, and labels its arrows", async () => {
+    const file = fileURLToPath(new URL("../../../../examples/transactions/write-skew.edn", import.meta.url))
+    const { histories } = await verifyFiles([file], { transactions: transactionsAt("serializable") })
+    const report = histories[0] as TransactionsReport
+    const page = await open(transactionsPicture(report))
+    const shown = await texts(page)
+    expect(shown.filter((text) => text === "rw")).toHaveLength(2)
+    expect(shown).toEqual(expect.arrayContaining(report.anomalies[0]!.transactions.flatMap((t) => t.operations)))
+    await page.close()
   })
 
   it("tells all about the operation under the pointer", async () => {

@@ -1,0 +1,104 @@
+// The geometry of a page, without a browser: every character is 7 pixels wide.
+import { describe, expect, test } from "vitest"
+import { cycleLayout } from "../../../../check/tools/pages/browser/CycleLayout.ts"
+import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayout.ts"
+import { circleDrawing } from "../../../../check/tools/pages/browser/CycleScene.ts"
+import type { Scene } from "../../../../check/tools/pages/browser/Scene.ts"
+import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
+import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
+import type { CircleSheet, Clock } from "../../../../check/tools/pages/Picture.ts"
+import { sheetOf } from "../../../../check/tools/transactions/picture.ts"
+import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
+import { verifyTransactions } from "../../../../check/tools/transactions/verifyTransactions.ts"
+import { fromNotation } from "../transactions/historyNotation.ts"
+
+const widthOf = (text: string): number => 7 * text.length
+
+const portOf = (scene: Scene, width: number): Viewport => {
+  const port = new Viewport(scene)
+  port.resize(width, 500)
+  port.fit()
+  return port
+}
+
+const sheetFor = (history: string): CircleSheet =>
+  sheetOf(verifyTransactions(transactionsOf(fromNotation(history))).anomalies.find(({ steps }) => steps.length > 0)!)
+
+const overlap = (a: Box, b: Box): boolean =>
+  a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height
+
+const touches = ({ height, width, x, y }: Box, place: Place): boolean =>
+  place.x > x && place.x < x + width && (place.y === y || place.y === y + height)
+
+const filler = Array.from({ length: 30 }, (_, n) => `w other${n} 1`).join(", ")
+
+describe.each<readonly [string, string, ReadonlyArray<string>]>([
+  ["write skew", "r x nil, w y 1\nr y nil, w x 2", ["r x nil (rw) w x 2", "r y nil (rw) w y 1"]],
+  ["a long transaction", `r x 1, r y nil\n${filler}, w y 2, w x 1`, ["r y nil (rw) w y 2", "w x 1 (wr) r x 1"]],
+  [
+    "a write cycle",
+    "append x 1, append y 2\nappend x 3, append y 4\nr x [1 3], r y [4 2]",
+    ["append x 1 (ww) append x 3", "append y 4 (ww) append y 2"]
+  ],
+  ["a stale read", "w x 1\n> r x nil", ["frame (real time) frame", "r x nil (rw) w x 1"]],
+  [
+    "a long fork",
+    "w x 1\nw y 2\nr x 1, r y nil\nr x nil, r y 2",
+    ["r x nil (rw) w x 1", "r y nil (rw) w y 2", "w x 1 (wr) r x 1", "w y 2 (wr) r y 2"]
+  ]
+])("the cycle of %s", (_, history, expected) => {
+  const layoutAt = (width: number) => cycleLayout(portOf(circleDrawing(sheetFor(history)).scene, width), widthOf)
+
+  test("has labelled arrows between the steps that they mean", () => {
+    const { arrows, transactions } = layoutAt(1200)
+    const steps = transactions.flatMap((transaction) => transaction.steps)
+    const at = (place: Place): string => steps.find((step) => touches(step, place))?.text ?? "frame"
+    expect(arrows.map(({ label, line }) => `${at(line[0])} (${label.text}) ${at(line[3])}`).toSorted())
+      .toEqual(expected)
+  })
+
+  test.each([380, 1200])("has its steps in sight at %i pixels, and no label covers anything", (width) => {
+    const { arrows, transactions } = layoutAt(width)
+    const [labels, steps] = [arrows.map(({ label }) => label), transactions.flatMap((each) => each.steps)]
+    const boxes = [...labels, ...steps]
+    expect(boxes.filter((a) => boxes.some((b) => a !== b && overlap(a, b)))).toEqual([])
+    expect(labels.filter((label) => transactions.some(({ frame }) => overlap(label, frame)))).toEqual([])
+    expect(steps.filter((step) => step.x < gutter || step.x + step.width > width)).toEqual([])
+  })
+})
+
+describe("the time axis", () => {
+  const { scene } = circleDrawing(sheetFor("w x 1\n> r x nil"))
+  const portAt = (times: ReadonlyArray<number>): Viewport =>
+    portOf({ ...scene, times: Float64Array.from(times), columns: times.length }, 1000)
+  const textsOf = (times: ReadonlyArray<number>, clock: Clock): ReadonlyArray<string> =>
+    timeTicks(portAt(times), clock, gutter, widthOf).map(({ text }) => text)
+
+  test("has round times since the start", () => {
+    const start = 1_700_000_000_000_123
+    const texts = textsOf([start, start + 1_037_411, start + 2_071_903], { unit: "microsecond", start })
+    expect(texts).toEqual(expect.arrayContaining(["0 s", "1 s", "2 s"]))
+    expect(texts.filter((text) => !/^\d(?:\.\d\d?)? s$/.test(text))).toEqual([])
+    expect(textsOf([0, 1, 2, 3], { unit: "event", start: 0 })).toEqual(["+0", "+1", "+2", "+3"])
+  })
+
+  test("has labels that never overlap, each between the columns around its time", () => {
+    let seed = 977
+    const below = (n: number): number => (seed = seed * 48_271 % 2_147_483_647) % n
+    for (let round = 0; round < 200; round++) {
+      let time = below(10 ** below(10))
+      const times = Array.from({ length: 2 + below(300) }, () => time += below(10 ** (1 + below(7))))
+      const port = portAt(times)
+      port.isByTime = below(2) === 0
+      port.zoom(1 + below(4))
+      const ticks = timeTicks(port, { unit: "tick", start: 0 }, gutter, widthOf)
+      expect(ticks.length).toBeGreaterThan(0)
+      for (const [n, { text, x }] of ticks.entries()) {
+        expect(x + widthOf(text)).toBeLessThan(ticks[n + 1]?.x ?? port.width)
+        const named = Number(text.replaceAll(",", ""))
+        expect(port.xOf(times.findLastIndex((t) => t < named))).toBeLessThanOrEqual(x + 1e-6)
+        expect(port.xOf(times.findIndex((t) => t >= named))).toBeGreaterThanOrEqual(x - 1e-6)
+      }
+    }
+  })
+})
