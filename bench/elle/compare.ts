@@ -11,7 +11,7 @@
 import { resolve } from "node:path"
 import { parseArgs } from "node:util"
 import { verifyFiles } from "../../check/tools/linearizability/index.ts"
-import { checkTransactions } from "../../check/tools/transactions/check.ts"
+import { verifyTransactions } from "../../check/tools/transactions/verifyTransactions.ts"
 import { mainLevels } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
 import { transactionsOf } from "../../check/tools/transactions/Transaction.ts"
@@ -52,7 +52,7 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
     const transactions = randomTransactions(random, workload)
     const opinions = await elle.judge(transactions, workload)
     for (const level of mainLevels) {
-      const { anomalies, verdict } = checkTransactions(transactionsOf(transactions), level)
+      const { anomalies, verdict } = verifyTransactions(transactionsOf(transactions), level)
       const theirs = opinions.get(level)!
       const names = anomalies.map(({ name }) => name)
       const example = { level, ours: names, elle: theirs.anomalies, transactions }

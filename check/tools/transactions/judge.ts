@@ -15,7 +15,7 @@ import type { Placement } from "./Placement.ts"
 import type { Refutation } from "./search.ts"
 import type { Transactions } from "./Transactions.ts"
 
-/** A cycle of dependencies, under the name that Adya and Elle use. */
+/** A cycle of dependencies. `name` describes its steps alone; reports use the name that `explain` proves. */
 export interface Cycle extends Refutation {
   readonly name: string
   readonly breaks: Level
