@@ -16,9 +16,9 @@ const START = "20250304T050607.089+0100"
 /** Each operation is its process, its name, the value of its invocation and that of its completion. */
 type Operations = ReadonlyArray<readonly [number, string, string, string]>
 
-const eventsBy = (event: (process: number, type: string, f: string, value: string) => string) =>
-(operations: Operations): string =>
-  operations.flatMap(([p, f, sent, got]) => [event(p, "invoke", f, sent), event(p, "ok", f, got)]).join("\n")
+const eventsBy =
+  (event: (process: number, type: string, f: string, value: string) => string) => (operations: Operations): string =>
+    operations.flatMap(([p, f, sent, got]) => [event(p, "invoke", f, sent), event(p, "ok", f, got)]).join("\n")
 const edn = eventsBy((p, type, f, value) => `{:type :${type}, :process ${p}, :f :${f}, :value ${value}}`)
 const log = eventsBy((p, type, f, value) => `INFO  jepsen.util - ${p}\t:${type}\t:${f}\t${value}`)
 const command = (args: string): string => `INFO  jepsen.core - Command line:\nlein run test ${args}\n`

@@ -23,8 +23,8 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const before = files.length
     const below = filesBelow(path)
     const runs = runsIn(below)
-    const ofRuns = new Set([...runs].map(fileOfRun))
-    for (const file of below) {
+    const ofRuns = new Set(runs.values())
+    for (const file of areAll ? below : new Set([...below, ...ofRuns].sort())) {
       if (signal?.aborted === true) return { files, skipped, traces }
       const kind = areAll
         ? "history"
@@ -46,27 +46,27 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
   return { files: chosen, skipped: skipped.filter((file) => !isChosen.has(file)), traces }
 }
 
-/** The folders that runs have left. Deeper down are the logs of the database, and the history once more, key by key. */
-const runsIn = (below: ReadonlyArray<string>): ReadonlySet<string> => {
-  const isOfRun = (file: string): boolean =>
-    historyNames.includes(basename(file))
-    && (isStartTime(basename(dirname(file))) || existsSync(join(dirname(file), "node-logs")))
-  // Without a history of Jepsen's, a stored test hides no other history, such as a converted one.
-  const isTest = (file: string): boolean =>
-    testNames.includes(basename(file))
-    && (fileOfRun(dirname(file)) !== file || !below.some((other) => dirname(other) === dirname(file) && isOther(other)))
-  const isOther = (file: string): boolean => /(?<!results)\.(?:jsonl?|ndjson|edn)(?:\.gz)?$/.test(basename(file))
-  return new Set(below.filter((file) => isTest(file) || isOfRun(file)).map(dirname))
+/**
+ * The folders that runs have left, each with its best history; a missing one is refused when it is read. Deeper down
+ * are the logs of the database, and the history once more, key by key.
+ */
+const runsIn = (below: ReadonlyArray<string>): ReadonlyMap<string, string> => {
+  const runs = new Map<string, string>()
+  for (const [folder, files] of Map.groupBy(below, dirname)) {
+    const names = files.map((file) => basename(file))
+    const history = historyNames.flatMap((name) => [name, `${name}.gz`]).find((name) => names.includes(name))
+    const isStored = testNames.some((name) => names.includes(name)) || existsSync(join(folder, "node-logs"))
+    // A folder whose history was converted or renamed is searched like any other.
+    const isRun = history === undefined
+      ? isStored && !names.some((name) => /^history|\.(?:jsonl|ndjson)(?:\.gz)?$/.test(name))
+      : isStored || isStartTime(basename(folder))
+    if (isRun) runs.set(folder, join(folder, history ?? "history.edn"))
+  }
+  return new Map([...runs].filter(([folder]) => !isInside(folder, runs)))
 }
 
-const isInside = (file: string, runs: ReadonlySet<string>): boolean =>
-  dirname(file) !== file && (runs.has(dirname(file)) || isInside(dirname(file), runs))
-
-/** The one file that stands for a run: its best history, or else the stored test, which is then refused. */
-const fileOfRun = (run: string): string | undefined =>
-  [...historyNames.flatMap((name) => [name, `${name}.gz`]), ...testNames].map((name) => join(run, name)).find(
-    existsSync
-  )
+const isInside = (path: string, runs: ReadonlyMap<string, string>): boolean =>
+  dirname(path) !== path && (runs.has(dirname(path)) || isInside(dirname(path), runs))
 
 const isSaidElsewhere = (file: string, below: ReadonlyArray<string>): boolean => {
   const name = basename(file)

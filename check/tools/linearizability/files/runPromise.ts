@@ -1,7 +1,5 @@
 // Completes the options for a history with what its run promised. The given options override the run.
-import { basename } from "node:path"
-import { HistoryError } from "../history/History.ts"
-import { runOf, testNames } from "./runs.ts"
+import { runOf } from "./runs.ts"
 import type { Run } from "./runs.ts"
 import type { HistoryReport, VerifyOptions } from "./verify.ts"
 
@@ -18,9 +16,6 @@ export interface RunPromise {
 
 /** Among several files, `--level` skips the workloads without transactions. */
 export const runPromise = (file: string, given: VerifyOptions, isAmongSeveral: boolean): RunPromise => {
-  if (testNames.includes(basename(file))) {
-    throw new HistoryError({ file, reason: "not a history: a run needs history.edn, history.txt or jepsen.log" })
-  }
   const run = runOf(file)
   if (run === undefined) return { options: given, promised: [], amend: (report) => report }
   const { options, notes } = ofWorkload(run.workload, given, isAmongSeveral)
@@ -54,15 +49,17 @@ const overridingFlag = ({ asTransactions, consistency, model, staleBound }: Veri
   return staleBound === undefined ? undefined : "--stale-bound"
 }
 
+const needFinalReads = ["eventual consistency", "log consistency"]
+
 const ABORTED = "the run was aborted: it left no history, and its log stops early"
 
-/** An aborted run never passes. Its last reads are not final, so it is not judged for eventual consistency either. */
+/** An aborted run never passes. Its last reads are not final, so they violate no workload's consistency. */
 const amended = (
   report: HistoryReport,
   { availability, isAborted }: Run,
   said: ReadonlyArray<string>
 ): HistoryReport => {
-  const isUndecided = isAborted && (report.verdict !== "illegal" || report.promise === "eventual consistency")
+  const isUndecided = isAborted && (report.verdict !== "illegal" || needFinalReads.includes(report.promise))
   const notes = [
     ...said,
     ...isAborted && !isUndecided ? [ABORTED] : [],

@@ -1,5 +1,5 @@
 // The directory that a run of Jepsen or Maelstrom leaves, and what it says about the run.
-import { basename, dirname, join, sep } from "node:path"
+import { basename, dirname, join } from "node:path"
 
 // Not imported, as in blocks.ts.
 const { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, statSync } = process.getBuiltinModule(
@@ -73,8 +73,8 @@ const inStoredTest = (test: string, long: string, short = `-${long}`): string | 
  * resolved the links. The path with the run's own name stays.
  */
 export const withoutRepeatedRuns = (files: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const isAlias = (file: string): boolean => dirname(file).split(sep).some(isLinkName)
-  const ofRuns = files.filter((file) => [...historyNames, ...testNames].includes(basename(file)))
+  const isAlias = (file: string): boolean => isLinkName(basename(dirname(file)))
+  const ofRuns = files.filter((file) => historyNames.includes(basename(file).replace(/\.gz$/, "")))
   if (!ofRuns.some(isAlias)) return files
   const kept = ofRuns.filter((file) => !isAlias(file))
   const repeated = new Set<string>()
@@ -87,7 +87,7 @@ export const withoutRepeatedRuns = (files: ReadonlyArray<string>): ReadonlyArray
 
 /** Copies agree in the history and in the log, which has the settings and the start time. */
 const isSameRun = (alias: string, file: string): boolean => {
-  if (realPath(alias) === realPath(file)) return true
+  if (realPath(dirname(alias)) === realPath(dirname(file))) return true
   const [log, otherLog] = [alias, file].map((path) => beginningOf(join(dirname(path), "jepsen.log")))
   if (!isLinkName(basename(realPath(dirname(alias)))) || log !== otherLog) return false
   const [size, otherSize] = [alias, file].map((path) => statSync(path, { throwIfNoEntry: false })?.size)

@@ -39,7 +39,8 @@ export class Omissions {
       const isNeeded = opNames.map((op) => needing[field].includes(op))
       for (let row = 0; row < length; row++) if (column[row] !== 0) isNeeded[ops[row]!] = true
       const row = rows.find((one) => isNeeded[ops[one]!])
-      if (row !== undefined) throw refusal(row, field, `which could mean several things; for null, write "${field}":null`)
+      if (row !== undefined)
+        throw refusal(row, field, `which could mean several things; for null, write "${field}":null`)
     }
     for (const row of answered) if (grants.includes(opNames[ops[row]!]!)) outputs[row] = texts.of(true)
     if (this.#rows.client.length === 0) return { history }
