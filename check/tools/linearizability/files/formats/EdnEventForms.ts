@@ -1,10 +1,10 @@
 // The fast path for events in EDN. It reads the fields of a map straight into an event, in any order. Keywords, short
-// integers, nil and vectors of these are read here; every other value is left to the general reader.
+// integers and strings, nil and vectors of these are read here; every other value is left to the general reader.
 import type { Json } from "../../history/Texts.ts"
 import { EdnForms, isWordByte } from "./edn.ts"
 import type { Event } from "./events.ts"
 import { withOtherEdnFields } from "./fields.ts"
-import { COLON, isDigit, SPACE } from "./Format.ts"
+import { BACKSLASH, COLON, isDigit, QUOTE, SPACE } from "./Format.ts"
 import { END } from "./Forms.ts"
 
 const byte = (character: string): number => character.charCodeAt(0)
@@ -20,6 +20,7 @@ const [N, I, L] = [byte("n"), byte("i"), byte("l")]
 const MAX_DIGITS = 15
 /** Deeper vectors are left to the general reader, which limits their depth. */
 const MAX_VECTOR_DEPTH = 8
+const MAX_STRING = 8
 const KEYWORD_SLOTS = 1 << 10
 
 interface Keyword {
@@ -97,6 +98,7 @@ export class EdnEventForms extends EdnForms {
     if (first === COLON) return this.#keyword()
     if (isDigit(first)) return this.#shortInteger() ?? this.form()
     if (first === OPEN_BRACKET && this.depth < MAX_VECTOR_DEPTH) return this.#vector()
+    if (first === QUOTE) return this.#shortString() ?? this.form()
     if (first === N && this.#passesNil()) return null
     return first === END || first === CLOSE_BRACE ? undefined : this.form()
   }
@@ -120,6 +122,21 @@ export class EdnEventForms extends EdnForms {
     if (at + 3 >= this.end || bytes[at + 1] !== I || bytes[at + 2] !== L || isWordByte(bytes[at + 3]!)) return false
     this.at += 3
     return true
+  }
+
+  /** A short string of ASCII without escapes, such as a key: decoding takes longer than this. */
+  #shortString(): string | undefined {
+    const { at: start, bytes } = this
+    const end = Math.min(this.end, start + MAX_STRING)
+    let text = ""
+    for (let at = start + 1; at < end && bytes[at]! >= SPACE && bytes[at]! < 0x80 && bytes[at] !== BACKSLASH; at++) {
+      if (bytes[at] === QUOTE) {
+        this.at = at + 1
+        return text
+      }
+      text += String.fromCharCode(bytes[at]!)
+    }
+    return undefined
   }
 
   #shortInteger(): number | undefined {

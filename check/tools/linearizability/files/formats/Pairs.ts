@@ -1,5 +1,5 @@
-// Values of events that may be `[key value]`. Most such pairs differ, and are needed only in parts. So a pair that begins
-// with a number is kept as the numbers of its parts, under a negative number, and gets a text only when it needs one.
+// Values of events that may be `[key value]`. Most such pairs differ, and are needed only in parts. So a pair with a
+// simple key is kept as the numbers of its parts, under a negative number, and gets a text only when it needs one.
 import { longer } from "../../history/arrays.ts"
 import type { Json, Texts } from "../../history/Texts.ts"
 
@@ -23,10 +23,10 @@ export class Pairs {
   /** The number of a value: that of its text, or a negative one. */
   of(value: Json): number {
     const texts = this.#texts
-    if (!Array.isArray(value) || value.length !== 2 || typeof value[0] !== "number") return texts.of(value)
+    if (!Array.isArray(value) || value.length !== 2 || typeof value[0] === "object") return texts.of(value)
     const at = this.#length
     if (at === this.#parts.length) this.#parts = longer(this.#parts, 2 * at)
-    this.#parts[at] = texts.of(value[0])
+    this.#parts[at] = texts.of(value[0] as Json)
     this.#parts[at + 1] = texts.of(value[1] as Json)
     this.#length += 2
     return ~at
