@@ -7,9 +7,10 @@ import { RW, TIME, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
 import { Evidence } from "./Evidence.ts"
 import type { Assumption, WritePair } from "./Evidence.ts"
-import { includes } from "./levels.ts"
+import { checkedIn, includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
+import { plausibleCycle } from "./plausibleCycle.ts"
 import { smallestViolation } from "./smallestViolation.ts"
 import { WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
@@ -37,11 +38,17 @@ export const chooseCycle = (placement: Placement, cycle: Cycle): Argument => {
   const first = argued(evidence, history.workload === "append" ? shortened(evidence, found) : found)
   if (isProven(first) || history.workload === "append" || !includes(level, "snapshot-isolation")) return first
   const violation = smallestViolation(placement, level, first.steps.map(({ from }) => from))
-  if (violation === undefined) return first
+  const inPlausibleOrder = (given: Cycle, among?: ReadonlyArray<number>): Argument =>
+    argued(
+      new Evidence(placement, level, among),
+      inWholeHistory(history, plausibleCycle(given, checkedIn(history, level)))
+    )
+  if (violation === undefined) return inPlausibleOrder(cycle)
   const { transactions } = violation
-  if (transactions.length > MOST.transactions) return first
   const operations = transactions.flatMap((t) => operationsOf(history, t))
-  if (operations.length > MOST.operations) return first
+  if (transactions.length > MOST.transactions || operations.length > MOST.operations) {
+    return inPlausibleOrder(violation.cycle)
+  }
   const second = argued(new Evidence(placement, level, transactions), inWholeHistory(history, violation.cycle))
   if (isProven(second)) return second
 
@@ -54,7 +61,7 @@ export const chooseCycle = (placement: Placement, cycle: Cycle): Argument => {
     const alternative = one && assuming([b, a])
     if (one !== undefined && alternative !== undefined) return { ...one, alternative }
   }
-  return { ...second, sufficient: transactions }
+  return { ...inPlausibleOrder(violation.cycle, transactions), sufficient: transactions }
 }
 
 interface Steps {

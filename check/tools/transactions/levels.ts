@@ -46,6 +46,10 @@ export const definitionOf = (level: Level): Definition => definitions[level]
 export const levelOf = (isolation: Isolation, time: Time): Level =>
   levels.find((level) => definitions[level].isolation === isolation && definitions[level].time === time)!
 
+/** The level without real time, if the history records none. */
+export const checkedIn = ({ hasRealTime }: { readonly hasRealTime: boolean }, level: Level): Level =>
+  definitions[level].time === "all" && !hasRealTime ? levelOf(definitions[level].isolation, "processes") : level
+
 /** Does every history that satisfies `level` satisfy `other`? */
 export const includes = (level: Level, other: Level): boolean => {
   const [a, b] = [definitions[level], definitions[other]]

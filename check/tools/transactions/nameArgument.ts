@@ -6,7 +6,7 @@ import { endsOf, isAssumed } from "./claims.ts"
 import type { Dependency } from "./claims.ts"
 import { RW, TIME, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
-import { includes } from "./levels.ts"
+import { checkedIn, includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
 
@@ -20,8 +20,8 @@ export interface NamedArgument extends Argument {
 export const nameArgument = (placement: Placement, argument: Argument, level: Level): NamedArgument => {
   const { alternative, claims } = argument
   const isOpen = alternative === undefined && claims.some((claim) => claim === undefined || isAssumed(claim))
-  if (isOpen) return { ...restated(placement, argument), name: widestName(level), isOpen }
   const one = restated(placement, argument)
+  if (isOpen) return { ...one, name: widestName(checkedIn(placement.history, level)), isOpen }
   if (alternative === undefined) return { ...one, name: provenName(placement, one), isOpen }
   const other = restated(placement, alternative)
   const name = mostGeneral([provenName(placement, one), provenName(placement, other)])

@@ -38,6 +38,17 @@ describe("a name is true", () => {
   })
 })
 
+test("an assumed order of writes is one that read committed allows", () => {
+  // Both orders of the writes to x have a cycle. Long transactions keep the explanation from trying both.
+  const padding = Array.from({ length: 200 }, (_, n) => `, w k${n} 1`).join("")
+  const history = fromNotation(`w x 1, w y 1${padding}\nw y 2\nr x 1, r y 2\nw x 2, r y 1\nw x 3, r y 1`)
+  const { anomalies, strongest } = verifyTransactions(history, "snapshot-isolation")
+  expect(strongest).toBe("read-committed")
+  expect(anomalies).toMatchObject([{ name: "G-nonadjacent", meaning: "a cycle in every order of the writes" }])
+  expect(anomalies[0]!.steps.map(({ kind }) => kind)).toContain("rw")
+  expect(auditExplanation(history, anomalies[0]!)).toBeUndefined()
+})
+
 test("a cycle is explained where a list reverses the appends of one transaction", () => {
   expect(counts("append x 1, append x 2\nappend x 3\nr x [2 3 1]")).toEqual({ G0: "1 groups", G1b: "1 reads" })
 })
