@@ -11,6 +11,7 @@ import { isDecided } from "./Checker.ts"
 import type { Answer } from "./Checker.ts"
 import { ourLimits } from "./Contest.ts"
 import type { Contest, Pair } from "./Contest.ts"
+import { ordinaryFiles } from "./ordinaryFiles.ts"
 import { wholeProcess } from "./wholeProcess.ts"
 import type { Whole } from "./wholeProcess.ts"
 
@@ -407,6 +408,7 @@ export const measurements: ReadonlyArray<{ readonly rows: ReadonlyArray<string>;
   { rows: ["large", "large-memory"], measure: generated("large", large, { cpuMs: 1000, mb: 700 }) },
   { rows: ["many-keys", "many-keys-wall"], measure: repeatedValues },
   { rows: ["million", "million-memory"], measure: million },
+  ...ordinaryFiles,
   { rows: ["hard"], measure: hardCas },
   { rows: ["core"], measure: cores },
   { rows: ["page"], measure: htmlPage },

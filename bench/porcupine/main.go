@@ -45,7 +45,7 @@ var verdicts = map[porcupine.CheckResult]string{porcupine.Ok: "ok", porcupine.Il
 func main() {
 	if len(os.Args) > 1 {
 		for _, file := range os.Args[1:] {
-			h := load(file, "")
+			h := load(file, "cas") // A JSONL file has registers here; a log has its own model.
 			fmt.Println(file, verdicts[h.check(false)])
 		}
 		return
