@@ -1,5 +1,5 @@
 /** The rows of `just bench-verify` on ordinary files, whose reading takes longer than their check. */
-import { spawnSync } from "node:child_process"
+import { execFileSync, spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,13 +8,12 @@ import { inFormat } from "../check/runs/histories/eventFormats.ts"
 import { writeHistory } from "../check/runs/histories/generate.ts"
 import { simulate } from "../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../check/runs/histories/objects/simulate.ts"
-import { generate } from "../test/check/tools/transactions/generate.ts"
-import { generatePlume } from "../test/check/tools/transactions/generatePlume.ts"
 import type { Contest } from "./Contest.ts"
 import type { Row } from "./rows.ts"
 
 const ROUNDS = 3
-const main = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url))
+const root = fileURLToPath(new URL("..", import.meta.url))
+const main = join(root, "dist/cli/main.js")
 const verifying = (file: string): ReadonlyArray<string> => [process.execPath, main, "verify", file]
 
 /** The user and system time of a command, as the shell counts it. Throws unless the command succeeds. */
@@ -80,9 +79,16 @@ const million = async (folder: string): Promise<Row> => {
   return twins("edn", "1,000,000 operations, 1,000 keys, as Jepsen's EDN; as JSON lines", [edn, jsonl], 2.5)
 }
 
+/** The output of a command that generates transactions. */
+const generated = (script: string, ...args: ReadonlyArray<string>): string =>
+  execFileSync(process.execPath, [join(root, "test/check/tools/transactions", script), ...args], {
+    encoding: "utf8",
+    maxBuffer: Infinity
+  })
+
 const transactions = (folder: string): Row => {
   const [full, bare] = [join(folder, "full.edn"), join(folder, "bare.edn")]
-  const text = [...generate({ transactions: 200_000, clients: 20 })].join("\n")
+  const text = generated("generate.ts", "--transactions", "200000", "--clients", "20")
   writeFileSync(full, asRecords(text, ':node "n1", '))
   writeFileSync(bare, text)
   return twins("edn-transactions", "200,000 transactions with tags, times and nodes; without", [full, bare], 1.5)
@@ -90,7 +96,7 @@ const transactions = (folder: string): Row => {
 
 const readCommitted = (folder: string): Row => {
   const file = join(folder, "h.txt")
-  writeFileSync(file, generatePlume(100_000))
+  writeFileSync(file, generated("generatePlume.ts", "100000"))
   const [time] = bestOf([...verifying(file), "--level", "read-committed"])
   return {
     row: "read-committed",
