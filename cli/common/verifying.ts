@@ -225,7 +225,7 @@ const lines = (h: HistoryReport, withReasons = true): ReadonlyArray<string> => "
   ...(withReasons ? h.bad.map(({ key, reason }) => `         ${broken(h, key)}${reason === "" ? "" : `: ${reason}`}`) : []),
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
-  ...h.undecided.map(({ key, reason }) => `         key ${key} is undecided: ${reason}`)
+  ...h.undecided.map(({ key, reason }) => `         ${objectAt(key)} is undecided: ${reason}`)
 ]
 
 const byOutcome = ({ outcomes: { failed, succeeded, unknown } }: HistoryReport): string =>
@@ -238,9 +238,11 @@ const promised = ({ promise, staleBound }: HistoryReport): string => {
   return `${promise}${staleBound === undefined ? "" : ` of ${grouped(staleBound)}`}, `
 }
 
+const objectAt = (key: string): string => (key === "" ? "the object without a key" : `key ${key}`)
+
 const broken = ({ keys, model, promise }: HistoryReport, key: string): string => {
-  if (Object.hasOwn(workloads, model)) return `${keys === 1 ? "" : `key ${key} `}violates ${promise}`
-  return promise === "sequential consistency" ? "not sequentially consistent" : `key ${key} is not linearizable`
+  if (Object.hasOwn(workloads, model)) return `${keys === 1 ? "" : `${objectAt(key)} `}violates ${promise}`
+  return promise === "sequential consistency" ? "not sequentially consistent" : `${objectAt(key)} is not linearizable`
 }
 
 /** A history of transactions, and each anomaly. */

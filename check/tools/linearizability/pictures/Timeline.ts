@@ -3,7 +3,7 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Explanation, Prefix } from "../history/Result.ts"
 import { columnsOf } from "../../pages/Columns.ts"
-import { wrap } from "../../pages/text.ts"
+import { amount, wrap } from "../../pages/text.ts"
 import { operationWords, outcomeOf, shortened } from "./Words.ts"
 
 export interface TimelineOptions {
@@ -53,8 +53,9 @@ export const explanationText = (
     width
   }
   const numberWidth = String(rows.length).length
+  const object = key === "" ? "The object without a key" : JSON.stringify(key)
   const lines = [
-    ...words.paragraph(`${JSON.stringify(key)} is not linearizable: ${explanation.reason}.`, ""),
+    ...words.paragraph(`${object} is not linearizable: ${explanation.reason}.`, ""),
     "",
     ...bars(history, rows, core, words, colour).map((line) => `  ${line}`),
     "",
@@ -63,7 +64,7 @@ export const explanationText = (
         "== core",
         ...(rows.some((row) => !core.has(row)) ? ["-- context"] : []),
         ...(rows.some((row) => isOpen(history, row)) ? ["> outcome unknown"] : []),
-        ...(others > 0 ? [`${others.toLocaleString("en")} other operations are not shown`] : [])
+        ...(others > 0 ? [`${amount(others, "other operation")} ${others === 1 ? "is" : "are"} not shown`] : [])
       ].join(", "),
       "  "
     ),
@@ -73,7 +74,7 @@ export const explanationText = (
     ...(explanation.isMinimal ? [] : words.paragraph("Time ran out before it was known that the core can't be smaller.", "")),
     ...words.paragraph(
       `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `
-        + `${explanation.before.toLocaleString("en")} operations had returned before.`,
+        + `${amount(explanation.before, "operation")} had returned before.`,
       ""
     ),
     ...shown.flatMap((prefix, n) => {
@@ -121,7 +122,7 @@ const orderLines = ({ next, order, states }: Prefix, which: string, blocked: num
     ...words.paragraph(
       order.length === 0
         ? `${which} is empty:`
-        : `${which} has ${order.length.toLocaleString("en")} operations; ${from > 0 ? "its end, with " : ""}the state after each:`,
+        : `${which} has ${amount(order.length, "operation")}; ${from > 0 ? "its end, with " : ""}the state after each:`,
       ""
     ),
     ...tail.flatMap(({ state, text }) => isWide ? [text, `      ${state}`] : [`${text.padEnd(textWidth)}  ${state}`]),
