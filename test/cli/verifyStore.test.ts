@@ -85,6 +85,39 @@ test.each([
   expect(await verdicts(run, "--level", "strict-serializable")).toEqual(["illegal rw-register, strict serializability"])
 })
 
+test.each([["g-counter", staleCounter, "0"], ["g-set", staleSet, "[]"]])(
+  "--html and --init, which only linearizability has, override %s",
+  async (workload, operations, init) => {
+    const run = addRun(newStore(), workload, { "history.edn": edn(operations) })
+    const drawn = await verifyHistories({ ...flagsOf([run])!, hasPage: true }, new AbortController().signal)
+    expect(drawn.checked?.result?.verdict).toBe("illegal")
+    expect(drawn.text).toContain(`--html overrides the run's workload, ${workload}`)
+    expect((await verify(run, "--init", init)).text).toContain(`--init overrides the run's workload, ${workload}`)
+  }
+)
+
+test("a promised model between two levels fails with the weaker one, and holds with the stronger one", async () => {
+  const verdictOf = async (model: string, operations: Operations): Promise<string> => {
+    const files = { "history.edn": edn(operations), "jepsen.log": command(`--consistency-models ${model}`) }
+    return (await reportOn(addRun(newStore(), "txn-rw-register", files))).verdict
+  }
+  const writeAndRead = (steps: string, asked: string, read: string): Operations => [
+    [0, "txn", steps, steps],
+    [1, "txn", asked, read]
+  ]
+  const intermediate = writeAndRead("[[:w 1 4] [:w 1 5]]", "[[:r 1 nil]]", "[[:r 1 4]]")
+  const fractured = writeAndRead("[[:w 1 4] [:w 2 4]]", "[[:r 1 nil] [:r 2 nil]]", "[[:r 1 4] [:r 2 nil]]")
+  expect(await verdictOf("monotonic-atomic-view", intermediate)).toBe("illegal")
+  expect(await verdictOf("read-atomic", fractured)).toBe("unknown")
+  expect(await verdictOf("serializable,cursor-stability", staleRegister)).toBe("ok")
+})
+
+test("an echo may be recorded without the body around it", async () => {
+  const verdictOf = async (reply: string): Promise<string> =>
+    (await reportOn(addRun(newStore(), "echo", { "history.edn": edn([[0, "echo", '"hi"', reply]]) }))).verdict
+  expect(await Promise.all(['"hi"', '"ho"', "nil"].map(verdictOf))).toEqual(["ok", "illegal", "illegal"])
+})
+
 test("a promised model without a checker is undecided", async () => {
   const files = { "history.edn": edn(staleRegister), "jepsen.log": command("--consistency-models causal-cerone") }
   const { ending, text } = await verify(addRun(newStore(), "txn-rw-register", files))

@@ -4,6 +4,19 @@ import { includes, levels } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { TransactionsReport } from "./verify.ts"
 
+/** These models of Elle have no checker. Each implies read committed, and follows from snapshot isolation. */
+const intermediate = ["cursor-stability", "monotonic-atomic-view", "read-atomic"]
+
+const levelNamed = (name: string): Level | undefined => levels.find((level) => level === name)
+
+/** A level that the model implies. */
+const levelBelow = (name: string): Level =>
+  levelNamed(name) ?? (intermediate.includes(name) ? "read-committed" : "read-uncommitted")
+
+/** A level that implies the model. */
+const levelAbove = (name: string): Level =>
+  levelNamed(name) ?? (intermediate.includes(name) ? "snapshot-isolation" : "strict-serializable")
+
 /** The reader for the level `asked`, or else for the strongest of `promised`, or else for the default level. */
 export const readerAtPromisedLevel = (
   asked: Level | undefined,
@@ -11,7 +24,7 @@ export const readerAtPromisedLevel = (
   readerAt: (level: Level | undefined) => TransactionsReader
 ): TransactionsReader => {
   if (promised.length === 0) return readerAt(asked)
-  const reader = readerAt(asked ?? levels.find((level) => promised.includes(level)) ?? "read-uncommitted")
+  const reader = readerAt(asked ?? levels.find((level) => promised.map(levelBelow).includes(level)))
   const { report } = reader
   const note = asked === undefined
     ? `the run's directory promises ${promised.join(", ")}; --level overrides it`
@@ -24,11 +37,11 @@ export const readerAtPromisedLevel = (
   })
 }
 
-/** A pass needs every promised model. Strict serializability implies the models that are not among `levels`. */
+/** A pass needs every promised model. */
 const withAllOf = (promised: ReadonlyArray<string>, report: TransactionsReport): TransactionsReport => {
   const { level, strongest = level, verdict } = report
   const open = promised.filter((name) => {
-    const needed = levels.find((other) => other === name) ?? "strict-serializable"
+    const needed = levelAbove(name)
     return !includes(level, needed) && !includes(strongest, needed)
   })
   if (verdict !== "ok" || open.length === 0) return report

@@ -42,11 +42,14 @@ const ofWorkload = (
 }
 
 /** The flag that asks for another model or property than that of the workload. */
-const overridingFlag = ({ asTransactions, consistency, model, staleBound }: VerifyOptions): string | undefined => {
+const overridingFlag = (given: VerifyOptions): string | undefined => {
+  const { asTransactions, consistency, init, model, onlyOneFor, staleBound } = given
   if (model !== undefined) return "--model"
   if (asTransactions === true) return "--level"
   if (consistency === "sequential") return "--consistency"
-  return staleBound === undefined ? undefined : "--stale-bound"
+  if (staleBound !== undefined) return "--stale-bound"
+  // None of these workloads has an initial value or a page.
+  return init === undefined ? onlyOneFor : "--init"
 }
 
 const needFinalReads = ["eventual consistency", "log consistency"]

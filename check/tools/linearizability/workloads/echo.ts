@@ -5,14 +5,14 @@ import { anything } from "../models/shapes.ts"
 import { firstOf, isAnswered, mention } from "./Workload.ts"
 import type { Workload } from "./Workload.ts"
 
-/** Maelstrom records the whole body of the reply. */
+/** Maelstrom records the whole body of the reply. Other clients record only the echoed value. */
 const isEcho = (value: Json, reply: Json): boolean => {
   const body = reply as { readonly [field: string]: Json } | null
-  const echoed = body?.[":echo"] ?? body?.["echo"]
-  return echoed !== undefined && canonical(echoed) === canonical(value)
+  const sent = canonical(value)
+  return [body?.[":echo"], body?.["echo"], reply].some((echoed) => echoed !== undefined && canonical(echoed) === sent)
 }
 
-/** `echo` returns a map whose field `echo` is the operation's value. */
+/** `echo` returns the operation's value, or a map with that value in its field `echo`. */
 export const echo: Workload<null> = {
   name: "echo",
   promise: "exact echoes",
