@@ -1,5 +1,6 @@
 // This program shows a finding in hashicorp/raft without the driver: go run ./overtcp
 // Five servers with the default configuration talk over TCP on loopback, and are only stopped and started.
+// The exit code is 1 if two servers apply different values at one index, and 0 otherwise.
 package main
 
 import (
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -35,6 +37,9 @@ func await(condition func() bool) {
 // applied has the first value that any server applied at each index.
 var applied sync.Map
 
+// diverged is set when a server applies another value than the first one at its index.
+var diverged atomic.Bool
+
 // A server is also its own state machine.
 type server struct {
 	id           raft.ServerID
@@ -47,6 +52,7 @@ type server struct {
 func (s *server) Apply(entry *raft.Log) any {
 	if known, _ := applied.LoadOrStore(entry.Index, string(entry.Data)); known != string(entry.Data) {
 		fmt.Printf("%s applies %q at index %d, where others applied %q\n", s.id, entry.Data, entry.Index, known)
+		diverged.Store(true)
 	}
 	return nil
 }
@@ -88,6 +94,13 @@ func leaderOf(servers []*server) *server {
 }
 
 func main() {
+	run()
+	if diverged.Load() {
+		os.Exit(1)
+	}
+}
+
+func run() {
 	root := must(os.MkdirTemp("", "overtcp-"))
 	defer os.RemoveAll(root)
 	var servers []*server
