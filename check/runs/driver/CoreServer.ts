@@ -1,6 +1,6 @@
 /** One life of a server of the Raft core, with the four timers of a served one. Only `tick` moves its clock. */
 import * as Raft from "../../../src/raft/index.ts"
-import type { Outcome, State, Value } from "../../tools/driver/adapter/protocol.ts"
+import type { Machine, Outcome, State, Value } from "../../tools/driver/adapter/protocol.ts"
 import type { Random } from "../../tools/support/Random.ts"
 
 export const electionTimeoutMs = { min: 300, max: 600 }
@@ -33,6 +33,7 @@ export class CoreServer {
   /** The values whose clients wait for this server's reply. */
   readonly #waiting = new Set<Value>()
   #effects: Effects = { sends: [], applied: [], acked: [] }
+  #machine: Machine = [0, 0]
   #now = 0
 
   /** `saved` is the server before its crash, or one that has never run. */
@@ -52,7 +53,8 @@ export class CoreServer {
       leader: role === "leader",
       commit: commitIndex,
       snapshot: [log.lastIncludedIndex, log.lastIncludedTerm],
-      log: entries.map((entry) => [entry.term, valueOf(entry)])
+      log: entries.map((entry) => [entry.term, valueOf(entry)]),
+      machine: this.#machine
     }
   }
 
@@ -84,7 +86,7 @@ export class CoreServer {
 
   /** The snapshot has three pieces, so that it travels in several chunks. */
   compact(): void {
-    this.#perform(Raft.TakeSnapshot(this.server, this.server.lastApplied, ["a", "b", "c"]))
+    this.#perform(Raft.TakeSnapshot(this.server, this.server.lastApplied, ["machine", ...this.#machine.map(String)]))
   }
 
   #perform(step: Raft.Step | undefined): void {
@@ -92,9 +94,14 @@ export class CoreServer {
     this.server = step?.server ?? this.server
     this.#effects.sends.push(...step?.sends ?? [])
     this.#setTimers(led, step?.resetElectionTimer ?? false)
+    if (this.server.lastApplied !== this.#machine[0]) {
+      const [, index, sum] = this.server.snapshot.data
+      this.#machine = [Number(index) || 0, Number(sum) || 0]
+    }
     for (let next = Raft.Apply(this.server); next !== undefined; next = Raft.Apply(this.server)) {
       const { lastApplied, log } = this.server = next.server
       const value = valueOf(Raft.entryAt(log, lastApplied))
+      this.#machine = [lastApplied, this.#machine[1] + (value ?? 0)]
       this.#effects.applied.push([lastApplied, value])
       if (this.#waiting.delete(value)) this.#effects.acked.push(value!)
     }

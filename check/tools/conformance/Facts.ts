@@ -70,6 +70,8 @@ export class Facts {
   readonly votes = new Map<Term, Map<Id, Id>>()
   /** By term and server: how far it may have acknowledged entries of the term, in that term. */
   readonly held = new Map<Term, Map<Id, Index>>()
+  /** By server: the logs that it has truncated, and that its disk may still have. */
+  readonly truncated = new Map<Id, ReadonlyArray<Log>>()
   /** What entries hold, by index and term. */
   readonly values = new Map<string, { readonly value: string; readonly look: Observation }>()
   /** Entries that change the members, and aren't known to be committed. */

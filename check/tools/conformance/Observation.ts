@@ -16,8 +16,10 @@ export interface Observation {
   readonly vote: Id | undefined
   readonly leader: boolean
   readonly last: Log
-  /** How far the log is on disk; below the last entry only of leaders that send while they save. */
+  /** How far the log is on disk; below the last entry only of servers that go on while they save. */
   readonly saved: Index
+  /** Whether the line has that field. Only then may a truncation be unsaved. */
+  readonly hasSaved?: boolean | undefined
   readonly commit: Index
   /** The last entry that was handed to the state machine, if the line has that field. */
   readonly applied?: Index | undefined

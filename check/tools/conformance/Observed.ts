@@ -1,6 +1,6 @@
 /**
  * Checks that the observed states of any Raft implementation's servers are allowed by Figure 2.
- * Twin of spec/Observed.tla.
+ * Twin of spec/Observed.tla, apart from excuses.ts.
  *
  * A server may take several steps between two lines. So a rule forbids only what no sequence of steps can do, from the
  * previous state of server i (`a`) to its current state (`b`), given the facts about the other servers (`f`).
@@ -28,6 +28,7 @@ import {
   termAt,
   voters
 } from "./deductions.ts"
+import { isCommittedSnapshot, isUndoneTruncation, truncated } from "./excuses.ts"
 import type { Id, Log, Observation } from "./Observation.ts"
 import type { RuleText } from "./ruleTexts.ts"
 
@@ -148,6 +149,7 @@ const isCut = (f: Facts, a: Observation, b: Observation): boolean =>
 const Sent: Rule = (f, i, a, b) => {
   if (b.leader || isSame(a.last, b.last) || isCut(f, a, b)) return undefined
   if (mayBecome(f, i, a.last, b.last, a.term, b.term)) return undefined
+  if (isCommittedSnapshot(f, a, b) || isUndoneTruncation(f, i, a, b)) return undefined
   // A log that a restart has shortened was lost from the disk, and not taken from a leader.
   if (b.restart && begins(f, b.last, a.last)) return Kept(f, i, a, b)
   const [known] = leadersIn(f, a.term, b.term)
@@ -424,6 +426,7 @@ export const take = (f: Facts, b: Observation, aside = none): (Broken & { readon
     const logging = asking(rules.logging)
     if (logging !== undefined) return logging
     logged(f, a, b)
+    truncated(f, i, a, b)
     const writing = asking(rules.writing)
     if (writing !== undefined) return writing
     written(f, b)

@@ -130,15 +130,15 @@ export const observationFrom = (
       `entries: ${written.entries.length} from index ${written.from} on, where the last one is ${last[0]}`
     )
   }
+  const hasSaved = it["saved"] !== undefined && it["saved"] !== null
   return {
     node,
     term,
     vote: isNobody(it["vote"]) ? undefined : idOf("vote", it["vote"]),
     leader: flag("leader", it["leader"]),
     last,
-    saved: it["saved"] === undefined || it["saved"] === null
-      ? last[0]
-      : Math.min(natural("saved", it["saved"]), last[0]),
+    saved: hasSaved ? Math.min(natural("saved", it["saved"]), last[0]) : last[0],
+    hasSaved: hasSaved || undefined,
     commit: optional("commit", it["commit"]),
     applied: it["applied"] === undefined || it["applied"] === null ? undefined : natural("applied", it["applied"]),
     restart: flag("restart", it["restart"]),

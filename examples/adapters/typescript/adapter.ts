@@ -18,6 +18,7 @@ interface State {
   commit: number
   snapshot: [index: number, term: number]
   log: Entry[]
+  machine: [index: number, sum: number]
 }
 
 interface Effects {
@@ -110,14 +111,14 @@ class Cluster {
 
   /** Builds a server from its saved state alone, so a second start is a crash and a restart. */
   private start(id: number): void {
-    const saved = this.servers.get(id)?.saved() ?? { term: 0, vote: null, snapshot: [0, 0], log: [] }
+    const saved = this.servers.get(id)?.saved() ?? { term: 0, vote: null, snapshot: [0, 0], snapshotSum: 0, log: [] }
     const peers = this.ids.filter((other) => other !== id)
     this.servers.set(id, new Raft(id, peers, saved, this.host, this.bug))
   }
 }
 
-function stateOf({ term, vote, role, commit, snapshot, log }: Raft): State {
-  return { term, vote, leader: role === "leader", commit, snapshot, log: [...log] }
+function stateOf({ term, vote, role, commit, snapshot, log, sum }: Raft): State {
+  return { term, vote, leader: role === "leader", commit, snapshot, log: [...log], machine: [commit, sum] }
 }
 
 /** The text of a message in the story of a finding. */

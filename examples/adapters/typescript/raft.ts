@@ -15,6 +15,7 @@ export interface Saved {
   term: number
   vote: number | null
   snapshot: Position
+  snapshotSum: number
   log: Entry[]
 }
 
@@ -22,7 +23,7 @@ type Body =
   | { type: "RequestVote"; last: Position }
   | { type: "Vote"; granted: boolean }
   | { type: "AppendEntries"; prev: Position; entries: Entry[]; commit: number }
-  | { type: "InstallSnapshot"; snapshot: Position }
+  | { type: "InstallSnapshot"; snapshot: Position; sum: number }
   | { type: "Appended"; match: number }
   | { type: "Rejected"; next: number }
 export type Message = Body & { from: number; term: number }
@@ -42,11 +43,14 @@ export class Raft {
   snapshot: Position
   log: Entry[]
   commit: number
+  /** The state machine: the sum of the values up to `commit`. */
+  sum: number
 
   private readonly id: number
   private readonly peers: number[]
   private readonly host: Host
   private readonly bug: Bug | undefined
+  private snapshotSum: number
   private timerMs = 0
   private votes = new Set<number>()
   private next = new Map<number, number>()
@@ -64,12 +68,13 @@ export class Raft {
     this.snapshot = saved.snapshot
     this.log = saved.log
     this.commit = saved.snapshot[0]
+    this.sum = this.snapshotSum = saved.snapshotSum
     this.resetElectionTimer()
   }
 
   saved(): Saved {
     const vote = this.bug === "unsaved-vote" ? null : this.vote
-    return { term: this.term, vote, snapshot: this.snapshot, log: this.log }
+    return { term: this.term, vote, snapshot: this.snapshot, snapshotSum: this.snapshotSum, log: this.log }
   }
 
   tick(ms: number): void {
@@ -90,6 +95,7 @@ export class Raft {
     const snapshot = this.position(this.commit)
     this.log = this.entriesAfter(this.commit)
     this.snapshot = snapshot
+    this.snapshotSum = this.sum
   }
 
   receive(message: Message): void {
@@ -112,7 +118,7 @@ export class Raft {
         if (!current) return this.send(from, { type: "Rejected", next: this.lastIndex() + 1 })
         this.role = "follower"
         this.resetElectionTimer()
-        if (message.type === "InstallSnapshot") return this.send(from, this.install(message.snapshot))
+        if (message.type === "InstallSnapshot") return this.send(from, this.install(message.snapshot, message.sum))
         return this.send(from, this.append(message.prev, message.entries, message.commit))
       case "Appended":
         if (current && this.role === "leader") this.recordMatch(from, message.match)
@@ -165,7 +171,8 @@ export class Raft {
 
   private replicate(peer: number): void {
     const prev = this.next.get(peer)! - 1
-    if (prev < this.snapshot[0]) return this.send(peer, { type: "InstallSnapshot", snapshot: this.snapshot })
+    const { snapshot, snapshotSum: sum } = this
+    if (prev < snapshot[0]) return this.send(peer, { type: "InstallSnapshot", snapshot, sum })
     const entries = this.entriesAfter(prev)
     this.send(peer, { type: "AppendEntries", prev: this.position(prev), entries, commit: this.commit })
   }
@@ -197,14 +204,14 @@ export class Raft {
     return { type: "Appended", match }
   }
 
-  /** The state machine of this example has no state, so a snapshot is only a position. */
-  private install([index, term]: Position): Body {
+  private install([index, term]: Position, sum: number): Body {
     const inLog = this.bug === "stale-tail" ? index <= this.lastIndex() : this.termAt(index) === term
     if (inLog) this.commitUpTo(index)
     else if (index > this.commit) {
       this.snapshot = [index, term]
       this.log = []
       this.commit = index
+      this.sum = this.snapshotSum = sum
     }
     return { type: "Appended", match: index }
   }
@@ -214,6 +221,7 @@ export class Raft {
   private commitUpTo(index: number): void {
     while (this.commit < Math.min(index, this.lastIndex())) {
       const [, value] = this.log[this.commit - this.snapshot[0]]!
+      this.sum += value
       this.host.apply(++this.commit, value)
       if (this.waiting.delete(value)) this.host.acknowledge(value)
     }

@@ -1,7 +1,7 @@
 /** Validates an adapter's replies. The results share nothing with a reply, so an adapter may reuse its arrays. */
 import { AdapterError } from "./Adapter.ts"
 import { transports } from "./protocol.ts"
-import type { Entry, Outcome, Sent, ServerId, State, Traits, Value } from "./protocol.ts"
+import type { Entry, Machine, Outcome, Sent, ServerId, State, Traits, Value } from "./protocol.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -73,8 +73,13 @@ const snapshotOf = (value: unknown): State["snapshot"] => {
     : wrong("state.snapshot", "[index, term], or [0, 0] without a snapshot", value)
 }
 
+const machineOf = (value: unknown): Machine =>
+  isPair(value) && isWhole(value[0], 0) && isWhole(value[1], 0)
+    ? [value[0], value[1]]
+    : wrong("state.machine", "[index, sum of the applied values]", value)
+
 const stateOf = (value: unknown, servers: number, before: State | undefined): State => {
-  const { commit, leader, log, saved, snapshot, term, vote } = object("state", value)
+  const { commit, leader, log, machine, saved, snapshot, term, vote } = object("state", value)
   return {
     term: whole("state.term", term),
     vote: isAbsent(vote) || vote === 0 ? null : server("state.vote", vote, servers),
@@ -82,7 +87,8 @@ const stateOf = (value: unknown, servers: number, before: State | undefined): St
     commit: whole("state.commit", commit),
     snapshot: snapshotOf(snapshot),
     log: logOf(log, before?.log ?? []),
-    ...isAbsent(saved) ? {} : { saved: whole("state.saved", saved) }
+    ...isAbsent(saved) ? {} : { saved: whole("state.saved", saved) },
+    ...isAbsent(machine) ? {} : { machine: machineOf(machine) }
   }
 }
 
@@ -96,9 +102,20 @@ const sentOf = (value: unknown, servers: number): Sent => {
   return isAbsent(it["replyTo"]) ? sent : { ...sent, replyTo: integer("replyTo", it["replyTo"]) }
 }
 
+const replyFields: ReadonlySet<string> = new Set(["state", "sent", "applied", "acked", "error", "traits"])
+
+/** A JSON logger also writes objects with a field `error`. Their other fields tell them from a reply. */
+const refuseLogLine = (it: Fields): void => {
+  const unknown = Object.keys(it).find((field) => !replyFields.has(field) && !isAbsent(it[field]))
+  if (unknown === undefined) return
+  const problem = `has an error, no state and the unknown field ${excerpt(unknown)}`
+  throw new AdapterError("nonsense", `the line ${excerpt(it)} ${problem}: logs belong on stderr`)
+}
+
 /** The reply to a step of a server whose previous state is `before`. Throws an `AdapterError`. */
 export const parseOutcome = (reply: unknown, servers: number, before?: State): Outcome => {
   const it = object("the reply", reply)
+  if (it["error"] && isAbsent(it["state"])) refuseLogLine(it)
   const error = text("error", it["error"] ?? "")
   return {
     ...error !== "" && isAbsent(it["state"]) ? {} : { state: stateOf(it["state"], servers, before) },

@@ -45,6 +45,9 @@ export type Value = number | null
 
 export type Entry = readonly [term: number, value: Value]
 
+/** The last index that a state machine has received, and the sum of its values. */
+export type Machine = readonly [index: number, sum: number]
+
 export interface State {
   readonly term: number
   readonly vote: ServerId | null
@@ -53,8 +56,9 @@ export interface State {
   /** The last entry before `log`. */
   readonly snapshot: readonly [index: number, term: number]
   readonly log: ReadonlyArray<Entry>
-  /** The last index on disk, of a leader that sends entries while it saves them. */
+  /** The index up to which the disk has this log, of a server that goes on while it saves. */
   readonly saved?: number
+  readonly machine?: Machine
 }
 
 export interface Sent {

@@ -9,11 +9,11 @@ import { addRun, emptySummary } from "./summary.ts"
 /** An adapter with threads may need several attempts. */
 const attemptsWithThreads = 20
 
-/** Leaves out the ids of messages, which an adapter may choose freely. */
+/** Leaves out the ids of messages, which an adapter may choose freely, and the machine, which a saved run may lack. */
 const essenceOf = (exchange: Exchange | undefined): string =>
   JSON.stringify(
     exchange && [exchange.step, exchange.outcome],
-    (key, value) => key === "id" || key === "replyTo" ? undefined : value
+    (key, value) => key === "id" || key === "replyTo" || key === "machine" ? undefined : value
   )
 
 const firstDifference = (one: ReadonlyArray<Exchange>, other: ReadonlyArray<Exchange>): number | undefined => {

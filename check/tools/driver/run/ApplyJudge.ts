@@ -1,7 +1,9 @@
 /** Judges what servers give to their state machines. */
 import { entryAt } from "../adapter/protocol.ts"
-import type { Outcome, ServerId, State, Value } from "../adapter/protocol.ts"
+import type { Machine, Outcome, ServerId, State, Step, Value } from "../adapter/protocol.ts"
+import { CommittedLog } from "./CommittedLog.ts"
 import type { Findings } from "./Findings.ts"
+import { Positions } from "./Positions.ts"
 import { nameOf } from "./Violation.ts"
 import type { Rule } from "./Violation.ts"
 
@@ -12,29 +14,19 @@ export class ApplyJudge {
   count = 0
   readonly #findings: Findings
   readonly #first = new Map<number, { readonly value: Value; readonly server: ServerId; readonly step: number }>()
-  /** The last index that each server has applied since its start. */
-  readonly #last = new Map<ServerId, number>()
-  /** The highest index that each server has applied, also before its restarts. */
-  readonly #highest = new Map<ServerId, number>()
-  /** A snapshot may move a state machine to any committed index, so the order is judged only until one may exist. */
-  #maySkip = false
+  readonly #log = new CommittedLog()
+  readonly #positions = new Positions(this.#log)
 
   constructor(findings: Findings) {
     this.#findings = findings
   }
 
-  /** A restarted server may apply its entries again, or continue where its saved state machine ends. */
-  restart(server: ServerId): void {
-    this.#last.delete(server)
-  }
-
-  allowSkips(): void {
-    this.#maySkip = true
-  }
-
   /** `committed`: the highest commit index that any server has had. */
-  add(server: ServerId, state: State, applied: Outcome["applied"], committed: number, step: number): void {
-    for (const [index, value] of applied) {
+  add(request: Step, before: State, { applied, state = before }: Outcome, committed: number, step: number): void {
+    const { server } = request
+    this.#log.add(before, state, applied)
+    const disorders = this.#positions.add(request, before, state, applied.map(([index]) => index))
+    for (const [n, [index, value]] of applied.entries()) {
       const report = (rule: Rule, why: string, against?: number): void => {
         const reason = `${nameOf(server)} applies ${valueText(value)} at index ${index}, ${why}`
         this.#findings.add({ rule, server, reason, step, against })
@@ -51,22 +43,19 @@ export class ApplyJudge {
       else if (value !== null && own !== undefined && own[1] !== value) {
         report("AppliedUncommitted", `where its log has ${valueText(own[1])}`)
       }
-      const disorder = this.#disorder(server, state, index)
+      const disorder = disorders[n]
       if (disorder !== undefined) report("ApplyOrder", disorder)
-      this.#last.set(server, index)
-      this.#highest.set(server, Math.max(index, this.#highest.get(server) ?? 0))
     }
+    if (state.machine !== undefined) this.#judgeMachine(server, state.machine, committed, step)
   }
 
-  /** A server may omit the library's own entries, and a value that is in the log twice. */
-  #disorder(server: ServerId, state: State, index: number): string | undefined {
-    if (this.#maySkip) return undefined
-    const last = this.#last.get(server) ?? this.#highest.get(server) ?? 0
-    if (this.#last.has(server) && index <= last) return `after index ${last}`
-    const skipped = state.log.findIndex(([, value], n) => {
-      const at = state.snapshot[0] + n + 1
-      return at > last && at < index && value !== null && state.log.findIndex((entry) => entry[1] === value) === n
-    })
-    return skipped < 0 ? undefined : `and has skipped index ${state.snapshot[0] + skipped + 1}`
+  #judgeMachine(server: ServerId, [index, sum]: Machine, committed: number, step: number): void {
+    const sums = this.#log.sumsUpTo(index)
+    if (index <= committed && sums.includes(sum)) return
+    const why = index > committed
+      ? `no commit index is above ${committed}`
+      : `the committed values up to there have the sum ${sums[0]}`
+    const reason = `${nameOf(server)} has a state machine with the sum ${sum} at index ${index}, and ${why}`
+    this.#findings.add({ rule: "MachineDiffers", server, reason, step })
   }
 }

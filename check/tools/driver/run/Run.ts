@@ -265,13 +265,9 @@ export class Run {
       this.#lastValue = Math.max(this.#lastValue, step.value)
       this.#writeJudge.propose(step.value, at)
     }
-    if (op === "start") this.#applyJudge.restart(server)
-    if (op === "compact" || (this.#states.has(server) && state.snapshot[0] !== before.snapshot[0])) {
-      this.#applyJudge.allowSkips()
-    }
     this.#states.set(server, state)
     this.#stateJudge.add(server, state, outcome, at, op === "start" && outcome.state !== undefined)
     this.#writeJudge.add(server, op === "start" ? 0 : before.commit, state, outcome, at)
-    this.#applyJudge.add(server, state, outcome.applied, this.#writeJudge.committed, at)
+    this.#applyJudge.add(step, before, outcome, this.#writeJudge.committed, at)
   }
 }

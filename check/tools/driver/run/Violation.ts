@@ -14,6 +14,7 @@ export const driverRuleTexts = {
   ...lossTexts,
   AppliedUncommitted: "Figure 2, All servers: a server applies only the committed entries of its log",
   ApplyOrder: "Figure 2, All servers: a server applies its entries in order, each once between restarts",
+  MachineDiffers: "A state machine holds the committed values up to its index, also after a snapshot or a restart",
   Error: "The library neither throws nor panics"
 } as const
 
