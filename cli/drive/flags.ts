@@ -3,6 +3,7 @@ import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
 import type * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import { statSync } from "node:fs"
 import { defaults } from "../../check/tools/driver/campaign/Report.ts"
 import { serverRange } from "../../check/tools/driver/report/savedRunSchema.ts"
 import { allRules } from "../../check/tools/driver/run/Violation.ts"
@@ -25,6 +26,14 @@ export const flags = {
   ),
   seed: integer("seed", `seed of the schedules (default ${defaults.seed})`),
   runs: integer("runs", `number of runs (default ${defaults.runs})`),
+  seconds: Flag.Finite("seconds").pipe(
+    Flag.withDescription("begin no run after this time; without --runs, search until then"),
+    Flag.optional
+  ),
+  shard: Flag.String("shard").pipe(
+    Flag.withDescription("play one share of the runs, such as 2/4 on the second of four machines"),
+    Flag.optional
+  ),
   steps: integer("steps", `maximum number of steps with faults in a random run (default ${defaults.steps})`),
   servers: integer("servers", "number of servers (default: 5 in every fourth run, otherwise 3)"),
   scenario: Flag.Literals("scenario", [...scenarios.map(({ name }) => name), "none"]).pipe(
@@ -35,12 +44,16 @@ export const flags = {
     Flag.withDescription("count violations of this rule and continue, to see the next finding; may be repeated"),
     Flag.atLeast(0)
   ),
+  known: Flag.String("known").pipe(
+    Flag.withDescription("only count a finding whose signature contains this text; may be repeated"),
+    Flag.atLeast(0)
+  ),
   timeout: Flag.Finite("timeout").pipe(
     Flag.withDescription(`seconds for each reply; the first has ten times as long (default ${defaultTimeout})`),
     Flag.optional
   ),
   save: file("save", `write a finding's run to this file, for --replay (default ${defaultSave})`),
-  replay: file("replay", "repeat the saved run in this file, and do not search"),
+  replay: file("replay", "repeat the saved run in this file, or each one in this directory, and do not search"),
   lines: file("lines", "write a finding's run to this file as input for lockstep conform"),
   check: Flag.Boolean("check").pipe(
     Flag.withDescription("test whether the adapter follows the protocol, and do not search"),
@@ -54,10 +67,29 @@ export type Flags = Command.Command.Config.Infer<typeof flags>
 
 const fileFlags = ["replay", "save", "lines", "html"] as const
 
+const maxShards = 1000
+
+/** The index and the count in the value of `--shard`, if it is valid. */
+export const parseShard = (text: string): readonly [index: number, count: number] | undefined => {
+  const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? []
+  return index >= 1 && index <= count && count <= maxShards ? [index, count] : undefined
+}
+
+/** The directory that `--replay` names, if it names one. */
+export const replayDirectory = ({ replay }: Flags): string | undefined => {
+  try {
+    return Option.isSome(replay) && statSync(replay.value).isDirectory() ? replay.value : undefined
+  } catch {
+    // Reading the path as a file reports the reason.
+    return undefined
+  }
+}
+
 const rangeProblem = (given: Flags): string | undefined => {
   const ranges = [
     ["seed", 0, 2 ** 32 - 1],
     ["runs", 1, 1e9],
+    ["seconds", 0.001, 1e7],
     ["steps", 1, 1e5],
     ["servers", serverRange.least, serverRange.most],
     ["timeout", 0.001, maxTimeout]
@@ -66,17 +98,28 @@ const rangeProblem = (given: Flags): string | undefined => {
     const value = Option.getOrElse(given[name], () => least)
     if (value < least || value > most) return `--${name} ${value}: expected ${least} to ${most}`
   }
+  if (Option.isSome(given.shard) && parseShard(given.shard.value) === undefined) {
+    return `--shard ${given.shard.value}: expected INDEX/COUNT, such as 2/4, with a count of at most ${maxShards}`
+  }
+  if (given.known.some((text) => text.trim() === "")) return "--known: expected a part of a finding's signature"
   const unknown = given.ignore.find((name) => !allRules.some((rule) => rule === name))
   return unknown === undefined ? undefined : `--ignore ${unknown}: expected one of ${allRules.join(", ")}`
 }
 
 const modeProblem = (given: Flags): string | undefined => {
   if (!given.check && Option.isNone(given.replay)) return undefined
+  const isGiven = (name: Exclude<keyof Flags, "check" | "json">): boolean =>
+    name === "ignore" || name === "known" || name === "words"
+      ? given[name].length > 0
+      : Option.isSome<unknown>(given[name])
+  const ofSearch = ["runs", "seconds", "shard", "steps", "scenario", "known"] as const
   const unused = given.check
-    ? ["runs", "steps", "scenario", "ignore", ...fileFlags] as const
-    : ["runs", "steps", "scenario", "seed", "servers"] as const
-  const name = unused.find((name) => name === "ignore" ? given.ignore.length > 0 : Option.isSome<unknown>(given[name]))
-  return name && `--${name} has no effect with --${given.check ? "check" : "replay"}`
+    ? [...ofSearch, "ignore", ...fileFlags] as const
+    : [...ofSearch, "seed", "servers"] as const
+  const name = unused.find(isGiven)
+  if (name !== undefined) return `--${name} has no effect with --${given.check ? "check" : "replay"}`
+  const output = replayDirectory(given) === undefined ? undefined : (["save", "lines", "html"] as const).find(isGiven)
+  return output && `--${output} needs one saved run, and --replay names a directory`
 }
 
 /** The file for a finding's run. A replay has no default, and neither has a directory that cannot be written. */

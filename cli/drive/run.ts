@@ -23,11 +23,11 @@ import { progress } from "../common/progress.ts"
 import { readFile } from "../common/readFile.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { result } from "../common/results.ts"
-import { defaultTimeout, saveFile } from "./flags.ts"
+import { defaultTimeout, parseShard, saveFile } from "./flags.ts"
 import type { Flags } from "./flags.ts"
 
 /** The work's value, or `undefined` if a signal prevents it. The adapter's processes have ended in either case. */
-const withAdapter = <A>(
+export const withAdapter = <A>(
   { timeout, words: [command, ...args] }: Flags,
   work: (adapter: Adapter, signal: AbortSignal) => Promise<A>
 ): Effect.Effect<{ readonly value: A | undefined; readonly wasInterrupted: boolean }, Ending> =>
@@ -51,7 +51,7 @@ const withAdapter = <A>(
   )
 
 /** A death or a hang in a run may be the library's bug. The other failures are the adapter's or the command's. */
-const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
+export const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
   if (failure === "missing") return missingTool(printable(message))
   const isInRun = (failure === "died" || failure === "hung") && requests.length > 1
   return isInRun ? violated : badInput(printable(message))
@@ -75,7 +75,7 @@ export const runCheck = Effect.fnUntraced(function*(given: Flags) {
   if (!checked.ok) return yield* violated
 })
 
-const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
+export const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
   readFile(path).pipe(
     Effect.flatMap((text) =>
       Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
@@ -87,6 +87,7 @@ const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
 const searchOptions = (given: Flags): Options => ({
   seed: Option.getOrUndefined(given.seed),
   runs: Option.getOrUndefined(given.runs),
+  seconds: Option.getOrUndefined(given.seconds),
   steps: Option.getOrUndefined(given.steps),
   servers: Option.getOrUndefined(given.servers),
   scenario: Option.getOrUndefined(given.scenario)
@@ -96,11 +97,15 @@ const flagWords = (name: string, value: string | number | undefined): ReadonlyAr
   value === undefined ? [] : [`--${name}`, `${value}`.replace(/^-/, "./-")]
 
 /** The command that shows the report again: from the saved run if there is one, and otherwise from the seed. */
-const replayWords = (given: Flags, file: string | undefined): ReadonlyArray<string> => [
+export const replayWords = (given: Flags, file: string | undefined): ReadonlyArray<string> => [
   "lockstep",
   "drive",
   ...file === undefined
-    ? Object.entries(searchOptions(given)).flatMap(([name, value]) => flagWords(name, value as string | number))
+    ? [
+      ...Object.entries(searchOptions(given)).flatMap(([name, value]) => flagWords(name, value as string | number)),
+      ...flagWords("shard", Option.getOrUndefined(given.shard)),
+      ...given.known.map((text) => `--known=${text}`)
+    ]
     : flagWords("replay", file),
   ...given.ignore.flatMap((rule) => flagWords("ignore", rule)),
   ...flagWords("timeout", Option.getOrUndefined(given.timeout)),
@@ -132,6 +137,7 @@ const publish = Effect.fnUntraced(function*(given: Flags, report: Report) {
 export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
   const saved = Option.isSome(given.replay) ? yield* readSavedRun(given.replay.value) : undefined
   const ignore = given.ignore as ReadonlyArray<Rule>
+  const shard = Option.isSome(given.shard) ? parseShard(given.shard.value) : undefined
   let summary = emptySummary()
   const onProgress: Options["onProgress"] = ({ phase, summary: latest }) => {
     summary = latest
@@ -139,7 +145,7 @@ export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
   }
   const { value: report, wasInterrupted } = yield* withAdapter(given, (adapter, signal) =>
     saved === undefined
-      ? drive(adapter, { ...searchOptions(given), ignore, signal, onProgress })
+      ? drive(adapter, { ...searchOptions(given), ignore, known: given.known, shard, signal, onProgress })
       : replay(adapter, saved, { ignore, signal }))
   if (report === undefined || wasInterrupted) {
     const seed = saved?.seed ?? Option.getOrElse(given.seed, () => defaults.seed)

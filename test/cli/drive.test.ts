@@ -1,7 +1,7 @@
 // Goal: `lockstep drive` ends as its page says. Method: the program, with the example adapter and with broken ones.
 import { spawn, spawnSync } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
@@ -56,7 +56,7 @@ test("--json is one document, --ignore shows the next finding, and the run is sa
 test.for(
   [
     ["idle servers", 3, /^undecided no server/, idle],
-    ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, dying],
+    ["a death", 1, /^VIOLATED +Error: .*exited with code 7[^]*last words[^]*--replay/, dying],
     ["nonsense", 2, /^FAILED .*not JSON/, scripted(`console.log("hello")`)],
     ["a death at the start", 2, /^FAILED .*exited with code 0/, ["--", process.execPath, "-e", ""]],
     ["a missing command", 4, /^$/, ["--", "./absent"]],
@@ -71,6 +71,8 @@ test.for(
   [
     ["--runs 0", "--runs 0: expected 1 to"],
     ["--ignore vote", "--ignore vote: expected one of"],
+    ["--shard 3/2", "--shard 3/2: expected INDEX/COUNT"],
+    ["--replay . --html a", "--html needs one saved run"],
     ["--replay a --seed 2", "--seed has no effect with --replay"],
     ["--replay a --html ./a", "--replay and --html name the same file"],
     ["--save absent/a", "there is no directory absent"],
@@ -81,6 +83,20 @@ test.for(
   const { status, stderr, stdout } = lockstep("drive", ...flags.split(" "), "--", "./adapter")
   expect({ status, stdout, lines: stderr.trimEnd().split("\n") })
     .toEqual({ status: 2, stdout: "", lines: [expect.stringContaining(message)] })
+})
+
+test("a death is saved, and a directory of saved runs has the worst verdict of its replays", () => {
+  mkdirSync(join(cwd, "runs"))
+  expect(lockstep("drive", "--replay", "runs", ...correct)).toMatchObject({ status: 2, stdout: "" })
+  const state = `console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`
+  const diesAt = (op: string) => scripted(`if (line.includes("${op}")) process.exit(7); ${state}`)
+  expect(lockstep("drive", "--save", "runs/a.json", ...diesAt("tick")).status).toBe(1)
+  const saved = readFileSync(join(cwd, "runs/a.json"), "utf8")
+  writeFileSync(join(cwd, "runs/b.json"), saved.replace(/"op":"tick"/, '"op":"propose","value":1'))
+  expect(lockstep("drive", "--replay", "runs", ...diesAt("tick"))).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/^runs\/a\.json: VIOLATED[^]*^runs\/b\.json: passed.*\n1 of 2 saved runs passed/m)
+  })
 })
 
 test("SIGTERM ends an adapter that hangs, and leaves a partial result", async () => {

@@ -10,6 +10,12 @@ export const defaults = { seed: 1, runs: 500, steps: 400 } as const
 export interface Options {
   readonly seed?: number | undefined
   readonly runs?: number | undefined
+  /** No run begins after this time. Without `runs`, only this time limits the search. Shrinking takes extra time. */
+  readonly seconds?: number | undefined
+  /** Plays only one share of the runs, numbered from 1. All shares together are the runs of the whole search. */
+  readonly shard?: readonly [index: number, count: number] | undefined
+  /** A finding whose signature contains one of these texts ends its run, and is only counted. */
+  readonly known?: ReadonlyArray<string> | undefined
   /** A random run takes a quarter, half or all of these steps, and then some to heal the cluster. */
   readonly steps?: number | undefined
   /** Default: five servers in about every fourth run, otherwise three. */
@@ -56,6 +62,10 @@ export interface Summary {
   partitions: number
   /** The number of runs that violate each ignored rule. */
   readonly ignored: Partial<Record<Rule, number>>
+  /** With the option `known`: the number of runs that each of its texts has ended. */
+  known?: ReadonlyArray<{ readonly text: string; runs: number }>
+  /** Present if the option `seconds` has ended the search. */
+  outOfTime?: true
 }
 
 /** A run that ends in a violation, as it happened. */
@@ -84,6 +94,8 @@ export interface SavedRun {
 
 export interface Finding extends FailingRun {
   readonly saved: SavedRun
+  /** The finding without the numbers of its run, for the option `known`. */
+  readonly signature: string
   /** The ignored rules that the run also violates. The finding may be their consequence. */
   readonly after: ReadonlyArray<Rule>
   /** Whether a signal has ended the work on the finding, which may then be long, and lack `replays` and `loss`. */
@@ -98,7 +110,7 @@ export interface Finding extends FailingRun {
     /** Whether a replay of the shrunk run has violated the same rule. An adapter with threads gets five. */
     readonly replays?: boolean | undefined
   }
-  /** A loss that a client can see. The scenario continues the finding's run, or begins `afresh`. */
+  /** A loss that a client can see. Before shrinking, the scenario continued the finding's run, or began `afresh`. */
   readonly loss?: FailingRun & { readonly scenario: string; readonly afresh: boolean }
 }
 

@@ -11,6 +11,7 @@ import { type Scenario, scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
+import { knownAs } from "./signature.ts"
 import { addRun, emptySummary } from "./summary.ts"
 
 /** Each round begins with the scenarios, since an adapter may vary its settings. */
@@ -25,7 +26,16 @@ interface Failing {
   readonly moves?: ReadonlyArray<Move> | undefined
 }
 
-const validate = ({ scenario, seed, runs, steps, servers }: Options): void => {
+/** Multiples of the golden ratio give each shard its share of the scenarios and of the large clusters. */
+const isInShard = (number: number, [index, count]: NonNullable<Options["shard"]> = [1, 1]): boolean =>
+  Math.floor((Math.imul(number, 0x9e3779b1) >>> 0) / 2 ** 32 * count) === index - 1
+
+const validate = ({ known, scenario, seconds, seed, shard, runs, steps, servers }: Options): void => {
+  if (seconds !== undefined && !(seconds > 0)) throw new RangeError("The number of seconds must be positive.")
+  if (shard !== undefined && !(shard.every(Number.isSafeInteger) && shard[0] >= 1 && shard[0] <= shard[1])) {
+    throw new RangeError("The shard must be [index, count], with an index from 1 to the count.")
+  }
+  if (known?.some((text) => text.trim() === "")) throw new RangeError("The text of a known finding is empty.")
   const names = [...scenarios.map(({ name }) => name), "none"]
   if (scenario !== undefined && !names.includes(scenario)) {
     throw new RangeError(`The scenario "${scenario}" doesn't exist. The choices are ${names.join(", ")}.`)
@@ -51,6 +61,7 @@ export class Campaign {
     validate(options)
     this.#options = options
     this.#begin = beginning(adapter, options.signal)
+    if (options.known?.length) this.summary.known = [...new Set(options.known)].map((text) => ({ text, runs: 0 }))
   }
 
   #report(phase: Progress["phase"]): void {
@@ -84,19 +95,33 @@ export class Campaign {
 
   /** Returns the first run that violates a rule. One that also violates an ignored rule is the last choice. */
   async search(): Promise<Failing | undefined> {
-    const { seed = defaults.seed, runs = defaults.runs, servers, ignore = [] } = this.#options
+    const { seed = defaults.seed, seconds, servers, shard, ignore = [], known = [] } = this.#options
+    const runs = this.#options.runs ?? (seconds === undefined ? defaults.runs : Infinity)
+    const deadline = performance.now() + 1000 * (seconds ?? Infinity)
     const seeds = new Random(seed)
     for (let number = 0; number < runs; number++) {
-      const setup = { servers: servers ?? this.#sizeOf(number), seed: seeds.below(2 ** 31), aside: ignore }
+      const size = servers ?? this.#sizeOf(number)
+      const setup = { servers: size, seed: seeds.below(2 ** 31), aside: ignore, judgesDeath: true }
+      const scenario = this.#scenarioOf(number)
+      const movesSeed = scenario ? 0 : seeds.below(2 ** 31)
+      if (!isInShard(number, shard)) continue
+      if (this.summary.runs > 0 && performance.now() >= deadline) {
+        this.summary.outOfTime = true
+        break
+      }
       const run = await this.#begin(setup)
       this.traits = run.traits
-      const scenario = this.#scenarioOf(number)
       if (await scenario?.play(run)) this.#hasReachedPoint = true
-      const moves = scenario ? undefined : await this.#playRandomly(run, new Random(seeds.below(2 ** 31)))
+      const moves = scenario ? undefined : await this.#playRandomly(run, new Random(movesSeed))
       run.finish()
       addRun(this.summary, run)
       this.#report("searching")
       if (!run.violation) continue
+      const text = knownAs(run, known)
+      if (text !== undefined) {
+        this.summary.known!.find((entry) => entry.text === text)!.runs++
+        continue
+      }
       const failing = { run, number, setup, scenario: scenario?.name, moves }
       if (ignoredIn(run).length === 0) return failing
       this.#consequence ??= failing
@@ -106,6 +131,10 @@ export class Campaign {
 
   /** Why runs without a violation are no pass. */
   #doubt(): string | undefined {
+    const { known = [], outOfTime, runs } = this.summary
+    if (runs === 0) return "the shard has no run"
+    if (outOfTime && this.#options.runs !== undefined) return "the time ended before the requested runs"
+    if (known.reduce((sum, entry) => sum + entry.runs, 0) === runs) return "every run ended at a known finding"
     const scenario = scenarios.find(({ name }) => name === this.#options.scenario)
     if (scenario !== undefined && (this.#options.servers ?? Infinity) < scenario.servers) {
       return `the scenario ${scenario.name} needs ${scenario.servers} servers`
@@ -116,7 +145,7 @@ export class Campaign {
   }
 
   async judge(): Promise<Verdict> {
-    const { signal } = this.#options
+    const { known = [], signal } = this.#options
     const failing = await this.search().catch((error: unknown) => {
       if (signal?.aborted && this.#consequence) return this.#consequence
       throw error
@@ -126,10 +155,16 @@ export class Campaign {
       return reason === undefined ? { verdict: "passed" } : { verdict: "undecided", reason }
     }
     const { setup, scenario } = failing
-    const shrunk = await shrink(failing.run, failing.moves, () => {
-      this.#report("shrinking")
-      return this.#begin(setup)
-    }, signal)
+    const shrunk = await shrink(
+      failing.run,
+      failing.moves,
+      () => {
+        this.#report("shrinking")
+        return this.#begin(setup)
+      },
+      signal,
+      { accepts: (run) => knownAs(run, known) === undefined }
+    )
     const search = {
       run: failing.number + 1,
       steps: failing.run.transcript.length,

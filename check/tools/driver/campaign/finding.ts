@@ -6,9 +6,16 @@ import { ignoredIn } from "../run/ignoredIn.ts"
 import { Run } from "../run/Run.ts"
 import { allRules, lossRules, type Rule } from "../run/Violation.ts"
 import { continueToLoss } from "../scenarios/index.ts"
+import { shrink } from "../shrink/shrink.ts"
 import type { FailingRun, Finding, Verdict } from "./Report.ts"
+import { signatureOf } from "./signature.ts"
 
-export type Setup = Pick<FailingRun, "servers" | "seed"> & { readonly aside: ReadonlyArray<Rule> }
+const runsToShrinkLoss = 60
+
+export type Setup = Pick<FailingRun, "servers" | "seed"> & {
+  readonly aside: ReadonlyArray<Rule>
+  readonly judgesDeath: boolean
+}
 
 export type Begin = (setup: Setup) => Promise<Run>
 
@@ -27,6 +34,7 @@ const failingRunOf = (run: Run, seed: number): FailingRun => {
 export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding => ({
   ...failingRunOf(run, seed),
   after: ignoredIn(run),
+  signature: signatureOf(run),
   saved: {
     format: "lockstep-drive-1",
     servers,
@@ -38,13 +46,13 @@ export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding =>
   }
 })
 
-/** Adds a visible loss, if the finding is none and a scenario reaches one. */
+/** Adds a visible loss, shrunk, if the finding is none and a scenario reaches one. */
 export const withLoss = async (finding: Finding, begin: Begin, signal: AbortSignal | undefined): Promise<Finding> => {
   const { servers, seed, rule, actions } = finding.saved
   if (signal?.aborted) return { ...finding, interrupted: true }
-  if (lossRules.includes(rule)) return finding
+  if (lossRules.includes(rule) || finding.violation.stderr !== undefined) return finding
   const aside = allRules.filter((other) => !lossRules.includes(other))
-  const blank = (size: number = servers): Promise<Run> => begin({ servers: size, seed, aside })
+  const blank = (size: number = servers): Promise<Run> => begin({ servers: size, seed, aside, judgesDeath: false })
   const replayed = async (): Promise<Run> => {
     const run = await blank()
     await perform(run, actions)
@@ -53,7 +61,11 @@ export const withLoss = async (finding: Finding, begin: Begin, signal: AbortSign
   try {
     const loss = await continueToLoss({ replayed, blank, rule })
     if (loss === undefined) return finding
-    return { ...finding, loss: { ...failingRunOf(loss.run, seed), scenario: loss.scenario, afresh: loss.afresh } }
+    const { afresh, scenario } = loss
+    const isInFinding = !afresh && loss.run.violation!.step < finding.transcript.length
+    const limits = { runs: runsToShrinkLoss, accepts: ({ violations }: Run) => violations.has(rule) }
+    const { run } = isInFinding ? loss : await shrink(loss.run, undefined, blank, signal, limits)
+    return { ...finding, loss: { ...failingRunOf(run, seed), scenario, afresh } }
   } catch (error) {
     if (signal?.aborted) return { ...finding, interrupted: true }
     // A broken state may well end the adapter; the finding stands without a loss.

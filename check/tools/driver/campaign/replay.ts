@@ -37,7 +37,8 @@ export const replay = async (
   saved: SavedRun,
   { ignore = [], signal }: Pick<Options, "ignore" | "signal"> = {}
 ): Promise<Report> => {
-  const setup = { servers: saved.servers, seed: saved.seed, aside: [...new Set([...saved.ignore, ...ignore])] }
+  const aside = [...new Set([...saved.ignore, ...ignore])]
+  const setup = { servers: saved.servers, seed: saved.seed, aside, judgesDeath: true }
   const begin = beginning(adapter, signal)
   const summary = emptySummary()
   let run: Run | undefined

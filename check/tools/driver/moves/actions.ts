@@ -51,7 +51,7 @@ export const actionsOf = ({ transcript }: Run): Array<Action> => {
 const keyOf = ({ from, to, sentAt, position }: MessageName): string => `${from} ${to} ${sentAt} ${position}`
 
 /** By convention, a message's text begins with its type. */
-const kindOf = (text: string): string => /[a-z_]*/i.exec(text)![0]
+export const kindOf = (text: string): string => /[a-z_]*/i.exec(text)![0]
 
 /** The actions that a run could not take. */
 export interface Skipped {

@@ -105,26 +105,36 @@ const lossNotes = ({ interrupted, loss, violation }: Finding): ReadonlyArray<str
       ...error < 0 ? [] : [`The loss follows an error in step ${error + 1}, at which a real server may have stopped.`]
     ]
   }
+  if (violation.stderr !== undefined) return ["The process has died, by a fault of the library or of the adapter."]
   return lossRules.includes(violation.rule) ? [] : ["No scenario has led from here to a loss that a client can see."]
 }
 
 const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
   Object.entries(ignored).map(([rule, runs]) => `The ignored rule ${rule} was violated in ${amount(runs, "run")}.`)
 
+const searchLimitNotes = ({ known = [], outOfTime, runs }: Summary): ReadonlyArray<string> => [
+  ...outOfTime ? [`The time budget ended the search after ${amount(runs, "run")}.`] : [],
+  ...known.map(({ runs, text }) => `The known finding "${text}" ended ${amount(runs, "run")}.`)
+]
+
 const replayNotes = ({ differsAt, skipped }: Report): ReadonlyArray<string> => [
   ...differsAt === undefined ? [] : [`The replay differs from the saved run from step ${differsAt + 1} on.`],
   ...skipped ? [`The replay skipped ${amount(skipped, "saved step")}.`] : []
 ]
 
+const stderrLists = (stderr = ""): ReadonlyArray<List> => {
+  const lines = stderr.trimEnd().split(/\r?\n/).slice(-shownLines).map((line) => line.replaceAll("\t", "    "))
+  return stderr.trim() === "" ? [] : [{ heading: "The end of the adapter's stderr", lines }]
+}
+
 export const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List> => {
   const shown = requests.slice(-shownRequests)
-  const lines = stderr.trim() === "" ? [] : stderr.trimEnd().split(/\r?\n/).slice(-shownLines)
   return [
     {
       heading: shown.length < requests.length ? "The last requests (--json has all)" : "The requests",
       lines: shown.map((request) => JSON.stringify(request))
     },
-    { heading: "The end of the adapter's stderr", lines: lines.map((line) => line.replaceAll("\t", "    ")) }
+    ...stderrLists(stderr)
   ].filter(({ lines }) => lines.length > 0)
 }
 
@@ -132,7 +142,7 @@ export const countsText = ({ runs, steps }: Summary): string => `${amount(runs, 
 
 export const accountOf = (report: Report, isReplay: boolean): Account => {
   const { seed, summary, verdict } = report
-  const notes = [...replayNotes(report), ...ignoredNotes(summary)]
+  const notes = [...replayNotes(report), ...ignoredNotes(summary), ...searchLimitNotes(summary)]
   if (verdict === "failed") {
     return { verdict, headline: report.failure.message, notes, chapters: [], lists: failureLists(report.failure) }
   }
@@ -144,14 +154,18 @@ export const accountOf = (report: Report, isReplay: boolean): Account => {
       headline: `${finding.violation.rule}: ${finding.violation.reason}`,
       notes: [...lossNotes(finding), ...searchNotes(finding, report), ...notes, ...causes],
       chapters: chaptersOf(finding),
-      lists: []
+      lists: [...stderrLists(finding.violation.stderr), {
+        heading: "Signature, for --known",
+        lines: [finding.signature]
+      }]
     }
   }
   const counts = isReplay ? `the replay of ${amount(summary.steps, "step")}` : `${countsText(summary)}, seed ${seed}`
   const others = Object.keys(summary.ignored).length === 0 ? "rule" : "other rule"
+  const apart = summary.known?.some(({ runs }) => runs > 0) ? ", apart from known findings" : ""
   return {
     verdict,
-    headline: verdict === "passed" ? `no ${others} was violated in ${counts}` : `${report.reason} (${counts})`,
+    headline: verdict === "passed" ? `no ${others} was violated in ${counts}${apart}` : `${report.reason} (${counts})`,
     notes,
     chapters: [],
     lists: isReplay ? [{ heading: "Not judged", lines: ["other runs: search again without --replay"] }] : [

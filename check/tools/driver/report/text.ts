@@ -78,11 +78,12 @@ export const textOf = (report: Report, { isReplay = false, replay }: ReportOptio
   ].map(printable).join("\n")
 }
 
-export const checksText = ({ checks, error, ok }: AdapterCheck): string =>
+export const checksText = ({ checks, error, ok, warnings = [] }: AdapterCheck): string =>
   [
     ...checks.map(({ name, status, text }) =>
       `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`
     ),
+    ...warnings.map((warning) => `warning   ${warning}`),
     ...error === undefined ? [] : failureLists(error).flatMap(listLines),
     ...ok ? ["", "No check failed. Run the command without --check to search for bugs."] : []
   ].map(printable).join("\n")

@@ -22,6 +22,8 @@ export interface Setup {
   readonly seed: number
   /** Rules whose violations are only counted. */
   readonly aside?: Iterable<Rule> | undefined
+  /** Whether the adapter's death in a step violates `Error` and ends the run. Otherwise the step throws. */
+  readonly judgesDeath?: boolean | undefined
 }
 
 export interface Exchange {
@@ -50,6 +52,8 @@ const explained = async (error: unknown, adapter: Adapter, requests: ReadonlyArr
   return Object.assign(error, { requests, stderr: adapter.stderr?.() ?? "" })
 }
 
+const silence: Outcome = { sent: [], applied: [], acked: [] }
+
 const resetOf = ({ seed, servers }: Setup): Reset => ({ op: "reset", servers, seed })
 
 export class Run {
@@ -66,6 +70,7 @@ export class Run {
   readonly #applyJudge: ApplyJudge
   readonly #writeJudge: WriteJudge
   #lastValue = 0
+  #hasDied = false
 
   private constructor(adapter: Adapter, setup: Setup, traits: Traits) {
     this.setup = setup
@@ -144,7 +149,7 @@ export class Run {
 
   /** Whether the traits, the transport and the messages in flight permit a step. */
   allows(step: Step): boolean {
-    if (!this.servers.includes(step.server)) return false
+    if (this.#hasDied || !this.servers.includes(step.server)) return false
     switch (step.op) {
       case "start":
         return this.traits.restart
@@ -242,6 +247,11 @@ export class Run {
     const { server } = step
     const at = this.#transcript.length
     const message = "id" in step ? this.#network.message(step.id) : undefined
+    if (this.#hasDied) {
+      // A replay needs the step that has entailed the fatal one.
+      if (!entailed) this.#transcript.push({ step, outcome: silence, message, entailed })
+      return
+    }
     if (message !== undefined && !(step.op === "deliver" && step.keep === true)) this.#network.remove(message)
     try {
       const outcome = parseOutcome(await this.#adapter.ask(step), this.servers.length, this.#states.get(server))
@@ -250,7 +260,13 @@ export class Run {
       this.#judge(step, outcome, at)
     } catch (error) {
       const earlier = this.#transcript.slice(0, at).map((exchange) => exchange.step)
-      throw await explained(error, this.#adapter, [resetOf(this.setup), ...earlier, step])
+      const failure = await explained(error, this.#adapter, [resetOf(this.setup), ...earlier, step])
+      if (!(this.setup.judgesDeath && failure instanceof AdapterError && failure.failure === "died")) throw failure
+      this.#hasDied = true
+      this.#transcript.push({ step, outcome: { ...silence, error: failure.message }, message, entailed })
+      const reason = `${nameOf(server)} fails: ${failure.message}`
+      // No run can go on after a death, so a death counts even if `Error` is set aside.
+      this.#findings.first ??= { rule: "Error", server, reason, step: at, stderr: failure.stderr }
     }
   }
 

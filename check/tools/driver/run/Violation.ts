@@ -33,6 +33,8 @@ export interface Violation {
   readonly step: number
   /** The position of the earlier step that it contradicts. */
   readonly against?: number | undefined
+  /** Present if the adapter has died in the step: the end of its stderr. */
+  readonly stderr?: string
 }
 
 /** A server's name in lines and sentences. */

@@ -5,6 +5,7 @@ import { excerpt } from "../adapter/parseReply.ts"
 import { probes } from "./probes.ts"
 import type { Result } from "./probes.ts"
 import { Run } from "./Run.ts"
+import { memoryWarnings, watchingFields } from "./warnings.ts"
 
 export interface Check extends Result {
   readonly name: string
@@ -14,6 +15,8 @@ export interface AdapterCheck {
   readonly checks: ReadonlyArray<Check>
   /** Whether no check has failed. */
   readonly ok: boolean
+  /** Likely mistakes, which a correct adapter may show too. The field is absent if there are none. */
+  readonly warnings?: ReadonlyArray<string>
   /** The adapter's failure, with its requests and its stderr. */
   readonly error?: AdapterError
 }
@@ -35,10 +38,17 @@ const protocol = (run: Run): Result =>
 
 /** Stops at a failure on which later checks depend. Throws an `AdapterError` only if the command is missing. */
 export const checkAdapter = async (
-  adapter: Adapter,
+  given: Adapter,
   { seed = 1, servers = 3 }: { readonly servers?: number | undefined; readonly seed?: number | undefined } = {}
 ): Promise<AdapterCheck> => {
   const checks: Array<Check> = []
+  const warnings = new Set<string>()
+  const adapter = watchingFields(given, warnings)
+  const verdict = (): AdapterCheck => ({
+    checks,
+    ok: checks.every(({ status }) => status !== "failed"),
+    ...warnings.size > 0 && { warnings: [...warnings] }
+  })
   let name = "protocol"
   try {
     const run = await Run.begin(adapter, { servers, seed })
@@ -48,10 +58,12 @@ export const checkAdapter = async (
       checks.push({ name, ...result })
       if (result.status === "failed" && essential.has(name)) break
     }
+    if (verdict().ok) { for (const warning of await memoryWarnings(run, adapter)) warnings.add(warning) }
   } catch (error) {
     if (!(error instanceof AdapterError) || error.failure === "missing") throw error
     const text = `At the request ${excerpt(error.requests.at(-1))}, ${error.message}.`
-    return { checks: [...checks, { name, status: "failed", text }], ok: false, error }
+    checks.push({ name, status: "failed", text })
+    return { ...verdict(), error }
   }
-  return { checks, ok: checks.every(({ status }) => status !== "failed") }
+  return verdict()
 }

@@ -10,12 +10,22 @@ import { outlineOf } from "./outline.ts"
 
 /** Replays confirm the result; an adapter with threads may need several. */
 const maxReplays = 5
-const maxRuns = 200 - maxReplays
 const maxRunsForMoves = 60
 /** Up to this number of steps, the budget suffices to try each step alone. */
 const longRun = 50
 /** Each failure of the adapter may cost a timeout. */
 const maxFailures = 3
+/** A death after so long may come from an adapter's watchdog, and counts as a failure. */
+const slowDeathMs = 5000
+
+export interface Limits {
+  /** The most runs, including the replays. */
+  readonly runs?: number
+  /** A further condition for a shorter run. */
+  readonly accepts?: (run: Run) => boolean
+}
+
+const hasDied = (run: Run): boolean => run.violation?.stderr !== undefined
 
 export interface Shrunk {
   /** The shortest run that has violated the rule, as it happened. */
@@ -31,8 +41,12 @@ class Shrinker {
   #failures = 0
   #outlined = false
   readonly #begin: () => Promise<Run>
+  readonly #maxRuns: number
+  readonly #accepts: (run: Run) => boolean
 
-  constructor(failing: Run, begin: () => Promise<Run>) {
+  constructor(failing: Run, begin: () => Promise<Run>, { accepts = () => true, runs = 200 }: Limits) {
+    this.#maxRuns = runs - maxReplays
+    this.#accepts = accepts
     this.best = failing
     this.#begin = begin
   }
@@ -46,8 +60,11 @@ class Shrinker {
     this.runs++
     try {
       const run = await this.#begin()
+      const began = performance.now()
       await execute(run)
+      if (hasDied(run) && performance.now() - began >= slowDeathMs) this.#failures++
       if (run.finish()?.rule !== this.best.violation!.rule) return false
+      if (hasDied(run) !== hasDied(this.best) || !this.#accepts(run)) return false
       if (ignoredIn(run).some((rule) => !this.best.violations.has(rule))) return false
       if (run.transcript.length < this.best.transcript.length) this.best = run
       return true
@@ -59,13 +76,13 @@ class Shrinker {
   }
 
   async #tryActions(actions: ReadonlyArray<Action>): Promise<void> {
-    if (this.#within(maxRuns)) await this.#fails((run) => perform(run, actions))
+    if (this.#within(this.#maxRuns)) await this.#fails((run) => perform(run, actions))
   }
 
   /** If the moves violate the rule, returns those that have taken a step. */
   async #tryMoves(moves: ReadonlyArray<Move>): Promise<Array<Move> | undefined> {
     const effective: Array<Move> = []
-    const fails = this.#within(maxRuns) && await this.#fails(async (run) => {
+    const fails = this.#within(this.#maxRuns) && await this.#fails(async (run) => {
       for (const move of moves) {
         const before = run.transcript.length
         await play(run, move)
@@ -77,7 +94,7 @@ class Shrinker {
 
   /** Deletes halves, quarters and so on. */
   async deleteMoves(all: ReadonlyArray<Move>): Promise<void> {
-    const limit = Math.min(maxRuns, this.runs + maxRunsForMoves)
+    const limit = Math.min(this.#maxRuns, this.runs + maxRunsForMoves)
     let moves = all
     for (let size = Math.ceil(moves.length / 2); size >= 1; size = size > 1 ? Math.ceil(size / 2) : 0) {
       for (let from = 0; from < moves.length && size < moves.length && this.#within(limit);) {
@@ -113,7 +130,7 @@ class Shrinker {
 
   /** Deletes `size` neighbours at a time among the chosen actions, from the end. Deliveries go with their senders. */
   async #deleteActions(size: number, chosen: (action: Action) => boolean): Promise<void> {
-    for (let end = Infinity; end > 0 && this.#within(maxRuns - guesses.length); end -= size) {
+    for (let end = Infinity; end > 0 && this.#within(this.#maxRuns - guesses.length); end -= size) {
       const actions = actionsOf(this.best)
       const candidates = actions.filter(chosen)
       end = Math.min(end, candidates.length)
@@ -142,9 +159,10 @@ export const shrink = async (
   failing: Run,
   moves: ReadonlyArray<Move> | undefined,
   begin: () => Promise<Run>,
-  signal: AbortSignal | undefined
+  signal: AbortSignal | undefined,
+  limits: Limits = {}
 ): Promise<Shrunk> => {
-  const shrinker = new Shrinker(failing, begin)
+  const shrinker = new Shrinker(failing, begin, limits)
   try {
     if (!await shrinker.deleteFromOutline() && moves) await shrinker.deleteMoves(moves)
     await shrinker.deleteSteps()

@@ -59,13 +59,13 @@ describe("a campaign without a finding", () => {
     expect(await drive(exampleWith({ rewrite }), { runs: 8 })).toMatchObject({ verdict: "undecided", reason })
   })
 
-  test("reports an adapter that dies, with the requests of its last run", async () => {
+  test("reports an adapter that hangs, with the requests of its last run", async () => {
     const rewrite = (request: Request): Request => {
-      if (request.op === "propose") throw new AdapterError("died", "the adapter exited")
+      if (request.op === "propose") throw new AdapterError("hung", "the adapter has not answered")
       return request
     }
     const report = await drive(exampleWith({ rewrite }))
-    expect(report).toMatchObject({ verdict: "failed", failure: { failure: "died" } })
+    expect(report).toMatchObject({ verdict: "failed", failure: { failure: "hung" } })
     expect(report.verdict === "failed" && report.failure.requests.at(-1)?.op).toBe("propose")
   })
 

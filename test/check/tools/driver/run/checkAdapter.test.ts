@@ -102,3 +102,36 @@ test("what an adapter does not claim is skipped", async () => {
   expect(checks.filter(({ status }) => status === "skipped").map(({ name }) => name))
     .toEqual(["restart", "compact", "determinism"])
 })
+
+/** A second start rebuilds only a leader. */
+const keepingMemory = (): Fault => {
+  const started = new Set<number>()
+  return (request, ask) => {
+    if (request.op === "reset") {
+      started.clear()
+      return ask(request)
+    }
+    const { op, server } = request
+    if (op !== "start" || !started.has(server)) {
+      started.add(server)
+      return ask(request)
+    }
+    const reply = ask({ op: "cut", server, peer: server })
+    return reply.state?.leader ? ask(request) : reply
+  }
+}
+
+test.for<readonly [string, Fault]>([
+  ['"ack" is unknown', replacing({ ack: [] })],
+  ['"state.votedFor" is unknown', changing("state", { votedFor: 1 })],
+  ['"traits.restarts" is unknown', changing("traits", { restarts: true })],
+  ["A restarted candidate still counts", keepingMemory()],
+  ["keep their commit index", keepingMemory()]
+])("a warning fails no check: %s", async ([text, fault]) => {
+  const { ok, warnings } = await checkAdapter(faulty(fault))
+  expect({ ok, warnings }).toEqual({ ok: true, warnings: expect.arrayContaining([expect.stringContaining(text)]) })
+})
+
+test("a correct adapter gets no warning", async () => {
+  expect((await checkAdapter(createAdapter())).warnings).toBeUndefined()
+})
