@@ -102,7 +102,7 @@ const sentOf = (value: unknown, servers: number): Sent => {
   return isAbsent(it["replyTo"]) ? sent : { ...sent, replyTo: integer("replyTo", it["replyTo"]) }
 }
 
-const replyFields: ReadonlySet<string> = new Set(["state", "sent", "applied", "acked", "error", "traits"])
+export const replyFields: ReadonlySet<string> = new Set(["state", "sent", "applied", "acked", "error", "traits"])
 
 /** A JSON logger also writes objects with a field `error`. Their other fields tell them from a reply. */
 const refuseLogLine = (it: Fields): void => {

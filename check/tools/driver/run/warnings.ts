@@ -1,12 +1,12 @@
 /** What `drive --check` notices although a correct adapter may do it too. A warning fails no check. */
 import { AdapterError } from "../adapter/Adapter.ts"
 import type { Adapter } from "../adapter/Adapter.ts"
-import { excerpt } from "../adapter/parseReply.ts"
+import { excerpt, replyFields } from "../adapter/parseReply.ts"
 import { patience, settle, tickOf } from "./healthy.ts"
 import { Run } from "./Run.ts"
 
 const fields = {
-  reply: ["traits", "state", "sent", "applied", "acked", "error"],
+  reply: [...replyFields],
   traits: [
     "electionTimeoutMs",
     "heartbeatMs",
