@@ -56,8 +56,8 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   prove: ["--workers", "1"]
 }
 
-/** These shut down gracefully: see localCluster.test.ts and lock.test.ts. */
-const graceful = ["serve", "lock"]
+/** These shut down gracefully: see localCluster.test.ts, lock.test.ts and record.test.ts. */
+const graceful = ["serve", "lock", "record"]
 
 /** The exit code as a shell reports it. `block` is code that the main thread runs just before the signal. */
 const exitCodeAfter = async (signal: NodeJS.Signals, args: ReadonlyArray<string>, block = ""): Promise<number> => {
