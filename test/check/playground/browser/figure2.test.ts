@@ -9,7 +9,7 @@ deliver RequestVoteRequest s1->s3
 deliver RequestVoteRequest s2->s3
 `
 
-describe.skipIf(chromium === undefined)("the panel of Figure 2", () => {
+describe.skipIf(chromium === undefined)("the panel of Figure 2 (needs Chromium)", () => {
   const open = usePlayground()
 
   it("lights the rules that fire, and leads from a rule to its code, its proof and its bug", async () => {

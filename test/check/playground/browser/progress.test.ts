@@ -20,7 +20,7 @@ const reload = async (page: Page): Promise<void> => {
   await page.waitForSelector("html[data-ready]", { state: "attached" })
 }
 
-describe.skipIf(chromium === undefined)("a student's progress", () => {
+describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)", () => {
   const visit = usePlayground()
   const open = async (): Promise<Page> => {
     const page = await visit()

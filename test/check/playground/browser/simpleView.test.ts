@@ -26,7 +26,7 @@ const alongChapter = <A>(page: Page, expression: string): Promise<Array<A>> =>
     return values
   })()`)
 
-describe.skipIf(chromium === undefined)("the simple view", () => {
+describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () => {
   const visit = usePlayground()
   /** With reduced motion, Next goes straight to the end of a paragraph. */
   const open = async (options?: Visit): Promise<Page> => {
