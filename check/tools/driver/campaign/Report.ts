@@ -16,9 +16,9 @@ export interface Options {
   readonly shard?: readonly [index: number, count: number] | undefined
   /** A finding whose signature contains one of these texts ends its run, and is only counted. */
   readonly known?: ReadonlyArray<string> | undefined
-  /** A random run takes a quarter, half or all of these steps, and then some to heal the cluster. */
+  /** A random run has faults for a quarter, half or all of these steps. Every tenth run is four times as long. */
   readonly steps?: number | undefined
-  /** Default: five servers in about every fourth run, otherwise three. */
+  /** Default: five servers in about every third run, otherwise three. */
   readonly servers?: number | undefined
   /** Violations of these rules are only counted. What follows them is reported if the search finds nothing else. */
   readonly ignore?: ReadonlyArray<Rule> | undefined
@@ -64,6 +64,8 @@ export interface Summary {
   readonly ignored: Partial<Record<Rule, number>>
   /** With the option `known`: the number of runs that each of its texts has ended. */
   known?: ReadonlyArray<{ readonly text: string; runs: number }>
+  /** Of a search: the scenarios that it may play, and whose point no run has reached. */
+  unreached?: ReadonlyArray<string>
   /** Present if the option `seconds` has ended the search. */
   outOfTime?: true
 }

@@ -57,12 +57,22 @@ export class Schedule {
 
   /** The next move depends on the run's state, so the caller plays each move before it asks for the next. */
   *moves(steps: number): Generator<Move> {
+    yield* this.faults(steps)
+    yield* this.heal()
+  }
+
+  /** The moves until the run has so many steps. The caller may stop after any of them. */
+  *faults(steps: number): Generator<Move> {
     const total = this.#choices.reduce((sum, [weight]) => sum + weight, 0)
     for (let drawn = 0; drawn < steps && this.#run.transcript.length < steps; drawn++) {
       let left = this.#random.fraction() * total
       yield* (this.#choices.find(([weight]) => (left -= weight) < 0) ?? this.#choices.at(-1)!)[1]()
     }
-    yield* this.#episodes.heal()
+  }
+
+  /** Forces an election and a write, which bring hidden damage to light. */
+  heal(): Generator<Move> {
+    return this.#episodes.heal()
   }
 
   #tick(): Move {

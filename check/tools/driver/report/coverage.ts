@@ -28,6 +28,7 @@ export const unjudgedLines = (met: Summary, traits: Traits | undefined): Readonl
   ]
   return [
     ...gaps.flatMap(([count, line]) => count === 0 ? [line] : []),
+    ...met.unreached?.length ? [`scenarios that never reached their point: ${met.unreached.join(", ")}`] : [],
     "reads, membership changes, liveness, and crashes in the middle of a step: the driver has no such test",
     "other schedules: a pass is not a proof"
   ]
