@@ -102,7 +102,12 @@ const sentOf = (value: unknown, servers: number): Sent => {
   return isAbsent(it["replyTo"]) ? sent : { ...sent, replyTo: integer("replyTo", it["replyTo"]) }
 }
 
-export const replyFields: ReadonlySet<string> = new Set(["state", "sent", "applied", "acked", "error", "traits"])
+const readOf = (pair: unknown, n: number): readonly [read: number, index: number] =>
+  isPair(pair) && isWhole(pair[0], 1) && isWhole(pair[1], 0)
+    ? [pair[0], pair[1]]
+    : wrong(`reads[${n}]`, "[number of the read, index of the state machine]", pair)
+
+export const replyFields: ReadonlySet<string> = new Set("state sent applied acked reads error traits".split(" "))
 
 /** A JSON logger also writes objects with a field `error`. Their other fields tell them from a reply. */
 const refuseLogLine = (it: Fields): void => {
@@ -117,6 +122,7 @@ export const parseOutcome = (reply: unknown, servers: number, before?: State): O
   const it = object("the reply", reply)
   if (it["error"] && isAbsent(it["state"])) refuseLogLine(it)
   const error = text("error", it["error"] ?? "")
+  const reads = list("reads", it["reads"]).map(readOf)
   return {
     ...error !== "" && isAbsent(it["state"]) ? {} : { state: stateOf(it["state"], servers, before) },
     sent: list("sent", it["sent"]).map((sent) => sentOf(sent, servers)),
@@ -124,6 +130,7 @@ export const parseOutcome = (reply: unknown, servers: number, before?: State): O
       isValued(pair, 1) ? [pair[0], pair[1]] : wrong(`applied[${n}]`, valued("index from 1 on"), pair)
     ),
     acked: list("acked", it["acked"]).map((value) => whole("a value in acked", value, 1)),
+    ...reads.length === 0 ? {} : { reads },
     ...error === "" ? {} : { error }
   }
 }
@@ -135,7 +142,7 @@ export const parseTraits = (reply: unknown): Traits => {
     throw new AdapterError("nonsense", `the reply to reset is the error ${excerpt(error)}`)
   }
   const it = object("traits", traits)
-  const runs = it["runsPerProcess"]
+  const { reads, recoveryMs, runsPerProcess: runs } = it
   return {
     electionTimeoutMs: whole("traits.electionTimeoutMs", it["electionTimeoutMs"], 1),
     heartbeatMs: whole("traits.heartbeatMs", it["heartbeatMs"], 1),
@@ -144,6 +151,11 @@ export const parseTraits = (reply: unknown): Traits => {
       ?? wrong("traits.transport", `one of ${transports.join(", ")}`, it["transport"]),
     restart: flag("traits.restart", it["restart"] ?? false),
     compact: flag("traits.compact", it["compact"] ?? false),
+    ...isAbsent(reads) || reads === ""
+      ? {}
+      : { reads: reads === "quorum" ? reads : wrong("traits.reads", '"quorum" or absent', reads) },
+    ...flag("traits.transfer", it["transfer"] ?? false) ? { transfer: true } : {},
+    ...isAbsent(recoveryMs) || recoveryMs === 0 ? {} : { recoveryMs: whole("traits.recoveryMs", recoveryMs, 1) },
     deterministic: flag("traits.deterministic", it["deterministic"] ?? true),
     ...isAbsent(runs) || runs === 0 ? {} : { runsPerProcess: whole("traits.runsPerProcess", runs, 1) }
   }

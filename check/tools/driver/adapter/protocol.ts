@@ -18,6 +18,8 @@ export type Step =
   | { readonly op: "cut"; readonly server: ServerId; readonly peer: ServerId }
   | { readonly op: "propose"; readonly server: ServerId; readonly value: number }
   | { readonly op: "compact"; readonly server: ServerId }
+  | { readonly op: "read"; readonly server: ServerId; readonly read: number }
+  | { readonly op: "transfer"; readonly server: ServerId; readonly to: ServerId }
 
 export type Request = Reset | Step
 
@@ -34,6 +36,12 @@ export interface Traits {
   readonly transport: Transport
   readonly restart: boolean
   readonly compact: boolean
+  /** Present if the library serves linearizable reads without relying on clocks. */
+  readonly reads?: "quorum"
+  /** Whether a leader can be asked to hand over to another server. */
+  readonly transfer?: boolean
+  /** The time within which a cluster without faults commits again. */
+  readonly recoveryMs?: number
   /** Whether the same requests get the same replies. */
   readonly deterministic: boolean
   /** The adapter's process is replaced after so many runs. */
@@ -76,6 +84,8 @@ export interface Outcome {
   readonly sent: ReadonlyArray<Sent>
   readonly applied: ReadonlyArray<readonly [index: number, value: Value]>
   readonly acked: ReadonlyArray<number>
+  /** The reads that the server has served, each with the index of its state machine. Absent if there are none. */
+  readonly reads?: ReadonlyArray<readonly [read: number, index: number]>
   readonly error?: string
 }
 
@@ -91,6 +101,7 @@ export interface Reply {
   readonly sent?: ReadonlyArray<Needs<Sent, "id" | "to">> | null | undefined
   readonly applied?: Outcome["applied"] | null | undefined
   readonly acked?: Outcome["acked"] | null | undefined
+  readonly reads?: Outcome["reads"] | null | undefined
   readonly error?: string | null | undefined
 }
 

@@ -38,7 +38,7 @@ const label = whole(0)
 
 /** The fields that every action has. */
 export const Labeled = object(Schema.Struct({
-  op: oneOf(["start", "tick", "deliver", "lose", "cut", "propose", "compact"]),
+  op: oneOf(["start", "tick", "deliver", "lose", "cut", "propose", "compact", "read", "transfer"]),
   label
 }))
 
@@ -66,6 +66,8 @@ export const actionSchemas = (servers: number): Readonly<Record<Action["op"], Sc
     lose: ofMessage,
     cut: Schema.Struct({ ...local("cut"), peer: server }),
     propose: Schema.Struct({ ...local("propose"), value: whole(1) }),
-    compact: Schema.Struct(local("compact"))
+    compact: Schema.Struct(local("compact")),
+    read: Schema.Struct({ ...local("read"), read: whole(1) }),
+    transfer: Schema.Struct({ ...local("transfer"), to: server })
   }
 }

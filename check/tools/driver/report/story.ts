@@ -63,6 +63,10 @@ const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: bo
       return `${name}'s connection to ${nameOf(step.peer)} breaks`
     case "propose":
       return `a client proposes ${step.value} to ${name}`
+    case "read":
+      return `a client begins read ${step.read} at ${name}`
+    case "transfer":
+      return `${name} is asked to transfer the leadership to ${nameOf(step.to)}`
     case "compact":
       return isChanged ? `${name} takes a snapshot` : `${name} is asked to take a snapshot`
   }

@@ -70,6 +70,7 @@ export class Run {
   readonly #applyJudge: ApplyJudge
   readonly #writeJudge: WriteJudge
   #lastValue = 0
+  #lastRead = 0
   #hasDied = false
 
   private constructor(adapter: Adapter, setup: Setup, traits: Traits) {
@@ -155,6 +156,10 @@ export class Run {
         return this.traits.restart
       case "compact":
         return this.traits.compact
+      case "read":
+        return this.traits.reads !== undefined && Number.isSafeInteger(step.read) && step.read > this.#lastRead
+      case "transfer":
+        return this.traits.transfer === true && step.to !== step.server && this.servers.includes(step.to)
       case "tick":
         return Number.isSafeInteger(step.ms) && step.ms > 0
       case "propose":
@@ -199,6 +204,12 @@ export class Run {
   propose(server: ServerId): Promise<boolean> {
     return this.do({ op: "propose", server, value: this.nextValue })
   }
+  read(server: ServerId): Promise<boolean> {
+    return this.do({ op: "read", server, read: this.#lastRead + 1 })
+  }
+  transfer(server: ServerId, to: ServerId): Promise<boolean> {
+    return this.do({ op: "transfer", server, to })
+  }
   restart(server: ServerId): Promise<boolean> {
     return this.do({ op: "start", server })
   }
@@ -207,6 +218,11 @@ export class Run {
   }
   cut(server: ServerId, peer: ServerId): Promise<boolean> {
     return this.do({ op: "cut", server, peer })
+  }
+
+  /** Adds a violation that no single reply shows. */
+  report(violation: Violation): void {
+    this.#findings.add(violation)
   }
 
   /** Judges the changes that no message has exposed yet, and the history. Call it after the last step. */
@@ -281,6 +297,7 @@ export class Run {
       this.#lastValue = Math.max(this.#lastValue, step.value)
       this.#writeJudge.propose(step.value, at)
     }
+    if (op === "read") this.#lastRead = step.read
     this.#states.set(server, state)
     this.#stateJudge.add(server, state, outcome, at, op === "start" && outcome.state !== undefined)
     this.#writeJudge.add(server, op === "start" ? 0 : before.commit, state, outcome, at)

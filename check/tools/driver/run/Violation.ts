@@ -6,7 +6,8 @@ import type { ServerId } from "../adapter/protocol.ts"
 const lossTexts = {
   WriteLost: "A write that was acknowledged is committed, and stays at its index",
   AppliedDiffers: "Figure 3, State Machine Safety: no two servers apply different values at an index",
-  NotLinearizable: "The writes take effect in an order that agrees with their calls and acknowledgments"
+  NotLinearizable: "The writes take effect in an order that agrees with their calls and acknowledgments",
+  StaleRead: "A read sees every write that was acknowledged, or seen by another read, before it began"
 } as const
 
 export const driverRuleTexts = {
@@ -15,6 +16,7 @@ export const driverRuleTexts = {
   AppliedUncommitted: "Figure 2, All servers: a server applies only the committed entries of its log",
   ApplyOrder: "Figure 2, All servers: a server applies its entries in order, each once between restarts",
   MachineDiffers: "A state machine holds the committed values up to its index, also after a snapshot or a restart",
+  Stuck: "A majority of the servers commits a new value once the faults have ended",
   Error: "The library neither throws nor panics"
 } as const
 

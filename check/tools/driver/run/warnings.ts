@@ -14,6 +14,9 @@ const fields = {
     "transport",
     "restart",
     "compact",
+    "reads",
+    "transfer",
+    "recoveryMs",
     "deterministic",
     "runsPerProcess"
   ],
