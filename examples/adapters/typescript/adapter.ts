@@ -9,6 +9,8 @@ type Step =
   | { op: "lose"; server: number; id: number }
   | { op: "cut"; server: number; peer: number }
   | { op: "propose"; server: number; value: number }
+  | { op: "read"; server: number; read: number }
+  | { op: "transfer"; server: number; to: number }
 export type Request = Step | { op: "reset"; servers: number; seed: number }
 
 interface State {
@@ -25,6 +27,7 @@ interface Effects {
   sent: { id: number; to: number; text: string }[]
   applied: [index: number, value: number][]
   acked: number[]
+  reads: [read: number, index: number][]
 }
 
 const TRAITS = {
@@ -32,7 +35,9 @@ const TRAITS = {
   heartbeatMs: HEARTBEAT_MS,
   transport: "datagrams",
   restart: true,
-  compact: true
+  compact: true,
+  reads: "quorum",
+  transfer: true
 } as const
 
 export type Reply = { traits: typeof TRAITS } | ({ state: State } & Effects) | { error: string }
@@ -57,7 +62,7 @@ class Cluster {
   private readonly servers = new Map<number, Raft>()
   private readonly inFlight = new Map<number, Message>()
   private messageCount = 0
-  private effects: Effects = { sent: [], applied: [], acked: [] }
+  private effects: Effects = { sent: [], applied: [], acked: [], reads: [] }
   private seed: number
 
   private readonly host: Host = {
@@ -67,6 +72,7 @@ class Cluster {
     },
     apply: (index, value) => this.effects.applied.push([index, value]),
     acknowledge: (value) => this.effects.acked.push(value),
+    answer: (read, index) => this.effects.reads.push([read, index]),
     // A run can be replayed only if all randomness comes from the seed.
     random: () => (this.seed = (Math.imul(this.seed, 1664525) + 1013904223) >>> 0) / 2 ** 32
   }
@@ -78,7 +84,7 @@ class Cluster {
   }
 
   step(step: Step): Reply {
-    this.effects = { sent: [], applied: [], acked: [] }
+    this.effects = { sent: [], applied: [], acked: [], reads: [] }
     try {
       this.perform(step)
       return { state: stateOf(this.servers.get(step.server)!), ...this.effects }
@@ -102,6 +108,10 @@ class Cluster {
         return void this.inFlight.delete(step.id)
       case "propose":
         return server.propose(step.value)
+      case "read":
+        return server.read(step.read)
+      case "transfer":
+        return server.transfer(step.to)
       case "compact":
         return server.compact()
       case "cut":
@@ -137,5 +147,14 @@ function describe(message: Message): string {
       return `${head} up to ${message.match}`
     case "Rejected":
       return `${head} next ${message.next}`
+    case "ReadIndex":
+      return `${head} read ${message.read}`
+    case "Confirm":
+    case "Confirmed":
+      return `${head} round ${message.round}`
+    case "ReadAt":
+      return `${head} read ${message.read} index ${message.index}`
+    case "TimeoutNow":
+      return head
   }
 }

@@ -1,6 +1,8 @@
 // The adapter as a process: one JSON line in, one JSON line out.
 //
-//   lockstep drive -- node main.ts [--bug unsaved-vote | figure-8 | stale-tail]
+//   lockstep drive -- node main.ts [--bug NAME]
+//
+// raft.ts lists the names of the bugs.
 import { createInterface } from "node:readline"
 import { parseArgs } from "node:util"
 import { createAdapter } from "./adapter.ts"

@@ -1,7 +1,16 @@
-// A small Raft with snapshots, after Figures 2 and 13 of the paper. It stands in for your implementation.
+// A small Raft with snapshots, after Figures 2 and 13 of the paper, and with the dissertation's reads and leadership
+// transfer. It stands in for your implementation.
 
 /** The bugs that can be injected. Search for a name to see its line. */
-export const BUGS = ["unsaved-vote", "figure-8", "stale-tail"] as const
+export const BUGS = [
+  "unsaved-vote",
+  "figure-8",
+  "stale-tail",
+  "old-reply",
+  "early-read",
+  "unconfirmed-read",
+  "repeated-read"
+] as const
 export type Bug = (typeof BUGS)[number]
 
 export const HEARTBEAT_MS = 50
@@ -26,6 +35,10 @@ type Body =
   | { type: "InstallSnapshot"; snapshot: Position; sum: number }
   | { type: "Appended"; match: number }
   | { type: "Rejected"; next: number }
+  | { type: "ReadIndex"; read: number }
+  | { type: "Confirm" | "Confirmed"; round: number }
+  | { type: "ReadAt"; read: number; index: number }
+  | { type: "TimeoutNow" }
 export type Message = Body & { from: number; term: number }
 
 /** The network, the state machine, the clients and the source of randomness of one server. */
@@ -33,7 +46,17 @@ export interface Host {
   send(to: number, message: Message): void
   apply(index: number, value: number): void
   acknowledge(value: number): void
+  answer(read: number, index: number): void
   random(): number
+}
+
+/** A leader's check that it still leads, for one read that a client has asked of `server`. */
+interface Round {
+  round: number
+  server: number
+  read: number
+  index: number
+  confirmers: Set<number>
 }
 
 export class Raft {
@@ -57,6 +80,11 @@ export class Raft {
   private match = new Map<number, number>()
   /** The values whose clients wait for this server's reply. */
   private waiting = new Set<number>()
+  /** The reads whose clients wait for this server's reply, each with the index that it must apply first. */
+  private reads = new Map<number, number>()
+  private rounds: Round[] = []
+  private roundCount = 0
+  private lastLeader: number | undefined
 
   constructor(id: number, peers: number[], saved: Saved, host: Host, bug?: Bug) {
     this.id = id
@@ -91,6 +119,16 @@ export class Raft {
     this.broadcast()
   }
 
+  read(read: number): void {
+    this.reads.set(read, Infinity)
+    if (this.role === "leader") this.beginRound(this.id, read)
+    else if (this.lastLeader !== undefined) this.send(this.lastLeader, { type: "ReadIndex", read })
+  }
+
+  transfer(peer: number): void {
+    if (this.role === "leader" && this.match.get(peer) === this.lastIndex()) this.send(peer, { type: "TimeoutNow" })
+  }
+
   compact(): void {
     const snapshot = this.position(this.commit)
     this.log = this.entriesAfter(this.commit)
@@ -117,14 +155,29 @@ export class Raft {
       case "InstallSnapshot":
         if (!current) return this.send(from, { type: "Rejected", next: this.lastIndex() + 1 })
         this.role = "follower"
+        this.lastLeader = from
         this.resetElectionTimer()
         if (message.type === "InstallSnapshot") return this.send(from, this.install(message.snapshot, message.sum))
         return this.send(from, this.append(message.prev, message.entries, message.commit))
       case "Appended":
-        if (current && this.role === "leader") this.recordMatch(from, message.match)
+        if ((current || this.bug === "old-reply") && this.role === "leader") this.recordMatch(from, message.match)
         return
       case "Rejected":
         if (current && this.role === "leader") this.retry(from, message.next)
+        return
+      case "ReadIndex":
+        if (this.role === "leader") this.beginRound(from, message.read)
+        return
+      case "Confirm":
+        if (current) this.send(from, { type: "Confirmed", round: message.round })
+        return
+      case "Confirmed":
+        if (current && this.role === "leader") this.countConfirmation(from, message.round)
+        return
+      case "ReadAt":
+        return this.readAt(message.read, message.index)
+      case "TimeoutNow":
+        if (current) this.campaign()
     }
   }
 
@@ -157,6 +210,7 @@ export class Raft {
   private countVote(voter: number): void {
     if (!this.isMajority(this.votes.add(voter).size)) return
     this.role = "leader"
+    this.rounds = []
     this.next = new Map(this.peers.map((peer) => [peer, this.lastIndex() + 1]))
     this.match = new Map(this.peers.map((peer) => [peer, 0]))
     this.broadcast()
@@ -186,7 +240,7 @@ export class Raft {
   private recordMatch(peer: number, index: number): void {
     if (index <= this.match.get(peer)!) return
     this.match.set(peer, index)
-    this.next.set(peer, index + 1)
+    this.next.set(peer, Math.min(index, this.lastIndex()) + 1)
     const copies = 1 + [...this.match.values()].filter((match) => match >= index).length
     if (index <= this.commit || !this.isMajority(copies)) return
     if (this.termAt(index) === this.term || this.bug === "figure-8") this.commitUpTo(index)
@@ -212,8 +266,45 @@ export class Raft {
       this.log = []
       this.commit = index
       this.sum = this.snapshotSum = sum
+      this.answerReads()
     }
     return { type: "Appended", match: index }
+  }
+
+  // Reads
+
+  private beginRound(server: number, read: number): void {
+    // A leader knows the commit index only after it has committed an entry of its own term.
+    if (this.termAt(this.commit) !== this.term && this.bug !== "early-read") return
+    const round = this.bug === "repeated-read" ? read : ++this.roundCount
+    this.rounds.push({ round, server, read, index: this.commit, confirmers: new Set() })
+    for (const peer of this.peers) this.send(peer, { type: "Confirm", round })
+    this.countConfirmation(this.id, round)
+  }
+
+  /** A confirmed round also confirms the rounds that began before it. */
+  private countConfirmation(confirmer: number, round: number): void {
+    const position = this.rounds.findIndex((other) => other.round === round)
+    if (position < 0) return
+    const count = this.rounds[position]!.confirmers.add(confirmer).size
+    if (!this.isMajority(count) && this.bug !== "unconfirmed-read") return
+    for (const { server, read, index } of this.rounds.splice(0, position + 1)) {
+      if (server === this.id) this.readAt(read, index)
+      else this.send(server, { type: "ReadAt", read, index })
+    }
+  }
+
+  private readAt(read: number, index: number): void {
+    if (this.reads.has(read)) this.reads.set(read, index)
+    this.answerReads()
+  }
+
+  private answerReads(): void {
+    for (const [read, index] of this.reads) {
+      if (index > this.commit) continue
+      this.reads.delete(read)
+      this.host.answer(read, this.commit)
+    }
   }
 
   // The log
@@ -225,6 +316,7 @@ export class Raft {
       this.host.apply(++this.commit, value)
       if (this.waiting.delete(value)) this.host.acknowledge(value)
     }
+    this.answerReads()
   }
 
   private lastIndex(): number {
