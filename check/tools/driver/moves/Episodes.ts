@@ -9,6 +9,7 @@ import { Picker } from "./Picker.ts"
 export interface Chances {
   readonly restart: number
   readonly compact: number
+  readonly read: number
   /** That messages in flight are overtaken and arrive late. */
   readonly delay: number
 }
@@ -51,12 +52,14 @@ export class Episodes {
     yield* this.#upset(random.of(voters))
     if (!this.#run.state(server).leader) return
     this.#elected.push(server)
+    if (random.percent(this.#chances.read)) yield { move: "read", server }
     for (let rounds = 1 + random.below(3); rounds > 0 && this.#run.state(server).leader; rounds--) {
       if (random.percent(70)) yield { move: "write", server, count: random.of([1, 1, 2, 4]) }
       if (random.percent(this.#chances.delay / 3)) yield { move: "settle", servers: [server, random.of(others)] }
       if (random.percent(20)) break
       const peers = random.of([voters, [random.of(others)], this.#pick.some(others, 1 + random.below(others.length))])
       yield* this.#replicate(server, peers, random.of(untils))
+      yield* this.#read()
       yield* this.#upset(random.of(peers))
       if (random.percent(this.#chances.compact)) yield { move: "compact", server }
     }
@@ -99,6 +102,19 @@ export class Episodes {
     }
   }
 
+  /** A leader hands over to a peer that may lag. The request may arrive late, and the old leader may go on. */
+  *handOver(): Generator<Move> {
+    const random = this.#random
+    const server = this.#pick.writer()
+    const to = random.of(this.#pick.others(server))
+    yield { move: "transfer", server, to }
+    if (random.percent(50)) yield { move: "write", server, count: 1 }
+    if (random.percent(80)) yield { move: "settle", servers: [server, to] }
+    yield* this.#read()
+    if (random.percent(70)) yield { move: "settle", servers: random.of([this.#run.servers, this.#pick.others(server)]) }
+    if (random.percent(50)) yield { move: "write", server: this.#pick.writer(), count: 1 }
+  }
+
   /** Brings hidden damage to light: late messages arrive, servers read their disks, and all apply one more write. */
   *heal(): Generator<Move> {
     const { servers } = this.#run
@@ -133,6 +149,15 @@ export class Episodes {
       yield { move: "isolate", server: this.#random.of(peers) }
     }
     yield { move: "replicate", server, peers, until, overtake }
+  }
+
+  /** The reader may hear from one peer, which is no majority of five servers. */
+  *#read(): Generator<Move> {
+    if (!this.#random.percent(this.#chances.read)) return
+    const server = this.#pick.reader()
+    yield { move: "read", server }
+    const peer = this.#random.of(this.#pick.others(server))
+    if (this.#random.percent(50)) yield { move: "settle", servers: [server, peer] }
   }
 
   *#upset(server: ServerId): Generator<Move> {

@@ -24,7 +24,8 @@ export type Move =
   /** Delivers the messages among these servers until none is left. */
   | { readonly move: "settle"; readonly servers: ReadonlyArray<ServerId> }
   /** `campaign` advances the server's clock until the server sends. `isolate` loses all its messages. */
-  | { readonly move: "campaign" | "isolate" | "restart" | "compact"; readonly server: ServerId }
+  | { readonly move: "campaign" | "isolate" | "restart" | "compact" | "read"; readonly server: ServerId }
+  | { readonly move: "transfer"; readonly server: ServerId; readonly to: ServerId }
   | { readonly move: "tick"; readonly server: ServerId; readonly ms: number }
   | { readonly move: "cut"; readonly server: ServerId; readonly peer: ServerId }
   /** `position` counts the link's messages from the newest, which is 0. */

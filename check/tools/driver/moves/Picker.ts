@@ -1,6 +1,6 @@
 /** Random choices of servers, weighted by the state of a run. */
 import type { Random } from "../../support/Random.ts"
-import type { ServerId } from "../adapter/protocol.ts"
+import { entryAt, type ServerId } from "../adapter/protocol.ts"
 import type { Run } from "../run/Run.ts"
 
 export class Picker {
@@ -28,6 +28,21 @@ export class Picker {
 
   leaders(): Array<ServerId> {
     return this.#run.servers.filter((server) => this.#run.state(server).leader)
+  }
+
+  /** The leaders that don't know yet that another server has a later term. */
+  deposed(): Array<ServerId> {
+    const latest = Math.max(...this.#run.servers.map((server) => this.#run.state(server).term))
+    return this.leaders().filter((server) => this.#run.state(server).term < latest)
+  }
+
+  /** Often a leader whose commit index may be stale: it is deposed, or has committed nothing in its term. */
+  reader(): ServerId {
+    const elected = this.leaders().filter((server) => {
+      const state = this.#run.state(server)
+      return (entryAt(state, state.commit)?.[0] ?? state.snapshot[1]) < state.term
+    })
+    return this.rather([...this.deposed(), ...elected], 60)
   }
 
   writer(): ServerId {

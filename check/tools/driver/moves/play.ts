@@ -142,6 +142,10 @@ export const play = async (run: Run, move: Move): Promise<boolean> => {
       return run.restart(move.server)
     case "compact":
       return run.compact(move.server)
+    case "read":
+      return run.read(move.server)
+    case "transfer":
+      return run.transfer(move.server, move.to)
     case "tick":
       return run.tick(move.server, move.ms)
     case "cut":

@@ -26,14 +26,16 @@ export class Schedule {
   constructor(run: Run, random: Random) {
     this.#run = run
     this.#random = random
-    const { transport, restart, compact } = run.traits
+    const { transport, restart, compact, reads, transfer } = run.traits
     const rate = (possible = true): number => possible ? random.of([0, 0.5, 1, 1, 3]) : 0
     const [restarts, compactions] = [rate(restart), rate(compact)]
+    const [readings, transfers] = [reads ? random.of([0.5, 1, 3]) : 0, rate(transfer === true)]
     this.#orderly = random.of([0, 50, 90])
     this.#pick = new Picker(run, random)
     this.#episodes = new Episodes(run, random, {
       restart: 10 * restarts,
       compact: 25 * compactions,
+      read: 30 * readings,
       delay: transport === "connections" ? 0 : random.of([0, 50, 100])
     })
     const [steps, terms] = random.of([[1, 0], [1, 1], [1, 4], [1, 20], [0, 1], [0, 1]] as const)
@@ -48,7 +50,10 @@ export class Schedule {
       single(2 * restarts, () => ({ move: "restart", server: this.#pick.recent() })),
       single(2 * compactions, () => ({ move: "compact", server: this.#pick.recent() })),
       single(rate(), () => ({ move: "campaign", server: this.#pick.recent() })),
+      single(5 * readings, () => ({ move: "read", server: this.#pick.reader() })),
+      single(transfers, () => this.#transfer()),
       [steps * rate(), () => this.#partition()],
+      [terms * transfers / 4, () => this.#episodes.handOver()],
       [terms * rate() / 3, () => this.#episodes.catchUp()],
       [terms * rate() / 4, () => this.#episodes.contest()],
       [terms, () => this.#episodes.term()]
@@ -85,6 +90,11 @@ export class Schedule {
   #cut(): Move {
     const server = this.#pick.any()
     return { move: "cut", server, peer: this.#random.of(this.#pick.others(server)) }
+  }
+
+  #transfer(): Move {
+    const server = this.#pick.writer()
+    return { move: "transfer", server, to: this.#random.of(this.#pick.others(server)) }
   }
 
   /** With no message to act on, time passes. */
