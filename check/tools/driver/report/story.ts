@@ -75,13 +75,14 @@ const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: bo
 const appliedText = ([index, value]: readonly [number, Value]): string =>
   `${value ?? "an entry of the library"} at index ${index}`
 
-const effectsOf = ({ outcome: { acked, applied, error } }: Exchange): ReadonlyArray<string> => [
+const effectsOf = ({ outcome: { acked, applied, error, reads = [] } }: Exchange): ReadonlyArray<string> => [
   ...applied.length === 0 ? [] : [
     applied.length <= shownEntries
       ? `applies ${applied.map(appliedText).join(", ")}`
       : `applies ${amount(applied.length, "entry")}, the last ${appliedText(applied.at(-1)!)}`
   ],
   ...acked.length === 0 ? [] : [`acknowledges ${acked.join(", ")} as committed`],
+  ...reads.map(([read, index]) => `serves read ${read} at index ${index}`),
   ...error === undefined ? [] : [`fails: ${error}`]
 ]
 

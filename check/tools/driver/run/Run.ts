@@ -10,6 +10,7 @@ import { blank } from "./lines.ts"
 import type { Line } from "./lines.ts"
 import { Network } from "./Network.ts"
 import type { Message } from "./Network.ts"
+import { ReadJudge } from "./ReadJudge.ts"
 import { StateJudge } from "./StateJudge.ts"
 import { nameOf } from "./Violation.ts"
 import type { Rule, Violation } from "./Violation.ts"
@@ -43,6 +44,9 @@ export interface Counts {
   /** The indexes at which a proposed value has been applied. */
   readonly applied: number
   readonly acked: number
+  /** The reads that have begun. */
+  readonly reads: number
+  readonly readsAnswered: number
 }
 
 /** Ends an adapter that has failed, and adds the context to its failure. */
@@ -69,8 +73,8 @@ export class Run {
   readonly #stateJudge: StateJudge
   readonly #applyJudge: ApplyJudge
   readonly #writeJudge: WriteJudge
+  readonly #readJudge: ReadJudge
   #lastValue = 0
-  #lastRead = 0
   #hasDied = false
 
   private constructor(adapter: Adapter, setup: Setup, traits: Traits) {
@@ -83,6 +87,7 @@ export class Run {
     this.#stateJudge = new StateJudge(this.servers, this.#findings)
     this.#applyJudge = new ApplyJudge(this.#findings)
     this.#writeJudge = new WriteJudge(this.#findings)
+    this.#readJudge = new ReadJudge(this.#findings, this.#writeJudge)
   }
 
   /** Resets the adapter and starts every server. This and every later step may throw an `AdapterError`. */
@@ -136,7 +141,8 @@ export class Run {
 
   get counts(): Counts {
     const { acked, committed } = this.#writeJudge
-    return { terms: this.#stateJudge.terms, committed, applied: this.#applyJudge.count, acked }
+    const { answered: readsAnswered, begun: reads } = this.#readJudge
+    return { terms: this.#stateJudge.terms, committed, applied: this.#applyJudge.count, acked, reads, readsAnswered }
   }
 
   state(server: ServerId): State {
@@ -157,7 +163,7 @@ export class Run {
       case "compact":
         return this.traits.compact
       case "read":
-        return this.traits.reads !== undefined && Number.isSafeInteger(step.read) && step.read > this.#lastRead
+        return this.traits.reads !== undefined && Number.isSafeInteger(step.read) && step.read > this.#readJudge.last
       case "transfer":
         return this.traits.transfer === true && step.to !== step.server && this.servers.includes(step.to)
       case "tick":
@@ -205,7 +211,7 @@ export class Run {
     return this.do({ op: "propose", server, value: this.nextValue })
   }
   read(server: ServerId): Promise<boolean> {
-    return this.do({ op: "read", server, read: this.#lastRead + 1 })
+    return this.do({ op: "read", server, read: this.#readJudge.last + 1 })
   }
   transfer(server: ServerId, to: ServerId): Promise<boolean> {
     return this.do({ op: "transfer", server, to })
@@ -297,10 +303,10 @@ export class Run {
       this.#lastValue = Math.max(this.#lastValue, step.value)
       this.#writeJudge.propose(step.value, at)
     }
-    if (op === "read") this.#lastRead = step.read
     this.#states.set(server, state)
     this.#stateJudge.add(server, state, outcome, at, op === "start" && outcome.state !== undefined)
     this.#writeJudge.add(server, op === "start" ? 0 : before.commit, state, outcome, at)
     this.#applyJudge.add(step, before, outcome, this.#writeJudge.committed, at)
+    this.#readJudge.add(step, state, outcome, at)
   }
 }

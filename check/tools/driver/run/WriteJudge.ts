@@ -15,6 +15,12 @@ interface Write {
   ack?: { readonly step: number; readonly server: ServerId }
 }
 
+/** A proposed value, and the index at which it was first committed. */
+export interface Placed {
+  readonly value: number
+  readonly index: number
+}
+
 const wordOf = (value: number): string => `${value};`
 
 export class WriteJudge {
@@ -32,6 +38,20 @@ export class WriteJudge {
 
   has(value: number): boolean {
     return this.#writes.has(value)
+  }
+
+  placeOf(value: number): Placed | undefined {
+    const index = this.#writes.get(value)?.index
+    return index === undefined ? undefined : { value, index }
+  }
+
+  /** The last write that a state machine holds at an index. */
+  lastUpTo(last: number): Placed | undefined {
+    let newest: Placed | undefined
+    for (const [value, { index = 0 }] of this.#writes) {
+      if (index <= last && index > (newest?.index ?? 0)) newest = { value, index }
+    }
+    return newest
   }
 
   propose(value: number, step: number): void {

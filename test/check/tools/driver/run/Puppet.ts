@@ -1,5 +1,5 @@
 /** A run whose replies a test dictates. */
-import type { Reply, State, Step, Transport } from "../../../../../check/tools/driver/adapter/protocol.ts"
+import type { Reply, State, Step, Traits, Transport } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { blank } from "../../../../../check/tools/driver/run/lines.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
@@ -12,13 +12,18 @@ export interface Puppet {
   act(step: number | Step, change?: Partial<State>, effects?: Effects): Promise<void>
 }
 
-export const puppet = async (
-  { aside, first, transport = "datagrams" }: { transport?: Transport; first?: Partial<State>; aside?: Array<Rule> } = {}
-): Promise<Puppet> => {
+interface Options {
+  readonly transport?: Transport
+  readonly traits?: Partial<Traits>
+  readonly first?: Partial<State>
+  readonly aside?: Array<Rule>
+}
+
+export const puppet = async ({ aside, first, traits: own, transport = "datagrams" }: Options = {}): Promise<Puppet> => {
   const states = new Map<number, State>()
   let next: Effects = {}
   let id = 1000
-  const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport, restart: true, compact: true }
+  const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport, restart: true, compact: true, ...own }
   const stateOf = (server: number): State => states.get(server) ?? { ...blank, ...first }
   const run = await Run.begin({
     ask: (request) => request.op === "reset" ? { traits } : { state: stateOf(request.server), ...next },

@@ -90,7 +90,7 @@ describe("safe variants", () => {
     await it.act({ op: "start", server: 2 }, { commit: 0 })
     await it.act(2, { commit: 2 }, { applied: [[1, 1], [2, 2]] })
     await accepted(it)
-    expect(it.run.counts).toEqual({ terms: 1, committed: 2, applied: 2, acked: 2 })
+    expect(it.run.counts).toEqual({ terms: 1, committed: 2, applied: 2, acked: 2, reads: 0, readsAnswered: 0 })
   })
 
   test("a snapshot skips entries", async () => {
