@@ -54,8 +54,9 @@ export const checkAdapter = async (
     const run = await Run.begin(adapter, { servers, seed })
     for (const [next, probe] of Object.entries({ protocol, ...probes })) {
       name = next
-      const result = withError(run, await probe(run, adapter))
-      checks.push({ name, ...result })
+      const result = await probe(run, adapter)
+      if (result === undefined) continue
+      checks.push({ name, ...withError(run, result) })
       if (result.status === "failed" && essential.has(name)) break
     }
     if (verdict().ok) { for (const warning of await memoryWarnings(run, adapter)) warnings.add(warning) }

@@ -13,7 +13,8 @@ export interface Result {
   readonly text: string
 }
 
-type Probe = (run: Run, adapter: Adapter) => Promise<Result>
+/** A probe of an optional request has no result if the adapter lacks its trait. */
+type Probe = (run: Run, adapter: Adapter) => Promise<Result | undefined>
 
 const ok = (text: string): Result => ({ status: "ok", text })
 const failed = (text: string): Result => ({ status: "failed", text })
@@ -165,6 +166,35 @@ const compact: Probe = async (run) => {
   return failed('The trait compact is true, but "compact" never advances "snapshot" in a server\'s state.')
 }
 
+/** A server may drop a read or a transfer, so each is requested several times. */
+const attempts = 3
+
+const reads: Probe = async (run) => {
+  if (run.traits.reads === undefined) return undefined
+  const answering = (): ReadonlyArray<ServerId> =>
+    run.servers.filter((server) => run.transcript.some(({ outcome, step }) => step.server === server && outcome.reads))
+  for (let n = 0; n < attempts && answering().length === 0 && await commitValue(run); n++) {
+    for (const server of run.servers) await run.read(server)
+    await runUntil(run, () => answering().length === run.servers.length, 2)
+  }
+  return answering().length > 0
+    ? ok(`Reads are answered by ${answering().map(nameOf).join(", ")}.`)
+    : failed('The trait reads is set, but no server answers a read: "reads" must list each one as [read, index].')
+}
+
+const transfer: Probe = async (run) => {
+  if (!run.traits.transfer) return undefined
+  for (let n = 0; n < attempts && await commitValue(run); n++) {
+    const [leader, heir] = [leaderOf(run) ?? 1, followerOf(run)]
+    await runUntil(run, () => false, 1)
+    await run.transfer(leader, heir)
+    if (await runUntil(run, () => leaderOf(run) === heir, 2)) {
+      return ok(`${nameOf(leader)} transfers the leadership to ${nameOf(heir)}.`)
+    }
+  }
+  return failed('The trait transfer is true, but the server "to" does not become the leader after "transfer".')
+}
+
 const rules: Probe = async (run) => {
   const violation = run.finish()
   return violation === undefined
@@ -191,7 +221,7 @@ const determinism: Probe = async (run, adapter) => {
   const again = await Run.begin(adapter, run.setup)
   for (const step of run.steps) if (!await again.do(step)) break
   for (const [n, { outcome, step }] of run.transcript.entries()) {
-    for (const field of ["state", "sent", "applied", "acked"] as const) {
+    for (const field of ["state", "sent", "applied", "acked", "reads"] as const) {
       const [first, second] = [outcome[field], again.transcript[n]?.outcome[field]]
       if (JSON.stringify(first) === JSON.stringify(second)) continue
       return failed(
@@ -214,6 +244,8 @@ export const probes = {
   transport,
   restart,
   compact,
+  reads,
+  transfer,
   rules,
   reset,
   determinism

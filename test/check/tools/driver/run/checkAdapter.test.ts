@@ -47,7 +47,7 @@ const sticking = (): Fault => {
 
 test("a correct adapter passes every check", async () => {
   const { checks, ok } = await checkAdapter(createAdapter())
-  expect([ok, checks.length, checks.filter(({ status }) => status !== "ok")]).toEqual([true, 13, []])
+  expect([ok, checks.length, checks.filter(({ status }) => status !== "ok")]).toEqual([true, 15, []])
 })
 
 test.for<readonly [string, string, Fault]>([
@@ -75,6 +75,9 @@ test.for<readonly [string, string, Fault]>([
     afterRestart(() => ({ state: { term: 0, leader: false, commit: 0, log: [] } }))
   ],
   ["compact", "never advances", ignoring("compact")],
+  ["reads", "no server answers a read", ignoring("read")],
+  ["reads", "which nobody began", (request, ask) => ask(request.op === "read" ? { ...request, read: 99 } : request)],
+  ["transfer", "does not become the leader", ignoring("transfer")],
   ["rules", "AppliedUncommitted", (request, ask) => {
     const reply = ask(request)
     return { ...reply, applied: reply.applied?.map(([index, value]) => [index + 1, value]) }
@@ -101,6 +104,11 @@ test("what an adapter does not claim is skipped", async () => {
   expect(ok).toBe(true)
   expect(checks.filter(({ status }) => status === "skipped").map(({ name }) => name))
     .toEqual(["restart", "compact", "determinism"])
+})
+
+test("reads and transfers are checked only with their traits", async () => {
+  const { checks, ok } = await checkAdapter(faulty(changing("traits", { reads: null, transfer: false })))
+  expect([ok, checks.filter(({ name }) => name === "reads" || name === "transfer")]).toEqual([true, []])
 })
 
 /** A second start rebuilds only a leader. */
