@@ -25,10 +25,12 @@ const causes = (run: Run): Array<Action> => {
 const withoutIdle = (...ops: ReadonlyArray<Action["op"]>) => (run: Run): Array<Action> => {
   const actions = actionsOf(run)
   const states = new Map<ServerId, string>()
+  const answered = new Set(run.transcript.flatMap(({ outcome }) => outcome.reads?.map(([read]) => read) ?? []))
   const changes = run.transcript.map(({ step, outcome }) => {
     const before = states.get(step.server)
     states.set(step.server, JSON.stringify(outcome.state))
     return before !== states.get(step.server) || outcome.error !== undefined || outcome.applied.length > 0
+      || outcome.reads !== undefined || step.op === "read" && answered.has(step.read)
   })
   const heard = new Set<number>()
   return actions.toReversed().filter((action) => {
@@ -60,7 +62,7 @@ export const guesses: ReadonlyArray<(run: Run) => Array<Action>> = [
   causes,
   withoutIdle("lose"),
   withoutIdle("deliver"),
-  withoutIdle("propose", "compact"),
+  withoutIdle("propose", "compact", "read", "transfer"),
   withoutIdle("tick"),
   mergedTicks
 ]

@@ -1,6 +1,6 @@
 /**
- * Retells a run as moves that watch the state: its elections, writes, replications, restarts and compactions. Such
- * moves survive the deletion of a whole term, which single steps rarely do.
+ * Retells a run as moves that watch the state: its elections, writes, replications, reads, restarts and compactions.
+ * Such moves survive the deletion of a whole term, which single steps rarely do.
  */
 import { lastOf, type ServerId, type State } from "../adapter/protocol.ts"
 import type { Move } from "../moves/Move.ts"
@@ -22,7 +22,7 @@ export const outlineOf = ({ servers, transcript, violation }: Run): Array<Move> 
   const states = new Map<ServerId, State>()
   const votes = new Set<string>()
   return transcript.flatMap((exchange, at): Array<Move> => {
-    const { step: { op, server }, outcome: { state }, message } = exchange
+    const { step: { op, server }, outcome: { reads, state }, message } = exchange
     const before = states.get(server)
     if (state === undefined) return []
     states.set(server, state)
@@ -30,12 +30,14 @@ export const outlineOf = ({ servers, transcript, violation }: Run): Array<Move> 
     if (before === undefined) return []
     if (op === "start") return [{ move: "restart", server }]
     if (op === "compact") return state.snapshot[0] > before.snapshot[0] ? [{ move: "compact", server }] : []
+    if (op === "read") return [{ move: "read", server }]
     if (op === "propose") return state.leader ? [{ move: "write", server, count: 1 }] : []
     if (state.leader && !before.leader) {
       const voters = servers.filter((voter) => votes.has(`${voter} ${state.term} ${server}`))
       return [{ move: "elect", server, voters }]
     }
     const moves = replication(exchange, before, state)
+    if (reads !== undefined && message !== undefined) moves.push({ move: "settle", servers: [server, message.from] })
     if (at !== violation?.step || message === undefined) return moves
     const [leader, peer] = state.leader ? [server, message.from] : [message.from, server]
     return [...moves, { move: "replicate", server: leader, peers: [peer], until: "quiet" }]
