@@ -2,11 +2,12 @@
 (* What one can see of the servers of a Raft, any Raft, and what Figure 2   *)
 (* allows to become of one between two looks at it. There are no messages:  *)
 (* what others did is known by facts, which only grow. Twin of              *)
-(* check/tools/conformance/Observed.ts, with its deductions.ts and recordFacts.ts.            *)
+(* check/tools/conformance/Observed.ts, with its deductions.ts, excuses.ts  *)
+(* and recordFacts.ts.                                                      *)
 (*                                                                          *)
 (* A look is [term, vote, leader, last, saved, commit, applied, restart,    *)
-(* members, written, first]. A log is its last entry, <<index, term>>:      *)
-(* these say all that comes before it (Log Matching).                       *)
+(* members, written, first, hasSaved]. A log is its last entry,             *)
+(* <<index, term>>: these say all that comes before it (Log Matching).      *)
 EXTENDS Integers, Sequences, FiniteSets, TLC
 
 CONSTANT Nobody
@@ -30,6 +31,7 @@ Start(servers, silent, bootstrap, members) ==
    moves     |-> {},        \* [id, before, after]: looks between which a term or a vote changed
    votes     |-> {},        \* <<term, voter, candidate>>
    held      |-> {},        \* <<term, id, index>>: entries of a term that somebody may have acknowledged in it
+   truncated |-> {},        \* <<id, log>>: logs that a server has truncated, and that its disk may still have
    values    |-> {},        \* <<<<index, term>>, value>>
    changes   |-> {},        \* entries that change the members
    committed |-> Empty,
@@ -181,6 +183,15 @@ logged(f, a, b) ==
   IN IF b.leader \/ a.last = b.last \/ t \notin DOMAIN f.leaders \/ t < a.term THEN f ELSE
      IF f.leaders[t].more /\ b.last[1] > f.leaders[t].log[1] THEN [f EXCEPT !.leaders[t].log = b.last] ELSE f
 
+\* The truncated logs that the disk may still have: those that begin with all that is saved.
+\* A truncation may be unsaved only while every look tells how far the log is saved.
+truncated(f, i, a, b) ==
+  LET known == {t \in f.truncated : t[1] = i}
+      logs == IF begins(f, a.last, b.last) THEN known ELSE known \cup {<<i, a.last>>}
+      saved == <<b.saved, termAt(f, b.last, b.saved)>>
+      onDisk == IF b.restart \/ ~ b.hasSaved THEN {} ELSE {t \in logs : t[2][1] > b.saved /\ begins(f, saved, t[2])}
+  IN [f EXCEPT !.truncated = (@ \ known) \cup onDisk]
+
 \* The n-th entry that b tells.
 entry(b, n) == <<b.written.from + n - 1, b.written.entries[n].term>>
 changing(b) == {n \in DOMAIN b.written.entries : b.written.entries[n].changesMembers}
@@ -235,8 +246,19 @@ Voting(f, i, a, b) ==
 \* A log that its own crash has shortened, by entries that were on their way to the disk.
 isCut(f, a, b) == b.restart /\ begins(f, b.last, a.last) /\ b.last[1] >= a.saved
 
-\* Fig2.AE2, Fig2.AE4: a log changes only to what a leader has, or on the way there.
-Sent(f, i, a, b) == b.leader \/ a.last = b.last \/ isCut(f, a, b) \/ mayBecome(f, i, a.last, b.last, a.term, b.term)
+\* Any server may send a snapshot of committed entries.
+isCommittedSnapshot(f, a, b) ==
+  b.written.snapshot = b.last[1] /\ begins(f, b.last, f.committed) /\ ~ begins(f, b.last, a.last)
+
+\* A crash brings back entries whose truncation was not saved.
+isUndoneTruncation(f, i, a, b) ==
+  b.restart /\ b.last[1] >= a.saved /\ \E t \in f.truncated : t[1] = i /\ begins(f, b.last, t[2])
+
+\* Fig2.AE2, Fig2.AE4: a log changes only to what a leader has, or on the way there; or to a committed snapshot, or
+\* to what its disk has.
+Sent(f, i, a, b) ==
+  \/ b.leader \/ a.last = b.last \/ isCut(f, a, b) \/ mayBecome(f, i, a.last, b.last, a.term, b.term)
+  \/ isCommittedSnapshot(f, a, b) \/ isUndoneTruncation(f, i, a, b)
 
 \* Fig2.AE3, and that log[] is on disk: only what conflicts with a leader's log is lost.
 Kept(f, i, a, b) ==
@@ -338,7 +360,7 @@ committed(f, i, a, b) ==
 take(f, i, a, b) ==
   LET f1 == deposed(told(f, i, a, b), i, a, b)
       f2 == led(f1, i, a, b)
-      f3 == logged(f2, a, b)
+      f3 == truncated(logged(f2, a, b), i, a, b)
       f4 == held(written(f3, b), i, a.term, b)
   IN IF /\ Terms(f1, i, a, b) /\ Votes(f1, i, a, b) /\ AppendOnly(f1, i, a, b) /\ Elected(f1, i, a, b)
         /\ OneLeader(f1, i, a, b) /\ Complete(f1, i, a, b)

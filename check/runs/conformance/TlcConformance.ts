@@ -33,6 +33,7 @@ const lookText = (look: Observation, isFirst: boolean): string => {
     leader: toTla(leader),
     last: `<<${last.join()}>>`,
     saved,
+    hasSaved: toTla(look.hasSaved === true),
     commit,
     applied,
     first: toTla(isFirst),

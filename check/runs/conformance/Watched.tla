@@ -16,7 +16,8 @@ O == INSTANCE Observed WITH Nobody <- Nil
 look(s, restart) ==
   [term |-> s.currentTerm, vote |-> s.votedFor, leader |-> s.role = "leader", last |-> <<lastIndex(s.log), lastTerm(s.log)>>,
    saved |-> lastIndex(s.log), commit |-> s.commitIndex, restart |-> restart, members |-> {Server},
-   written |-> [from |-> 0, snapshot |-> 0, entries |-> <<>>], applied |-> O!Unknown, first |-> FALSE]
+   written |-> [from |-> 0, snapshot |-> 0, entries |-> <<>>], applied |-> O!Unknown, first |-> FALSE,
+   hasSaved |-> FALSE]
 
 WatchedInit ==
   /\ Init

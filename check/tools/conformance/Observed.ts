@@ -1,6 +1,6 @@
 /**
  * Checks that the observed states of any Raft implementation's servers are allowed by Figure 2.
- * Twin of spec/Observed.tla, apart from excuses.ts.
+ * Twin of spec/Observed.tla.
  *
  * A server may take several steps between two lines. So a rule forbids only what no sequence of steps can do, from the
  * previous state of server i (`a`) to its current state (`b`), given the facts about the other servers (`f`).

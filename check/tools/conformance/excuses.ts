@@ -1,4 +1,4 @@
-/** Two safe changes of a log that no leader has sent. spec/Observed.tla has neither, and rejects such lines. */
+/** Two safe changes of a log that no leader has sent. Twins of the operators in spec/Observed.tla. */
 import { begins, termAt } from "./deductions.ts"
 import type { Facts } from "./Facts.ts"
 import type { Id, Log, Observation } from "./Observation.ts"

@@ -16,7 +16,9 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { explore } from "../../../../check/runs/conformance/exhaustiveSufficiency.ts"
 import { Facts } from "../../../../check/tools/conformance/Facts.ts"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
-import { parseObservation } from "../../../../check/tools/conformance/parseLine.ts"
+import { observationFrom, parseObservation } from "../../../../check/tools/conformance/parseLine.ts"
+import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
+import { begun, see } from "../../../../check/tools/conformance/testRuns.ts"
 import { begin, rules, take } from "../../../../check/tools/conformance/Observed.ts"
 import { tlcVerdicts, watchModel } from "../../../../check/runs/conformance/TlcConformance.ts"
 import type { Run } from "../../../../check/runs/conformance/TlcConformance.ts"
@@ -31,7 +33,7 @@ it("the rules have the names that they have in spec/Observed.tla, and so has wha
   const values = ["Empty", "Unknown", "Absent", "Start"]
   const isRule = (name: string) => /^[A-Z]/.test(name) && !values.includes(name)
   expect(names.filter(isRule).sort()).toEqual(Object.values(rules).flatMap((stage) => Object.keys(stage)).sort())
-  const code = ["deductions.ts", "recordFacts.ts", "Observed.ts"]
+  const code = ["deductions.ts", "recordFacts.ts", "excuses.ts", "Observed.ts"]
     .map((file) => readFileSync(here(`../../../../check/tools/conformance/${file}`), "utf8")).join("\n")
   const others = names.filter((name) =>
     !isRule(name) && !values.includes(name) && !["entry", "changing", "acknowledged", "committed"].includes(name)
@@ -95,6 +97,62 @@ it.skipIf(!hasJava)("TLC and the code agree where servers begin late or have no 
   expect(ours.filter((line) => line > 0).length).toBeGreaterThan(10)
   const verdicts = Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, runs))
   expect(await Effect.runPromise(verdicts.pipe(Effect.provide(NodeServices.layer)))).toEqual(ours)
+})
+
+const runOf = (lines: ReadonlyArray<Fields>): Run => ({
+  looks: lines.map((line, n) => observationFrom(line, "", n + 1, [["s1", "s2", "s3"]])),
+  setting: {}
+})
+
+/** s1 has entries 2 to 4 of term 1 alone; s3 leads in term 2 with entry 1 of term 1, and entries 2 and 3 of term 2. */
+const overtaken = [
+  ...begun,
+  see("s3", 1, [1, 1]),
+  see("s1", 1, [4, 1], { vote: "s1", leader: true, commit: 1 }),
+  see("s3", 2, [1, 1], { vote: "s3" }),
+  see("s2", 2, [1, 1], { vote: "s3" }),
+  see("s3", 2, [3, 2], { vote: "s3", leader: true })
+]
+const s1 = (last: readonly [number, number], rest: Fields = {}) => see("s1", 2, last, { commit: 1, ...rest })
+const unsaved = s1([2, 2], { saved: 1 })
+const restart = { restart: true }
+const snapshot = (index: number) => ({ snapshot: index, from: index + 1, entries: [] })
+/** Entry 1 is committed, entry 2 is not, and nobody leads in term 2. */
+const leaderless = [...begun, see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }), see("s3", 2, [0, 0])]
+
+/** Runs whose last line shows a log that no current leader has, and whether that line is allowed. */
+const excusable: Readonly<Record<string, readonly [boolean, ReadonlyArray<Fields>]>> = {
+  "a crash undoes a truncation": [true, [...overtaken, unsaved, s1([4, 1], restart)]],
+  "a crash undoes a part of it": [true, [...overtaken, unsaved, s1([3, 1], restart)]],
+  "more unsaved entries follow it": [true, [...overtaken, unsaved, s1([3, 2], { saved: 1 }), s1([4, 1], restart)]],
+  "the entries return without a crash": [false, [...overtaken, unsaved, s1([4, 1])]],
+  "more entries return than it removed": [false, [...overtaken, unsaved, s1([5, 1], restart)]],
+  "another server gets the entries": [false, [...overtaken, unsaved, see("s2", 2, [4, 1], { vote: "s3", ...restart })]],
+  "its line has no saved": [false, [...overtaken, s1([1, 1]), s1([4, 1], restart)]],
+  "its line has saved at the cut": [true, [...overtaken, s1([1, 1], { saved: 1 }), s1([4, 1], restart)]],
+  "a later line has no saved": [false, [...overtaken, s1([1, 1], { saved: 1 }), s1([1, 1]), s1([4, 1], restart)]],
+  "a new entry is saved": [false, [...overtaken, unsaved, s1([2, 2], { saved: 2 }), s1([4, 1], restart)]],
+  "a saved entry is lost": [false, [...overtaken, unsaved, s1([0, 0], { ...restart, commit: 0 })]],
+  "an earlier restart kept it": [
+    false,
+    [...overtaken, unsaved, s1([1, 1], { ...restart, saved: 1 }), s1([4, 1], restart)]
+  ],
+  "a snapshot is committed": [true, [...leaderless, see("s3", 2, [1, 1], snapshot(1))]],
+  "the same log is no snapshot": [false, [...leaderless, see("s3", 2, [1, 1])]],
+  "a snapshot is not committed": [false, [...leaderless, see("s3", 2, [2, 1], snapshot(2))]],
+  "a snapshot has another term": [false, [...leaderless, see("s3", 2, [1, 2], snapshot(1))]],
+  "an entry follows a snapshot": [false, [...leaderless, see("s3", 2, [2, 1], snapshot(1))]],
+  "a snapshot removes later entries": [false, [...leaderless, see("s1", 2, [1, 1], { ...snapshot(1), commit: 1 })]]
+}
+
+it.skipIf(!hasJava)("TLC and the code agree on undone truncations and committed snapshots (needs Java)", async () => {
+  const cases = Object.entries(excusable)
+  const runs = cases.map(([, [, lines]]) => runOf(lines))
+  const named = (lines: ReadonlyArray<number>) => Object.fromEntries(cases.map(([name], n) => [name, lines[n]]))
+  const expected = named(cases.map(([, [isAllowed, lines]]) => isAllowed ? 0 : lines.length))
+  expect(named(runs.map(refusedLine))).toEqual(expected)
+  const verdicts = Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, runs))
+  expect(named(await Effect.runPromise(verdicts.pipe(Effect.provide(NodeServices.layer))))).toEqual(expected)
 })
 
 it.skipIf(!hasJava)(
