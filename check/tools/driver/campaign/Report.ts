@@ -48,6 +48,10 @@ export interface Summary {
   /** Proposed values, each counted once. */
   applied: number
   acked: number
+  /** Absent if no read has begun. */
+  reads?: { begun: number; answered: number }
+  /** Requests for a leadership transfer. Absent if there were none. */
+  transfers?: number
   snapshotsTaken: number
   snapshotsInstalled: number
   truncations: number
@@ -64,6 +68,8 @@ export interface Summary {
   readonly ignored: Partial<Record<Rule, number>>
   /** With the option `known`: the number of runs that each of its texts has ended. */
   known?: ReadonlyArray<{ readonly text: string; runs: number }>
+  /** Of a search: the calm phases that ended with a new value, and those without a verdict. */
+  recovery?: { recovered: number; unjudged: number; slowestMs: number }
   /** Of a search: the scenarios that it may play, and whose point no run has reached. */
   unreached?: ReadonlyArray<string>
   /** Present if the option `seconds` has ended the search. */
@@ -89,6 +95,8 @@ export interface SavedRun {
   readonly seed: number
   readonly rule: Rule
   readonly ignore: ReadonlyArray<Rule>
+  /** With the rule `Stuck`: the calm phase that follows the actions. */
+  readonly calm?: { readonly servers: ReadonlyArray<number>; readonly losesAll: boolean }
   readonly actions: ReadonlyArray<Action>
   /** What the adapter replied. A replay is compared with it, and an adapter with threads may never repeat it. */
   readonly transcript: ReadonlyArray<Exchange>

@@ -44,6 +44,7 @@ export const addRun = (summary: Summary, run: Run): void => {
     if (state) states.set(step.server, state)
     if (step.op === "start" && before) summary.restarts++
     if (step.op === "lose") summary.lost++
+    if (step.op === "transfer") summary.transfers = (summary.transfers ?? 0) + 1
     if (step.op === "cut") cutEnds++
     if (step.op === "deliver" && message) {
       const link = `${message.from} ${message.to}`
@@ -53,7 +54,7 @@ export const addRun = (summary: Summary, run: Run): void => {
       if (step.keep) kept.add(step.id)
     }
   }
-  const { terms, committed, applied, acked } = run.counts
+  const { terms, committed, applied, acked, reads, readsAnswered } = run.counts
   summary.runs++
   summary.steps += run.transcript.length
   summary.terms += Math.max(0, ...[...states.values()].map(({ term }) => term))
@@ -61,6 +62,11 @@ export const addRun = (summary: Summary, run: Run): void => {
   summary.committed += committed
   summary.applied += applied
   summary.acked += acked
+  if (reads > 0) {
+    summary.reads ??= { begun: 0, answered: 0 }
+    summary.reads.begun += reads
+    summary.reads.answered += readsAnswered
+  }
   summary.cuts += Math.ceil(cutEnds / 2)
   for (const rule of ignoredIn(run)) summary.ignored[rule] = (summary.ignored[rule] ?? 0) + 1
 }
