@@ -2,16 +2,23 @@
 import * as Raft from "../../../src/raft/index.ts"
 import type { Machine, Outcome, State, Value } from "../../tools/driver/adapter/protocol.ts"
 import type { Random } from "../../tools/support/Random.ts"
+import { CoreReads, isReadMessage } from "./CoreReads.ts"
+import type { ReadMessage } from "./CoreReads.ts"
 
 export const electionTimeoutMs = { min: 300, max: 600 }
 export const heartbeatMs = 60
 
+export type Message = Raft.Message | ReadMessage
+
 /** What a step gives to the network, the state machine and the clients. */
 export interface Effects {
-  readonly sends: Array<Raft.Message>
+  readonly sends: Array<Message>
   readonly applied: Array<Outcome["applied"][number]>
   readonly acked: Array<number>
+  readonly reads: Array<readonly [read: number, index: number]>
 }
+
+const noEffects = (): Effects => ({ sends: [], applied: [], acked: [], reads: [] })
 
 export const numberOf = (name: Raft.ServerId): number => Number(name.slice(1))
 
@@ -21,7 +28,7 @@ const timers = {
   contact: Raft.LeaderContactLost,
   election: Raft.Timeout,
   quorum: Raft.CheckQuorum,
-  heartbeat: Raft.HeartbeatTimeout
+  heartbeat: (server: Raft.Server) => Raft.HeartbeatTimeout(server, server.round + 1)
 } as const
 
 type Timer = keyof typeof timers
@@ -32,15 +39,22 @@ export class CoreServer {
   readonly #due = new Map<Timer, number>()
   /** The values whose clients wait for this server's reply. */
   readonly #waiting = new Set<Value>()
-  #effects: Effects = { sends: [], applied: [], acked: [] }
+  readonly #reads: CoreReads
+  #effects = noEffects()
   #machine: Machine = [0, 0]
   #now = 0
 
-  /** `saved` is the server before its crash, or one that has never run. */
-  constructor(saved: Raft.Server, random: Random) {
+  /** `saved` is the server before its crash, or one that has never run. `nextRound` repeats no number. */
+  constructor(saved: Raft.Server, random: Random, nextRound: () => number) {
     const restart = Raft.Restart(saved)
     this.server = restart.server
     this.#random = random
+    this.#reads = new CoreReads({
+      server: () => this.server,
+      nextRound,
+      send: (message) => this.#effects.sends.push(message),
+      answer: (read) => this.#effects.reads.push([read, this.#machine[0]])
+    })
     this.#perform(restart)
   }
 
@@ -61,7 +75,7 @@ export class CoreServer {
   /** The effects since the last call. */
   takeEffects(): Effects {
     const effects = this.#effects
-    this.#effects = { sends: [], applied: [], acked: [] }
+    this.#effects = noEffects()
     return effects
   }
 
@@ -74,8 +88,20 @@ export class CoreServer {
     }
   }
 
-  receive(message: Raft.Message): void {
+  receive(message: Message): void {
+    if (isReadMessage(message)) return this.#reads.receive(message)
+    if (message.type === "AppendEntriesRequest" && message.term >= this.server.currentTerm) {
+      this.#reads.lastLeader = message.source
+    }
     this.#perform(Raft.Handle(this.server, message))
+  }
+
+  read(read: number): void {
+    this.#reads.ask(read)
+  }
+
+  transfer(to: Raft.ServerId): void {
+    this.#perform(Raft.TransferLeadership(this.server, to))
   }
 
   propose(value: number): void {
@@ -105,6 +131,7 @@ export class CoreServer {
       this.#effects.applied.push([lastApplied, value])
       if (this.#waiting.delete(value)) this.#effects.acked.push(value!)
     }
+    this.#reads.proceed()
   }
 
   #setTimers(led: boolean, reset: boolean): void {

@@ -6,6 +6,7 @@ import type { Reply, Reset, Sent, Step, Transport } from "../../tools/driver/ada
 import { nameOf } from "../../tools/driver/run/Violation.ts"
 import { Random } from "../../tools/support/Random.ts"
 import { CoreServer, electionTimeoutMs, heartbeatMs, numberOf } from "./CoreServer.ts"
+import type { Message } from "./CoreServer.ts"
 
 export interface CoreOptions extends Partial<Raft.Settings> {
   readonly transport?: Transport
@@ -26,7 +27,7 @@ export const variants: ReadonlyArray<CoreOptions> = transports.flatMap((transpor
   [true, false].flatMap((preVote) => [true, false].map((checkQuorum) => ({ transport, preVote, checkQuorum })))
 )
 
-const describe = ({ dest: _dest, source: _source, type, ...fields }: Raft.Message): string => {
+const describe = ({ dest: _dest, source: _source, type, ...fields }: Message): string => {
   const words = Object.entries(fields).map(([name, value]) => `${name} ${Array.isArray(value) ? value.length : value}`)
   return [type, ...words].join(" ")
 }
@@ -38,7 +39,8 @@ class Cluster {
   readonly #random: Random
   readonly #servers = new Map<number, CoreServer>()
   /** Every message of the run, by its id. */
-  readonly #messages: Array<Raft.Message> = []
+  readonly #messages: Array<Message> = []
+  #rounds = 0
 
   constructor({ seed, servers }: Reset, settings: Raft.Settings, transport: Transport) {
     this.#settings = settings
@@ -53,17 +55,19 @@ class Cluster {
     if (step.op === "tick") server.tick(step.ms)
     if (step.op === "deliver") server.receive(this.#messages[step.id]!)
     if (step.op === "propose") server.propose(step.value)
+    if (step.op === "read") server.read(step.read)
+    if (step.op === "transfer") server.transfer(nameOf(step.to))
     if (step.op === "compact") server.compact()
-    const { acked, applied, sends } = server.takeEffects()
-    return { state: server.state, sent: sends.map((message) => this.#send(message, step)), applied, acked }
+    const { sends, ...effects } = server.takeEffects()
+    return { state: server.state, sent: sends.map((message) => this.#send(message, step)), ...effects }
   }
 
   #start(id: number): void {
     const saved = this.#servers.get(id)?.server ?? Raft.InitServer(nameOf(id), this.#members, this.#settings)
-    this.#servers.set(id, new CoreServer(saved, this.#random))
+    this.#servers.set(id, new CoreServer(saved, this.#random, () => ++this.#rounds))
   }
 
-  #send(message: Raft.Message, cause: Step): Sent {
+  #send(message: Message, cause: Step): Sent {
     const sent = { id: this.#messages.push(message) - 1, to: numberOf(message.dest), text: describe(message) }
     const isReply = this.#transport === "calls" && cause.op === "deliver" && message.type.endsWith("Response")
     return isReply ? { ...sent, replyTo: cause.id } : sent
@@ -79,7 +83,7 @@ export const coreAdapter = ({ transport = "datagrams", ...overrides }: CoreOptio
     ask: (request) => {
       if (request.op === "reset") {
         cluster = new Cluster(request, settings, transport)
-        return { traits: { ...traits, restart: true, compact: true } }
+        return { traits: { ...traits, restart: true, compact: true, reads: "quorum", transfer: true } }
       }
       try {
         return cluster.step(request)

@@ -1,20 +1,48 @@
 /**
- * Drives Lockstep's Raft core in this process, and exits with 1 unless every campaign passes:
+ * Drives a correct Raft, and exits with 1 unless every search passes. The core runs in this process; etcd needs Go:
  *
- *     node check/runs/driver/falseAlarms.ts [RUNS]
+ *     node check/runs/driver/falseAlarms.ts [RUNS] [core | etcd]
  */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import type { Adapter } from "../../tools/driver/adapter/Adapter.ts"
+import { spawnAdapter } from "../../tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../tools/driver/campaign/drive.ts"
+import { buildEtcd } from "./buildEtcd.ts"
 import { coreAdapter, variants } from "./coreAdapter.ts"
 
-const runs = Math.ceil(Number(process.argv[2] ?? 10_000) / variants.length)
-const totals = new Map<string, number>()
-for (const [index, variant] of variants.entries()) {
-  const report = await drive(coreAdapter(variant), { runs, seed: index + 1 })
-  const reason = report.verdict === "violated" ? report.finding.violation.reason : ""
-  console.log(JSON.stringify(variant), report.verdict, reason)
-  if (report.verdict !== "passed") process.exitCode = 1
-  for (const [name, count] of Object.entries(report.summary)) {
-    if (typeof count === "number") totals.set(name, (totals.get(name) ?? 0) + count)
+type Search = readonly [name: string, adapter: Adapter]
+
+/** Divides the runs among the searches, which have the seeds 1, 2 and so on. */
+const measure = async (searches: ReadonlyArray<Search>, runs: number): Promise<void> => {
+  const totals = new Map<string, number>()
+  for (const [index, [name, adapter]] of searches.entries()) {
+    const report = await drive(adapter, { runs: Math.ceil(runs / searches.length), seed: index + 1 })
+    const reason = report.verdict === "violated" ? report.finding.violation.reason : ""
+    console.log(name, `seed ${report.seed}`, report.verdict, reason)
+    if (report.verdict !== "passed") process.exitCode = 1
+    for (const [event, count] of Object.entries(report.summary)) {
+      if (typeof count === "number") totals.set(event, (totals.get(event) ?? 0) + count)
+    }
+  }
+  console.log([...totals].map(([event, count]) => `${event} ${count}`).join(", "))
+}
+
+const measureEtcd = async (runs: number): Promise<void> => {
+  const directory = mkdtempSync(join(tmpdir(), "lockstep-etcd-"))
+  try {
+    const adapter = spawnAdapter(buildEtcd(directory), [])
+    await measure(Array<Search>(10).fill(["etcd", adapter]), runs).finally(() => adapter.close())
+  } finally {
+    rmSync(directory, { recursive: true })
   }
 }
-console.log([...totals].map(([name, count]) => `${name} ${count}`).join(", "))
+
+const [count = "10000", subject = "core"] = process.argv.slice(2)
+const runs = Number(count)
+if (!(runs >= 1) || !["core", "etcd"].includes(subject)) {
+  console.error("usage: node check/runs/driver/falseAlarms.ts [RUNS] [core | etcd]")
+  process.exitCode = 2
+} else if (subject === "etcd") await measureEtcd(runs)
+else await measure(variants.map((variant) => [JSON.stringify(variant), coreAdapter(variant)]), runs)

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"math"
 	"math/rand"
+	"slices"
 	"strconv"
 
 	"go.etcd.io/raft/v3"
@@ -16,6 +18,7 @@ import (
 )
 
 const tickMs, electionTicks = 50, 5
+const unconfirmed = math.MaxUint64
 
 type server struct {
 	disk   *raft.MemoryStorage // survives a restart
@@ -23,8 +26,10 @@ type server struct {
 
 	node    *raft.RawNode
 	applied uint64
-	spareMs int64           // time since the last whole tick
-	waiting map[uint64]bool // values that were proposed here since the last start
+	sum     uint64            // the state machine: the sum of the applied values
+	spareMs int64             // time since the last whole tick
+	waiting map[uint64]bool   // values that were proposed here since the last start
+	reads   map[uint64]uint64 // the index that each unanswered read waits for
 }
 
 type cluster struct {
@@ -67,7 +72,7 @@ func (c *cluster) reset(req request) map[string]any {
 	}
 	traits := map[string]any{
 		"electionTimeoutMs": 2 * electionTicks * tickMs, "heartbeatMs": tickMs,
-		"transport": "datagrams", "restart": true, "compact": true,
+		"transport": "datagrams", "restart": true, "compact": true, "reads": "quorum", "transfer": true,
 	}
 	if c.config.CheckQuorum {
 		traits["stickyMs"] = electionTicks * tickMs
@@ -88,6 +93,7 @@ func (c *cluster) handle(req request, rep *reply) {
 		config := c.config
 		config.ID, config.Storage, config.Applied = req.Server, s.disk, must(s.disk.FirstIndex())-1
 		s.node, s.applied, s.spareMs, s.waiting = must(raft.NewRawNode(&config)), config.Applied, 0, map[uint64]bool{}
+		s.sum, s.reads = number(must(s.disk.Snapshot()).Data), map[uint64]uint64{}
 	case "tick":
 		for s.spareMs += req.Ms; s.spareMs >= tickMs; s.spareMs -= tickMs {
 			s.node.Tick()
@@ -102,9 +108,14 @@ func (c *cluster) handle(req request, rep *reply) {
 		delete(c.messages, req.ID)
 	case "propose":
 		s.waiting[req.Value] = s.node.Propose(fmt.Append(nil, req.Value)) == nil
+	case "read":
+		s.reads[req.Read] = unconfirmed
+		s.node.ReadIndex(fmt.Append(nil, req.Read))
+	case "transfer":
+		s.node.TransferLeader(req.To)
 	case "compact":
 		if s.applied >= must(s.disk.FirstIndex()) {
-			must(s.disk.CreateSnapshot(s.applied, c.members, nil))
+			must(s.disk.CreateSnapshot(s.applied, c.members, fmt.Append(nil, s.sum)))
 			check(s.disk.Compact(s.applied))
 		}
 	}
@@ -118,7 +129,7 @@ func (c *cluster) drain(s *server, rep *reply) {
 		ready := s.node.Ready()
 		if !raft.IsEmptySnap(ready.Snapshot) {
 			check(s.disk.ApplySnapshot(ready.Snapshot))
-			s.applied = ready.Snapshot.GetMetadata().GetIndex()
+			s.applied, s.sum = ready.Snapshot.GetMetadata().GetIndex(), number(ready.Snapshot.Data)
 		}
 		check(s.disk.Append(ready.Entries))
 		if !raft.IsEmptyHardState(ready.HardState) {
@@ -133,13 +144,29 @@ func (c *cluster) drain(s *server, rep *reply) {
 			}
 		}
 		for _, entry := range ready.CommittedEntries {
-			s.applied = entry.GetIndex()
+			s.applied, s.sum = entry.GetIndex(), s.sum+number(entry.GetData())
 			rep.Applied = append(rep.Applied, pair{s.applied, valueOf(entry)})
 			if value, ok := valueOf(entry).(uint64); ok && s.waiting[value] {
 				rep.Acked = append(rep.Acked, value)
 			}
 		}
+		s.serveReads(ready.ReadStates, rep)
 		s.node.Advance(ready)
+	}
+}
+
+// serveReads answers each waiting read once the state machine has reached the read's confirmed index.
+func (s *server) serveReads(confirmed []raft.ReadState, rep *reply) {
+	for _, read := range confirmed {
+		if n := number(read.RequestCtx); s.reads[n] == unconfirmed {
+			s.reads[n] = read.Index
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(s.reads)) {
+		if s.reads[n] <= s.applied {
+			rep.Reads = append(rep.Reads, [2]uint64{n, s.applied})
+			delete(s.reads, n)
+		}
 	}
 }
 
@@ -156,6 +183,7 @@ func (s *server) state() *state {
 	return &state{
 		Term: status.GetTerm(), Vote: status.GetVote(), Leader: status.RaftState == raft.StateLeader,
 		Commit: status.GetCommit(), Snapshot: [2]uint64{first - 1, must(s.disk.Term(first - 1))}, Log: entries,
+		Machine: [2]uint64{s.applied, s.sum},
 	}
 }
 
@@ -163,7 +191,14 @@ func valueOf(entry *pb.Entry) any {
 	if len(entry.GetData()) == 0 {
 		return nil
 	}
-	return must(strconv.ParseUint(string(entry.GetData()), 10, 64))
+	return number(entry.GetData())
+}
+
+func number(text []byte) uint64 {
+	if len(text) == 0 {
+		return 0
+	}
+	return must(strconv.ParseUint(string(text), 10, 64))
 }
 
 func describe(m *pb.Message) string {

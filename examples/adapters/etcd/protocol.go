@@ -12,6 +12,7 @@ import (
 type request struct {
 	Op                         string
 	Servers, Server, ID, Value uint64
+	Read, To                   uint64
 	Seed, Ms                   int64
 	Keep                       bool
 }
@@ -26,6 +27,7 @@ type state struct {
 	Commit   uint64    `json:"commit"`
 	Snapshot [2]uint64 `json:"snapshot"`
 	Log      []pair    `json:"log"`
+	Machine  [2]uint64 `json:"machine"`
 }
 
 type sent struct {
@@ -40,6 +42,7 @@ type reply struct {
 	Sent    []sent         `json:"sent,omitempty"`
 	Applied []pair         `json:"applied,omitempty"`
 	Acked   []uint64       `json:"acked,omitempty"`
+	Reads   [][2]uint64    `json:"reads,omitempty"`
 	Error   string         `json:"error,omitempty"`
 }
 
