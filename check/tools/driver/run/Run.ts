@@ -12,7 +12,7 @@ import { Network } from "./Network.ts"
 import type { Message } from "./Network.ts"
 import { ReadJudge } from "./ReadJudge.ts"
 import { StateJudge } from "./StateJudge.ts"
-import { nameOf } from "./Violation.ts"
+import { lossRules, nameOf } from "./Violation.ts"
 import type { Rule, Violation } from "./Violation.ts"
 import { WriteJudge } from "./WriteJudge.ts"
 
@@ -234,8 +234,8 @@ export class Run {
   /** Judges the changes that no message has exposed yet, and the history. Call it after the last step. */
   finish(): Violation | undefined {
     this.#stateJudge.finish()
-    // After a loss the history would only repeat the finding.
-    if (this.loss === undefined) {
+    // After the loss of a write, the history would only repeat the finding.
+    if (!lossRules.some((rule) => rule !== "StaleRead" && this.violations.has(rule))) {
       this.#writeJudge.finish(this.#transcript.at(-1)!.step.server, this.#transcript.length - 1)
     }
     return this.violation

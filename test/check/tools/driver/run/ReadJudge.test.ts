@@ -2,6 +2,7 @@ import { expect, test } from "vitest"
 import { parseOutcome, parseTraits } from "../../../../../check/tools/driver/adapter/parseReply.ts"
 import type { Entry, State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { blank } from "../../../../../check/tools/driver/run/lines.ts"
+import { allRules } from "../../../../../check/tools/driver/run/Violation.ts"
 import { puppet } from "./Puppet.ts"
 import type { Puppet } from "./Puppet.ts"
 
@@ -121,4 +122,15 @@ test("reads and transfers need their traits, a new number and another server", a
   expect([await plain.read(1), await plain.transfer(1, 2)]).toEqual([false, false])
   expect([await run.read(1), await run.do({ op: "read", server: 2, read: 1 })]).toEqual([true, false])
   expect([await run.transfer(1, 2), await run.transfer(1, 1), await run.transfer(1, 4)]).toEqual([true, false, false])
+})
+
+test("an ignored stale read does not hide a history that is not linearizable", async () => {
+  const unordered = "NotLinearizable"
+  const { act, run } = await puppet({ traits: { reads: "quorum" }, aside: allRules.filter((it) => it !== unordered) })
+  await run.propose(1)
+  await act(1, { log: [[1, null], [1, 1]], commit: 2 }, { acked: [1] })
+  await act({ op: "read", server: 2, read: 1 }, {}, { reads: [[1, 0]] })
+  await run.propose(1)
+  await act(2, { log: [[1, 2]], commit: 1 }, { acked: [2] })
+  expect([run.loss?.rule, run.finish()?.rule]).toEqual(["StaleRead", unordered])
 })
