@@ -14,6 +14,13 @@ import { coreAdapter, variants } from "./coreAdapter.ts"
 
 type Search = readonly [name: string, adapter: Adapter]
 
+/** The numbers of a summary. A nested one has a name such as `reads.answered`. */
+const countsIn = (summary: object, prefix = ""): Array<readonly [event: string, count: number]> =>
+  Object.entries(summary).flatMap(([event, value]: [string, unknown]) => {
+    if (typeof value === "number") return [[prefix + event, value] as const]
+    return value instanceof Object && !Array.isArray(value) ? countsIn(value, `${prefix}${event}.`) : []
+  })
+
 /** Divides the runs among the searches, which have the seeds 1, 2 and so on. */
 const measure = async (searches: ReadonlyArray<Search>, runs: number): Promise<void> => {
   const totals = new Map<string, number>()
@@ -22,9 +29,7 @@ const measure = async (searches: ReadonlyArray<Search>, runs: number): Promise<v
     const reason = report.verdict === "violated" ? report.finding.violation.reason : ""
     console.log(name, `seed ${report.seed}`, report.verdict, reason)
     if (report.verdict !== "passed") process.exitCode = 1
-    for (const [event, count] of Object.entries(report.summary)) {
-      if (typeof count === "number") totals.set(event, (totals.get(event) ?? 0) + count)
-    }
+    for (const [event, count] of countsIn(report.summary)) totals.set(event, (totals.get(event) ?? 0) + count)
   }
   console.log([...totals].map(([event, count]) => `${event} ${count}`).join(", "))
 }
