@@ -2,6 +2,7 @@
 import type { Random } from "../../support/Random.ts"
 import { lastOf, type ServerId } from "../adapter/protocol.ts"
 import type { Run } from "../run/Run.ts"
+import { held, isOn, type Link } from "./held.ts"
 import type { Move, Until } from "./Move.ts"
 import { Picker } from "./Picker.ts"
 
@@ -10,11 +11,16 @@ export interface Chances {
   readonly restart: number
   readonly compact: number
   readonly read: number
+  /** That a new leader hears nothing more from one follower for several terms. */
+  readonly hold: number
   /** That messages in flight are overtaken and arrive late. */
   readonly delay: number
 }
 
 const untils: ReadonlyArray<Until> = ["stored", "stored", "committed", "committed", "changed", "quiet", "quiet"]
+
+/** A hold ends once its receiver leads again, or else after so many elections. */
+const longestHold = 4
 
 export class Episodes {
   readonly #run: Run
@@ -23,6 +29,8 @@ export class Episodes {
   readonly #chances: Chances
   /** The leaders of the earlier calls of `term`. */
   readonly #elected: Array<ServerId> = []
+  /** The length of `#elected` when the latest hold began. */
+  #heldSince = 0
 
   constructor(run: Run, random: Random, chances: Chances) {
     this.#run = run
@@ -40,8 +48,10 @@ export class Episodes {
       server !== previous && this.#supporters(server).length >= quorum
     )
     // A leader that returns may remember too much of its earlier term.
-    const returning = electable.filter((server) => server === this.#elected.at(-2))
-    const server = this.#pick.rather(returning.length > 0 && random.percent(50) ? returning : electable, 75)
+    const link = held.get(this.#run)
+    const returning = electable.filter((server) => server === (link?.to ?? this.#elected.at(-2)))
+    const returns = returning.length > 0 && random.percent(link === undefined ? 50 : 80)
+    const server = this.#pick.rather(returns ? returning : electable, 75)
     const others = this.#pick.others(server)
     const willing = this.#supporters(server)
     const voters = this.#pick.some(
@@ -53,7 +63,11 @@ export class Episodes {
     if (!this.#run.state(server).leader) return
     this.#elected.push(server)
     if (random.percent(this.#chances.read)) yield { move: "read", server }
-    for (let rounds = 1 + random.below(3); rounds > 0 && this.#run.state(server).leader; rounds--) {
+    if (link !== undefined) yield* this.#whileHeld(server, link)
+    else if (random.percent(this.#chances.hold)) yield* this.#hold(server)
+    // Entries that few servers have may be overwritten, so a term is often short during a hold.
+    const isShort = held.has(this.#run) && random.percent(70)
+    for (let rounds = isShort ? 0 : 1 + random.below(3); rounds > 0 && this.#run.state(server).leader; rounds--) {
       if (random.percent(70)) yield { move: "write", server, count: random.of([1, 1, 2, 4]) }
       if (random.percent(this.#chances.delay / 3)) yield { move: "settle", servers: [server, random.of(others)] }
       if (random.percent(20)) break
@@ -119,6 +133,7 @@ export class Episodes {
   *heal(): Generator<Move> {
     const { servers } = this.#run
     const { compact, restart } = this.#chances
+    yield { move: "release" }
     for (const server of servers) if (this.#random.percent(2 * compact)) yield { move: "compact", server }
     yield { move: "settle", servers }
     for (const server of servers) if (this.#random.percent(3 * restart)) yield { move: "restart", server }
@@ -133,12 +148,34 @@ export class Episodes {
     }
   }
 
-  /** The servers whose logs allow them to vote for this one. */
+  /** A hold begins as a follower stores new entries, so that its reply describes a log that may be overwritten. */
+  *#hold(leader: ServerId): Generator<Move> {
+    const random = this.#random
+    const follower = random.of(this.#pick.others(leader))
+    yield { move: "write", server: leader, count: random.of([2, 4, 6]) }
+    yield { move: "replicate", server: leader, peers: [follower], until: "stored" }
+    const [from, to] = random.percent(90) ? [follower, leader] : [leader, follower]
+    yield { move: "hold", from, to }
+    this.#heldSince = this.#elected.length
+  }
+
+  /** A new leader either prepares the return of the server that waits for the held messages, or is that server. */
+  *#whileHeld(leader: ServerId, { to }: Link): Generator<Move> {
+    const random = this.#random
+    if (random.percent(90)) yield { move: "write", server: leader, count: random.of([1, 1, 2]) }
+    if (leader === to || this.#elected.length >= this.#heldSince + longestHold) yield { move: "release" }
+    // With one peer, only a miscounted reply makes a majority of five.
+    const peer = leader === to ? random.of(this.#pick.others(leader)) : to
+    if (random.percent(90)) yield* this.#replicate(leader, [peer], leader === to ? "quiet" : "stored")
+  }
+
+  /** The servers whose logs allow them to vote for this one, and whose votes are not held. */
   #supporters(server: ServerId): Array<ServerId> {
     const [index, term] = lastOf(this.#run.state(server))
     return this.#pick.others(server).filter((other) => {
       const [otherIndex, otherTerm] = lastOf(this.#run.state(other))
-      return otherTerm < term || otherTerm === term && otherIndex <= index
+      const isHeld = isOn(held.get(this.#run), other, server) || isOn(held.get(this.#run), server, other)
+      return !isHeld && (otherTerm < term || otherTerm === term && otherIndex <= index)
     })
   }
 

@@ -28,6 +28,10 @@ export type Move =
   | { readonly move: "transfer"; readonly server: ServerId; readonly to: ServerId }
   | { readonly move: "tick"; readonly server: ServerId; readonly ms: number }
   | { readonly move: "cut"; readonly server: ServerId; readonly peer: ServerId }
+  /** Holds one direction of a link, in place of the link held before. */
+  | { readonly move: "hold"; readonly from: ServerId; readonly to: ServerId }
+  /** Ends the hold, and delivers the oldest messages that have waited. */
+  | { readonly move: "release" }
   /** `position` counts the link's messages from the newest, which is 0. */
   | {
     readonly move: "deliver" | "duplicate" | "lose"

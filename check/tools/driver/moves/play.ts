@@ -1,6 +1,7 @@
 /** Executes moves. A move watches the servers' states, takes a bounded number of steps, and stops at a violation. */
 import { entryAt, lastOf, type ServerId } from "../adapter/protocol.ts"
-import type { Run } from "../run/Run.ts"
+import type { Message, Run } from "../run/Run.ts"
+import { held, isOn, losable, movable } from "./held.ts"
 import type { Move } from "./Move.ts"
 
 type MoveOf<Name extends Move["move"]> = Move & { readonly move: Name }
@@ -21,7 +22,7 @@ export const exchange = async (
 ): Promise<boolean> => {
   const oldest = run.traits.transport === "connections" ? 0 : since
   for (let left = deliveriesPerServer * servers.length; left > 0 && !run.violation && !done(); left--) {
-    const message = run.deliverable.find(({ from, to, step }) =>
+    const message = movable(run).find(({ from, to, step }) =>
       step >= oldest && servers.includes(from) && servers.includes(to)
     )
     if (message === undefined) break
@@ -30,16 +31,29 @@ export const exchange = async (
   return done()
 }
 
-const loseWhere = async (run: Run, lost: (from: ServerId, to: ServerId) => boolean): Promise<void> => {
-  for (const message of run.inFlight.filter(({ from, to }) => lost(from, to))) {
-    if (!run.violation) await run.lose(message)
-  }
+const loseWhere = async (run: Run, isLost: (message: Message) => boolean): Promise<void> => {
+  for (const message of losable(run).filter(isLost)) if (!run.violation) await run.lose(message)
+}
+
+/** Advances the voters' clocks until they no longer refuse votes. A voter that campaigns meanwhile is not heard. */
+export const outwaitLeader = async (run: Run, voters: ReadonlyArray<ServerId>): Promise<void> => {
+  const since = run.transcript.length
+  for (const voter of voters) if (!run.violation) await run.tick(voter, run.traits.stickyMs)
+  await loseWhere(run, ({ step }) => step >= since)
+}
+
+const release = async (run: Run): Promise<boolean> => {
+  const link = held.get(run)
+  held.delete(run)
+  const waiting = run.inFlight.filter(({ from, to }) => isOn(link, from, to)).slice(0, deliveriesPerServer)
+  for (const message of waiting) if (!run.violation) await run.deliver(message)
+  return waiting.length > 0
 }
 
 /** A server may wait for a call to an outsider, or for a connection that a peer reopens on its own clock. */
 const unblock = async (run: Run, server: ServerId, peers: ReadonlyArray<ServerId>): Promise<void> => {
   const inside = (other: ServerId): boolean => other === server || peers.includes(other)
-  if (run.traits.transport === "calls") await loseWhere(run, (from, to) => inside(from) !== inside(to))
+  if (run.traits.transport === "calls") await loseWhere(run, ({ from, to }) => inside(from) !== inside(to))
   for (const peer of peers) if (!run.violation) await run.tick(peer, run.traits.heartbeatMs)
 }
 
@@ -63,7 +77,7 @@ const elect = async (run: Run, { server, voters }: MoveOf<"elect">): Promise<boo
       const { leader, term } = run.state(voter)
       // Only some libraries refuse votes after their first start, so the first attempt doesn't wait for that.
       const refuses = run.traits.stickyMs > 0 && (leader || attempt % 2 === (term > 0 ? 0 : 1))
-      if (refuses && !run.violation) await run.tick(voter, run.traits.stickyMs)
+      if (refuses) await outwaitLeader(run, [voter])
       // A deposed leader may learn the later term only from a request.
       if (attempt > 0 && run.state(server).leader && term > run.state(server).term) await campaign(run, voter)
     }
@@ -136,8 +150,13 @@ export const play = async (run: Run, move: Move): Promise<boolean> => {
       await exchange(run, move.servers)
       return true
     case "isolate":
-      await loseWhere(run, (from, to) => from === move.server || to === move.server)
+      await loseWhere(run, ({ from, to }) => from === move.server || to === move.server)
       return true
+    case "hold":
+      held.set(run, move)
+      return true
+    case "release":
+      return release(run)
     case "restart":
       return run.restart(move.server)
     case "compact":
@@ -151,7 +170,7 @@ export const play = async (run: Run, move: Move): Promise<boolean> => {
     case "cut":
       return run.cut(move.server, move.peer)
     default: {
-      const link = run.deliverable.filter(({ from, to }) => from === move.from && to === move.to)
+      const link = movable(run).filter(({ from, to }) => from === move.from && to === move.to)
       const message = link.at(-1 - move.position) ?? link[0]
       if (message === undefined) return false
       return move.move === "lose" ? run.lose(message) : run.deliver(message, move.move === "duplicate")

@@ -6,6 +6,7 @@ import type { Random } from "../../support/Random.ts"
 import type { ServerId } from "../adapter/protocol.ts"
 import type { Run } from "../run/Run.ts"
 import { Episodes } from "./Episodes.ts"
+import { movable } from "./held.ts"
 import type { Move } from "./Move.ts"
 import { Picker } from "./Picker.ts"
 
@@ -35,6 +36,7 @@ export class Schedule {
     this.#episodes = new Episodes(run, random, {
       restart: 10 * restarts,
       compact: 25 * compactions,
+      hold: random.of(run.servers.length > 3 ? [0, 50, 100] : [0, 0, 30]),
       read: 30 * readings,
       delay: transport === "connections" ? 0 : random.of([0, 50, 100])
     })
@@ -99,7 +101,7 @@ export class Schedule {
 
   /** With no message to act on, time passes. */
   #transmit(move: "deliver" | "duplicate" | "lose"): Move {
-    const { deliverable } = this.#run
+    const deliverable = movable(this.#run)
     const messages = move === "lose" ? deliverable : deliverable.filter(({ from, to }) => !this.#apart(from, to))
     if (messages.length === 0) return this.#tick()
     const among = this.#random.percent(50) ? messages : messages.slice(-this.#run.servers.length)

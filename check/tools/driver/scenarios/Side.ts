@@ -1,7 +1,7 @@
 /** The roles of a scenario: two rivals with a minority each, and the swing voters who give either one a majority. */
 import type { ServerId } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
-import { exchange, play } from "../moves/play.ts"
+import { exchange, outwaitLeader, play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
 
 /** A would-be leader and the servers that it can reach. Each method returns whether it has reached its goal. */
@@ -103,11 +103,8 @@ export const nominate = async (run: Run, side: Side): Promise<boolean> => {
   return preVote
 }
 
-/** Waits until the rivals' voters no longer refuse votes. A voter that campaigns meanwhile is not heard. */
-export const readyVoters = async (run: Run): Promise<void> => {
+/** Waits until the rivals' voters no longer refuse votes. */
+export const readyVoters = (run: Run): Promise<void> => {
   const { first, second } = rolesIn(run)
-  const voters = [...new Set([...first.peers, ...second.peers])]
-  const since = run.transcript.length
-  await tickEach(run, voters, run.traits.stickyMs)
-  for (const message of run.inFlight.filter(({ step }) => step >= since)) if (!run.violation) await run.lose(message)
+  return outwaitLeader(run, [...new Set([...first.peers, ...second.peers])])
 }

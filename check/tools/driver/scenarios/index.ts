@@ -7,6 +7,8 @@ import type { Rule } from "../run/Violation.ts"
 import { duplicatedReplies, shortCandidate, staleCandidate } from "./badCandidates.ts"
 import { erasedVote, forgottenVote } from "./doubleVotes.ts"
 import { figure8 } from "./figure8.ts"
+import { oldReplies } from "./oldReplies.ts"
+import { repeatedRead } from "./repeatedRead.ts"
 import { stalePrefix } from "./stalePrefix.ts"
 import { staleTail } from "./staleTail.ts"
 import { takeover } from "./takeover.ts"
@@ -39,7 +41,9 @@ export const scenarios: ReadonlyArray<Scenario> = [
   script("short-candidate", shortCandidate),
   script("stale-prefix", stalePrefix, 5),
   // The backlog exceeds a common limit of 64 entries a message.
-  script("long-figure-8", (run) => figure8(run, 70))
+  script("long-figure-8", (run) => figure8(run, 70)),
+  script("old-replies", oldReplies, 5),
+  script("repeated-read", repeatedRead)
 ]
 
 interface Attempt {

@@ -1,11 +1,14 @@
 import { describe, expect, test } from "vitest"
 import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdapter.ts"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
+import { transports } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
 import { continueToLoss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { oldReplies } from "../../../../../check/tools/driver/scenarios/oldReplies.ts"
 import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
+import { exampleWith } from "../campaign/exampleWith.ts"
 import { lenientRun, playScenario, stepsToLoss } from "./playing.ts"
 
 const injected = [["unsaved-vote", "forgotten-vote"], ["figure-8", "figure-8"], ["stale-tail", "stale-tail"]] as const
@@ -20,8 +23,19 @@ describe.each([3, 5])("%i servers", (servers) => {
     for (const adapter of [createAdapter(), ...variants.map(coreAdapter)]) {
       const run = await playScenario(name, await Run.begin(adapter, { servers, seed: 1 }))
       expect(run.violation).toBeUndefined()
-      expect(run.counts.terms).toBeGreaterThan(0)
+      expect(run.counts.terms > 0).toBe(name !== "repeated-read" || run.traits.reads !== undefined)
     }
+  })
+})
+
+describe.each(transports)("old-replies over %s", (transport) => {
+  test.each([5, 7])("loses a write of a leader that counts them, with %i servers", async (servers) => {
+    const adapter = exampleWith({ bug: "old-reply", traits: { transport } })
+    expect(await stepsToLoss("old-replies", adapter, servers)).toBeLessThan(300)
+  })
+
+  test.each(variants.filter((variant) => variant.transport === transport))("reaches its point: %j", async (variant) => {
+    expect(await oldReplies(await Run.begin(coreAdapter(variant), { servers: 5, seed: 1 }))).toBe(true)
   })
 })
 
