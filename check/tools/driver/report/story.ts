@@ -47,16 +47,17 @@ export const stateText = (role: Role, state: State): string =>
   `${role}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, `
   + `log ${logText(state, shownEntries)}`
 
-const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: boolean): string => {
+/** `isRepeat`: whether the server has started before, or has received the message before. */
+const actionOf = ({ message, step }: Exchange, isRepeat: boolean, isChanged: boolean): string => {
   const name = nameOf(step.server)
   const about = message === undefined ? "" : ` (sent in step ${message.step + 1})${message.text && `: ${message.text}`}`
   switch (step.op) {
     case "start":
-      return isRestart ? `${name} crashes and restarts` : `${name} starts`
+      return isRepeat ? `${name} crashes and restarts` : `${name} starts`
     case "tick":
       return `${name}'s clock advances by ${grouped(step.ms)} ms`
     case "deliver":
-      return `${name} receives from ${nameOf(message!.from)}${about}`
+      return `${name} receives ${isRepeat ? "again " : ""}from ${nameOf(message!.from)}${about}`
     case "lose":
       return `a message from ${nameOf(message!.from)} to ${nameOf(message!.to)} is lost${about}`
     case "cut":
@@ -90,12 +91,15 @@ const effectsOf = ({ outcome: { acked, applied, error, reads = [] } }: Exchange)
 export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray<number>): ReadonlyArray<Event> => {
   const latest = new Map<ServerId, Pick<Event, "state" | "role">>()
   const events: Array<Event> = []
+  const delivered = new Set<number>()
   let waitedMs = 0
   for (const [position, exchange] of transcript.entries()) {
     const { message, outcome, step } = exchange
     const { server } = step
     const before = latest.get(server)
     const isRestart = step.op === "start" && before !== undefined
+    const isDuplicate = step.op === "deliver" && delivered.has(step.id)
+    if (step.op === "deliver") delivered.add(step.id)
     const state = outcome.state ?? before?.state
     const isChanged = JSON.stringify(state) !== JSON.stringify(before?.state)
     const role = before === undefined || isChanged || isRestart ? roleOf(server, state, before?.state) : before.role
@@ -113,7 +117,7 @@ export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray
       number: position + 1,
       server,
       op: isRestart ? "restart" : step.op,
-      action: actionOf(joined, isRestart, isChanged),
+      action: actionOf(joined, isRestart || isDuplicate, isChanged),
       effects,
       state,
       role,
