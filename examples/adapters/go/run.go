@@ -14,10 +14,10 @@ import (
 )
 
 type request struct {
-	Op                             string
-	Servers, Server, Ms, ID, Value int
-	Seed                           int64
-	Keep                           bool
+	Op                                 string
+	Servers, Server, Ms, ID, Value, To int
+	Seed                               int64
+	Keep                               bool
 }
 
 // run is one execution of the cluster, from a reset until the next.
@@ -89,6 +89,8 @@ func (r *run) perform(life *Life, step request) {
 		go life.server.Propose(step.Value)
 	case "compact":
 		go life.server.Compact()
+	case "transfer":
+		go life.server.Transfer(step.To)
 	case "deliver":
 		if delivered := r.take(step); delivered.replyTo == nil {
 			go life.handle(delivered)

@@ -10,6 +10,7 @@ type Traits struct {
 	Transport         string `json:"transport"` // "calls" for Life.Call, or "datagrams" for Life.Send.
 	Restart           bool   `json:"restart"`
 	Compact           bool   `json:"compact"`
+	Transfer          bool   `json:"transfer,omitempty"`
 	Deterministic     bool   `json:"deterministic"` // Go chooses at random in select statements, so this stays false.
 }
 
@@ -39,6 +40,8 @@ type Server struct {
 	Propose func(value int)
 	// Compact takes a snapshot. It may block, and is needed only with Traits.Compact.
 	Compact func()
+	// Transfer hands the leadership to another server. It may block, and is needed only with Traits.Transfer.
+	Transfer func(to int)
 	// Describe is optional. It returns the text of a message or reply for the report.
 	Describe func(message any) string
 }

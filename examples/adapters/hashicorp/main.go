@@ -75,6 +75,10 @@ func start(life *lockstep.Life) lockstep.Server {
 		Handle:   network.handle,
 		Describe: describe,
 		Compact:  func() { node.Snapshot().Error() },
+		Transfer: func(to int) {
+			id := strconv.Itoa(to)
+			node.LeadershipTransferToServer(raft.ServerID(id), raft.ServerAddress(id)).Error()
+		},
 		Propose: func(value int) {
 			if node.Apply([]byte(strconv.Itoa(value)), 0).Error() == nil {
 				life.Acked(value)
@@ -112,6 +116,6 @@ func main() {
 	// A follower checks for its leader every 1 to 2 timeouts, so it may notice the silence only after 3.
 	lockstep.Serve(lockstep.Traits{
 		ElectionTimeoutMs: 3 * timeoutMs, HeartbeatMs: timeoutMs / 5, StickyMs: 3 * timeoutMs,
-		Transport: "calls", Restart: true, Compact: true,
+		Transport: "calls", Restart: true, Compact: true, Transfer: true,
 	}, start)
 }

@@ -94,6 +94,10 @@ func describe(message any) string {
 		return fmt.Sprintf("RequestPreVote term %d last %d/%d", m.Term, m.LastLogIndex, m.LastLogTerm)
 	case *raft.InstallSnapshotRequest:
 		return fmt.Sprintf("InstallSnapshot term %d last %d/%d", m.Term, m.LastLogIndex, m.LastLogTerm)
+	case *raft.TimeoutNowRequest:
+		return "TimeoutNow"
+	case *raft.TimeoutNowResponse:
+		return "TimeoutNow reply"
 	case *raft.AppendEntriesResponse:
 		return fmt.Sprintf("AppendEntries reply term %d success %t", m.Term, m.Success)
 	case *raft.RequestVoteResponse:

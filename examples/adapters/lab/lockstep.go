@@ -432,10 +432,10 @@ func giveUp(format string, values ...any) {
 }
 
 type request struct {
-	Op                             string
-	Servers, Server, Ms, ID, Value int
-	Seed                           int64
-	Keep                           bool
+	Op                                 string
+	Servers, Server, Ms, ID, Value, To int
+	Seed                               int64
+	Keep                               bool
 }
 
 // run is one execution of the cluster, from a reset until the next.
@@ -507,6 +507,8 @@ func (r *run) perform(life *Life, step request) {
 		go life.server.Propose(step.Value)
 	case "compact":
 		go life.server.Compact()
+	case "transfer":
+		go life.server.Transfer(step.To)
 	case "deliver":
 		if delivered := r.take(step); delivered.replyTo == nil {
 			go life.handle(delivered)
@@ -741,6 +743,7 @@ type Traits struct {
 	Transport         string `json:"transport"` // "calls" for Life.Call, or "datagrams" for Life.Send.
 	Restart           bool   `json:"restart"`
 	Compact           bool   `json:"compact"`
+	Transfer          bool   `json:"transfer,omitempty"`
 	Deterministic     bool   `json:"deterministic"` // Go chooses at random in select statements, so this stays false.
 }
 
@@ -770,6 +773,8 @@ type Server struct {
 	Propose func(value int)
 	// Compact takes a snapshot. It may block, and is needed only with Traits.Compact.
 	Compact func()
+	// Transfer hands the leadership to another server. It may block, and is needed only with Traits.Transfer.
+	Transfer func(to int)
 	// Describe is optional. It returns the text of a message or reply for the report.
 	Describe func(message any) string
 }

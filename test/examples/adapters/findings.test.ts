@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL("../../../", import.meta.url))
 const read = (path: string): string => readFileSync(root + path, "utf8")
 
 test("every saved run of a finding parses, and the page of findings links to it", () => {
-  const paths = globSync("examples/adapters/findings/*/*.json", { cwd: root })
+  const paths = globSync("examples/adapters/{findings/*,hashicorp,raft-rs}/*.json", { cwd: root })
   expect(paths.length).toBeGreaterThan(0)
   for (const path of paths) {
     expect(parseSavedRun(read(path), path).actions.length).toBeGreaterThan(0)

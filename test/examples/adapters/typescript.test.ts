@@ -20,7 +20,7 @@ test("the Raft passes a campaign", async () => {
   expect(await drive(createAdapter(), { runs: 50 })).toMatchObject({ verdict: "passed" })
 })
 
-test.each(BUGS.slice(0, 3))("a campaign finds the bug %s", async (bug) => {
+test.each(BUGS)("a campaign finds the bug %s", async (bug) => {
   expect(await drive(createAdapter(bug))).toMatchObject({ verdict: "violated" })
 })
 

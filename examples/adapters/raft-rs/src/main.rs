@@ -14,6 +14,7 @@ struct Server {
     node: RawNode<MemStorage>,
     spare_ms: u64,         // time since the last whole tick
     waiting: HashSet<u64>, // values that were proposed here
+    reads: Vec<ReadState>, // confirmed reads that wait for the state machine
 }
 
 #[derive(Default)]
@@ -48,6 +49,7 @@ impl Server {
             let disk = self.node.store().clone();
             let mut ready = self.node.ready();
             effects.sent.extend(ready.take_messages());
+            self.reads.extend(ready.take_read_states());
             if !ready.snapshot().is_empty() {
                 disk.wl().apply_snapshot(ready.snapshot().clone()).unwrap();
             }
@@ -65,6 +67,15 @@ impl Server {
             effects.applied.extend(light.take_committed_entries());
             self.node.advance_apply();
         }
+    }
+
+    /// Answers the confirmed reads whose index the state machine has reached.
+    fn serve_reads(&mut self) -> Vec<(u64, u64)> {
+        let applied = self.node.raft.raft_log.applied;
+        let due = self.reads.iter().filter(|read| read.index <= applied);
+        let answers = due.map(|read| (u64::from_be_bytes(read.request_ctx[..].try_into().unwrap()), applied)).collect();
+        self.reads.retain(|read| read.index > applied);
+        answers
     }
 
     /// MemStorage::compact forgets the term of the last discarded entry, so this installs a snapshot instead.
@@ -123,7 +134,7 @@ impl Cluster {
         *self = Cluster { seed, config, disks: (1..=servers).map(|id| (id, disk())).collect(), ..Default::default() };
         json!({ "traits": {
             "electionTimeoutMs": 2 * ELECTION_TICKS * TICK_MS, "heartbeatMs": TICK_MS, "stickyMs": sticky_ms,
-            "transport": "datagrams", "restart": true, "compact": true,
+            "transport": "datagrams", "restart": true, "compact": true, "reads": "quorum", "transfer": true,
         }})
     }
 
@@ -132,7 +143,7 @@ impl Cluster {
         let ticks = (ELECTION_TICKS + (self.seed + id) % ELECTION_TICKS) as usize;
         let config = Config { id, min_election_tick: ticks, max_election_tick: ticks + 1, ..self.config.clone() };
         let node = RawNode::new(&config, self.disks[&id].clone(), &slog::Logger::root(slog::Discard, slog::o!()));
-        self.servers.insert(id, Server { node: node.unwrap(), spare_ms: 0, waiting: HashSet::new() });
+        self.servers.insert(id, Server { node: node.unwrap(), spare_ms: 0, waiting: HashSet::new(), reads: vec![] });
     }
 
     fn handle(&mut self, request: &Value) -> Value {
@@ -163,9 +174,13 @@ impl Cluster {
             "lose" => drop(self.network.messages.remove(&number("id"))),
             // A follower would forward the proposal, and the network could duplicate it.
             "propose" if server.node.raft.state == StateRole::Leader => {
-                server.node.propose(vec![], number("value").to_string().into()).unwrap();
-                server.waiting.insert(number("value"));
+                // A leader refuses proposals during a transfer.
+                if server.node.propose(vec![], number("value").to_string().into()).is_ok() {
+                    server.waiting.insert(number("value"));
+                }
             }
+            "read" => server.node.read_index(number("read").to_be_bytes().into()),
+            "transfer" => server.node.transfer_leader(number("to")),
             "compact" => server.compact(),
             _ => {}
         }
@@ -176,7 +191,8 @@ impl Cluster {
         let sent: Vec<_> = effects.sent.into_iter().map(|m| self.network.send(m)).collect();
         let applied: Vec<_> = effects.applied.iter().map(|entry| (entry.index, value_of(entry))).collect();
         let acked: Vec<_> = effects.applied.iter().filter_map(value_of).filter(|v| server.waiting.remove(v)).collect();
-        json!({ "state": server.state(), "sent": sent, "applied": applied, "acked": acked })
+        let reads = server.serve_reads();
+        json!({ "state": server.state(), "sent": sent, "applied": applied, "acked": acked, "reads": reads })
     }
 }
 

@@ -14,4 +14,6 @@ test.each(
   const report = await drive(coreAdapter({ transport }), { runs: 60, scenario: "none" })
   expect(report).toMatchObject({ verdict: "passed" })
   expect([...always, ...faults].filter((name) => report.summary[name] === 0)).toEqual([])
+  expect(report.summary.reads?.answered).toBeGreaterThan(0)
+  expect(report.summary.transfers).toBeGreaterThan(0)
 })

@@ -31,7 +31,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the adapter for etcd's raft 
     const adapter = adapterFor(context)
     const { checks } = await checkAdapter(adapter)
     expect(checks.filter(({ status }) => status !== "ok")).toEqual([])
-    expect(checks.map(({ name }) => name)).toContain("determinism")
+    expect(checks.map(({ name }) => name)).toEqual(expect.arrayContaining(["determinism", "reads", "transfer"]))
     const { summary, verdict } = await drive(adapter, { runs: 40 })
     expect(verdict).toBe("passed")
     for (const met of ["acked", "snapshotsInstalled", "truncations", "restarts", "duplicated"] as const) {
