@@ -30,7 +30,7 @@ export class CoreReads {
   lastLeader: Raft.ServerId | undefined
   readonly #host: Host
   #queued: Array<Waiter> = []
-  readonly #rounds = new Map<number, { round: Raft.ReadRound; readonly waiters: ReadonlyArray<Waiter> }>()
+  readonly #rounds = new Set<{ round: Raft.ReadRound; readonly waiters: ReadonlyArray<Waiter> }>()
   /** The index that each confirmed read waits for. */
   readonly #confirmed = new Map<number, Raft.Index>()
 
@@ -46,13 +46,12 @@ export class CoreReads {
   receive(message: ReadMessage): void {
     const { round: number, source } = message
     const server = this.#host.server()
-    const open = this.#rounds.get(number)
     switch (message.type) {
       case "VouchRequest":
         if (Vouches(server, message.term)) this.#send(source, number, { type: "VouchResponse", term: message.term })
         break
       case "VouchResponse":
-        if (open) open.round = Raft.Vouched(open.round, source, message.term, number) ?? open.round
+        this.#offer((round) => Raft.Vouched(round, source, message.term, number))
         break
       case "IndexRequest": {
         const tell: Waiter = (index) => this.#send(source, number, { type: "Told", index })
@@ -62,7 +61,7 @@ export class CoreReads {
         break
       }
       case "Told":
-        if (open) open.round = Raft.Told(open.round, number, message.index) ?? open.round
+        this.#offer((round) => Raft.Told(round, number, message.index))
     }
     this.proceed()
   }
@@ -71,11 +70,11 @@ export class CoreReads {
   proceed(): void {
     const server = this.#host.server()
     if (this.#queued.length > 0) this.#begin(server)
-    for (const [number, { round, waiters }] of this.#rounds) {
-      const index = Raft.RoundIndex(server, round)
+    for (const open of this.#rounds) {
+      const index = Raft.RoundIndex(server, open.round)
       if (index === undefined) continue
-      this.#rounds.delete(number)
-      for (const waiter of waiters) waiter(index)
+      this.#rounds.delete(open)
+      for (const waiter of open.waiters) waiter(index)
     }
     for (const [read, index] of this.#confirmed) {
       if (index > server.lastApplied) continue
@@ -84,11 +83,16 @@ export class CoreReads {
     }
   }
 
+  /** Offers a reply to every open round, so that the core's rule decides which round it belongs to. */
+  #offer(rule: (round: Raft.ReadRound) => Raft.ReadRound | undefined): void {
+    for (const open of this.#rounds) open.round = rule(open.round) ?? open.round
+  }
+
   #begin(server: Raft.Server): void {
     const round = Raft.BeginRound(server, this.#host.nextRound())
     if (round === undefined) return
     const { number, read, term } = round
-    this.#rounds.set(number, { round, waiters: this.#queued })
+    this.#rounds.add({ round, waiters: this.#queued })
     this.#queued = []
     if (read !== null) {
       for (const peer of Raft.Electors(server)) this.#send(peer, number, { type: "VouchRequest", term })
