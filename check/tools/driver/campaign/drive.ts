@@ -2,6 +2,9 @@
 import { Random } from "../../support/Random.ts"
 import type { Adapter } from "../adapter/Adapter.ts"
 import type { Traits } from "../adapter/protocol.ts"
+import { drawCalm } from "../calm/phase.ts"
+import { Recovery } from "../calm/Recovery.ts"
+import { faultsOf, isStuck } from "../calm/Stuck.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
@@ -16,6 +19,9 @@ import { addRun, emptySummary } from "./summary.ts"
 
 /** Each round begins with the scenarios, since an adapter may vary its settings. */
 const runsPerRound = 50
+
+/** Every tenth random run has five servers and four times the steps: some bugs need many terms. */
+const isLong = (number: number): boolean => number % 10 === 8
 
 /** A run of the search that has violated a rule. */
 interface Failing {
@@ -55,12 +61,14 @@ export class Campaign {
   readonly #begin: Begin
   /** The first failing run that also violates an ignored rule. */
   #consequence: Failing | undefined
-  #hasReachedPoint = false
+  readonly #recovery = new Recovery()
 
   constructor(adapter: Adapter, options: Options) {
     validate(options)
     this.#options = options
     this.#begin = beginning(adapter, options.signal)
+    this.summary.recovery = this.#recovery.counts
+    this.summary.unreached = scenarios.map(({ name }) => name).filter((name) => name === (options.scenario ?? name))
     if (options.known?.length) this.summary.known = [...new Set(options.known)].map((text) => ({ text, runs: 0 }))
   }
 
@@ -77,17 +85,21 @@ export class Campaign {
   #sizeOf(number: number): number {
     const scenario = this.#scenarioOf(number)
     const beginsRound = scenario !== undefined && this.#options.scenario === undefined
-    const large = beginsRound ? Math.floor(number / runsPerRound) % 2 === 1 : number % 4 === 3
+    const large = beginsRound
+      ? Math.floor(number / runsPerRound) % 2 === 1
+      : number % 4 === 3 || scenario === undefined && isLong(number)
     return large ? 5 : scenario?.servers ?? 3
   }
 
-  async #playRandomly(run: Run, random: Random): Promise<Array<Move>> {
+  /** Half of the runs stop in the middle of their faults, since the election that heals a run can hide a deadlock. */
+  async #playRandomly(run: Run, number: number, random: Random, heals: boolean): Promise<Array<Move>> {
     const schedule = new Schedule(run, random)
     const moves: Array<Move> = []
-    for (const move of schedule.moves((this.#options.steps ?? defaults.steps) / random.of([1, 2, 4]))) {
+    const steps = (isLong(number) ? 4 : 1) * (this.#options.steps ?? defaults.steps) / random.of([1, 2, 4])
+    for (const move of schedule.moves(steps)) {
       moves.push(move)
       await play(run, move)
-      if (run.violation) break
+      if (run.violation || !heals && run.transcript.length >= steps) break
     }
     this.summary.partitions += schedule.partitions
     return moves
@@ -111,8 +123,15 @@ export class Campaign {
       }
       const run = await this.#begin(setup)
       this.traits = run.traits
-      if (await scenario?.play(run)) this.#hasReachedPoint = true
-      const moves = scenario ? undefined : await this.#playRandomly(run, new Random(movesSeed))
+      if (await scenario?.play(run)) {
+        this.summary.unreached = this.summary.unreached!.filter((name) => name !== scenario!.name)
+      }
+      const ending = new Random(setup.seed)
+      const moves = scenario
+        ? undefined
+        : await this.#playRandomly(run, number, new Random(movesSeed), ending.percent(50))
+      const hasFailedEarly = run.violation !== undefined
+      await this.#recovery.judge(run, drawCalm(run, ending), () => this.#begin(setup))
       run.finish()
       addRun(this.summary, run)
       this.#report("searching")
@@ -122,7 +141,8 @@ export class Campaign {
         this.summary.known!.find((entry) => entry.text === text)!.runs++
         continue
       }
-      const failing = { run, number, setup, scenario: scenario?.name, moves }
+      const movesFail = hasFailedEarly || isStuck(run.violation)
+      const failing = { run, number, setup, scenario: scenario?.name, moves: movesFail ? moves : undefined }
       if (ignoredIn(run).length === 0) return failing
       this.#consequence ??= failing
     }
@@ -141,7 +161,7 @@ export class Campaign {
     }
     if (this.summary.leaders === 0) return "no server became leader"
     if (scenario === undefined) return this.summary.applied > 0 ? undefined : "no proposed value was applied"
-    return this.#hasReachedPoint ? undefined : `no run reached the point of the scenario ${scenario.name}`
+    return this.summary.unreached!.length === 0 ? undefined : `no run reached the point of the scenario ${scenario.name}`
   }
 
   async judge(): Promise<Verdict> {
@@ -167,7 +187,7 @@ export class Campaign {
     )
     const search = {
       run: failing.number + 1,
-      steps: failing.run.transcript.length,
+      steps: faultsOf(failing.run).length,
       scenario,
       shrinkRuns: shrunk.runs,
       replays: shrunk.replays

@@ -1,11 +1,13 @@
 /** Turns failing runs and failures of the adapter into the data of a report. */
 import { setImmediate } from "node:timers/promises"
 import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
-import { actionsOf, perform } from "../moves/actions.ts"
+import { faultsOf, isStuck } from "../calm/Stuck.ts"
+import { perform } from "../moves/actions.ts"
 import { ignoredIn } from "../run/ignoredIn.ts"
 import { Run } from "../run/Run.ts"
 import { allRules, lossRules, type Rule } from "../run/Violation.ts"
 import { continueToLoss } from "../scenarios/index.ts"
+import { faultyActionsOf } from "../shrink/guesses.ts"
 import { shrink } from "../shrink/shrink.ts"
 import type { FailingRun, Finding, Verdict } from "./Report.ts"
 import { signatureOf } from "./signature.ts"
@@ -27,8 +29,8 @@ export const beginning = (adapter: Adapter, signal: AbortSignal | undefined): Be
 }
 
 const failingRunOf = (run: Run, seed: number): FailingRun => {
-  const { traits, transcript, lines } = run
-  return { servers: run.servers.length, seed, traits, violation: run.violation!, transcript, lines }
+  const { traits, lines } = run
+  return { servers: run.servers.length, seed, traits, violation: run.violation!, transcript: faultsOf(run), lines }
 }
 
 export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding => ({
@@ -41,8 +43,9 @@ export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding =>
     seed,
     rule: run.violation!.rule,
     ignore: aside,
-    actions: actionsOf(run),
-    transcript: run.transcript
+    ...isStuck(run.violation) && { calm: run.violation.calm },
+    actions: faultyActionsOf(run),
+    transcript: faultsOf(run)
   }
 })
 
@@ -50,7 +53,7 @@ export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding =>
 export const withLoss = async (finding: Finding, begin: Begin, signal: AbortSignal | undefined): Promise<Finding> => {
   const { servers, seed, rule, actions } = finding.saved
   if (signal?.aborted) return { ...finding, interrupted: true }
-  if (lossRules.includes(rule) || finding.violation.stderr !== undefined) return finding
+  if (lossRules.includes(rule) || rule === "Stuck" || finding.violation.stderr !== undefined) return finding
   const aside = allRules.filter((other) => !lossRules.includes(other))
   const blank = (size: number = servers): Promise<Run> => begin({ servers: size, seed, aside, judgesDeath: false })
   const replayed = async (): Promise<Run> => {

@@ -1,4 +1,5 @@
 /** Describes a finding without the numbers of its run, so that a known finding is recognized in other runs. */
+import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import { kindOf } from "../moves/actions.ts"
 import type { Run } from "../run/Run.ts"
 
@@ -15,8 +16,15 @@ const masked = (text: string): string =>
   text.replace(/(\.[a-z]+:\d+)|0x[\da-f]+|\d+/g, (_, place?: string) => place ?? "N")
     .replace(/[\s\p{Cc}]+/gu, " ").trim()
 
+/** Whether a chosen server leads, and the kinds of the messages that repeat. */
+const stuckSignature = ({ cycle, states }: Stuck): string => {
+  const kinds = [...new Set(cycle.map(({ text }) => kindOf(text) || "unnamed"))].sort().join(", ")
+  return `Stuck ${states.some(({ leader }) => leader) ? "with" : "without"} a leader: ${kinds || "no messages"}`
+}
+
 /** The rule, the kind of the violating step, and the reason; after a death, also a line of stderr. */
 export const signatureOf = ({ transcript, violation }: Run): string => {
+  if (isStuck(violation)) return stuckSignature(violation)
   const { reason, rule, stderr, step } = violation!
   const { message, step: { op } } = transcript[step]!
   const cause = `${op} ${kindOf(message?.text ?? "")}`.trim()

@@ -6,7 +6,7 @@ import { checkJson } from "../../support/checkJson.ts"
 import { excerpt } from "../adapter/parseReply.ts"
 import type { SavedRun } from "../campaign/Report.ts"
 import type { Exchange } from "../run/Run.ts"
-import { actionSchemas, Document, Labeled } from "./savedRunSchema.ts"
+import { actionSchemas, calmSchema, Document, Labeled } from "./savedRunSchema.ts"
 
 /** A text is not a saved run. The message is one line, with the place and the reason. */
 export class BadSavedRun extends Error {
@@ -40,12 +40,13 @@ export const parseSavedRun = (text: string, file: string): SavedRun => {
       const problem = found === undefined ? "is missing" : `is ${printable(excerpt(found))}`
       return new BadSavedRun(`${file}: ${place} ${problem}, and must be ${reason}`)
     })
-  const run = decode(Document, json)
+  const { calm, ...run } = decode(Document, json)
+  const ending = (calm !== undefined || run.rule === "Stuck") && { calm: decode(calmSchema(run.servers), calm, "calm") }
   const schemas = actionSchemas(run.servers)
   const actions = run.actions.map((action, n) => {
     const at = `actions[${n}]`
     return decode(schemas[decode(Labeled, action, at).op], action, at)
   })
   // A replay only compares the text of the exchanges with its own, so their fields need no check.
-  return { ...run, actions, transcript: run.transcript as ReadonlyArray<Exchange> }
+  return { ...run, ...ending, actions, transcript: run.transcript as ReadonlyArray<Exchange> }
 }

@@ -1,5 +1,6 @@
 /** The Schema of a saved run. Each message completes the sentence "the field must be …". */
 import * as Schema from "effect/Schema"
+import type { Calm } from "../calm/phase.ts"
 import type { Action } from "../moves/actions.ts"
 import { allRules } from "../run/Violation.ts"
 
@@ -23,16 +24,26 @@ const object = <A>(schema: Schema.Codec<A>): Schema.Codec<A> => expecting("an ob
 
 const format = "lockstep-drive-1"
 
-/** The actions are decoded separately, because their Schemas depend on `servers`. */
+/** The actions and the calm phase are decoded separately, because their Schemas depend on `servers`. */
 export const Document = object(Schema.Struct({
   format: expecting(`"${format}", as lockstep drive --save writes it`, Schema.Literal(format)),
   servers: whole(serverRange.least, serverRange.most),
   seed: whole(0),
   rule: oneOf(allRules),
   ignore: list(oneOf(allRules)),
+  calm: Schema.optionalKey(Schema.Unknown),
   transcript: list<object>(object(Schema.Record(Schema.String, Schema.Unknown))),
   actions: list(Schema.Unknown)
 }))
+
+export const calmSchema = (servers: number): Schema.Codec<Calm> => {
+  const isMajority = (chosen: ReadonlyArray<number>): boolean =>
+    new Set(chosen).size === chosen.length && 2 * chosen.length > servers
+  return object(Schema.Struct({
+    servers: list(whole(1, servers)).check(Schema.makeFilter((it) => isMajority(it) || "a majority, without repeats")),
+    losesAll: expecting("true or false", Schema.Boolean)
+  }))
+}
 
 const label = whole(0)
 

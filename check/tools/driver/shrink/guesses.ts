@@ -1,7 +1,14 @@
 /** Simplifications that delete many actions at once. Each is a guess, which the shrinker confirms by a run. */
 import type { ServerId } from "../adapter/protocol.ts"
+import { faultsOf } from "../calm/Stuck.ts"
 import { type Action, actionsOf } from "../moves/actions.ts"
 import type { Run } from "../run/Run.ts"
+
+/** The actions that repeat a failing run. Those of a stuck run end before its calm phase. */
+export const faultyActionsOf = (run: Run): Array<Action> => {
+  const { length } = faultsOf(run)
+  return actionsOf(run).filter(({ label }) => label < length)
+}
 
 /** Keeps the actions that may have caused the violation: earlier steps of its server, and the senders' before them. */
 const causes = (run: Run): Array<Action> => {
@@ -18,15 +25,15 @@ const causes = (run: Run): Array<Action> => {
     const { message } = run.transcript[at]!
     if (message && needed(at)) need(message.step)
   }
-  return actionsOf(run).filter(({ label, op }) => needed(label) || op === "cut")
+  return faultyActionsOf(run).filter(({ label, op }) => needed(label) || op === "cut")
 }
 
 /** Deletes the actions of these kinds that change no visible state, and send nothing that is delivered. */
 const withoutIdle = (...ops: ReadonlyArray<Action["op"]>) => (run: Run): Array<Action> => {
-  const actions = actionsOf(run)
+  const actions = faultyActionsOf(run)
   const states = new Map<ServerId, string>()
   const answered = new Set(run.transcript.flatMap(({ outcome }) => outcome.reads?.map(([read]) => read) ?? []))
-  const changes = run.transcript.map(({ step, outcome }) => {
+  const changes = faultsOf(run).map(({ step, outcome }) => {
     const before = states.get(step.server)
     states.set(step.server, JSON.stringify(outcome.state))
     return before !== states.get(step.server) || outcome.error !== undefined || outcome.applied.length > 0
@@ -44,7 +51,7 @@ const withoutIdle = (...ops: ReadonlyArray<Action["op"]>) => (run: Run): Array<A
 const mergedTicks = (run: Run): Array<Action> => {
   const merged: Array<Action> = []
   const silent = new Map<ServerId, Action & { readonly op: "tick" }>()
-  for (let action of actionsOf(run)) {
+  for (let action of faultyActionsOf(run)) {
     const { step: { server }, outcome } = run.transcript[action.label]!
     const earlier = silent.get(server)
     silent.delete(server)

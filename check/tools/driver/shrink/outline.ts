@@ -3,6 +3,7 @@
  * Such moves survive the deletion of a whole term, which single steps rarely do.
  */
 import { lastOf, type ServerId, type State } from "../adapter/protocol.ts"
+import { faultsOf } from "../calm/Stuck.ts"
 import type { Move } from "../moves/Move.ts"
 import type { Exchange, Run } from "../run/Run.ts"
 
@@ -18,10 +19,11 @@ const replication = ({ step: { server }, message }: Exchange, before: State, aft
   return after.commit > before.commit || lastOf(after).join() !== lastOf(before).join() ? [move] : []
 }
 
-export const outlineOf = ({ servers, transcript, violation }: Run): Array<Move> => {
+export const outlineOf = (run: Run): Array<Move> => {
+  const { servers, violation } = run
   const states = new Map<ServerId, State>()
   const votes = new Set<string>()
-  return transcript.flatMap((exchange, at): Array<Move> => {
+  return faultsOf(run).flatMap((exchange, at): Array<Move> => {
     const { step: { op, server }, outcome: { reads, state }, message } = exchange
     const before = states.get(server)
     if (state === undefined) return []

@@ -1,11 +1,14 @@
 /** Shortens a failing run while it violates the same rule: first by whole moves, then by single steps. */
 import { AdapterError } from "../adapter/Adapter.ts"
-import { type Action, actionsOf, perform } from "../moves/actions.ts"
+import { limitOf, playCalm } from "../calm/phase.ts"
+import { grace } from "../calm/Recovery.ts"
+import { faultsOf, isStuck, stuckOf } from "../calm/Stuck.ts"
+import { type Action, perform } from "../moves/actions.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import { ignoredIn } from "../run/ignoredIn.ts"
 import type { Run } from "../run/Run.ts"
-import { guesses } from "./guesses.ts"
+import { faultyActionsOf, guesses } from "./guesses.ts"
 import { outlineOf } from "./outline.ts"
 
 /** Replays confirm the result; an adapter with threads may need several. */
@@ -40,6 +43,8 @@ class Shrinker {
   runs = 0
   #failures = 0
   #outlined = false
+  /** The best runs so far. A stuck one has had only the limit, unless it is the first. */
+  readonly #bests: Array<Run>
   readonly #begin: () => Promise<Run>
   readonly #maxRuns: number
   readonly #accepts: (run: Run) => boolean
@@ -48,31 +53,52 @@ class Shrinker {
     this.#maxRuns = runs - maxReplays
     this.#accepts = accepts
     this.best = failing
+    this.#bests = [failing]
     this.#begin = begin
+  }
+
+  get #length(): number {
+    return faultsOf(this.best).length
+  }
+
+  /** The shortest run that may be reported as it is. */
+  get certain(): Run {
+    return isStuck(this.best.violation) ? this.#bests[0]! : this.best
   }
 
   #within(limit: number): boolean {
     return this.runs < limit && this.#failures < maxFailures
   }
 
-  /** Returns whether a run violates the same rule, and no further ignored one. A shorter run becomes the best. */
-  async #fails(execute: (run: Run) => Promise<unknown>): Promise<boolean> {
+  /** Returns the run if it violates the same rule, and no further ignored one. A calm phase gets so many `limits`. */
+  async #attempt(execute: (run: Run) => Promise<unknown>, limits: number): Promise<Run | undefined> {
     this.runs++
     try {
       const run = await this.#begin()
       const began = performance.now()
       await execute(run)
+      const { violation } = this.best
+      if (isStuck(violation)) {
+        const ending = await playCalm(run, violation.calm, limits * limitOf(run.traits))
+        if (ending.result === "stuck") run.report(stuckOf(run, violation.calm, ending))
+      }
       if (hasDied(run) && performance.now() - began >= slowDeathMs) this.#failures++
-      if (run.finish()?.rule !== this.best.violation!.rule) return false
-      if (hasDied(run) !== hasDied(this.best) || !this.#accepts(run)) return false
-      if (ignoredIn(run).some((rule) => !this.best.violations.has(rule))) return false
-      if (run.transcript.length < this.best.transcript.length) this.best = run
-      return true
+      if (run.finish()?.rule !== violation!.rule) return undefined
+      if (hasDied(run) !== hasDied(this.best) || !this.#accepts(run)) return undefined
+      if (ignoredIn(run).some((rule) => !this.best.violations.has(rule))) return undefined
+      return run
     } catch (error) {
       if (!(error instanceof AdapterError)) throw error
       this.#failures++
-      return false
+      return undefined
     }
+  }
+
+  /** A shorter failing run becomes the best. */
+  async #fails(execute: (run: Run) => Promise<unknown>): Promise<boolean> {
+    const run = await this.#attempt(execute, 1)
+    if (run && faultsOf(run).length < this.#length) this.#bests.push(this.best = run)
+    return run !== undefined
   }
 
   async #tryActions(actions: ReadonlyArray<Action>): Promise<void> {
@@ -113,8 +139,19 @@ class Shrinker {
     return this.#outlined
   }
 
+  /** Gives stuck runs the whole time, since a shorter one may only be slow. Each failure goes half the way back. */
+  async confirm(): Promise<boolean> {
+    for (let at = this.#bests.length - 1, left = maxReplays; left > 0; left--, at >>= 1) {
+      const actions = faultyActionsOf(this.#bests[at]!)
+      const run = await this.#attempt((run) => perform(run, actions), grace)
+      this.best = run ?? this.#bests[0]!
+      if (run) return true
+    }
+    return false
+  }
+
   async replays(): Promise<boolean> {
-    const actions = actionsOf(this.best)
+    const actions = faultyActionsOf(this.best)
     for (let left = this.best.traits.deterministic ? 1 : maxReplays; left > 0; left--) {
       if (await this.#fails((run) => perform(run, actions))) return true
     }
@@ -124,14 +161,14 @@ class Shrinker {
   async #guess(): Promise<void> {
     for (const guess of guesses) {
       const actions = guess(this.best)
-      if (actions.length < actionsOf(this.best).length) await this.#tryActions(actions)
+      if (actions.length < faultyActionsOf(this.best).length) await this.#tryActions(actions)
     }
   }
 
   /** Deletes `size` neighbours at a time among the chosen actions, from the end. Deliveries go with their senders. */
   async #deleteActions(size: number, chosen: (action: Action) => boolean): Promise<void> {
     for (let end = Infinity; end > 0 && this.#within(this.#maxRuns - guesses.length); end -= size) {
-      const actions = actionsOf(this.best)
+      const actions = faultyActionsOf(this.best)
       const candidates = actions.filter(chosen)
       end = Math.min(end, candidates.length)
       const deleted = candidates.slice(Math.max(0, end - size), end)
@@ -142,11 +179,11 @@ class Shrinker {
 
   async deleteSteps(): Promise<void> {
     await this.#guess()
-    for (let before = Infinity; this.best.transcript.length < before;) {
-      before = this.best.transcript.length
-      for (let parts = 2; parts <= 16 && this.best.transcript.length > longRun; parts *= 2) {
+    for (let before = Infinity; this.#length < before;) {
+      before = this.#length
+      for (let parts = 2; parts <= 16 && this.#length > longRun; parts *= 2) {
         if (!this.#outlined) await this.deleteFromOutline()
-        await this.#deleteActions(Math.ceil(this.best.transcript.length / parts), () => true)
+        await this.#deleteActions(Math.ceil(this.#length / parts), () => true)
       }
       await this.#deleteActions(1, ({ op }) => op !== "deliver")
       await this.#deleteActions(1, ({ op }) => op === "deliver")
@@ -166,10 +203,10 @@ export const shrink = async (
   try {
     if (!await shrinker.deleteFromOutline() && moves) await shrinker.deleteMoves(moves)
     await shrinker.deleteSteps()
-    const replays = await shrinker.replays()
+    const replays = await (isStuck(failing.violation) ? shrinker.confirm() : shrinker.replays())
     return { run: shrinker.best, runs: shrinker.runs, replays }
   } catch (error) {
     if (!signal?.aborted) throw error
-    return { run: shrinker.best, runs: shrinker.runs }
+    return { run: shrinker.certain, runs: shrinker.runs }
   }
 }

@@ -1,0 +1,55 @@
+/** A violation of `Stuck`. It describes the end of the calm phase, so a finding needs only the steps before it. */
+import { grouped } from "../../pages/text.ts"
+import type { ServerId, State } from "../adapter/protocol.ts"
+import type { Exchange, Run } from "../run/Run.ts"
+import { nameOf, type Violation } from "../run/Violation.ts"
+import type { Calm, Ending } from "./phase.ts"
+
+export interface Repeated {
+  readonly from: ServerId
+  readonly to: ServerId
+  readonly text: string
+}
+
+/** Its `step` is the last one before the calm phase. */
+export interface Stuck extends Violation {
+  readonly calm: Calm
+  /** The final states of the chosen servers. */
+  readonly states: ReadonlyArray<State>
+  /** The last message of each form that the waiting servers have sent or received late in the phase. */
+  readonly cycle: ReadonlyArray<Repeated>
+}
+
+export const isStuck = (violation: Violation | undefined): violation is Stuck => violation?.rule === "Stuck"
+
+/** The last quarter of the phase is long enough for a server that backs off. */
+const cycleOf = (run: Run, { from, waiting }: Ending): Array<Repeated> => {
+  const forms = new Map<string, Repeated>()
+  for (const { step, message } of run.transcript.slice(Math.floor((from + 3 * run.transcript.length) / 4))) {
+    if (step.op !== "deliver" || !waiting.some((server) => server === message!.from || server === message!.to)) continue
+    const { from, to, text } = message!
+    const form = `${from} ${to} ${text.replace(/\d+/g, "")}`
+    forms.delete(form)
+    forms.set(form, { from, to, text })
+  }
+  return [...forms.values()]
+}
+
+export const stuckOf = (run: Run, calm: Calm, ending: Ending): Stuck => {
+  const { from, ms, waiting } = ending
+  const among = calm.servers.length === run.servers.length ? "" : ` among ${calm.servers.map(nameOf).join(", ")}`
+  return {
+    rule: "Stuck",
+    server: waiting[0]!,
+    reason: `${waiting.map(nameOf).join(", ")} ${waiting.length === 1 ? "applies" : "apply"} no new value `
+      + `in ${grouped(ms)} ms without faults${among}`,
+    step: from - 1,
+    calm,
+    states: calm.servers.map((server) => run.state(server)),
+    cycle: cycleOf(run, ending)
+  }
+}
+
+/** A run's transcript, without the calm phase if the run is stuck. */
+export const faultsOf = ({ transcript, violation }: Run): ReadonlyArray<Exchange> =>
+  isStuck(violation) ? transcript.slice(0, violation.step + 1) : transcript
