@@ -161,7 +161,9 @@ export class Campaign {
     }
     if (this.summary.leaders === 0) return "no server became leader"
     if (scenario === undefined) return this.summary.applied > 0 ? undefined : "no proposed value was applied"
-    return this.summary.unreached!.length === 0 ? undefined : `no run reached the point of the scenario ${scenario.name}`
+    return this.summary.unreached!.length === 0
+      ? undefined
+      : `no run reached the point of the scenario ${scenario.name}`
   }
 
   async judge(): Promise<Verdict> {

@@ -6,6 +6,7 @@ import type { Violation } from "../run/Violation.ts"
 import { metLines, unjudgedLines } from "./coverage.ts"
 import { storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
+import { stuckLists } from "./stuck.ts"
 
 export interface ReportOptions {
   /** The words of the command that shows the finding or the failure again. */
@@ -44,7 +45,8 @@ const shownRequests = 12
 const shownLines = 20
 
 const conclusionOf = ({ against, reason, rule, step }: Violation): ReadonlyArray<string> => [
-  `Step ${step + 1}: ${reason}${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
+  `${rule === "Stuck" ? "After step" : "Step"} ${step + 1}: ${reason}`
+  + `${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
   `Rule ${rule}. ${driverRuleTexts[rule]}.`
 ]
 
@@ -98,6 +100,7 @@ const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report)
 
 const lossNotes = ({ interrupted, loss, violation }: Finding): ReadonlyArray<string> => {
   if (interrupted) return ["The work was interrupted: a shorter run, or a loss that a client can see, may exist."]
+  if (violation.rule === "Stuck") return ["The steps end where the calm phase begins, and the last one has the mark."]
   if (loss !== undefined) {
     const error = loss.transcript.slice(0, loss.violation.step).findIndex(({ outcome }) => outcome.error !== undefined)
     return [
@@ -154,7 +157,7 @@ export const accountOf = (report: Report, isReplay: boolean): Account => {
       headline: `${finding.violation.rule}: ${finding.violation.reason}`,
       notes: [...lossNotes(finding), ...searchNotes(finding, report), ...notes, ...causes],
       chapters: chaptersOf(finding),
-      lists: [...stderrLists(finding.violation.stderr), {
+      lists: [...stuckLists(finding.violation), ...stderrLists(finding.violation.stderr), {
         heading: "Signature, for --known",
         lines: [finding.signature]
       }]
