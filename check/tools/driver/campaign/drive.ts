@@ -151,7 +151,7 @@ export class Campaign {
 
   /** Why runs without a violation are no pass. */
   #doubt(): string | undefined {
-    const { known = [], outOfTime, runs } = this.summary
+    const { known = [], outOfTime, runs, unreached = [] } = this.summary
     if (runs === 0) return "the shard has no run"
     if (outOfTime && this.#options.runs !== undefined) return "the time ended before the requested runs"
     if (known.reduce((sum, entry) => sum + entry.runs, 0) === runs) return "every run ended at a known finding"
