@@ -21,12 +21,14 @@ export interface Ending {
   readonly waiting: ReadonlyArray<ServerId>
 }
 
+/** Most clusters recover within so many timeouts. */
+const usualTimeouts = 5
 /** The messages in flight are delivered so many times after a tick: some libraries answer each reply at once. */
 const hopsPerTick = 4
 const mostDeliveries = 200_000
 
-/** After so many timeouts, the clocks of servers without a leader run faster in turn, each for some timeouts. */
-const drift = { after: 10, turn: 2, factor: 4 }
+/** After the usual time, the clocks of servers without a leader run faster in turn, each for some timeouts. */
+const drift = { timeouts: 2, factor: 4 }
 
 export const drawCalm = (run: Run, random: Random): Calm => {
   const servers = [...run.servers]
@@ -40,9 +42,11 @@ const timeoutOf = ({ electionTimeoutMs, stickyMs }: Traits): number => Math.max(
 /** The time within which a cluster should recover. */
 export const limitOf = (traits: Traits): number => traits.recoveryMs ?? patience * timeoutOf(traits)
 
-class Phase {
-  ms = 0
-  deliveries = 0
+export class Phase {
+  #ms = 0
+  #deliveries = 0
+  readonly #from: number
+  readonly #losesAll: boolean
   readonly #run: Run
   readonly #servers: ReadonlyArray<ServerId>
   readonly #firstValue: number
@@ -52,15 +56,23 @@ class Phase {
   #seen: number
   readonly #proposals = new Map<ServerId, { readonly term: number; readonly ms: number }>()
 
-  constructor(run: Run, servers: ReadonlyArray<ServerId>) {
+  constructor(run: Run, { losesAll, servers }: Calm) {
     this.#run = run
+    this.#losesAll = losesAll
     this.#servers = servers
     this.#firstValue = run.nextValue
-    this.#seen = run.transcript.length
+    this.#from = this.#seen = run.transcript.length
+  }
+
+  /** Plays until every chosen server has applied a new value, or the phase has lasted `mostMs`. It reports nothing. */
+  async play(mostMs: number): Promise<Ending> {
+    if (this.#losesAll && this.#ms === 0) await this.#lose(this.#run.inFlight)
+    while (!this.#isOver && this.#ms < mostMs) await this.#round()
+    return { result: this.#result, from: this.#from, ms: this.#ms, waiting: this.#waiting }
   }
 
   /** A server may also get the value within a snapshot. */
-  get waiting(): ReadonlyArray<ServerId> {
+  get #waiting(): ReadonlyArray<ServerId> {
     for (const { step, outcome } of this.#run.transcript.slice(this.#seen)) {
       const fresh = outcome.applied.find(([, value]) => value !== null && value >= this.#firstValue)
       if (fresh === undefined) continue
@@ -71,27 +83,42 @@ class Phase {
     return this.#servers.filter((it) => !this.#applied.has(it) && this.#run.state(it).snapshot[0] < this.#index)
   }
 
-  get isOver(): boolean {
-    return this.#run.violation !== undefined || this.waiting.length === 0
+  get #result(): Ending["result"] {
+    if (this.#run.violation) return "violated"
+    if (this.#waiting.length === 0) return "recovered"
+    return this.#deliveries >= mostDeliveries ? "flooded" : "stuck"
   }
 
-  async lose(messages: ReadonlyArray<Message>): Promise<void> {
+  get #isOver(): boolean {
+    return this.#result !== "stuck"
+  }
+
+  get #hasLeader(): boolean {
+    return this.#servers.some((server) => this.#run.state(server).leader)
+  }
+
+  /** The timeouts since the usual time has ended. */
+  get #delay(): number {
+    return this.#ms / timeoutOf(this.#run.traits) - usualTimeouts
+  }
+
+  async #lose(messages: ReadonlyArray<Message>): Promise<void> {
     for (const message of messages) if (!this.#run.violation) await this.#run.lose(message)
   }
 
   /** Advances each clock by one tick. */
-  async round(): Promise<void> {
+  async #round(): Promise<void> {
     const run = this.#run
     const ms = tickOf(run)
-    await this.lose(run.inFlight.filter((message) => !this.#isInside(message)))
+    await this.#lose(run.inFlight.filter((message) => !this.#isInside(message)))
     // A call to a server that is cut off fails only after that server has replied.
     for (const server of run.traits.transport === "calls" ? run.servers : this.#servers) {
       await this.#propose()
       await this.#deliver()
-      if (this.isOver) return
+      if (this.#isOver) return
       await run.tick(server, this.#isFast(server) ? drift.factor * ms : ms)
     }
-    this.ms += ms
+    this.#ms += ms
   }
 
   #isInside({ from, to }: Message): boolean {
@@ -100,9 +127,8 @@ class Phase {
 
   /** An adapter may fix the timeouts. With even clocks, a server that cannot win would then always be the first. */
   #isFast(server: ServerId): boolean {
-    const timeouts = this.ms / timeoutOf(this.#run.traits) - drift.after
-    if (timeouts < 0 || this.#servers.some((it) => this.#run.state(it).leader)) return false
-    return server === this.#servers[Math.floor(timeouts / drift.turn) % (this.#servers.length + 1)]
+    if (this.#delay < 0 || this.#hasLeader) return false
+    return server === this.#servers[Math.floor(this.#delay / drift.timeouts) % (this.#servers.length + 1)]
   }
 
   /** Each leader gets a value at once, and another after each timeout, since it may drop a proposal. */
@@ -110,30 +136,21 @@ class Phase {
     for (const server of this.#servers) {
       const { leader, term } = this.#run.state(server)
       const last = this.#proposals.get(server)
-      if (!leader || last?.term === term && this.ms - last.ms < timeoutOf(this.#run.traits) || this.isOver) continue
-      this.#proposals.set(server, { term, ms: this.ms })
+      const isDue = last?.term !== term || this.#ms - last.ms >= timeoutOf(this.#run.traits)
+      if (!leader || !isDue || this.#isOver) continue
+      this.#proposals.set(server, { term, ms: this.#ms })
       await this.#run.propose(server)
     }
   }
 
-  /** Each hop delivers all that is in flight, so no backlog can delay a heartbeat. */
+  /** Each hop delivers all that is in flight, so no backlog can delay a heartbeat. A stuck leader gets fewer hops. */
   async #deliver(): Promise<void> {
-    for (let hop = 0; hop < hopsPerTick; hop++) {
+    for (let hops = this.#delay >= 0 && this.#hasLeader ? 1 : hopsPerTick; hops > 0; hops--) {
       for (const message of this.#run.inFlight.filter((it) => this.#isInside(it))) {
-        if (this.isOver || ++this.deliveries > mostDeliveries) return
+        if (this.#isOver) return
+        this.#deliveries++
         await this.#run.deliver(message)
       }
     }
   }
-}
-
-/** Plays until every chosen server has applied a new value, for at most `mostMs`. It reports no violation itself. */
-export const playCalm = async (run: Run, { losesAll, servers }: Calm, mostMs: number): Promise<Ending> => {
-  const from = run.transcript.length
-  const phase = new Phase(run, servers)
-  if (losesAll) await phase.lose(run.inFlight)
-  while (!phase.isOver && phase.ms < mostMs && phase.deliveries <= mostDeliveries) await phase.round()
-  const { deliveries, ms, waiting } = phase
-  const failure = deliveries > mostDeliveries ? "flooded" : "stuck"
-  return { result: run.violation ? "violated" : waiting.length === 0 ? "recovered" : failure, from, ms, waiting }
 }

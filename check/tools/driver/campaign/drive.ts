@@ -4,7 +4,7 @@ import type { Adapter } from "../adapter/Adapter.ts"
 import type { Traits } from "../adapter/protocol.ts"
 import { drawCalm } from "../calm/phase.ts"
 import { Recovery } from "../calm/Recovery.ts"
-import { faultsOf, isStuck } from "../calm/Stuck.ts"
+import { faultsOf, isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
@@ -14,7 +14,7 @@ import { type Scenario, scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
-import { knownAs } from "./signature.ts"
+import { knownAs, stuckSignature } from "./signature.ts"
 import { addRun, emptySummary } from "./summary.ts"
 
 /** Each round begins with the scenarios, since an adapter may vary its settings. */
@@ -61,7 +61,7 @@ export class Campaign {
   readonly #begin: Begin
   /** The first failing run that also violates an ignored rule. */
   #consequence: Failing | undefined
-  readonly #recovery = new Recovery()
+  readonly #recovery = new Recovery((stuck, run) => this.#isSetAside(stuck, run))
 
   constructor(adapter: Adapter, options: Options) {
     validate(options)
@@ -74,6 +74,12 @@ export class Campaign {
 
   #report(phase: Progress["phase"]): void {
     this.#options.onProgress?.({ phase, summary: this.summary })
+  }
+
+  #isSetAside(stuck: Stuck, run: Run): boolean {
+    const { ignore = [], known = [] } = this.#options
+    if (this.#consequence !== undefined && ignoredIn(run).length > 0) return true
+    return ignore.includes("Stuck") || known.some((text) => stuckSignature(stuck).includes(text))
   }
 
   #scenarioOf(number: number): Scenario | undefined {
@@ -161,7 +167,7 @@ export class Campaign {
     }
     if (this.summary.leaders === 0) return "no server became leader"
     if (scenario === undefined) return this.summary.applied > 0 ? undefined : "no proposed value was applied"
-    return this.summary.unreached!.length === 0
+    return unreached.length === 0
       ? undefined
       : `no run reached the point of the scenario ${scenario.name}`
   }

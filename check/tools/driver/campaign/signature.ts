@@ -17,7 +17,7 @@ const masked = (text: string): string =>
     .replace(/[\s\p{Cc}]+/gu, " ").trim()
 
 /** Whether a chosen server leads, and the kinds of the messages that repeat. */
-const stuckSignature = ({ cycle, states }: Stuck): string => {
+export const stuckSignature = ({ cycle, states }: Stuck): string => {
   const kinds = [...new Set(cycle.map(({ text }) => kindOf(text) || "unnamed"))].sort().join(", ")
   return `Stuck ${states.some(({ leader }) => leader) ? "with" : "without"} a leader: ${kinds || "no messages"}`
 }

@@ -1,6 +1,6 @@
 /** Shortens a failing run while it violates the same rule: first by whole moves, then by single steps. */
 import { AdapterError } from "../adapter/Adapter.ts"
-import { limitOf, playCalm } from "../calm/phase.ts"
+import { limitOf, Phase } from "../calm/phase.ts"
 import { grace } from "../calm/Recovery.ts"
 import { faultsOf, isStuck, stuckOf } from "../calm/Stuck.ts"
 import { type Action, perform } from "../moves/actions.ts"
@@ -79,7 +79,7 @@ class Shrinker {
       await execute(run)
       const { violation } = this.best
       if (isStuck(violation)) {
-        const ending = await playCalm(run, violation.calm, limits * limitOf(run.traits))
+        const ending = await new Phase(run, violation.calm).play(limits * limitOf(run.traits))
         if (ending.result === "stuck") run.report(stuckOf(run, violation.calm, ending))
       }
       if (hasDied(run) && performance.now() - began >= slowDeathMs) this.#failures++
