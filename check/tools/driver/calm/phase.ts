@@ -1,5 +1,4 @@
 /** The calm phase of a run: some servers get a network without faults, and must apply a new value. */
-import type { Random } from "../../support/Random.ts"
 import type { ServerId, Traits } from "../adapter/protocol.ts"
 import { patience, tickOf } from "../run/healthy.ts"
 import type { Message, Run } from "../run/Run.ts"
@@ -29,13 +28,6 @@ const mostDeliveries = 200_000
 
 /** After the usual time, the clocks of servers without a leader run faster in turn, each for some timeouts. */
 const drift = { timeouts: 2, factor: 4 }
-
-export const drawCalm = (run: Run, random: Random): Calm => {
-  const servers = [...run.servers]
-  const size = random.percent(50) ? servers.length : (servers.length >> 1) + 1
-  while (servers.length > size) servers.splice(random.below(servers.length), 1)
-  return { servers, losesAll: random.percent(50) }
-}
 
 const timeoutOf = ({ electionTimeoutMs, stickyMs }: Traits): number => Math.max(electionTimeoutMs, stickyMs)
 

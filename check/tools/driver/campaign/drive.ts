@@ -2,7 +2,7 @@
 import { Random } from "../../support/Random.ts"
 import type { Adapter } from "../adapter/Adapter.ts"
 import type { Traits } from "../adapter/protocol.ts"
-import { drawCalm } from "../calm/phase.ts"
+import { drawCalm, movesOf } from "../calm/ending.ts"
 import { Recovery } from "../calm/Recovery.ts"
 import { faultsOf, isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Move } from "../moves/Move.ts"
@@ -97,15 +97,14 @@ export class Campaign {
     return large ? 5 : scenario?.servers ?? 3
   }
 
-  /** Half of the runs stop in the middle of their faults, since the election that heals a run can hide a deadlock. */
-  async #playRandomly(run: Run, number: number, random: Random, heals: boolean): Promise<Array<Move>> {
+  async #playRandomly(run: Run, number: number, random: Random, ending: Random): Promise<Array<Move>> {
     const schedule = new Schedule(run, random)
     const moves: Array<Move> = []
     const steps = (isLong(number) ? 4 : 1) * (this.#options.steps ?? defaults.steps) / random.of([1, 2, 4])
-    for (const move of schedule.moves(steps)) {
+    for (const move of movesOf(run, schedule, steps, ending)) {
       moves.push(move)
       await play(run, move)
-      if (run.violation || !heals && run.transcript.length >= steps) break
+      if (run.violation) break
     }
     this.summary.partitions += schedule.partitions
     return moves
@@ -133,9 +132,7 @@ export class Campaign {
         this.summary.unreached = this.summary.unreached!.filter((name) => name !== scenario!.name)
       }
       const ending = new Random(setup.seed)
-      const moves = scenario
-        ? undefined
-        : await this.#playRandomly(run, number, new Random(movesSeed), ending.percent(50))
+      const moves = scenario ? undefined : await this.#playRandomly(run, number, new Random(movesSeed), ending)
       const hasFailedEarly = run.violation !== undefined
       await this.#recovery.judge(run, drawCalm(run, ending), () => this.#begin(setup))
       run.finish()
