@@ -34,8 +34,11 @@ export const flags = {
     Flag.withDescription("play one share of the runs, such as 2/4 on the second of four machines"),
     Flag.optional
   ),
-  steps: integer("steps", `maximum number of steps with faults in a random run (default ${defaults.steps})`),
-  servers: integer("servers", "number of servers (default: 5 in every fourth run, otherwise 3)"),
+  steps: integer(
+    "steps",
+    `maximum number of steps with faults in a random run; a tenth of the runs has four times as many (default ${defaults.steps})`
+  ),
+  servers: integer("servers", "number of servers (default: 5 in about every third run, otherwise 3)"),
   scenario: Flag.Literals("scenario", [...scenarios.map(({ name }) => name), "none"]).pipe(
     Flag.withDescription("play only this scenario, or with none only random runs"),
     Flag.optional

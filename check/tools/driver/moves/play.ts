@@ -31,14 +31,14 @@ export const exchange = async (
   return done()
 }
 
-const loseWhere = async (run: Run, isLost: (message: Message) => boolean): Promise<void> => {
+export const loseWhere = async (run: Run, isLost: (message: Message) => boolean): Promise<void> => {
   for (const message of losable(run).filter(isLost)) if (!run.violation) await run.lose(message)
 }
 
-/** Advances the voters' clocks until they no longer refuse votes. A voter that campaigns meanwhile is not heard. */
-export const outwaitLeader = async (run: Run, voters: ReadonlyArray<ServerId>): Promise<void> => {
+/** Advances a voter's clock until it no longer refuses votes. If the voter campaigns meanwhile, nobody hears it. */
+const outwaitLeader = async (run: Run, voter: ServerId): Promise<void> => {
   const since = run.transcript.length
-  for (const voter of voters) if (!run.violation) await run.tick(voter, run.traits.stickyMs)
+  if (!run.violation) await run.tick(voter, run.traits.stickyMs)
   await loseWhere(run, ({ step }) => step >= since)
 }
 
@@ -77,7 +77,7 @@ const elect = async (run: Run, { server, voters }: MoveOf<"elect">): Promise<boo
       const { leader, term } = run.state(voter)
       // Only some libraries refuse votes after their first start, so the first attempt doesn't wait for that.
       const refuses = run.traits.stickyMs > 0 && (leader || attempt % 2 === (term > 0 ? 0 : 1))
-      if (refuses) await outwaitLeader(run, [voter])
+      if (refuses) await outwaitLeader(run, voter)
       // A deposed leader may learn the later term only from a request.
       if (attempt > 0 && run.state(server).leader && term > run.state(server).term) await campaign(run, voter)
     }

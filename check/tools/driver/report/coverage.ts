@@ -32,9 +32,11 @@ const unjudgedRecovery = "the servers apply nothing even without faults, an igno
   + "or the messages never end"
 
 export const unjudgedLines = (met: Summary, traits: Traits | undefined): ReadonlyArray<string> => {
+  // A library that compacts by a threshold takes snapshots without the trait.
+  const uninstalled = because("compact", met.snapshotsTaken > 0 ? undefined : traits, "no server installed a snapshot")
   const gaps: ReadonlyArray<readonly [count: number, line: string]> = [
     [met.restarts, `persistence: ${because("restart", traits, "no server restarted")}`],
-    [met.snapshotsInstalled, `snapshot transfer: ${because("compact", traits, "no server installed a snapshot")}`],
+    [met.snapshotsInstalled, `snapshot transfer: ${uninstalled}`],
     [met.truncations, "conflicting entries: no server truncated its log"],
     [met.applied, 'applied entries: no reply had a proposed value in "applied"'],
     [met.acked, 'acknowledged writes: no reply had "acked"'],

@@ -1,7 +1,7 @@
 /** The roles of a scenario: two rivals with a minority each, and the swing voters who give either one a majority. */
 import type { ServerId } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
-import { exchange, outwaitLeader, play } from "../moves/play.ts"
+import { exchange, loseWhere, play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
 
 /** A would-be leader and the servers that it can reach. Each method returns whether it has reached its goal. */
@@ -103,8 +103,10 @@ export const nominate = async (run: Run, side: Side): Promise<boolean> => {
   return preVote
 }
 
-/** Waits until the rivals' voters no longer refuse votes. */
-export const readyVoters = (run: Run): Promise<void> => {
+/** Waits until the rivals' voters no longer refuse votes. What they have sent until then is lost. */
+export const readyVoters = async (run: Run): Promise<void> => {
   const { first, second } = rolesIn(run)
-  return outwaitLeader(run, [...new Set([...first.peers, ...second.peers])])
+  const voters = [...new Set([...first.peers, ...second.peers])]
+  await tickEach(run, voters, run.traits.stickyMs)
+  await loseWhere(run, ({ from }) => voters.includes(from))
 }

@@ -27,6 +27,8 @@ export const forgottenVote = async (run: Run): Promise<boolean> => {
   // The second candidate collects its pre-votes early, from servers whose restart will not lose them.
   if (preVote) {
     await readyVoters(run)
+    // A voter's lost message may have broken the connection that carried the first candidate's request.
+    if (!run.inFlight.some(({ from, to }) => from === first.leader && swing.includes(to))) await first.campaign()
     await second.campaign()
     await deliverChosen(run, ({ from, to }) => from === second.leader && !swing.includes(to))
   }

@@ -5,6 +5,7 @@ import type { Message, Run } from "../run/Run.ts"
 import { establish, rolesIn, type Side, tickEach } from "./Side.ts"
 
 const heartbeats = 4
+/** Some leaders step back by one entry for each refusal, which takes two more deliveries for each old entry. */
 const deliveries = 60
 
 /**
@@ -20,8 +21,9 @@ const copyOldEntry = async (run: Run, side: Side, index: number, term: number): 
   const next = (): Message | undefined =>
     run.deliverable.find(({ from, to }) => to === leader && peers.includes(from))
       ?? run.deliverable.find(({ from, to }) => from === leader && peers.includes(to) && lacks(to))
+  const backlog = lastOf(run.state(leader))[0] - index
   let ticks = 0
-  for (let left = deliveries; left > 0 && !run.violation && run.state(leader).commit < index; left--) {
+  for (let left = deliveries + 2 * backlog; left > 0 && !run.violation && run.state(leader).commit < index; left--) {
     const message = next()
     if (message !== undefined) await run.deliver(message)
     else if (ticks++ < heartbeats) await tickEach(run, side.members, run.traits.heartbeatMs)

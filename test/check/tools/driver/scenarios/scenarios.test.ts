@@ -1,9 +1,11 @@
 import { describe, expect, test } from "vitest"
 import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdapter.ts"
+import { electionTimeoutMs } from "../../../../../check/runs/driver/CoreServer.ts"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
-import { transports } from "../../../../../check/tools/driver/adapter/protocol.ts"
+import { type Reply, type Request, transports } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
+import { forgottenVote } from "../../../../../check/tools/driver/scenarios/doubleVotes.ts"
 import { continueToLoss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
 import { oldReplies } from "../../../../../check/tools/driver/scenarios/oldReplies.ts"
 import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
@@ -38,6 +40,20 @@ describe.each(transports)("old-replies over %s", (transport) => {
     expect(await oldReplies(await Run.begin(coreAdapter(variant), { servers: 5, seed: 1 }))).toBe(true)
   })
 })
+
+test.each(transports)(
+  "forgotten-vote reaches its point over %s if voters ask for pre-votes early",
+  async (transport) => {
+    const core = coreAdapter({ transport })
+    const stickyMs = 2 * electionTimeoutMs.max
+    const ask = async (request: Request): Promise<Reply> => {
+      const reply = await core.ask(request) as Reply
+      if (request.op === "start") return await core.ask({ op: "tick", server: request.server, ms: stickyMs }) as Reply
+      return reply.traits ? { traits: { ...reply.traits, stickyMs } } : reply
+    }
+    expect(await forgottenVote(await Run.begin({ ...core, ask }, { servers: 3, seed: 1 }))).toBe(true)
+  }
+)
 
 test.each([1, 2])("no scenario takes a step with %i servers", async (servers) => {
   for (const { name } of scenarios) {
