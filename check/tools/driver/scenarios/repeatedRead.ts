@@ -42,5 +42,10 @@ export const repeatedRead = async (run: Run): Promise<boolean> => {
   if (!run.violation) await run.read(leader)
   await deliverAll(run, old)
   await tickEach(run, [leader], 1)
+
+  // The followers that still trust the old leader read too, although they are no majority with it.
+  const minority = first.members.filter((server) => !second.members.includes(server))
+  for (const server of minority.slice(1)) await sentBy(run, server, () => run.read(server))
+  await play(run, { move: "settle", servers: minority })
   return isUnaware
 }

@@ -26,6 +26,14 @@ test("a read without confirmations is stale over connections too", async () => {
   expect(await played(exampleWith({ bug: "unconfirmed-read", traits: { transport: "connections" } }))).toEqual(stale)
 })
 
+test("among five servers, a follower that is cut off with the old leader forwards a read", async () => {
+  const run = await Run.begin(exampleWith(), { servers: 5, seed: 1 })
+  await repeatedRead(run)
+  const forwarded = run.transcript.findLast(({ message }) => message?.text.startsWith("ReadIndex"))!
+  expect([forwarded.message!.from, forwarded.step.server, run.counts.acked]).toEqual([3, 1, 2])
+  expect(forwarded.outcome.state).toMatchObject({ leader: true, term: 1 })
+})
+
 test("the scenario needs no acknowledgments", async () => {
   const { ask, close } = exampleWith({ bug: "repeated-read" })
   expect(await played({ ask: (request) => ({ ...ask(request) as Reply, acked: null }), close })).toEqual(stale)
