@@ -20,6 +20,9 @@ const longRun = 50
 const maxFailures = 3
 /** A death after so long may come from an adapter's watchdog, and counts as a failure. */
 const slowDeathMs = 5000
+/** A calm phase gets this share of its limit while the faults are shrunk, and all such phases get so many steps. */
+const calmShare = 1 / 3
+const maxCalmSteps = 50_000
 
 export interface Limits {
   /** The most runs, including the replays. */
@@ -42,8 +45,9 @@ class Shrinker {
   best: Run
   runs = 0
   #failures = 0
+  #calmSteps = 0
   #outlined = false
-  /** The best runs so far. A stuck one has had only the limit, unless it is the first. */
+  /** The best runs so far. A stuck one has had only a short calm phase, unless it is the first. */
   readonly #bests: Array<Run>
   readonly #begin: () => Promise<Run>
   readonly #maxRuns: number
@@ -67,7 +71,7 @@ class Shrinker {
   }
 
   #within(limit: number): boolean {
-    return this.runs < limit && this.#failures < maxFailures
+    return this.runs < limit && this.#failures < maxFailures && this.#calmSteps < maxCalmSteps
   }
 
   /** Returns the run if it violates the same rule, and no further ignored one. A calm phase gets so many `limits`. */
@@ -80,6 +84,7 @@ class Shrinker {
       const { violation } = this.best
       if (isStuck(violation)) {
         const ending = await new Phase(run, violation.calm).play(limits * limitOf(run.traits))
+        this.#calmSteps += run.transcript.length - ending.from
         if (ending.result === "stuck") run.report(stuckOf(run, violation.calm, ending))
       }
       if (hasDied(run) && performance.now() - began >= slowDeathMs) this.#failures++
@@ -96,7 +101,7 @@ class Shrinker {
 
   /** A shorter failing run becomes the best. */
   async #fails(execute: (run: Run) => Promise<unknown>): Promise<boolean> {
-    const run = await this.#attempt(execute, 1)
+    const run = await this.#attempt(execute, calmShare)
     if (run && faultsOf(run).length < this.#length) this.#bests.push(this.best = run)
     return run !== undefined
   }

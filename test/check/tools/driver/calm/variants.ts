@@ -8,6 +8,7 @@ import { exampleWith } from "../campaign/exampleWith.ts"
 interface Server extends Pick<Raft, "commit" | "log" | "role" | "snapshot" | "term" | "tick" | "propose" | "receive"> {
   id: number
   timerMs: number
+  compact(): void
   campaign(): void
   resetElectionTimer(): void
 }
@@ -21,8 +22,8 @@ export const original: Methods = { tick, propose, receive, campaign, resetElecti
 export type Variant = Partial<Methods> & ThisType<Server>
 
 /** The methods are replaced only during a request. */
-export const exampleAs = (variant: Variant, traits: Partial<Traits> = {}): Adapter => {
-  const example = exampleWith({ traits })
+export const exampleAs = (variant: Variant, traits: Partial<Traits> = {}, example?: Adapter): Adapter => {
+  example ??= exampleWith({ traits })
   return {
     ...example,
     ask: (request) => {
