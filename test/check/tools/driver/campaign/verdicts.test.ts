@@ -90,7 +90,7 @@ describe("a single scenario", () => {
     const rewrite = (request: Request): Request =>
       request.op === "tick" && request.server === 2 ? { op: "cut", server: 2, peer: 0 } : request
     const report = await drive(exampleWith({ bug: "figure-8", rewrite }), { scenario: "figure-8", runs: 1 })
-    expect(report).toMatchObject({ verdict: "undecided", summary: { applied: 1 } })
+    expect(report).toMatchObject({ verdict: "undecided", summary: { applied: 2, recovery: { recovered: 1 } } })
   })
 
   test("names the servers that it needs", async () => {
