@@ -29,7 +29,10 @@ const measure = async (searches: ReadonlyArray<Search>, runs: number): Promise<v
     const reason = report.verdict === "violated" ? report.finding.violation.reason : ""
     console.log(name, `seed ${report.seed}`, report.verdict, reason)
     if (report.verdict !== "passed") process.exitCode = 1
-    for (const [event, count] of countsIn(report.summary)) totals.set(event, (totals.get(event) ?? 0) + count)
+    for (const [event, count] of countsIn(report.summary)) {
+      const before = totals.get(event) ?? 0
+      totals.set(event, event === "recovery.slowestMs" ? Math.max(before, count) : before + count)
+    }
   }
   console.log([...totals].map(([event, count]) => `${event} ${count}`).join(", "))
 }
