@@ -47,6 +47,7 @@ const detachedWorlds: ReadonlyArray<string> = [
   "check/models/disk/Disk.ts",
   // The rules by which `lockstep conform` judges traces of other Raft implementations.
   "check/tools/conformance/Observed.ts",
+  "check/tools/conformance/excuses.ts",
   "check/tools/conformance/recordFacts.ts"
 ]
 
