@@ -10,9 +10,23 @@ const deliveriesPerServer = 20
 const electionAttempts = 4
 const replicationRounds = 4
 
+const savedAt = (run: Run, server: ServerId): number => run.state(server).saved ?? lastOf(run.state(server))[0]
+
+/** A slow disk completes its writes on a tick. Returns whether a server has saved more entries. */
+const awaitDisks = async (run: Run, servers: ReadonlyArray<ServerId>): Promise<boolean> => {
+  let hasSaved = false
+  for (const server of servers) {
+    const before = savedAt(run, server)
+    if (run.violation || before >= lastOf(run.state(server))[0]) continue
+    await run.tick(server, run.traits.heartbeatMs)
+    hasSaved ||= savedAt(run, server) > before
+  }
+  return hasSaved
+}
+
 /**
- * Delivers the messages among `servers`, oldest first, until `done` holds or none is left. Where the transport allows
- * it, messages from before the step `since` stay in flight.
+ * Delivers the messages among `servers`, oldest first, until `done` holds or none is left, not even behind a slow disk.
+ * Where the transport allows it, messages from before the step `since` stay in flight.
  */
 export const exchange = async (
   run: Run,
@@ -25,8 +39,8 @@ export const exchange = async (
     const message = movable(run).find(({ from, to, step }) =>
       step >= oldest && servers.includes(from) && servers.includes(to)
     )
-    if (message === undefined) break
-    await run.deliver(message)
+    if (message !== undefined) await run.deliver(message)
+    else if (!await awaitDisks(run, servers)) break
   }
   return done()
 }
@@ -93,7 +107,8 @@ const goalOf = (run: Run, { server, peers, until, index }: MoveOf<"replicate">):
   const target = index ?? lastOf(leader)[0]
   const stores = (peer: ServerId): boolean =>
     run.state(peer).snapshot[0] >= target
-    || entryAt(run.state(peer), target)?.[0] === (entryAt(run.state(server), target)?.[0] ?? leader.snapshot[1])
+    || savedAt(run, peer) >= target
+      && entryAt(run.state(peer), target)?.[0] === (entryAt(run.state(server), target)?.[0] ?? leader.snapshot[1])
   const progress = (): string => peers.map((peer) => [lastOf(run.state(peer)), run.state(peer).commit]).join()
   const before = progress()
   switch (until) {
