@@ -3,7 +3,7 @@ import { grouped } from "../../pages/text.ts"
 import type { ServerId, State } from "../adapter/protocol.ts"
 import type { Exchange, Run } from "../run/Run.ts"
 import { nameOf, type Violation } from "../run/Violation.ts"
-import type { Calm, Ending } from "./phase.ts"
+import { type Calm, type Ending, lastQuarterOf } from "./phase.ts"
 
 export interface Repeated {
   readonly from: ServerId
@@ -22,10 +22,9 @@ export interface Stuck extends Violation {
 
 export const isStuck = (violation: Violation | undefined): violation is Stuck => violation?.rule === "Stuck"
 
-/** The last quarter of the phase is long enough for a server that backs off. */
 const cycleOf = (run: Run, { from, waiting }: Ending): Array<Repeated> => {
   const forms = new Map<string, Repeated>()
-  for (const { step, message } of run.transcript.slice(Math.floor((from + 3 * run.transcript.length) / 4))) {
+  for (const { step, message } of run.transcript.slice(lastQuarterOf(run, from))) {
     if (step.op !== "deliver" || !waiting.some((server) => server === message!.from || server === message!.to)) continue
     const { from, to, text } = message!
     const form = `${from} ${to} ${text.replace(/\d+/g, "")}`

@@ -2,6 +2,7 @@
 import type { ServerId, Traits } from "../adapter/protocol.ts"
 import { patience, tickOf } from "../run/healthy.ts"
 import type { Message, Run } from "../run/Run.ts"
+import { hasBlockedCall } from "./blockedCalls.ts"
 
 export interface Calm {
   /** All servers, or a bare majority. The others are cut off. */
@@ -11,8 +12,11 @@ export interface Calm {
 }
 
 export interface Ending {
-  /** `flooded`: the servers send too much for a verdict. `violated`: another rule has ended the run. */
-  readonly result: "recovered" | "stuck" | "flooded" | "violated"
+  /**
+   * `flooded`: the servers send too much for a verdict. `blocked`: a server waits for a call that the driver cannot
+   * fail. `violated`: another rule has ended the run.
+   */
+  readonly result: "recovered" | "stuck" | "flooded" | "blocked" | "violated"
   /** The position in the transcript of the phase's first step. */
   readonly from: number
   readonly ms: number
@@ -33,6 +37,9 @@ const timeoutOf = ({ electionTimeoutMs, stickyMs }: Traits): number => Math.max(
 
 /** The time within which a cluster should recover. */
 export const limitOf = (traits: Traits): number => traits.recoveryMs ?? patience * timeoutOf(traits)
+
+/** The first step of the last quarter of a phase. That quarter is long enough for a server that backs off. */
+export const lastQuarterOf = (run: Run, from: number): number => Math.floor((from + 3 * run.transcript.length) / 4)
 
 export class Phase {
   #ms = 0
@@ -60,7 +67,8 @@ export class Phase {
   async play(mostMs: number): Promise<Ending> {
     if (this.#losesAll && this.#ms === 0) await this.#lose(this.#run.inFlight)
     while (!this.#isOver && this.#ms < mostMs) await this.#round()
-    return { result: this.#result, from: this.#from, ms: this.#ms, waiting: this.#waiting }
+    const isBlocked = !this.#isOver && hasBlockedCall(this.#run, this.#servers, lastQuarterOf(this.#run, this.#from))
+    return { result: isBlocked ? "blocked" : this.#result, from: this.#from, ms: this.#ms, waiting: this.#waiting }
   }
 
   /** A server may also get the value within a snapshot. */

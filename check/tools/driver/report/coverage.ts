@@ -29,7 +29,7 @@ const lacking = (trait: keyof Traits, traits: Traits | undefined, otherwise: str
   traits?.[trait] ? otherwise : `the adapter has no trait "${trait}"`
 
 const unjudgedRecovery = "the servers apply nothing even without faults, an ignored rule was violated, "
-  + "or the messages never end"
+  + "a delivered call got no reply, or the messages never end"
 
 export const unjudgedLines = (met: Summary, traits: Traits | undefined): ReadonlyArray<string> => {
   // A library that compacts by a threshold takes snapshots without the trait.
