@@ -75,6 +75,17 @@ export interface Demands<State, Request> {
   readonly cachedBytes: (state: State, request: Request) => number
 }
 
+/** Lets servers compare the states that they have at one log index. */
+export interface Digest<State> {
+  /** Names the encoding and the hash function. Digests of different formats are never compared. */
+  readonly format: string
+  /**
+   * A short hash of the state. It must not depend on how a server reached the state: by applying entries, from a
+   * snapshot, or through a sweep of expired keys. If it throws, this server takes no part in the comparison.
+   */
+  readonly of: (state: State) => Sliced<string>
+}
+
 /**
  * States are immutable, so a snapshot can be built from one while later entries are applied. Every function must be
  * deterministic: it may not read a clock, draw random numbers or depend on its server. Otherwise servers with the same
@@ -107,6 +118,8 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
   readonly fromPieces: (pieces: ReadonlyArray<string>) => State
   /** `fromPieces` in slices of a few milliseconds, so that other work can run in between. */
   readonly restore?: (pieces: ReadonlyArray<string>) => Sliced<State>
+  /** With this member, servers compare their states, and a server whose state differs from a majority's stops. */
+  readonly digest?: Digest<State>
   readonly gauges: Readonly<Record<Gauges, Gauge<State>>>
   /** Enables the quota: once `bytes` has reached it, a leader refuses every request that `grows` the state. */
   readonly size?: {
