@@ -100,8 +100,8 @@ export const usualSessionTimeout = 60_000
 /** How far numbers under way may lie apart: servers keep the answers of as many. */
 const window = 64
 
-interface Session {
-  client: Client
+interface Session<Op> {
+  client: Client<Op>
   /** Open when a number has become free in the window. */
   readonly room: Latch.Latch
   /** When the latest of its commands began: a server that has a command under way takes no copy, which would count as a use. */
@@ -109,69 +109,93 @@ interface Session {
 }
 
 /** Whether another number fits the window. */
-const hasRoom = ({ client: { seq, waiting } }: Session): boolean => waiting.size === 0 || seq + 1 < waiting.least + window
+const hasRoom = ({ client: { seq, waiting } }: Session<unknown>): boolean => waiting.size === 0 || seq + 1 < waiting.least + window
 
 /** The client without a command that it asks no more. */
-const without = (client: Client, seq: number): Client => ({ ...client, waiting: Table.remove(client.waiting, seq) })
+const without = <Op>(client: Client<Op>, seq: number): Client<Op> => ({ ...client, waiting: Table.remove(client.waiting, seq) })
 
 /** Not an answer to what was asked: somebody is wrong, and no outcome can be told from it. */
 const unheardOf = (reply: Reply) => Effect.die(new Error(`not an answer to a clerk: ${JSON.stringify(reply)}`))
 
 /** Commands of one session, each until a deadline (of the clock in Timer.ts). */
-export type Perform = (operation: Operation, deadline: number) => Effect.Effect<Response, ClerkError>
+export type Perform<Op = Operation, E = ClerkError> = (operation: Op, deadline: number) => Effect.Effect<Response, E>
+
+/** What a performer needs to know of a machine's operations, and the errors that its caller gets. */
+export interface Operations<Op, E> {
+  /** Whether the operation changes nothing, so that a new session may repeat it. */
+  readonly isRead: (operation: Op) => boolean
+  /** The operation had no effect, and will have none. */
+  readonly notDone: (operation: Op, reason: string) => E
+  /** The operation took effect once, or will, or never does. */
+  readonly unknown: (operation: Op, reason: string) => E
+  /** The operation took effect once or not at all, and its session has expired. */
+  readonly expired: (operation: Op) => E
+}
+
+const storeOperations: Operations<Operation, ClerkError> = {
+  isRead: ({ op }) => op === "get",
+  notDone: (operation, reason) => new Unavailable({ operation, reason }),
+  unknown: (operation, reason) => new OutcomeUnknown({ operation, reason }),
+  expired: (operation) => new SessionExpired({ operation })
+}
 
 /** Asks together with others, who learn from one another who leads. */
-export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = usualSessionTimeout, limits = defaultLimits): Perform => {
+export const performerOn = <Op, E>(
+  operations: Operations<Op, E>,
+  leader: Pick<Leader<Op>, "ask">,
+  clock: Clock.Clock,
+  sessionTimeout = usualSessionTimeout
+): Perform<Op, E> => {
   const opening = Semaphore.makeUnsafe(1)
-  let latest: Session | undefined
+  let latest: Session<Op> | undefined
 
   /**
    * The session, if commands can begin in it. After half of its timeout it isn't put to the test: a server may have another
    * clock, and if the leader has changed, too, a command would take more than one attempt, and its outcome stay unknown.
    */
-  const usable = (): Session | undefined =>
+  const usable = (): Session<Op> | undefined =>
     latest !== undefined && now(clock) - latest.used < sessionTimeout / 2 ? latest : undefined
 
-  const open = Effect.fnUntraced(function*(operation: Operation, deadline: number) {
+  const open = Effect.fnUntraced(function*(operation: Op, deadline: number) {
     // Who had its turn before may have opened one.
     const there = usable()
     if (there !== undefined) return there
     const used = now(clock)
     const { reply, trouble } = yield* leader.ask(() => ({ type: "open", timeout: sessionTimeout }), deadline)
-    if (reply === undefined) return yield* new Unavailable({ operation, reason: trouble })
-    const client = Hear(InitClient, reply)
+    if (reply === undefined) return yield* Effect.fail(operations.notDone(operation, trouble))
+    const client = Hear<Op>({ ...InitClient, waiting: Table.empty }, reply)
     if (client === undefined) return yield* unheardOf(reply)
     return latest = { client, room: Latch.makeUnsafe(true), used }
   })
 
   /** A session in whose window there is room. */
-  const session = Effect.fnUntraced(function*(operation: Operation, deadline: number) {
+  const session = Effect.fnUntraced(function*(operation: Op, deadline: number) {
     while (true) {
       const s = usable() ?? (yield* opening.withPermit(Effect.suspend(() => open(operation, deadline))))
       if (hasRoom(s)) return s
       const left = Math.ceil(deadline - now(clock))
-      if (left <= 0) return yield* new Unavailable({ operation, reason: `${window} commands are in flight` })
+      if (left <= 0) return yield* Effect.fail(operations.notDone(operation, `${window} commands are in flight`))
       s.room.closeUnsafe()
       yield* Effect.timeoutOption(s.room.await, left)
     }
   })
 
-  const leave = (s: Session, seq: number) => {
+  const leave = (s: Session<Op>, seq: number) => {
     s.client = without(s.client, seq)
     s.room.openUnsafe()
   }
 
   /** What to make of what was said to command `seq`. */
   const conclude = (
-    s: Session,
+    s: Session<Op>,
     seq: number,
-    operation: Operation,
+    operation: Op,
     { puts, reply, trouble }: Asked,
     deadline: number
-  ): Effect.Effect<Response, ClerkError> => {
+  ): Effect.Effect<Response, E> => {
     if (reply === undefined) {
       return Effect.fail(
-        puts === 0 ? new Unavailable({ operation, reason: trouble }) : new OutcomeUnknown({ operation, reason: trouble })
+        puts === 0 ? operations.notDone(operation, trouble) : operations.unknown(operation, trouble)
       )
     }
     const heard = Hear(s.client, reply)
@@ -181,7 +205,7 @@ export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = u
       return Effect.succeed(reply.response)
     }
     if (latest === s) latest = undefined
-    if (puts > 1 && operation.op !== "get") return Effect.fail(new SessionExpired({ operation }))
+    if (puts > 1 && !operations.isRead(operation)) return Effect.fail(operations.expired(operation))
     return Effect.suspend(() => {
       leave(s, seq)
       return perform(operation, deadline)
@@ -189,7 +213,7 @@ export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = u
   }
 
   /** In a session that has room for it. */
-  const performIn = (s: Session, operation: Operation, deadline: number): Effect.Effect<Response, ClerkError> => {
+  const performIn = (s: Session<Op>, operation: Op, deadline: number): Effect.Effect<Response, E> => {
     let seq = 0
     return Effect.suspend(() => {
       s.client = Invoke(s.client, operation)!
@@ -204,13 +228,19 @@ export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = u
   }
 
   /** In the session there is, as a rule. */
-  const perform: Perform = (operation, deadline) => {
+  const perform: Perform<Op, E> = (operation, deadline) => {
     const s = usable()
     return s !== undefined && hasRoom(s)
       ? performIn(s, operation, deadline)
       : Effect.flatMap(session(operation, deadline), (other) => performIn(other, operation, deadline))
   }
 
+  return perform
+}
+
+/** The store's performer, which refuses an operation beyond the limits. */
+export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = usualSessionTimeout, limits = defaultLimits): Perform => {
+  const perform = performerOn(storeOperations, leader, clock, sessionTimeout)
   return (operation, deadline) => {
     const reason = operationProblem(operation, limits)
     return reason === undefined ? perform(operation, deadline) : Effect.fail(new Unavailable({ operation, reason }))

@@ -29,12 +29,12 @@ export interface Asked<R = Reply> {
   readonly trouble: string
 }
 
-export interface Leader {
+export interface Leader<Op = Operation> {
   /**
    * Puts a request to one server after the other until one replies or refuses it, or until `deadline` (of the clock in Timer.ts).
    * `request` is called for each anew: what a client says with it may have changed.
    */
-  readonly ask: (request: () => Request, deadline: number) => Effect.Effect<Asked>
+  readonly ask: (request: () => Request<Op>, deadline: number) => Effect.Effect<Asked>
   /**
    * In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. `lockedMs`: once a key
    * has been locked for so long, the read ends with the trouble `isLocked`.
@@ -66,7 +66,8 @@ export const isLocked = "a transaction has locked one of the keys"
 const untried = "no time left"
 
 /** Milliseconds that a command may take longer for the length of its value. */
-export const transferTime = (operation: Operation): number => {
+export const transferTime = (operation: Operation | string): number => {
+  if (typeof operation === "string") return Math.floor(operation.length / slowestTransfer)
   if (operation.op === "swap") {
     const said = [...operation.from, ...operation.to]
     return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + extraTimeoutMs(said.length + livesOf(operation).length + untilOf(operation).length)
@@ -88,13 +89,18 @@ export const leaders: Effect.Effect<MakeLeader, never, Servers> = Effect.gen(fun
   return (first = null, shard) => leaderOf(servers, clock, random, first, shard)
 })
 
-const leaderOf = (
-  servers: Servers["Service"],
+/** Servers that take the requests of any machine: the store's operations, or another machine's commands as text. */
+export interface ServersOf<Op> extends Omit<Servers["Service"], "ask"> {
+  readonly ask: (server: ServerId, request: Request<Op>, patience: number, shard?: Shard) => Effect.Effect<Answer>
+}
+
+export const leaderOf = <Op extends Operation | string>(
+  servers: ServersOf<Op>,
   clock: Clock.Clock,
   random: (typeof Random.Random)["Service"],
   first: ServerId | null,
-  shard: Shard | undefined
-): Leader => {
+  shard?: Shard
+): Leader<Op> => {
   /** Who leads, as far as is known. */
   let guess = first
   /** Whose turn it is if nobody knows; counted on and on. */

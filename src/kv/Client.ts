@@ -12,7 +12,7 @@ import * as Table from "./Table.ts"
  */
 export type Outcome = { readonly status: "OK"; readonly response: Response } | { readonly status: "SESSION_EXPIRED" }
 
-export interface Client {
+export interface Client<Op = Operation> {
   /** The latest session it had; 0: none ever. */
   readonly session: SessionId
   /** Whether it still has it, as far as it knows. */
@@ -20,7 +20,7 @@ export interface Client {
   /** The number of its latest command in that session. */
   readonly seq: number
   /** The commands whose answers it waits for, by number, which is their measure: any number of them at a time. */
-  readonly waiting: Table.Table<number, Operation>
+  readonly waiting: Table.Table<number, Op>
   /** What it was told last. */
   readonly heard: Outcome | null
 }
@@ -28,17 +28,17 @@ export interface Client {
 export const InitClient: Client = { session: 0, open: false, seq: 0, waiting: Table.empty, heard: null }
 
 /** The numbers of the commands it waits for, lowest first. */
-export const outstanding = (c: Client): ReadonlyArray<number> => Table.keys(c.waiting)
+export const outstanding = (c: Client<unknown>): ReadonlyArray<number> => Table.keys(c.waiting)
 
 /** Its next command begins; `undefined` without a session. A number is never used for another one (Client.NewSeq). */
-export const Invoke = (c: Client, operation: Operation): Client | undefined => {
+export const Invoke = <Op = Operation>(c: Client<Op>, operation: NoInfer<Op>): Client<Op> | undefined => {
   if (!c.open) return undefined
   const seq = c.seq + 1
   return { ...c, seq, waiting: Table.set(c.waiting, seq, operation, seq) }
 }
 
 /** What it asks the servers for command `seq`, the first time and again (Client.SameSeq). */
-export const commandOf = (c: Client, seq: number): Command => ({
+export const commandOf = <Op = Operation>(c: Client<Op>, seq: number): Command<Op> => ({
   type: "command",
   session: c.session,
   seq,
@@ -47,7 +47,7 @@ export const commandOf = (c: Client, seq: number): Command => ({
 })
 
 /** It hears a reply; `undefined`: one that tells it nothing, such as a copy of what it has heard. */
-export const Hear = (c: Client, reply: Reply): Client | undefined => {
+export const Hear = <Op = Operation>(c: Client<Op>, reply: Reply): Client<Op> | undefined => {
   const { session } = reply
   if (reply.status === "OPENED") {
     // Client.NewSession: a late copy must not bring an old one back, whose numbers it would use again.

@@ -219,3 +219,15 @@ export function* readKV(reader: Reader): Sliced<KV> {
   const sessions = yield* readTable(reader, () => [reader.number(), sessionFrom(reader)] as const, deadline)
   return withEnds({ time, data, sessions }, ends)
 }
+
+/** A state without its data: the part of a snapshot that all machines have. */
+export type SessionState = Pick<KV, "restored" | "sessions" | "time">
+
+/** The text of that part, which is the snapshot of an empty store. */
+export const sessionsText = (kv: SessionState): Generator<string> => textOf({ ...kv, data: Table.empty })
+
+/** The part that `sessionsText` made this of. */
+export function* readSessions(reader: Reader): Sliced<SessionState> {
+  const { restored, sessions, time } = yield* readKV(reader)
+  return restored === undefined ? { time, sessions } : { time, sessions, restored }
+}

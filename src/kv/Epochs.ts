@@ -25,10 +25,10 @@ export const epochAt = (unixMs: number): number => Math.floor(unixMs) * numbersP
 export const epochOf = (kv: Pick<KV, "restored">): number => kv.restored?.epoch ?? 0
 
 /** The id of the session that this index opens (Epoch.Sessions). */
-export const sessionIdAt = (kv: KV, index: Index): SessionId => index + (kv.restored?.offset ?? 0)
+export const sessionIdAt = (kv: KV<unknown>, index: Index): SessionId => index + (kv.restored?.offset ?? 0)
 
 /** The state after the `restored` entry at `index`. A clock that is behind cannot lower the ids. */
-export const BeginEpoch = (kv: KV, index: Index, proposed: number): KV => {
+export const BeginEpoch = <D>(kv: KV<D>, index: Index, proposed: number): KV<D> => {
   const epoch = Math.max(proposed, sessionIdAt(kv, index))
   return { ...kv, restored: { epoch, offset: epoch - index } }
 }

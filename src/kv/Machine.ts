@@ -55,12 +55,19 @@ export const touched = (before: KV, after: KV, request: Request): Iterable<strin
 }
 
 /** The reply to a command that has taken effect, while its session caches that reply for retries. */
-export const keptReply = ({ sessions }: KV, request: Request): Reply | undefined => {
+export const keptReply = ({ sessions }: KV<unknown>, request: Request<unknown>): Reply | undefined => {
   if (request.type === "open") return undefined
   const { seq, session } = request
   const replies = Table.get(sessions, session)?.replies
   const response = replies === undefined ? undefined : Table.get(replies, seq)
   return response === undefined ? undefined : { status: "OK", session, seq, response }
+}
+
+/** How a replica recognizes the copies of a command, for any machine with sessions. */
+export const once = {
+  idOf: (request: Request<unknown>): string | undefined =>
+    request.type === "command" ? `${request.session} ${request.seq}` : undefined,
+  replyIn: keptReply
 }
 
 function* measured(kv: KV): Sliced<MeasuredKV> {
@@ -104,10 +111,7 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     grows: (request) => request.type === "command" && writes(request.operation)
   },
   demands: mapDemands,
-  once: {
-    idOf: (request) => request.type === "command" ? `${request.session} ${request.seq}` : undefined,
-    replyIn: keptReply
-  },
+  once,
   gauges: {
     keys: { description: "keys in the map", read: ({ data }) => data.size },
     sessions: { description: "open sessions", read: ({ sessions }) => sessions.size },

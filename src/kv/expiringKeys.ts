@@ -4,10 +4,11 @@ import type { KV, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"
 
 /** The state with its latest restore, if there was one. */
-export const withRestore = (kv: KV, restored: KV["restored"]): KV => restored === undefined ? kv : { ...kv, restored }
+export const withRestore = <D>(kv: KV<D>, restored: KV["restored"]): KV<D> =>
+  restored === undefined ? kv : { ...kv, restored }
 
 /** The state with these expiry times. */
-export const withEnds = ({ data, restored, sessions, time }: KV, ends: Ends): KV =>
+export const withEnds = <D>({ data, restored, sessions, time }: KV<D>, ends: Ends): KV<D> =>
   withRestore(ends.size === 0 ? { time, data, sessions } : { time, data, ends, sessions }, restored)
 
 /**

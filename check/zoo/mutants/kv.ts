@@ -300,8 +300,8 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     title: "a swap ignores its condition on a key's expiry time",
     edits: [{
       file: sessions,
-      from: "executeAt(kv.time, before, kv.data, operation)",
-      to: "executeAt(kv.time, before, kv.data, operation.op === \"swap\" ? { ...operation, until: [] } : operation)"
+      from: "Table.empty, kv.data, operation)",
+      to: "Table.empty, kv.data, operation.op === \"swap\" ? { ...operation, until: [] } : operation)"
     }],
     spec: [{
       file: specSessions,

@@ -54,9 +54,9 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X17", "a restart reuses the trace numbers of steps that had sent messages",
     [at("Replica"), "yield* observer.resume(id, persisted?.sequence ?? 0)", "persisted?.sequence ?? 0"]),
   mutant("X18", "a client retries in a new session, although an attempt in the expired one may have taken effect",
-    [clerk, "if (puts > 1 && operation.op !== \"get\")", "if (puts > 100 && operation.op !== \"get\")"]),
+    [clerk, "if (puts > 1 && !operations.isRead(operation))", "if (puts > 100 && !operations.isRead(operation))"]),
   mutant("X19", "a command that a server may have accepted is reported as not executed",
-    [clerk, "puts === 0 ? new Unavailable", "puts <= 1 ? new Unavailable"]),
+    [clerk, "puts === 0 ? operations.notDone", "puts <= 1 ? operations.notDone"]),
   mutant("X20", "the client library sends each retry as a new command",
     [
       clerk,
