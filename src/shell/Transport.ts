@@ -15,7 +15,8 @@ export type GroupId = string
 export const defaultGroup: GroupId = "default"
 
 /** Whether groups can have this name, which folders have, too. */
-export const isGroupId = (value: unknown): value is GroupId => typeof value === "string" && /^[a-z0-9][a-z0-9-]{0,62}$/.test(value)
+export const isGroupId = (value: unknown): value is GroupId =>
+  typeof value === "string" && /^[a-z0-9][a-z0-9-]{0,62}$/.test(value)
 
 /** A message, and which one it is: the `position`-th (from 1) of those that its source sent in its step `number` (from 1). */
 export interface Parcel {
@@ -31,8 +32,8 @@ export interface Parcel {
 /** About how many bytes a message takes. */
 export const weight = (m: Message): number => {
   let bytes = 200
-  if (m.type === "AppendEntriesRequest") for (const { value } of m.entries) bytes += 50 + value.length
-  if (m.type === "InstallSnapshotRequest") for (const piece of m.data) bytes += 10 + piece.length
+  if (m.type === "AppendEntriesRequest") { for (const { value } of m.entries) bytes += 50 + value.length }
+  if (m.type === "InstallSnapshotRequest") { for (const piece of m.data) bytes += 10 + piece.length }
   return bytes
 }
 
@@ -91,7 +92,10 @@ export class Mail extends Context.Service<Mail, {
   readonly post: (dest: ServerId, text: string) => void
   /** `post` of a few words whose answer a client waits for: they may overtake other letters. Absent: none are quicker than others. */
   readonly ask?: (dest: ServerId, text: string) => void
-  /** From now on this one hears each letter as it arrives, and nobody receives any. */
+  /**
+   * Adds a listener. From now on every listener hears each letter as it arrives, and nobody receives any. A listener ignores the letters
+   * of others, which it tells by the first character: `{` ReadIndex, `>` forwarded commands, `^` versions, `#` digests, `@` a group.
+   */
   readonly listen: (listener: (letter: Letter) => void) => void
   /** A client waits for the answer to what was just posted, while `isAwaited`: the process stays awake for it a moment. Absent: it sleeps. */
   readonly poll?: ((isAwaited: () => boolean) => void) | undefined

@@ -68,7 +68,7 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X22", "a leader sends only one heartbeat",
     [timers, "      if (name === \"heartbeat\") timers.heartbeat.set(heartbeatInterval)\n", ""]),
   mutant("X23", "a server whose disk has failed hangs instead of exiting",
-    [at("Replica"), "Effect.tapCause(fiber, (cause) => Deferred.failCause(failed, cause))", "fiber"]),
+    [at("Replica"), "Effect.tapCause(fiber, (cause) => Effect.sync(() => fail(cause)))", "fiber"]),
   mutant("Q05", "a read does not wait until its read index is applied",
     [at("Reads"), "batch.index > lastApplied && !this.#isTimedOut(batch)", "false"],
     [at("Reads"), "if (batch.index > lastApplied) steps.aside(this.#redirect(read))\n        else ", ""]),

@@ -82,6 +82,8 @@ export class Admission<State, Request> {
   readonly #memory: MemoryGuard<State>
   /** The batches that were admitted and are not applied, each with the index of its last entry. */
   #batches: Array<Pending & { readonly last: Index }> = []
+  /** The reason for which the leader refuses every request, if it does. */
+  closed: string | undefined
 
   constructor(
     machine: Machine<State, Request, unknown>,
@@ -113,7 +115,8 @@ export class Admission<State, Request> {
       const { request } = candidate
       const value = this.#machine.encode(request, elapsed, state)
       const demand = this.#machine.demands?.of(state, request) ?? noDemand
-      const verdict = this.#formRefusal(request, value, demand, ahead)
+      const verdict = this.#closedRefusal(request, ahead)
+        ?? this.#formRefusal(request, value, demand, ahead)
         ?? this.#roomRefusal(request, state, demand, pending, ahead)
         ?? this.#growthRefusal(request, demand, slack, pending, ahead)
       if (verdict !== undefined) {
@@ -167,10 +170,16 @@ export class Admission<State, Request> {
    */
   #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: Ahead<State>): Refusal | undefined {
     if (isUnreadable === true) return refusal(exceeded.number)
-    if (fitsEntry(value, this.#limits)) return undefined
-    return ahead((future) =>
-      this.#machine.once?.replyIn(future, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy
-    )
+    return fitsEntry(value, this.#limits) ? undefined : this.#unlessLogged(request, exceeded.entry(this.#limits), ahead)
+  }
+
+  #closedRefusal(request: Request, ahead: Ahead<State>): Refusal | undefined {
+    return this.closed === undefined ? undefined : this.#unlessLogged(request, this.closed, ahead)
+  }
+
+  /** A refusal says that the request has had no effect. If the log has the request, a later retry gets its reply. */
+  #unlessLogged(request: Request, reason: string, ahead: Ahead<State>): Refusal | undefined {
+    return ahead((future) => this.#machine.once?.replyIn(future, request) === undefined ? refusal(reason) : busy)
   }
 
   /** Refuses a request for which the quota or the heap has no room, or has none until earlier requests are applied. */

@@ -44,8 +44,8 @@ export type Input<Request, Reply> =
   }
   /** Reads the state in mailbox order, and replies once that state is durable. */
   | { readonly type: "look"; readonly look: () => PreparedReply }
-  /** A finished snapshot of the state machine at an index. */
-  | { readonly type: "made"; readonly index: Index; readonly pieces: ReadonlyArray<string> }
+  /** A finished snapshot of the state machine at an index. Without `pieces`, the snapshot was given up. */
+  | { readonly type: "made"; readonly index: Index; readonly pieces: ReadonlyArray<string> | undefined }
   /** Wakes the loop for pending work, such as entries to apply. */
   | { readonly type: "apply" }
   /** The scope closes. */
@@ -97,6 +97,8 @@ export class Loop<State, Request, Reply> {
   #lastPulse: { readonly term: Term; readonly index: Index } | undefined
   /** Callers that wait until an installed snapshot is decoded. */
   readonly #pendingReads: Array<() => PreparedReply> = []
+  /** The listeners that see the state after each applied entry. */
+  readonly onApplied: Array<(index: Index, state: State) => void> = []
   /** The number of messages received. */
   received = 0
   /** `stopping`: the loop accepts no more requests. `stopped`: it handles no more input at all. */
@@ -183,7 +185,7 @@ export class Loop<State, Request, Reply> {
         return
       case "made":
         snapshots.made()
-        steps.take("SnapshotAction", TakeSnapshot(server, input.index, input.pieces))
+        if (input.pieces !== undefined) steps.take("SnapshotAction", TakeSnapshot(server, input.index, input.pieces))
         steps.aside(...snapshots.tell(steps.server.log.lastIncludedIndex))
         return
       case "apply":
@@ -260,9 +262,10 @@ export class Loop<State, Request, Reply> {
       const { currentTerm, role } = steps.server
       clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
+      for (const listener of this.onApplied) listener(index, state)
     }
     const isDue = snapshots.isDue(steps.server, steps.state, this.#options.catchUp)
       || this.#options.admission.needsSnapshot(steps.server, steps.state)
-    if (isDue) snapshots.begin(steps.server, steps.state)
+    if (isDue && !snapshots.isPaused) snapshots.begin(steps.server, steps.state)
   }
 }

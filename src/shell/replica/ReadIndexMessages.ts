@@ -71,6 +71,7 @@ export const serveReadIndex =
   ({ announce, index: ownIndex, life: incarnation, mail, proceed, reads, server }: ReadIndexOptions) =>
   (message: Letter): void => {
     const { source, text, reply = (response) => mail.post(source, response) } = message
+    if (!text.startsWith("{")) return
     const match = confirmationPattern.exec(text)
     if (match !== null) {
       const [isReply, term, round] = [match[1] !== undefined, Number(match[2]), Number(match[3])]

@@ -6,6 +6,7 @@
  * once per event. The *writer* (`Writer.ts`) persists the accumulated steps with one fsync, and only then sends their
  * messages and replies.
  */
+import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
@@ -50,16 +51,17 @@ import type { ChangeResult } from "./MembershipStatus.ts"
 import { PeerContact } from "./PeerContact.ts"
 import { reading } from "./ReadRouting.ts"
 import { Reads } from "./Reads.ts"
-import type { Applied, Readable, ReplicaStatus, Replicated } from "./Replicated.ts"
+import type { Applied, Readable, ReplicaStatus, Replicated, RunningReplica } from "./Replicated.ts"
 import { ReplicaMetrics } from "./ReplicaMetrics.ts"
 import { Requests, tell } from "./Requests.ts"
 import { Snapshots } from "./Snapshots.ts"
 import { Steps } from "./Steps.ts"
+import { Subscriptions } from "./Subscriptions.ts"
 import { readIndexSender } from "./ReadIndexMessages.ts"
 import { keepTimers } from "./Timers.ts"
 import { Writer } from "./Writer.ts"
 
-export type { Applied, Readable, ReplicaStatus, Replicated } from "./Replicated.ts"
+export type { Applied, Readable, ReplicaStatus, Replicated, RunningReplica, Supervised } from "./Replicated.ts"
 
 type MapGauges = keyof typeof mapMachine.gauges
 
@@ -93,7 +95,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
   id: ServerId,
   configuration: Configuration
 ): Effect.Effect<
-  Readable<State, Request, Reply, Gauges> & Kept<State>,
+  RunningReplica<State, Request, Reply, Gauges>,
   StorageError,
   Scope.Scope | Storage | Transport
 > =>
@@ -185,6 +187,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       admission
     })
     const activeConfiguration = new ActiveConfiguration()
+    const subscriptions = new Subscriptions<State>()
 
     const log = (line: string) =>
       Effect.logInfo(line).pipe(
@@ -206,6 +209,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     /** Passes the accumulated steps and replies to the writer. */
     const handOver = Effect.fnUntraced(function*() {
       for (const line of catchUp.takeLogLines()) yield* Effect.annotateLogs(line, { server: id })
+      if (!subscriptions.isEmpty && !steps.isRestoring) steps.aside(...subscriptions.notices(applied()))
       const work = steps.handOver()
       if (work.steps.length === 0 && work.asides.length === 0) return
       const { leader } = steps
@@ -248,6 +252,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
 
     const turn = Queue.takeAll(inbox).pipe(Effect.flatMap((inputs) => {
       isAwake = false
+      if (isHalted) return Effect.interrupt
       if (loop.turn(inputs)) wake()
       sendReadRequests()
       if (reads.gathers) gather()
@@ -306,8 +311,17 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     yield* updatePeers
     yield* handOver()
 
+    /** After a defect the state cannot be trusted, so the server takes no more steps and serves nothing. */
+    const fail = (cause: Cause.Cause<StorageError>): void => {
+      if (Cause.hasDies(cause)) {
+        isHalted = loop.stopping = true
+        for (const reply of reads.end({ type: "notLeader", leader: otherLeader() })) reply()
+      }
+      Deferred.doneUnsafe(failed, Effect.failCause(cause))
+    }
+    let isHalted = false
     const supervise = <A>(fiber: Effect.Effect<A, StorageError>) =>
-      Effect.tapCause(fiber, (cause) => Deferred.failCause(failed, cause)).pipe(Effect.ignoreCause, Effect.forkScoped)
+      Effect.tapCause(fiber, (cause) => Effect.sync(() => fail(cause))).pipe(Effect.ignoreCause, Effect.forkScoped)
     for (const run of [...timers.run, requests.patience.run]) yield* Effect.forkScoped(run)
     yield* Effect.forkScoped(disk.run)
     yield* supervise(writer.run)
@@ -410,6 +424,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
           matchIndex: server.role === "leader" ? server.matchIndex : {},
           ...catchUp.status(server),
           ...disk.stalledMs === undefined ? {} : { stalledMs: disk.stalledMs },
+          ...snapshots.error === undefined ? {} : { snapshotError: snapshots.error },
+          ...admission.closed === undefined ? {} : { writesRefused: admission.closed },
           waiting: requests.size,
           steps: number,
           saves: writer.count.saves,
@@ -440,6 +456,10 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       glance,
       applied: readDurable(applied),
       kept: readDurable(() => kept(machine, steps.server, applied())),
+      subscribe: (listener) => subscriptions.add(listener, applied()),
+      onApplied: (listener) => void loop.onApplied.push(listener),
+      refuseWrites: (reason) => void (admission.closed = reason),
+      fail: (error) => fail(Cause.die(error)),
       failed: Deferred.await(failed)
     }
   })

@@ -6,6 +6,7 @@ import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
 import type { ChangeResult, MembersStatus, MembershipRequest } from "./MembershipStatus.ts"
 import type { Measurements } from "./ReplicaMetrics.ts"
+import type { Kept } from "./survivorState.ts"
 
 /** A replica's status, apart from its machine's gauges. Bytes and counts are since the latest start. */
 export interface ReplicaStatus extends MembersStatus {
@@ -31,6 +32,10 @@ export interface ReplicaStatus extends MembersStatus {
   readonly catchingUp?: boolean
   /** Present while the disk is stalled: the milliseconds for which no write has completed. */
   readonly stalledMs?: number
+  /** Present while the latest attempt at a snapshot has failed: the error that encoding the state threw. */
+  readonly snapshotError?: string
+  /** Present while the server refuses all writes: the reason. */
+  readonly writesRefused?: string
   /** The number of pending client requests. */
   readonly waiting: number
   readonly steps: number
@@ -58,7 +63,10 @@ export interface Replicated<Request, Reply, Gauges extends string = never> {
   readonly transfer: (to?: ServerId) => Effect.Effect<ChangeResult>
   /** Completes once this server has been removed from the cluster. */
   readonly removed: Effect.Effect<void>
-  /** Fails when the disk fails. An orderly shutdown comes from closing the scope instead. */
+  /**
+   * Fails when the disk fails. An error that the machine throws, or that is given to `fail`, is the defect of this
+   * effect. An orderly shutdown comes from closing the scope instead.
+   */
   readonly failed: Effect.Effect<never, StorageError>
 }
 
@@ -97,3 +105,23 @@ export interface Readable<State, Request, Reply, Gauges extends string = never>
    */
   readonly applied: Effect.Effect<Applied<State>>
 }
+
+/** The means to follow a replica, and to intervene. No listener may throw. */
+export interface Supervised<State> {
+  /**
+   * Calls the listener when the state, the term or the leader has changed and that change is durable, at most once in
+   * a turn of the loop. Returns a function that ends the subscription. For the current value, read `applied` next.
+   */
+  readonly subscribe: (listener: (applied: Applied<State>) => void) => () => void
+  /** Calls the listener after each applied entry, which may not be durable yet. An installed snapshot skips indexes. */
+  readonly onApplied: (listener: (index: Index, state: State) => void) => void
+  /** As the leader, the server refuses every new request with this reason. `undefined` ends the refusal. */
+  readonly refuseWrites: (reason: string | undefined) => void
+  /** Stops the server from serving, and ends `failed` with this error. */
+  readonly fail: (error: Error) => void
+}
+
+/** All that a started replica offers. */
+export interface RunningReplica<State, Request, Reply, Gauges extends string = never>
+  extends Readable<State, Request, Reply, Gauges>, Kept<State>, Supervised<State>
+{}

@@ -17,6 +17,9 @@ import type { PreparedReply } from "./Requests.ts"
 /** The characters in a snapshot chunk. V8's garbage collector copies shorter strings while they are young. */
 const chunkSize = 2 ** 17
 
+/** The pause after a snapshot that could not be encoded. */
+export const snapshotRetryMs = 10_000
+
 interface LogLimits {
   readonly snapshot: Snapshot
   readonly bytes: number
@@ -41,6 +44,10 @@ export class Snapshots<State> {
   readonly #started = Latch.makeUnsafe(false)
   /** The callers that wait for that snapshot. */
   readonly #callers: Array<Deferred.Deferred<Index>> = []
+  /** The message of the error that ended the latest attempt, if one did. */
+  error: string | undefined
+  /** Whether an attempt has failed recently. Only an operator starts the next one meanwhile. */
+  isPaused = false
 
   constructor(
     machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
@@ -97,25 +104,41 @@ export class Snapshots<State> {
 
   /**
    * The fiber that builds snapshots, and writes most of each to disk before any step refers to it. `onBuilt` receives
-   * the index and the chunks.
+   * the index and the chunks, or no chunks if the state could not be encoded.
    */
   run(
     { stage }: Pick<Storage["Service"], "stage">,
-    onBuilt: (index: Index, chunks: ReadonlyArray<string>) => Effect.Effect<unknown>
+    onBuilt: (index: Index, chunks: ReadonlyArray<string> | undefined) => Effect.Effect<unknown>
   ): Effect.Effect<never, StorageError> {
     return this.#started.await.pipe(
       Effect.andThen(Effect.gen({ self: this }, function*() {
         this.#started.closeUnsafe()
         const { index, state } = this.#source!
         const chunks: Array<string> = []
-        for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
-          chunks.push(chunk)
-          yield* Effect.yieldNow
+        try {
+          for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
+            chunks.push(chunk)
+            yield* Effect.yieldNow
+          }
+        } catch (error) {
+          return yield* this.#giveUp(error, onBuilt(index, undefined))
         }
+        this.error = undefined
         yield* stage(chunks)
         yield* onBuilt(index, chunks)
       })),
       Effect.forever
     )
   }
+
+  /** The log still holds every entry, so the server goes on. A later state may be one that can be encoded. */
+  readonly #giveUp = Effect.fnUntraced({ self: this }, function*(error: unknown, report: Effect.Effect<unknown>) {
+    const message = error instanceof Error ? error.message : String(error)
+    if (message !== this.error) yield* Effect.logWarning(`a snapshot failed, so the log keeps growing: ${message}`)
+    this.error = message
+    this.isPaused = true
+    yield* report
+    yield* Effect.timeoutOption(this.#started.await, snapshotRetryMs)
+    this.isPaused = false
+  })
 }

@@ -18,7 +18,7 @@ export class Inbox<A> {
   #bytes = 0
   readonly #arrived = Latch.makeUnsafe(false)
   readonly #onEmptied: () => void
-  #listener: ((message: A) => void) | undefined
+  readonly #listeners: Array<(message: A) => void> = []
 
   constructor(onEmptied: () => void = () => {}) {
     this.#onEmptied = onEmptied
@@ -41,15 +41,19 @@ export class Inbox<A> {
     })
   )
 
-  /** Passes the queued messages to the listener, and then each message as it arrives. */
+  /** Adds a listener, which hears each message as it arrives. The first listener also gets the queued messages. */
   readonly listen = (listener: (message: A) => void): void => {
-    this.#listener = listener
+    this.#listeners.push(listener)
+    this.#bytes = 0
     this.#queue.splice(0).forEach(listener)
   }
 
   /** Adds the messages of one frame of `bytes` bytes. A waiting receiver may resume at once. */
   put(messages: ReadonlyArray<A>, bytes: number): void {
-    if (this.#listener !== undefined) return messages.forEach(this.#listener)
+    if (this.#listeners.length > 0) {
+      for (const message of messages) for (const listener of this.#listeners) listener(message)
+      return
+    }
     for (const message of messages) this.#queue.push(message)
     this.#bytes += bytes
     this.#arrived.openUnsafe()

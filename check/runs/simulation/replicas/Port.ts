@@ -4,16 +4,16 @@ import * as Effect from "effect/Effect"
 export class Port<A> {
   #arrived: Array<A> = []
   #wake: (() => void) | undefined
-  #listener: ((one: A) => void) | undefined
+  readonly #listeners: Array<(one: A) => void> = []
 
-  /** Hears each as it arrives, and nobody receives. */
+  /** Adds a listener. Every listener hears each arrival, and nobody receives. */
   readonly listen = (listener: (one: A) => void): void => {
-    this.#listener = listener
+    this.#listeners.push(listener)
     this.#arrived.splice(0).forEach(listener)
   }
 
   put(one: A): void {
-    if (this.#listener !== undefined) return this.#listener(one)
+    if (this.#listeners.length > 0) return this.#listeners.forEach((listener) => listener(one))
     this.#arrived.push(one)
     this.#wake?.()
   }

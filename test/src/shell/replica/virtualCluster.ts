@@ -13,7 +13,7 @@ import type { Machine } from "../../../../src/raft/Machine.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { replicate } from "../../../../src/shell/replica/Replica.ts"
-import type { Readable } from "../../../../src/shell/replica/Replica.ts"
+import type { RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
@@ -21,7 +21,7 @@ import type { Letter, Parcel } from "../../../../src/shell/Transport.ts"
 
 export interface Member<State> {
   readonly id: string
-  readonly replica: Readable<State, number, number>
+  readonly replica: RunningReplica<State, number, number>
   /** While it is closed, no write completes. */
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
@@ -58,7 +58,7 @@ export const onVirtualCluster = <State, A>(
   }
   const members: Array<Member<State>> = []
   const inboxes = new Map<string, Queue.Queue<Parcel>>()
-  const listeners = new Map<string, (letter: Letter) => void>()
+  const listeners = new Map(servers.map((id) => [id, [] as Array<(letter: Letter) => void>]))
   const after = (ms: number, task: () => void) =>
     ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
 
@@ -86,8 +86,8 @@ export const onVirtualCluster = <State, A>(
         send: (parcels) => Effect.sync(() => parcels.forEach(deliver)),
         receive: Queue.takeAll(inbox),
         mail: {
-          post: (to, text) => after(1, () => listeners.get(to)!({ source: id, text })),
-          listen: (listener) => void listeners.set(id, listener)
+          post: (to, text) => after(1, () => listeners.get(to)!.forEach((listener) => listener({ source: id, text }))),
+          listen: (listener) => void listeners.get(id)!.push(listener)
         } as NonNullable<Transport["Service"]["mail"]>
       }),
       Effect.provideService(
