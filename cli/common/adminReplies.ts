@@ -43,7 +43,7 @@ const replica = {
   lastIndex: Schema.Number,
   snapshotIndex: Schema.Number,
   logBytes: Schema.Number,
-  keys: Schema.Number,
+  keys: Schema.optionalKey(Schema.Number),
   sessions: Schema.Number,
   waiting: Schema.Number,
   configuration: Schema.optionalKey(Membership),
@@ -64,6 +64,7 @@ const Group = Schema.Struct({
 
 const server = {
   id: Schema.String,
+  machine: Schema.optionalKey(Schema.String),
   version: Schema.optionalKey(Schema.String),
   problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
   waitsFor: Schema.optionalKey(Names),

@@ -56,11 +56,11 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
   }
   if (cluster === undefined && !existsSync(defaultClusterFile)) return bad(noCluster)
   // What reads it takes longer to load than all the rest.
-  const { readClusterFile } = yield* Effect.promise(() => import("../../src/shell/ClusterFile.ts"))
-  const file = yield* Effect.result(readClusterFile(cluster ?? defaultClusterFile))
+  const { clientAddressesOf, readStoreFile } = yield* Effect.promise(() => import("../../src/shell/ClusterFile.ts"))
+  const file = yield* Effect.result(readStoreFile(cluster ?? defaultClusterFile))
   if (Result.isFailure(file)) return bad(file.failure.message)
   const { addresses, certificates } = file.success
-  return { servers: new Map([...addresses].map(([id, { clients }]) => [id, clients])), certificates }
+  return { servers: clientAddressesOf(addresses), certificates }
 })
 
 /** What a "no" means; `undefined`: it isn't one. */

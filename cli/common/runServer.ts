@@ -7,7 +7,7 @@ import * as Option from "effect/Option"
 import * as path from "node:path"
 import packageJson from "../../package.json" with { type: "json" }
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
-import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { readStoreFile } from "../../src/shell/ClusterFile.ts"
 import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
 import { presentId } from "../../src/shell/operating/Identity.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
@@ -67,7 +67,7 @@ const layerShared = <E>(options: ShardedServerOptions<E>) =>
 /** The file, and where the server is in it. */
 const fileFor = Effect.fnUntraced(
   function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
-    const file = yield* readClusterFile(flags.cluster)
+    const file = yield* readStoreFile(flags.cluster)
     const place = yield* addressFromFlags(flags)
     if (place !== undefined) {
       if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
@@ -94,7 +94,7 @@ export const serving = (flags: ServingFlags) =>
     const traceOf = (path: string, servers: ReadonlyArray<ServerId>) => layerTrace(path, servers, settings)
     const layerOf = (id: ServerId) => {
       const server = { file, folder: flags.data, id, joins: flags.join }
-      return sharing === undefined
+      const layer = sharing === undefined
         ? Layer.provide(
           layerServer(server),
           Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(path, servers) })
@@ -108,6 +108,7 @@ export const serving = (flags: ServingFlags) =>
               onSome: (path) => traceOf(ofGroup(path, group), members)
             })
         })
+      return layer as Layer.Layer<Replica | Standing, Layer.Error<typeof layer>>
     }
     const log = (id: ServerId, line: string) => Effect.annotateLogs(Effect.logInfo(line), { server: id })
     const signal = yield* Effect.forkScoped(toldToStop)
@@ -124,7 +125,7 @@ export const serving = (flags: ServingFlags) =>
         const { failed, removed } = yield* Replica
         const { adopted } = yield* Standing
         const { clients } = file.addresses.get(serverNameOf(id))!
-        yield* log(id, `serves clients on ${textOf(clients)}`)
+        yield* log(id, `serves clients on ${textOf(clients!)}`)
         return yield* Effect.raceAllFirst([
           failed,
           Effect.map(adopted, (id): How => ({ type: "adopted", id })),

@@ -7,7 +7,7 @@ import { whatFor } from "../../src/shell/operating/AwaitingAdmission.ts"
 import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.ts"
 import { canServe, lineOf } from "../../src/shell/operating/Health.ts"
 import type { Problem } from "../../src/shell/operating/Health.ts"
-import type { ReplicaStatus, Status } from "../../src/shell/replica/Replica.ts"
+import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
 import type { Found } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
 
@@ -16,7 +16,7 @@ export interface Shown {
   readonly text: string
 }
 
-const columns: ReadonlyArray<readonly [string, (s: Status) => string]> = [
+const columns: ReadonlyArray<readonly [string, (s: ServerStatus) => string]> = [
   ["role", (s) => s.configuration?.learners.includes(s.id) === true ? "learner" : s.role],
   ["term", (s) => grouped(s.term)],
   ["leader", (s) => s.leader ?? "-"],
@@ -25,7 +25,7 @@ const columns: ReadonlyArray<readonly [string, (s: Status) => string]> = [
   ["last", (s) => grouped(s.lastIndex)],
   ["snapshot", (s) => grouped(s.snapshotIndex)],
   ["log bytes", (s) => grouped(s.logBytes)],
-  ["keys", (s) => grouped(s.keys)],
+  ["keys", (s) => s.keys === undefined ? "-" : grouped(s.keys)],
   ["sessions", (s) => grouped(s.sessions)],
   ["waiting", (s) => grouped(s.waiting)]
 ]
@@ -145,6 +145,7 @@ export const statusOf = (found: Found): Shown => {
     text: [
       table(["server", ...columns.map(([name]) => name)], rows),
       "",
+      ...new Set(answers.flatMap(({ machine }) => machine === undefined ? [] : [`machine: ${machine}`])),
       ...versionsIn(answers),
       ...unreachableIn(servers),
       ...membersIn(found),

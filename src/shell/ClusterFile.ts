@@ -22,13 +22,15 @@ import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
 import { heapShare } from "./heapShare.ts"
+import { namesIn } from "./identity/machineName.ts"
 import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharding.ts"
 import type { Sharding } from "./Sharding.ts"
 
 /** Where a server is reached by its peers, by clients, and by who looks after it (metrics, health, status). */
 export interface Addresses {
   readonly peers: Address
-  readonly clients: Address
+  /** Every server of the key-value store has one. */
+  readonly clients?: Address
   readonly http?: Address
   /** Where the server itself listens instead, behind a forwarded port or in a container. */
   readonly listen?: { readonly peers?: Address; readonly clients?: Address; readonly http?: Address }
@@ -95,12 +97,15 @@ const AddressText = Schema.String.check(
 )
 
 const File = Schema.Struct({
-  cluster: Schema.String.check(Schema.makeFilter((name) => name !== "" || "expected a name")),
+  cluster: Schema.String.check(
+    Schema.makeFilter((name) => name !== "" || "expected a name"),
+    Schema.makeFilter((name) => namesIn(name).machine === undefined || "a name that ends in (machine …) is reserved")
+  ),
   servers: Schema.Record(
     Schema.String,
     Schema.Struct({
       peers: AddressText,
-      clients: AddressText,
+      clients: Schema.optionalKey(AddressText),
       http: Schema.optionalKey(AddressText),
       listen: Schema.optionalKey(Schema.Struct({
         peers: Schema.optionalKey(AddressText),
@@ -180,21 +185,42 @@ const problemsOf = SchemaIssue.makeFormatterStandardSchemaV1()
 const located = <Ports extends Readonly<Partial<Record<"peers" | "clients" | "http", string>>>>(ports: Ports) =>
   Object.fromEntries(Object.entries(ports).map(([port, text]) => [port, addressOf(text)!])) as { readonly [P in keyof Ports]: Address }
 
-/** Reads the cluster file, and the certificates that it names (relative to itself). */
+/** The text of the cluster file, or of a file that it names. */
+const readText = (file: string, name: string) =>
+  Effect.try({
+    try: () => decodeText(readFileSync(name)),
+    catch: (error) => new ClusterFileError({ file, reason: `${name === file ? "" : `${name} `}cannot be read: ${(error as Error).message}` })
+  })
+
+/** Reads the cluster file of any machine, and the certificates that it names (relative to itself). */
 export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect.fn.Return<ClusterFile, ClusterFileError> {
-  const bad = (reason: string) => new ClusterFileError({ file, reason })
-  const textOf = (name: string) =>
-    Effect.try({
-      try: () => decodeText(readFileSync(name)),
-      catch: (error) => bad(`${name === file ? "" : `${name} `}cannot be read: ${(error as Error).message}`)
-    })
-  const text = yield* textOf(file)
+  const text = yield* readText(file, file)
   const input = yield* Effect.try({
     try: () => JSON.parse(text) as unknown,
     catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: "not JSON" })
   })
   const twice = namedTwice(text)
   if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice[0]}`, reason: `${twice[1]} is listed twice` })
+  const current = yield* CurrentCluster
+  return current.file = yield* clusterFrom(file, input)
+})
+
+/** The client address of each server that has one. */
+export const clientAddressesOf = (addresses: ClusterFile["addresses"]): ReadonlyMap<ServerId, Address> =>
+  new Map([...addresses].flatMap(([id, { clients }]) => clients === undefined ? [] : [[id, clients]]))
+
+/** Reads the cluster file of the key-value store, in which every server has a client address. */
+export const readStoreFile = (file: string): Effect.Effect<ClusterFile, ClusterFileError> =>
+  Effect.tap(readClusterFile(file), ({ addresses }) => {
+    const [id] = [...addresses].find(([, { clients }]) => clients === undefined) ?? []
+    const reason = `servers.${id}.clients: Missing key (the key-value store needs an address for its clients)`
+    return id === undefined ? Effect.void : Effect.fail(new ClusterFileError({ file, reason }))
+  })
+
+/** The cluster that this JSON value describes. Errors name `file`, and the paths of certificates are relative to it. */
+export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unknown): Effect.fn.Return<ClusterFile, ClusterFileError> {
+  const bad = (reason: string) => new ClusterFileError({ file, reason })
+  const textOf = (name: string) => readText(file, name)
   const decoded = decode(input)
   if (Result.isFailure(decoded)) {
     return yield* bad(
@@ -248,10 +274,9 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     ...httpHosts === undefined ? {} : { httpHosts },
     insecure
   }
-  const current = yield* CurrentCluster
-  if (tls === undefined) return current.file = read
+  if (tls === undefined) return read
   const beside = (name: string) => path.resolve(path.dirname(file), name)
   const certificatePaths = { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) }
   const certificates = { ca: yield* textOf(certificatePaths.ca), cert: yield* textOf(certificatePaths.cert), key: yield* textOf(certificatePaths.key) }
-  return current.file = { ...read, certificates, certificatePaths, ...tls.roles === true ? { roles: true } : {} }
+  return { ...read, certificates, certificatePaths, ...tls.roles === true ? { roles: true } : {} }
 })

@@ -39,7 +39,7 @@ const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<Server
   return duplicate === undefined ? undefined : `${duplicate} is listed twice`
 }
 
-type ServerAddresses = Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address }
+type ServerAddresses = Readonly<Partial<Record<"peers" | "clients" | "http", Address>>>
 
 /** The error for an address that is used twice: a request for one server would reach the other. */
 const sharedAddress = (servers: ReadonlyMap<ServerId, ServerAddresses>): string | undefined => {

@@ -8,7 +8,8 @@ import type { Address } from "./Address.ts"
 /** The addresses of a server for its peers, its clients and its administrators. */
 export interface Place {
   readonly peers: Address
-  readonly clients: Address
+  /** The servers of a user's machine have no client port. */
+  readonly clients?: Address
   readonly http?: Address
 }
 
@@ -16,7 +17,7 @@ export interface Place {
 export const placeText = ({ clients, http, peers }: Place): string =>
   JSON.stringify({
     peers: textOf(peers),
-    clients: textOf(clients),
+    ...clients === undefined ? {} : { clients: textOf(clients) },
     ...http === undefined ? {} : { http: textOf(http) }
   })
 
@@ -35,8 +36,9 @@ export const placeOf = (text: string): Place | undefined => {
   }
   if (typeof fields !== "object" || fields === null) return undefined
   const [peers, clients, http] = [portIn(fields, "peers"), portIn(fields, "clients"), portIn(fields, "http")]
-  if (peers === undefined || clients === undefined || (http === undefined && "http" in fields)) return undefined
-  return { peers, clients, ...http === undefined ? {} : { http } }
+  if (peers === undefined || (clients === undefined && "clients" in fields) || (http === undefined && "http" in fields))
+    return undefined
+  return { peers, ...clients === undefined ? {} : { clients }, ...http === undefined ? {} : { http } }
 }
 
 /**

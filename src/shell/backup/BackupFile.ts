@@ -44,6 +44,8 @@ const at = { index: Count, term: Count, placement: Schema.optionalKey(Placement)
 /** The metadata in the last frame of a backup. */
 const BackupMetadata = Schema.Struct({
   cluster: Schema.String,
+  /** The name of a user's machine; absent for the key-value store. */
+  machine: Schema.optionalKey(Schema.String),
   ...at,
   /** The time at which the backup was made. */
   date: Schema.String,
@@ -63,7 +65,10 @@ const BackupMetadata = Schema.Struct({
 })
 export type BackupMetadata = typeof BackupMetadata.Type
 
-export const epochField = ({ restored }: KV): Pick<BackupMetadata, "epoch"> =>
+/** A state that records its latest restore. */
+export type Restorable = Pick<KV, "restored">
+
+export const epochField = ({ restored }: Restorable): Pick<BackupMetadata, "epoch"> =>
   restored === undefined ? {} : { epoch: restored.epoch }
 
 /** The frame that precedes the chunks of a group's state. */

@@ -10,8 +10,10 @@ import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName } from "./IdentityFile.ts"
+import { machineText, namesIn, noCluster } from "./machineName.ts"
 
 export interface Owner {
+  /** For a user's machine, the result of `qualifiedName`. */
   readonly cluster: string
   readonly id: ServerId
   /** If absent, the default group. */
@@ -21,9 +23,11 @@ export interface Owner {
 }
 
 const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>
-  `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${
-    hashTags === true ? " with hash tags" : ""
-  }`
+  cluster === noCluster
+    ? "a server without a cluster file"
+    : `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${
+      hashTags === true ? " with hash tags" : ""
+    }`
 
 /** The current id of the disk's owner. A server whose disk was replaced has a new id and the same server name. */
 export const presentIdOn = (
@@ -49,9 +53,12 @@ export const checkOwner = Effect.fnUntraced(function*(
     const file = path.join(disk.folder, identityFile)
     return yield* new StorageError({ kind: "corrupt", file, reason: "the file names no owner" })
   }
-  const owner = nameOf({ cluster, id, ...rest })
-  if (owner === nameOf(expected)) return true
-  const reason = `the directory holds the data of ${owner}, not of ${nameOf(expected)}`
+  const [theirs, ours] = [namesIn(cluster), namesIn(expected.cluster)]
+  const [owner, wanted] = theirs.machine === ours.machine
+    ? [nameOf({ ...rest, ...theirs, id }), nameOf({ ...expected, ...ours })]
+    : [machineText(theirs.machine), machineText(ours.machine)]
+  if (owner === wanted) return true
+  const reason = `the directory holds the data of ${owner}, not of ${wanted}`
   return yield* new StorageError({ kind: "foreign", file: disk.folder, reason })
 })
 

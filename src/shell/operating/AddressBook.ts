@@ -4,6 +4,7 @@ import { Members } from "../../raft/Server.ts"
 import type { Configuration, Index, ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import { placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
+import { clientAddressesOf } from "../ClusterFile.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Heeded } from "./GroupReplica.ts"
@@ -14,7 +15,7 @@ export class AddressBook extends Map<ServerId, string> {
   readonly #file: ClusterFile["addresses"]
 
   constructor(file: ClusterFile["addresses"]) {
-    super([...file].map(([id, { clients }]) => [id, textOf(clients)]))
+    super([...clientAddressesOf(file)].map(([id, clients]) => [id, textOf(clients)]))
     this.#file = file
   }
 

@@ -7,11 +7,11 @@ import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import packageJson from "../../../package.json" with { type: "json" }
-import { mapMachine } from "../../kv/Machine.ts"
-import { Replica } from "../replica/Replica.ts"
+import type { Replicated } from "../replica/Replica.ts"
 import { error, healthOf, replicaProblems } from "./Health.ts"
 import type { Problem } from "./Health.ts"
 import { metricsOf } from "./Metrics.ts"
+import type { Measured } from "./Metrics.ts"
 import { ProcessHealth, processProblems } from "./ProcessHealth.ts"
 
 /** What a server's status means for its health. */
@@ -58,22 +58,26 @@ export const metricsRoute = (metrics: Effect.Effect<string>) =>
     Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" }))
   )
 
-/** The routes of an unsharded server. */
-export const adminRoutes = Layer.unwrap(Effect.gen(function*() {
-  const replica = yield* Replica
-  const measured = [{ status: replica.status, gauges: mapMachine.gauges }]
-  const metrics = yield* metricsOf(() => measured)
+/** The routes of an unsharded server. `machine`: the name of a user's machine. */
+export const adminRoutes = <Gauges extends string>(
+  replica: Pick<Replicated<never, unknown, Gauges>, "snapshot" | "status">,
+  gauges: Measured<Gauges>["gauges"],
+  machine: string | undefined
+) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const measured = [{ status: replica.status, gauges }]
+    const metrics = yield* metricsOf(() => measured)
 
-  return Layer.mergeAll(
-    healthRoutes(replica.status, {
-      problems: replicaProblems,
-      outage: ({ leader }) => leader === null ? "no leader" : undefined
-    }),
-    metricsRoute(metrics),
-    HttpRouter.add(
-      "POST",
-      "/snapshot",
-      Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index }))
+    return Layer.mergeAll(
+      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine })), {
+        problems: replicaProblems,
+        outage: ({ leader }) => leader === null ? "no leader" : undefined
+      }),
+      metricsRoute(metrics),
+      HttpRouter.add(
+        "POST",
+        "/snapshot",
+        Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index }))
+      )
     )
-  )
-}))
+  }))

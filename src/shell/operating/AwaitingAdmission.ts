@@ -8,12 +8,17 @@ import * as Scope from "effect/Scope"
 import { NoConfiguration } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Changed } from "../replica/MembershipStatus.ts"
-import type { Replica, Status } from "../replica/Replica.ts"
+import type { Replicated, ReplicaStatus, RunningReplica, Status } from "../replica/Replica.ts"
+import type { Kept } from "../replica/survivorState.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { StorageError } from "../Storage.ts"
 import type { GroupId } from "../Transport.ts"
 
-export interface ServerStatus extends Status {
+export interface ServerStatus extends Omit<Status, "keys"> {
+  /** Absent for a user's machine. */
+  readonly keys?: number
+  /** The name of a user's machine. */
+  readonly machine?: string
   /** The version of Lockstep. Earlier versions omit the field. */
   readonly version?: string
   /**
@@ -23,8 +28,7 @@ export interface ServerStatus extends Status {
   readonly waitsFor?: ReadonlyArray<ServerId>
 }
 
-/** The status of a server that has no log yet. */
-export const blank: Omit<Status, "id"> = {
+const withoutLog: Omit<ReplicaStatus, "id"> = {
   role: "follower",
   term: 0,
   leader: null,
@@ -33,9 +37,6 @@ export const blank: Omit<Status, "id"> = {
   lastIndex: 0,
   snapshotIndex: 0,
   logBytes: 0,
-  keys: 0,
-  sessions: 0,
-  bytes: 0,
   configuration: NoConfiguration,
   changing: false,
   caughtUp: [],
@@ -46,6 +47,9 @@ export const blank: Omit<Status, "id"> = {
   sent: 0,
   received: 0
 }
+
+/** The status of a server of the store that has no log yet. */
+export const blank: Omit<Status, "id"> = { ...withoutLog, keys: 0, sessions: 0, bytes: 0 }
 
 export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
   `${id} has a new disk, and waits until ${
@@ -60,21 +64,29 @@ export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string
     groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")
   }, and does not vote there`
 
-export interface WaitingOptions<R> {
+/** A replica that may wait for admission. It has no state to read until it has started. */
+export interface Pending<State, Request, Reply, Gauges extends string> extends Replicated<Request, Reply, Gauges> {
+  readonly glance: RunningReplica<State, Request, Reply, Gauges>["glance"] | undefined
+  readonly read: RunningReplica<State, Request, Reply, Gauges>["read"] | undefined
+  readonly kept: Kept<State>["kept"] | undefined
+  readonly started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>
+}
+
+export interface WaitingOptions<State, Request, Reply, Gauges extends string, R> {
   readonly id: ServerId
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
+  /** The machine's gauges, which are 0 until the replica has started. */
+  readonly gauges: Readonly<Record<Gauges, unknown>>
   /** Starts the replica once the disk is admitted. */
-  readonly start: Effect.Effect<Replica["Service"], StorageError, R>
+  readonly start: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError, R>
 }
 
 /** The replica, with a placeholder that replies until the replica has started. */
-export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }: WaitingOptions<R>): Effect.fn.Return<
-  Replica["Service"],
-  never,
-  R | Scope.Scope
-> {
-  const started = Deferred.makeUnsafe<Replica["Service"], StorageError>()
-  let running: Replica["Service"] | undefined
+export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string, R>(
+  { gauges, id, start, waitingFor }: WaitingOptions<State, Request, Reply, Gauges, R>
+): Effect.fn.Return<Pending<State, Request, Reply, Gauges>, never, R | Scope.Scope> {
+  const started = Deferred.makeUnsafe<RunningReplica<State, Request, Reply, Gauges>, StorageError>()
+  let running: RunningReplica<State, Request, Reply, Gauges> | undefined
   // The scope is forked now so that, however late the replica starts, it stops after the ports whose clients it serves.
   const replicaScope = yield* Scope.fork(yield* Effect.scope)
   yield* start.pipe(
@@ -90,8 +102,7 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
   )
   const reason = Effect.map(waitingFor, (others) => whatFor(id, others))
   const refused = Effect.map(reason, (reason): Changed => ({ type: "refused", reason }))
-  const onceStarted = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) =>
-    Effect.flatMap(Deferred.await(started), use)
+  const zeros = Object.fromEntries(Object.keys(gauges).map((name) => [name, 0])) as Record<Gauges, number>
   return {
     id,
     ask: (request, timeoutMs) =>
@@ -100,7 +111,7 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
         : running.ask(request, timeoutMs),
     status: Effect.suspend(() =>
       running === undefined
-        ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor }))
+        ? Effect.map(waitingFor, (waitsFor) => ({ id, ...withoutLog, ...zeros, waitsFor }))
         : running.status
     ),
     get glance() {
@@ -115,7 +126,8 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
     snapshot: Effect.suspend(() => running === undefined ? Effect.succeed(0) : running.snapshot),
     reconfigure: (change) => running === undefined ? refused : running.reconfigure(change),
     transfer: (to) => running === undefined ? refused : running.transfer(to),
-    removed: Effect.catch(onceStarted(({ removed }) => removed), () => Effect.never),
-    failed: onceStarted(({ failed }) => failed)
+    removed: Effect.catch(Effect.flatMap(Deferred.await(started), ({ removed }) => removed), () => Effect.never),
+    failed: Effect.flatMap(Deferred.await(started), ({ failed }) => failed),
+    started: Deferred.await(started)
   }
 })

@@ -8,11 +8,11 @@ import * as Schema from "effect/Schema"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
-import { mapMachine } from "../../kv/Machine.ts"
+import type { Machine } from "../../raft/Machine.ts"
 import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
-import type { BackupMetadata } from "../backup/BackupFile.ts"
+import type { BackupMetadata, Restorable } from "../backup/BackupFile.ts"
 import { backupState } from "../replica/survivorState.ts"
-import { Replica } from "../replica/Replica.ts"
+import type { Pending } from "./AwaitingAdmission.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
 
 const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
@@ -20,18 +20,22 @@ const noReplica = "has no data yet; if it has rejected its data directory, stop 
 /** A special backup id, which selects the state after the server's whole log of a group. No quorum is needed. */
 export const ownLog = "log"
 
-/** `GET /backup`. `cluster` is the name of the cluster. */
-export const backupRoute = (cluster: string) =>
+/** `GET /backup`. */
+export const backupRoute = <State extends Restorable>(
+  replica: Pick<Pending<State, never, unknown, never>, "kept" | "read" | "status">,
+  machine: Pick<Machine<State, never, unknown>, "piecesOf">,
+  names: Pick<BackupMetadata, "cluster" | "machine">
+) =>
   HttpRouter.add(
     "GET",
     "/backup",
     Effect.gen(function*() {
-      const { kept, read, status } = yield* Replica
+      const { kept, read, status } = replica
       if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
       const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
       // A server with an empty log also has a state, which needs the index of an entry.
       const about: BackupMetadata = {
-        cluster,
+        ...names,
         index: Math.max(index, 1),
         term,
         date: new Date().toISOString(),
@@ -39,7 +43,7 @@ export const backupRoute = (cluster: string) =>
         ...isUnconfirmed ? { unconfirmed: true } : {},
         ...lastTerm === undefined ? {} : { lastTerm }
       }
-      return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), {
+      return HttpServerResponse.stream(backupOf(piecesOf(machine, state), about), {
         contentType: "application/octet-stream"
       })
     })

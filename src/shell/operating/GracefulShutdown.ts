@@ -9,7 +9,6 @@ import * as Schedule from "effect/Schedule"
 import type { Configuration } from "../Configuration.ts"
 import { snapshotPays } from "../replica/Compaction.ts"
 import { isCaughtUp } from "../replica/MembershipStatus.ts"
-import { Replica } from "../replica/Replica.ts"
 import type { ReplicaStatus, Replicated } from "../replica/Replica.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
 
@@ -39,7 +38,9 @@ export const canShutDown = (
     return ready.length === others.length || 2 * ready.length > ids.length
   })
 
-type StoppingReplica = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
+type StoppingReplica = Pick<Replicated<never, unknown>, "failed" | "snapshot" | "transfer"> & {
+  readonly status: Effect.Effect<ReplicaStatus & { readonly bytes?: number }>
+}
 
 /** Returns whether the replica's disk is stalled. */
 const shutDown = (
@@ -53,7 +54,7 @@ const shutDown = (
   )
   const compact = Effect.flatMap(
     status,
-    ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void
+    ({ bytes = 0, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void
   )
   const isStalled = Effect.map(status, ({ stalledMs }) => stalledMs !== undefined)
   const stalls = Effect.repeat(isStalled, { until: (stalled) => stalled, schedule: Schedule.spaced(100) })
@@ -72,9 +73,9 @@ const shutDownAll = Effect.fnUntraced(
   }
 )
 
-/** Build this layer last, so that it is released first. */
-export const layerGracefulShutdown = (configuration: Configuration) =>
-  Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => shutDownAll(configuration, [replica]))))
+/** Call this last, so that its finalizer runs first. */
+export const shutDownOnClose = (configuration: Configuration, replica: StoppingReplica) =>
+  Effect.addFinalizer(() => shutDownAll(configuration, [replica]))
 
 /** Graceful shutdown for every group of a sharded server. */
 export const layerGracefulShutdownAll = (configuration: Configuration) =>

@@ -5,9 +5,8 @@ import type { Machine } from "../../raft/Machine.ts"
 import type { Configuration as Members, Index, ServerId } from "../../raft/Server.ts"
 import { proposeEpoch } from "../backup/firstStart.ts"
 import type { Configuration } from "../Configuration.ts"
-import type { Kept } from "../replica/survivorState.ts"
 import { replicate } from "../replica/Replica.ts"
-import type { Readable } from "../replica/Replica.ts"
+import type { RunningReplica } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import { defaultGroup, SharedTransport, Transport } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
@@ -31,7 +30,7 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
   group: GroupId = defaultGroup,
   onConfiguration: (of: Heeded) => Effect.Effect<void> = () => Effect.void
 ): Effect.Effect<
-  Readable<State, Request, Reply, Gauges> & Kept<State>,
+  RunningReplica<State, Request, Reply, Gauges>,
   StorageError,
   Scope.Scope | SharedTransport | Storage
 > =>

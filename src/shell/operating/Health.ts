@@ -19,17 +19,23 @@ export const lineOf = ({ severity, text }: Problem): string => severity === "err
 const usage = (fraction: number, limit: string): ReadonlyArray<Problem> =>
   fraction >= nearLimit ? [warning(`the state uses ${Math.floor(100 * fraction)}% of ${limit}`)] : []
 
-type Figures = Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "stalledMs"> & {
-  readonly bytes?: number
-}
+type Figures =
+  & Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "snapshotError" | "stalledMs" | "writesRefused">
+  & {
+    readonly bytes?: number
+  }
 
 /** The problems of a replica, other than the lack of a leader. `group` names it in a sharded cluster. */
 export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<Problem> => {
-  const { bytes = 0, catchingUp, lagging = [], measurements, stalledMs } = status
+  const { bytes = 0, catchingUp, lagging = [], measurements, snapshotError, stalledMs, writesRefused } = status
   const { memory, quotaBytes = Infinity } = measurements ?? {}
   const problems: Array<Problem> = []
   if (stalledMs !== undefined) {
     problems.push(error(`the disk is stalled: a write has been pending for ${(stalledMs / 1000).toFixed(1)} s`))
+  }
+  if (writesRefused !== undefined) problems.push(error(`this server refuses writes: ${writesRefused}`))
+  if (snapshotError !== undefined) {
+    problems.push(warning(`a snapshot failed, so the log keeps growing: ${snapshotError}`))
   }
   if (catchingUp === true) problems.push(error("this server does not catch up with the leader"))
   for (const follower of lagging) problems.push(warning(`the follower ${follower} responds, but does not catch up`))

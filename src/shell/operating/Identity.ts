@@ -1,10 +1,12 @@
 /** Whose data a folder has. */
 import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
 import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
-import { own, presentIdOn } from "../identity/Owner.ts"
+import type { Owned } from "../identity/IdentityFile.ts"
+import { checkOwner, own, presentIdOn } from "../identity/Owner.ts"
 import type { Owner } from "../identity/Owner.ts"
 import { StorageError } from "../Storage.ts"
 import type { Storage } from "../Storage.ts"
@@ -14,6 +16,16 @@ import { realDisk } from "../storage/Disk.ts"
 export const presentId = (folder: string, id: ServerId): Effect.Effect<ServerId, StorageError> =>
   Effect.suspend(() =>
     fs.existsSync(folder) ? Effect.scoped(Effect.flatMap(realDisk(folder), (disk) => presentIdOn(disk, fileNameIn(folder), id))) : Effect.succeed(id))
+
+/** The owner that the directory records, if any. */
+export const ownerOf = Effect.fnUntraced(function*(folder: string): Effect.fn.Return<Owned | undefined, StorageError, Scope.Scope> {
+  return fs.existsSync(folder) ? (yield* readIdentity(yield* realDisk(folder), fileNameIn(folder)))?.owner : undefined
+}, Effect.scoped)
+
+/** Fails with `foreign` if the directory has another owner. Unlike opening its storage, this check writes nothing. */
+export const refuseForeign = Effect.fnUntraced(function*(folder: string, expected: Owner) {
+  if ((yield* ownerOf(folder))?.cluster !== undefined) yield* checkOwner(yield* realDisk(folder), fileNameIn(folder), expected)
+}, Effect.scoped)
 
 /** Makes a new folder the owner's; fails with `foreign` if it is somebody else's, or has data and no owner. */
 export const identify = (folder: string, expected: Owner): Effect.Effect<void, StorageError, Storage> =>

@@ -13,7 +13,6 @@ import type { Configuration, ServerId } from "../../raft/Server.ts"
 import { isServerId, placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { Changed } from "../replica/MembershipStatus.ts"
-import { Replica } from "../replica/Replica.ts"
 import type { Replicated } from "../replica/Replica.ts"
 
 /** The reply to an admin request. `outdated`: the request was made for other members, and nothing was changed. */
@@ -68,8 +67,15 @@ const adminHandler = <A>(schema: Schema.Codec<A>, handle: (body: A) => Effect.Ef
 
 export type Changing = Pick<Replicated<never, unknown>, "reconfigure" | "status" | "transfer">
 
-/** The replica's reply to each admin request. `addresses` come from the cluster file. */
-export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, status, transfer }: Changing) => {
+/**
+ * The replica's reply to each admin request. `addresses` come from the cluster file. `needsClients`: whether every
+ * server needs a client address, as those of the store do.
+ */
+export const answersOf = (
+  addresses: ClusterFile["addresses"],
+  { reconfigure, status, transfer }: Changing,
+  needsClients = true
+) => {
   /**
    * The addresses of these servers. The cluster file has those of the initial members; after the first change, the log
    * has all of them.
@@ -96,6 +102,9 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
           const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
           if (unaddressed !== undefined)
             return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
+          const [portless] = found.find(([, place]) => needsClients && placeOf(place)?.clients === undefined) ?? []
+          if (portless !== undefined)
+            return Effect.succeed({ type: "refused", reason: `${portless} needs an address for clients` })
           return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
         })
     ),
@@ -112,8 +121,7 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
   }
 }
 
-export const membersRoutes = (addresses: ClusterFile["addresses"]) =>
-  Layer.unwrap(Replica.useSync((replica) => {
-    const { members, transfer } = answersOf(addresses, replica)
-    return Layer.mergeAll(HttpRouter.add("POST", "/members", members), HttpRouter.add("POST", "/transfer", transfer))
-  }))
+export const membersRoutes = (addresses: ClusterFile["addresses"], replica: Changing, needsClients: boolean) => {
+  const { members, transfer } = answersOf(addresses, replica, needsClients)
+  return Layer.mergeAll(HttpRouter.add("POST", "/members", members), HttpRouter.add("POST", "/transfer", transfer))
+}

@@ -80,7 +80,11 @@ const addMeasurements = (out: Exposition, { measurements }: ReplicaStatus, label
   out.gauge("memory_limit_bytes", "the estimate at which writes are refused", memory.limitBytes, labels)
 }
 
-const addRequests = (out: Exposition): void => {
+const addClientPort = (out: Exposition, { clients = 0, maxClients, refusedClients = 0 }: ProcessFigures): void => {
+  if (maxClients === undefined) return
+  out.gauge("clients", "connections on the client port", clients)
+  out.gauge("max_clients", "the number of connections at which new clients are refused", maxClients)
+  out.counter("clients_refused_total", "connections refused at that limit", refusedClients)
   const { errors, latency, replies } = requestMetrics
   out.counter("requests_total", "commands completed on the client port", replies)
   out.histogram("request_duration_seconds", "latency of commands that wait for the store", latency.read())
@@ -94,9 +98,6 @@ const addProcess = (out: Exposition, figures: ProcessFigures): void => {
   const open = openDescriptors()
   if (open !== undefined) out.gauge("open_fds", "open file descriptors", open)
   out.gauge("max_fds", "the limit of file descriptors", figures.maxDescriptors)
-  out.gauge("clients", "connections on the client port", figures.clients)
-  out.gauge("max_clients", "the number of connections at which new clients are refused", figures.maxClients)
-  out.counter("clients_refused_total", "connections refused at that limit", figures.refusedClients)
   for (const { certificate, to } of figures.validities) {
     out.gauge("certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", to / 1000, {
       certificate
@@ -119,8 +120,9 @@ export const metricsOf = <Gauges extends string>(
         for (const add of [addRaft, addLag, addMeasurements]) add(out, found, attributes)
         for (const name in gauges) out.gauge(name, gauges[name].description, found[name], attributes)
       }
-      addRequests(out)
-      addProcess(out, yield* figures)
+      const ofProcess = yield* figures
+      addClientPort(out, ofProcess)
+      addProcess(out, ofProcess)
       out.gauge("clock_seconds", "the monotonic clock of timers and leases", now(clock) / 1000)
       out.gauge("event_loop_delay_seconds", "longest event loop delay of the last minute", delay())
       return out.text

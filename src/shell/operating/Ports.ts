@@ -4,8 +4,9 @@ import * as Layer from "effect/Layer"
 import { layerClerks } from "../../client/Clerks.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
-import type { Address } from "../../wire/Address.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
+import type { Place } from "../../wire/ServerAddresses.ts"
+import { clientAddressesOf } from "../ClusterFile.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { RespServer } from "../resp/RespServer.ts"
 import { TransportCounts } from "../transport/Tcp.ts"
@@ -21,7 +22,7 @@ import { awaitHostResolution } from "./HostResolution.ts"
 export const portsOf = (
   { addresses }: ClusterFile,
   id: ServerId
-): Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address } => {
+): Place => {
   const { listen, ...reached } = addresses.get(serverNameOf(id))!
   return { ...reached, ...listen }
 }
@@ -44,12 +45,12 @@ export const peersOf = (file: ClusterFile, id: ServerId) => ({
   ...securedOf(file)
 })
 
-/** The client port, and the health of the process, which includes that port's connections. */
+/** The client port, and the health of the process, which includes that port's connections. The file is the store's. */
 export const layerClients = (file: ClusterFile, id: ServerId, addressBook: AddressBook) => {
   const { addresses, certificates, commandTimeout } = file
   const budget = budgetOf(file)
   const port = RespServer.layer({
-    listen: portsOf(file, id).clients,
+    listen: portsOf(file, id).clients!,
     maxClients: budget.clients,
     maxForwarders: budget.forwarders,
     maxPending: budget.pendingClients,
@@ -58,11 +59,13 @@ export const layerClients = (file: ClusterFile, id: ServerId, addressBook: Addre
     roles: file.roles === true,
     ...securedOf(file)
   })
-  return layerProcessHealth(certificates, id).pipe(
+  return Layer.unwrap(RespServer.useSync((opened) => layerProcessHealth(certificates, id, opened))).pipe(
     Layer.provideMerge(port),
     Layer.provideMerge(layerClerks(id, { patience: commandTimeout })),
     Layer.provide(layerLocalRouting({
-      servers: new Map([...addresses].map(([j, { clients }]) => [j === serverNameOf(id) ? id : j, clients])),
+      servers: new Map(
+        [...clientAddressesOf(addresses)].map(([j, clients]) => [j === serverNameOf(id) ? id : j, clients])
+      ),
       certificates,
       directory: addressBook
     }))

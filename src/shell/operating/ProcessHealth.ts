@@ -7,7 +7,7 @@ import * as Schedule from "effect/Schedule"
 import { getHeapStatistics } from "node:v8"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { RespServer } from "../resp/RespServer.ts"
+import type { RespServer } from "../resp/RespServer.ts"
 import { RenewableCertificates } from "../transport/RenewableCertificates.ts"
 import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
 import type { CertificateReport } from "./CertificateChecks.ts"
@@ -19,9 +19,10 @@ import type { Problem } from "./Health.ts"
 export interface ProcessFigures extends CertificateReport {
   /** Milliseconds since 1970. */
   readonly now: number
-  readonly clients: number
-  readonly maxClients: number
-  readonly refusedClients: number
+  /** The three figures of the client port are absent if the server has none. */
+  readonly clients?: number
+  readonly maxClients?: number
+  readonly refusedClients?: number
   readonly maxDescriptors: number
   readonly heapBytes: number
   readonly maxHeapBytes: number
@@ -36,7 +37,8 @@ const nearHeapLimit = 0.9
 
 /** The texts contain no figure that changes often, because each new text is logged. */
 export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem> => {
-  const { clients, defects, heapBytes, maxClients, maxDescriptors, maxHeapBytes, now, validities } = figures
+  const { clients = 0, defects, heapBytes, maxClients = Infinity, maxDescriptors, maxHeapBytes, now, validities } =
+    figures
   const problems = [...expiryProblems(validities, now), ...defects.map(warning)]
   const connections = `${maxClients} client connections are in use (the process has ${maxDescriptors} file descriptors)`
   if (clients >= maxClients) problems.push(warning(`new clients are refused: all ${connections}`))
@@ -83,12 +85,12 @@ const reportOn = (certificates: Certificates | undefined, id: ServerId): Certifi
 /** Provides `ProcessHealth`, and logs the problems of the process. */
 export const layerProcessHealth = (
   certificates: Certificates | undefined,
-  id: ServerId
-): Layer.Layer<ProcessHealth, never, RespServer> =>
+  id: ServerId,
+  port?: RespServer["Service"]
+): Layer.Layer<ProcessHealth> =>
   Layer.effect(
     ProcessHealth,
     Effect.gen(function*() {
-      const port = yield* RespServer
       let report = reportOn(certificates, id)
       if (certificates instanceof RenewableCertificates) {
         const stop = certificates.onRenewal(() => report = reportOn(certificates, id))
@@ -99,9 +101,7 @@ export const layerProcessHealth = (
         return {
           ...report,
           now: yield* Clock.currentTimeMillis,
-          clients: yield* port.clients,
-          maxClients: port.maxClients,
-          refusedClients: yield* port.refused,
+          ...port && { clients: yield* port.clients, maxClients: port.maxClients, refusedClients: yield* port.refused },
           maxDescriptors: descriptorLimit(),
           heapBytes: heap.used_heap_size,
           maxHeapBytes: heap.heap_size_limit

@@ -1,6 +1,5 @@
 // Goal: a server's backup routes say truly which state they send, since the command chooses among sources by that.
 // Method: the routes without a socket, over a replica that the test defines.
-import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
@@ -44,9 +43,10 @@ test.each([
             : { type: "notLeader", leader: null }
         )
     })
-    const { dispose, handler } = HttpRouter.toWebHandler(backupRoute("c"), { disableLogger: true })
+    const route = backupRoute({ ...replica, kept: replica.kept, read: replica.read }, mapMachine, { cluster: "c" })
+    const { dispose, handler } = HttpRouter.toWebHandler(route, { disableLogger: true })
     onTestFinished(dispose)
-    const response = await handler(new Request(url("/backup")), Context.make(Replica, replica))
+    const response = await handler(new Request(url("/backup")))
     expect(await backupIn(response)).toEqual({ cluster: "c", date, ...expected })
   }
 )

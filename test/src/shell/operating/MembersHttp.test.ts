@@ -1,6 +1,5 @@
 // Goal: a leader makes no change that it wasn't well asked for. Method: its routes, before a replica that takes every wish.
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { expect, onTestFinished, test } from "vitest"
 import { membersRoutes } from "../../../../src/shell/operating/MembersHttp.ts"
@@ -17,7 +16,7 @@ const s2 = '{"peers":"127.0.0.1:3","clients":"127.0.0.1:4"}'
 const post = async (path: string, body: string, type = json) => {
   const wishes: Array<Wish | string | undefined> = []
   const { configuration } = status
-  const replica = Layer.succeed(Replica, {
+  const replica = Replica.of({
     ...memoryReplica(),
     reconfigure: (wish) =>
       Effect.sync(() => {
@@ -30,7 +29,7 @@ const post = async (path: string, body: string, type = json) => {
         return { type: "notLeader", leader: "s2" }
       })
   })
-  const routes = membersRoutes(new Map([["s1", { peers: at(1), clients: at(2) }]])).pipe(Layer.provide(replica))
+  const routes = membersRoutes(new Map([["s1", { peers: at(1), clients: at(2) }]]), replica, true)
   const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
   onTestFinished(() => dispose())
   const response = await handler(
@@ -73,6 +72,11 @@ test.each<readonly [body: string, reason: RegExp, type: string]>([
   ['{"voters":["s1"]}', /^not an admin request: .*learners/, json],
   ['{"voters":["all"],"learners":[]}', /expected an id like s1/, json],
   ['{"voters":["s1"],"learners":[],"places":{"s1":"here"}}', /expected a place/, json],
+  [
+    JSON.stringify({ voters: ["s1"], learners: [], places: { s1: '{"peers":"127.0.0.1:1"}' } }),
+    /^s1 needs an address for clients$/,
+    json
+  ],
   ['{"voters":["s1","s3"],"learners":[]}', /^the address of s3 is unknown$/, json]
 ])("%s: nothing is changed", async (body, reason, type) => {
   expect(await post("/members", body, type)).toEqual({

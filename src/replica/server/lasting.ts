@@ -1,0 +1,85 @@
+/**
+ * A replica and a mailbox that outlast the restarts of their server. A server with a new disk restarts under a new id
+ * when `lockstep admin replace` gives it one. Its replica has not started by then, so a replica starts at most once.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import type { Pending } from "../../shell/operating/AwaitingAdmission.ts"
+import type { RunningReplica } from "../../shell/replica/Replica.ts"
+import type { StorageError } from "../../shell/Storage.ts"
+import type { Letter, Mail } from "../../shell/Transport.ts"
+
+/** A server under one id. */
+export interface Life<State, Request, Reply, Gauges extends string> {
+  readonly replica: Pending<State, Request, Reply, Gauges>
+  readonly mail: Mail["Service"]
+}
+
+export interface Server<State, Request, Reply, Gauges extends string> {
+  /** Until the server's disk is admitted, `id` may change, `applied` waits, and requests and reads find no leader. */
+  readonly replica: Pick<
+    RunningReplica<State, Request, Reply, Gauges>,
+    "applied" | "ask" | "failed" | "id" | "read" | "removed" | "snapshot" | "status" | "subscribe" | "transfer"
+  >
+  readonly mail: Mail["Service"]
+}
+
+export class Lasting<State, Request, Reply, Gauges extends string> {
+  #life: Life<State, Request, Reply, Gauges>
+  #running: RunningReplica<State, Request, Reply, Gauges> | undefined
+  readonly #started = Deferred.makeUnsafe<RunningReplica<State, Request, Reply, Gauges>, StorageError>()
+  readonly #readers: Array<(letter: Letter) => void> = []
+  readonly #subscribers = new Set<Parameters<RunningReplica<State, Request, Reply, Gauges>["subscribe"]>[0]>()
+
+  constructor(life: Life<State, Request, Reply, Gauges>) {
+    this.#life = life
+  }
+
+  restart(life: Life<State, Request, Reply, Gauges>): void {
+    this.#life = life
+    for (const reader of this.#readers) life.mail.listen(reader)
+  }
+
+  /** Takes over the replica that `started` gives, or its failure. */
+  attach(started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>): Effect.Effect<unknown> {
+    const follow = (running: RunningReplica<State, Request, Reply, Gauges>): void => {
+      this.#running = running
+      running.subscribe((applied) => this.#subscribers.forEach((subscriber) => subscriber(applied)))
+    }
+    return Deferred.into(Effect.tap(started, (running) => Effect.sync(() => follow(running))), this.#started)
+  }
+
+  get server(): Server<State, Request, Reply, Gauges> {
+    const life = () => this.#life
+    const started = Deferred.await(this.#started)
+    const unlessFailed = Effect.catchCause(started, () => Effect.never)
+    return {
+      replica: {
+        get id() {
+          return life().replica.id
+        },
+        ask: (request, timeoutMs) => life().replica.ask(request, timeoutMs),
+        status: Effect.suspend(() => life().replica.status),
+        snapshot: Effect.suspend(() => life().replica.snapshot),
+        transfer: (to) => life().replica.transfer(to),
+        read: (mode, view) => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null }),
+        applied: Effect.flatMap(unlessFailed, ({ applied }) => applied),
+        subscribe: (subscriber) => {
+          this.#subscribers.add(subscriber)
+          return () => void this.#subscribers.delete(subscriber)
+        },
+        removed: Effect.flatMap(unlessFailed, ({ removed }) => removed),
+        failed: Effect.flatMap(started, ({ failed }) => failed)
+      },
+      mail: {
+        send: (dest, text) => life().mail.send(dest, text),
+        post: (dest, text) => life().mail.post(dest, text),
+        receive: Effect.suspend(() => life().mail.receive),
+        listen: (reader) => {
+          this.#readers.push(reader)
+          life().mail.listen(reader)
+        }
+      }
+    }
+  }
+}

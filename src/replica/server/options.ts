@@ -1,0 +1,59 @@
+/** The options of a server, and their checks. */
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import { ClusterFileError, readClusterFile } from "../../shell/ClusterFile.ts"
+import { qualifiedName } from "../../shell/identity/machineName.ts"
+import type { ServerOptions } from "../../shell/operating/Assembly.ts"
+import { adoptStandalone, layerNoPeers, standaloneFile, standaloneId } from "./standalone.ts"
+
+export interface StartOptions {
+  /** The data directory, which is created if necessary. */
+  readonly data: string
+  /** The path of the cluster file. Without it, the server runs alone and opens no port. */
+  readonly cluster?: string | undefined
+  /** The server's id in the cluster file, such as `s1`. The default is the file's only server. */
+  readonly id?: string | undefined
+  /** The server is not an initial member, and waits for `lockstep admin add`. */
+  readonly join?: boolean | undefined
+}
+
+/** The server could not start. The message has one line, and no data was changed. */
+export class StartError extends Data.TaggedError("StartError")<{
+  readonly message: string
+  readonly cause?: unknown
+}> {}
+
+/** The handshake carries names of at most this length. */
+const maxNameLength = 200
+
+const invalid = (message: string): StartError => new StartError({ message })
+
+const inCluster = Effect.fnUntraced(function*(machine: string, cluster: string, options: StartOptions) {
+  const { data: folder, join: joins = false } = options
+  const file = yield* readClusterFile(cluster)
+  const unusable = (reason: string) => new ClusterFileError({ file: cluster, reason })
+  if (file.sharing !== undefined) return yield* unusable("only the key-value store can be sharded: remove groups")
+  if (qualifiedName(file.cluster, machine).length > maxNameLength) {
+    const limit = maxNameLength - qualifiedName("", "").length
+    return yield* unusable(`the names of the cluster and the machine may have ${limit} characters together`)
+  }
+  const ids = [...file.addresses.keys()]
+  const id = options.id ?? (ids.length === 1 && !joins ? ids[0] : undefined)
+  if (id === undefined) return yield* invalid(`id is required (${cluster} has ${ids.join(", ")})`)
+  if (!ids.includes(id)) return yield* unusable(`no server ${id} (there are ${ids.join(", ")})`)
+  const server: ServerOptions = { file, folder, id, joins }
+  yield* adoptStandalone(server, machine)
+  return server
+})
+
+/** The server that the options describe. */
+export const serverFor = Effect.fnUntraced(function*(machine: string, options: StartOptions) {
+  const { cluster, data, id = standaloneId, join = false } = options
+  if (typeof data !== "string" || data === "") return yield* invalid("data is required: the path of a data directory")
+  if (typeof join !== "boolean") return yield* invalid("join: expected true or false")
+  if (typeof cluster === "string") return yield* inCluster(machine, cluster, options)
+  if (cluster !== undefined) return yield* invalid("cluster: expected the path of a cluster file")
+  if (join || id !== standaloneId) return yield* invalid(`${join ? "join" : "id"} requires cluster, a cluster file`)
+  const server: ServerOptions = { file: yield* standaloneFile, folder: data, id, transport: layerNoPeers }
+  return server
+})
