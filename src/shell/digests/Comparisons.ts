@@ -1,0 +1,241 @@
+/**
+ * Compares the states of a group's servers, without log entries. The leader names its last index. Each server keeps the
+ * state that it has at that index, hashes it in slices, and asks the others for their digests. `Round.ts` has the rules;
+ * this file adds letters and time.
+ *
+ * Only two different digests raise an alarm. A lost letter, a missed index or another format skips a comparison.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import packageJson from "../../../package.json" with { type: "json" }
+import type { Digest, Sliced } from "../../raft/Machine.ts"
+import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
+import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
+import { now } from "../../wire/Timer.ts"
+import type { Readable, RunningReplica, Supervised } from "../replica/Replicated.ts"
+import type { Steps } from "../replica/Steps.ts"
+import type { Letter, Mail } from "../Transport.ts"
+import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
+import { disputeReason, DivergenceError, sidesOf } from "./DivergenceError.ts"
+import { HashBudget } from "./HashBudget.ts"
+import { Hear, Name, NoRound, Verdict } from "./Round.ts"
+import type { Round } from "./Round.ts"
+
+export interface ComparisonOptions<State> {
+  /** Unless `isRestoring`, `state` is the state at `server.lastApplied`. */
+  readonly steps: Pick<Steps<State>, "isRestoring" | "leader" | "server" | "state">
+  readonly mail: Pick<Mail["Service"], "listen" | "post"> | undefined
+  /** Identifies this incarnation of the server. */
+  readonly life: string
+}
+
+/** The period with which the leader names an index, and unanswered questions are repeated. */
+export const comparisonPeriodMs = 500
+/** The time that the others get for their digests, beside the time that this server's own has taken. */
+export const comparisonPatienceMs = 1000
+
+interface Options<State> extends ComparisonOptions<State> {
+  readonly mail: NonNullable<ComparisonOptions<State>["mail"]>
+  readonly digest: Digest<State>
+  readonly replica: Supervised<State> & Pick<Readable<State, never, unknown>, "applied">
+}
+
+class Comparisons<State> {
+  readonly #options: Options<State>
+  readonly #clock: Clock.Clock
+  /** Another release may encode or hash a state differently. */
+  readonly #format: string
+  readonly #budget = new HashBudget()
+  readonly #hasWork = Latch.makeUnsafe(false)
+  /** The incarnations that wait for this server's digest. */
+  readonly #askers = new Map<ServerId, string>()
+  #round: Round = NoRound
+  /** The configuration at the round's index, once this server has reached that index. */
+  #configuration: Configuration | undefined
+  #verdict: Verdict = "open"
+  /** The hashing in progress. It holds the only old state that a comparison needs. */
+  #hashing: Sliced<string> | undefined
+  #isHashable = true
+  /** The time until which the round waits for the others. */
+  #waitsUntil = -Infinity
+  /** It outlasts rounds, and ends only when a majority agrees. Writes are refused from the time `from`. */
+  #dispute: { readonly reason: string; readonly from: number } | undefined
+  #isRefusing = false
+  /** The comparisons in which this server has agreed with a majority, and the index of the latest. */
+  agreed = { comparisons: 0, comparedIndex: 0 }
+
+  constructor(options: Options<State>, clock: Clock.Clock) {
+    this.#options = options
+    this.#clock = clock
+    this.#format = `${packageJson.version} ${options.digest.format}`
+    options.mail.listen((letter) => this.#receive(letter))
+    options.replica.onApplied(() => this.#keep())
+  }
+
+  readonly start: Effect.Effect<void, never, Scope.Scope> = Effect.gen({ self: this }, function*() {
+    const ticks = Effect.andThen(Effect.sleep(comparisonPeriodMs), Effect.suspend(() => this.#tick()))
+    for (const work of [ticks, Effect.andThen(this.#hasWork.await, this.#hash())]) {
+      yield* Effect.forever(work).pipe(Effect.annotateLogs({ server: this.#id }), Effect.forkScoped)
+    }
+  })
+
+  /** Keeps the state for hashing, if it is the state at the round's index. */
+  #keep(): void {
+    const { digest, steps } = this.#options
+    const { index } = this.#round
+    if (steps.server.lastApplied !== index || index === 0 || steps.isRestoring) return
+    if (this.#configuration !== undefined) return
+    const { server, state } = steps
+    this.#configuration = configurationAt(server, index)
+    this.#hashing = (function*() {
+      return yield* digest.of(state)
+    })()
+    this.#hasWork.openUnsafe()
+  }
+
+  get #id(): ServerId {
+    return this.#options.steps.server.id
+  }
+
+  #tick(): Effect.Effect<void> {
+    const { server } = this.#options.steps
+    const time = now(this.#clock)
+    const leads = server.role === "leader"
+    if (leads && this.#isDue(server, time)) this.#name(lastIndex(server.log))
+    // The leader's question also reaches a server that has restarted in an idle group.
+    if (leads || (this.#verdict !== "agrees" && this.#id in this.#round.digests)) this.#ask()
+    const dispute = this.#dispute
+    const refusal = dispute !== undefined && time >= dispute.from ? dispute.reason : undefined
+    const wasRefusing = this.#isRefusing
+    this.#isRefusing = refusal !== undefined
+    if (this.#isRefusing || wasRefusing) this.#options.replica.refuseWrites(refusal)
+    if (this.#isRefusing === wasRefusing) return Effect.void
+    return refusal === undefined
+      ? Effect.logInfo(`a majority agrees on the state at index ${this.agreed.comparedIndex}: writes are taken again`)
+      : Effect.logWarning(refusal)
+  }
+
+  /** Whether the leader may name the next index. The end of a dispute does not wait for the budget. */
+  #isDue(server: Server, time: number): boolean {
+    if (this.#hashing !== undefined || (this.#verdict !== "agrees" && time < this.#waitsUntil)) return false
+    return this.#dispute !== undefined || (server.members.length > 1 && this.#budget.allows(time))
+  }
+
+  #name(index: Index): void {
+    const round = Name(this.#round, index, this.#options.steps.server.lastApplied)
+    if (round !== this.#round) {
+      this.#round = round
+      this.#verdict = "open"
+      this.#configuration = this.#hashing = undefined
+      this.#askers.clear()
+      this.#waitsUntil = now(this.#clock) + comparisonPatienceMs
+    }
+    this.#keep()
+  }
+
+  #ask(): void {
+    const { life, mail, steps } = this.#options
+    const { index } = this.#round
+    if (index === 0) return
+    for (const j of Peers(steps.server)) mail.post(j, encodeDigestLetter({ index, format: this.#format, life }))
+  }
+
+  #answer(): void {
+    const { digests: { [this.#id]: digest }, index } = this.#round
+    if (digest === undefined) return
+    for (const [j, life] of this.#askers) {
+      this.#options.mail.post(j, encodeDigestLetter({ index, format: this.#format, life, digest }))
+    }
+    this.#askers.clear()
+  }
+
+  #receive({ source, text }: Letter): void {
+    const letter = decodeDigestLetter(text)
+    if (letter === undefined) return
+    const { digest, format, index, life } = letter
+    // Servers of one format compare their states also under a leader of another.
+    if (digest === undefined && source === this.#options.steps.leader) this.#name(index)
+    if (format !== this.#format) return
+    if (digest !== undefined) {
+      if (life === this.#options.life) this.#hear(source, index, digest)
+    } else if (index === this.#round.index) {
+      this.#askers.set(source, life)
+      this.#answer()
+    }
+  }
+
+  #hear(j: ServerId, index: Index, digest: string): void {
+    const round = this.#round = Hear(this.#round, j, index, digest)
+    if (this.#configuration === undefined) return
+    this.#verdict = Verdict(round, this.#configuration, this.#id)
+    if (this.#verdict === "differs") {
+      this.#options.replica.fail(new DivergenceError({ id: this.#id, index: round.index, sides: sidesOf(round) }))
+    } else if (this.#verdict === "disputed") {
+      this.#dispute = { reason: disputeReason(round), from: this.#dispute?.from ?? this.#waitsUntil }
+    } else if (this.#verdict === "agrees") {
+      this.#dispute = undefined
+      if (round.index === this.agreed.comparedIndex) return
+      this.agreed = { comparisons: this.agreed.comparisons + 1, comparedIndex: round.index }
+    }
+  }
+
+  #hash(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function*() {
+      this.#hasWork.closeUnsafe()
+      const [hashing, { index }, startedAt] = [this.#hashing, this.#round, now(this.#clock)]
+      if (hashing === undefined) return
+      // Until the state is durable, a crash can undo an entry that a sole voter has applied.
+      yield* this.#options.replica.applied
+      // A state from before the latest snapshot would need memory that the leader's estimate does not cover.
+      while (this.#hashing === hashing && index >= this.#options.steps.server.log.lastIncludedIndex) {
+        const slice = this.#slice(hashing)
+        if (slice instanceof Error) {
+          if (this.#isHashable) {
+            yield* Effect.logWarning(
+              `the state at index ${index} cannot be hashed, and is not compared: ${slice.message}`
+            )
+          }
+          this.#isHashable = false
+          break
+        }
+        if (slice.done === true) {
+          const time = now(this.#clock)
+          this.#isHashable = true
+          this.#waitsUntil = time + comparisonPatienceMs + (time - startedAt)
+          this.#hear(this.#id, index, slice.value)
+          this.#answer()
+          this.#ask()
+          break
+        }
+        yield* Effect.yieldNow
+      }
+      if (this.#hashing === hashing) this.#hashing = undefined
+    })
+  }
+
+  #slice(hashing: Sliced<string>): IteratorResult<void, string> | Error {
+    const startedAt = now(this.#clock)
+    try {
+      return hashing.next()
+    } catch (cause) {
+      return cause instanceof Error ? cause : new Error(String(cause))
+    } finally {
+      this.#budget.spend(startedAt, now(this.#clock) - startedAt)
+    }
+  }
+}
+
+/** Lets the replica compare its state with those of its peers, if the machine has a digest and there is mail. */
+export const withComparisons = <State, Request, Reply, Gauges extends string>(
+  { digest }: { readonly digest?: Digest<State> },
+  replica: RunningReplica<State, Request, Reply, Gauges>,
+  { life, mail, steps }: ComparisonOptions<State>
+): Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, never, Scope.Scope> =>
+  Effect.gen(function*() {
+    if (digest === undefined || mail === undefined) return replica
+    const comparisons = new Comparisons({ digest, life, mail, replica, steps }, yield* Clock.Clock)
+    yield* comparisons.start
+    return { ...replica, status: Effect.map(replica.status, (status) => ({ ...status, ...comparisons.agreed })) }
+  })

@@ -1,0 +1,31 @@
+/** What a server reports when the states of its group differ. */
+import * as Data from "effect/Data"
+import * as Runtime from "effect/Runtime"
+import type { Index, ServerId } from "../../raft/Server.ts"
+import type { Round } from "./Round.ts"
+
+/** The servers with their digests, such as `s1, s2: 5d41402a; s3: 7d793037`. */
+export const sidesOf = ({ digests }: Round): string =>
+  [...Map.groupBy(Object.keys(digests).sort(), (j) => digests[j]!)]
+    .map(([digest, ids]) => `${ids.join(", ")}: ${digest.slice(0, 8)}`)
+    .join("; ")
+
+const causes = "An apply function that is not deterministic causes this, and so does damaged memory"
+
+/** The server's state differs from that of a majority at the same log index. The server stops. */
+export class DivergenceError extends Data.TaggedError("DivergenceError")<{
+  readonly id: ServerId
+  readonly index: Index
+  /** The servers with their digests. */
+  readonly sides: string
+}> {
+  override readonly message = `the state of ${this.id} differs from that of a majority at index ${this.index} `
+    + `(${this.sides}). ${causes}. Remove the cause, then replace ${this.id} with an empty data directory`
+  override readonly [Runtime.errorExitCode] = 2
+}
+
+/** Why writes are refused. The first word is the error's name for Redis clients. */
+export const disputeReason = (round: Round): string =>
+  `DIVERGED the servers' states differ at index ${round.index} (${sidesOf(round)}), and no state has a majority: `
+  + `writes are refused until one has. ${causes}. Start any stopped server; if all differ, remove the cause and `
+  + "restore a backup of one"
