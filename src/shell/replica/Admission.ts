@@ -170,16 +170,21 @@ export class Admission<State, Request> {
    */
   #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: Ahead<State>): Refusal | undefined {
     if (isUnreadable === true) return refusal(exceeded.number)
-    return fitsEntry(value, this.#limits) ? undefined : this.#unlessLogged(request, exceeded.entry(this.#limits), ahead)
+    if (fitsEntry(value, this.#limits)) return undefined
+    return ahead((future) =>
+      this.#machine.once?.replyIn(future, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy
+    )
   }
 
+  /** A refusal says that the request has had no effect, so a retry of a request in the log passes. */
   #closedRefusal(request: Request, ahead: Ahead<State>): Refusal | undefined {
-    return this.closed === undefined ? undefined : this.#unlessLogged(request, this.closed, ahead)
-  }
-
-  /** A refusal says that the request has had no effect. If the log has the request, a later retry gets its reply. */
-  #unlessLogged(request: Request, reason: string, ahead: Ahead<State>): Refusal | undefined {
-    return ahead((future) => this.#machine.once?.replyIn(future, request) === undefined ? refusal(reason) : busy)
+    const reason = this.closed
+    if (reason === undefined) return undefined
+    return ahead((future) =>
+      this.#takesEffect(future, request) && this.#machine.once?.replyIn(future, request) === undefined
+        ? refusal(reason)
+        : undefined
+    )
   }
 
   /** Refuses a request for which the quota or the heap has no room, or has none until earlier requests are applied. */

@@ -30,6 +30,7 @@ import { now } from "../../wire/Timer.ts"
 import { awaitsEpoch } from "../backup/firstStart.ts"
 import { settingsWithin } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
+import { withComparisons } from "../digests/Comparisons.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { Transport } from "../Transport.ts"
@@ -396,7 +397,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     })
 
     const gauges = Object.entries<Machine<State, Request, Reply>["gauges"][string]>(machine.gauges)
-    return {
+    const replica: RunningReplica<State, Request, Reply, Gauges> = {
       id,
       ask: (request, milliseconds) =>
         Effect.suspend(() => {
@@ -462,4 +463,5 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       fail: (error) => fail(Cause.die(error)),
       failed: Deferred.await(failed)
     }
+    return yield* withComparisons(machine, replica, { steps, mail: transport.mail, life: incarnation })
   })

@@ -36,6 +36,10 @@ export interface ReplicaStatus extends MembersStatus {
   readonly snapshotError?: string
   /** Present while the server refuses all writes: the reason. */
   readonly writesRefused?: string
+  /** The comparisons of states in which this server has agreed with a majority. Absent: it compares none. */
+  readonly comparisons?: number
+  /** The log index of the latest of them. */
+  readonly comparedIndex?: Index
   /** The number of pending client requests. */
   readonly waiting: number
   readonly steps: number
