@@ -1,0 +1,53 @@
+/** Commands as JSON text. Both directions are strict: a field that the Schema lacks is an error, and is never dropped. */
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { maxCommandLength } from "./limits.ts"
+import { reasonOf } from "./reasons.ts"
+
+export interface TextCodec<A> {
+  readonly encode: (value: A) => string
+  readonly decode: (text: string) => A
+  /** `decode` that drops unknown fields. */
+  readonly decodeLeniently: (text: string) => A
+}
+
+const strict = { onExcessProperty: "error" } as const
+
+const codecs = new WeakMap<object, unknown>()
+
+/** The functions throw if the value does not fit the Schema. */
+export const textCodec = <A>(schema: Schema.Codec<A, unknown>): TextCodec<A> => {
+  if (!codecs.has(schema)) {
+    const json = Schema.toCodecJson(schema)
+    const [encode, decode] = [Schema.encodeSync(json, strict), Schema.decodeSync(json, strict)]
+    const lenient = Schema.decodeSync(json)
+    codecs.set(schema, {
+      encode: (value: A) => JSON.stringify(encode(value)),
+      decode: (text: string) => decode(JSON.parse(text)),
+      decodeLeniently: (text: string) => lenient(JSON.parse(text))
+    })
+  }
+  return codecs.get(schema) as TextCodec<A>
+}
+
+interface HasCommands<Command> {
+  readonly command: Schema.Codec<Command, unknown>
+}
+
+const unfit = (error: unknown): string => `the command does not fit its Schema: ${reasonOf(error)}`
+
+export const tooLong = `the command has more than ${maxCommandLength} characters as JSON`
+
+/** The text of the command, or the reason why it has none. */
+export const encodeCommand = <Command>(
+  machine: HasCommands<Command>,
+  command: NoInfer<Command>
+): Result.Result<string, string> =>
+  Result.flatMap(
+    Result.try({ try: () => textCodec(machine.command).encode(command), catch: unfit }),
+    (text) => text.length > maxCommandLength ? Result.fail(tooLong) : Result.succeed(text)
+  )
+
+/** The command that every server applies for this text, or the reason why there is none. */
+export const decodeCommand = <Command>(machine: HasCommands<Command>, text: string): Result.Result<Command, string> =>
+  Result.try({ try: () => textCodec(machine.command).decode(text), catch: unfit })

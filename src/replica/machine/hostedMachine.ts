@@ -1,0 +1,131 @@
+/** A user's state machine as a `Machine` for the replica, with the store's sessions, log time and epochs. */
+import * as Result from "effect/Result"
+import { createHash } from "node:crypto"
+import { BeginEpoch, epochIn } from "../../kv/Epochs.ts"
+import { once } from "../../kv/Machine.ts"
+import { inPieces, Reader } from "../../kv/Netstrings.ts"
+import { Advance, applyOn, Reading } from "../../kv/Sessions.ts"
+import type { Reply, Request, Transition } from "../../kv/Sessions.ts"
+import * as Table from "../../kv/Table.ts"
+import { completed } from "../../raft/Machine.ts"
+import type { Machine, Sliced } from "../../raft/Machine.ts"
+import type { Index } from "../../raft/Server.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import { freeze } from "../state/freeze.ts"
+import { stateCodec } from "../state/stateCodec.ts"
+import { describe } from "../versions/descriptions.ts"
+import { Adopt, Begin, CanRun } from "../versions/Versions.ts"
+import type { Program } from "../versions/Versions.ts"
+import { decodeCommand } from "./commands.ts"
+import { decodeEntry, encodeEntry, format } from "./entries.ts"
+import type { Hosted, HostedRequest, ProgramRequest } from "./Hosted.ts"
+import { outcomeOf } from "./outcome.ts"
+import { CannotApply, reasonOf } from "./reasons.ts"
+import { digestOf, readBody, readHeader, sliceUnits, snapshotText } from "./snapshots.ts"
+
+export type HostedGauges = "sessions" | "bytes" | "version"
+
+export type HostedMachine<State> = Machine<Hosted<State>, HostedRequest, Reply, HostedGauges>
+
+/** Servers compare digests only if they run the same version with the same Schemas. */
+const digestFormatOf = <State, Command, A>({ result, state, version }: StateMachine<State, Command, A>): string => {
+  const schemas = createHash("sha256").update(describe(state)).update(result === undefined ? "" : describe(result))
+  return `${format}-${version}-${schemas.digest("hex").slice(0, 16)}`
+}
+
+export const isClientRequest = (request: HostedRequest): request is Request<string> =>
+  request.type === "command" || request.type === "open"
+
+export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Command, A>): HostedMachine<State> => {
+  const { name, version } = machine
+  const codec = stateCodec(machine.state)
+  const initial = freeze(machine.initial)
+  /** The length of the latest snapshot. Only encoding a state tells its size. */
+  let snapshotLength = 0
+
+  const cannot = (what: string, cause: unknown): CannotApply =>
+    new CannotApply(`version ${version} of ${name} cannot ${what}: ${reasonOf(cause)}`, { cause })
+
+  const checkVersion = (program: Program | undefined): void => {
+    if (!CanRun(version, program)) {
+      throw new Error(`the group has moved to version ${program?.version}; start this server with that version`)
+    }
+  }
+
+  const withProgram = (state: Hosted<State>, request: ProgramRequest): Hosted<State> => {
+    const program = (request.type === "begin" ? Begin : Adopt)(state.program, request.program)
+    checkVersion(program)
+    if (program === undefined || program === state.program) return state
+    const data = request.type === "begin" ? freeze(completed(codec.restore(request.initial))) : state.data
+    return { ...state, program, data }
+  }
+
+  const transition = (index: Index, program: Program | undefined): Transition<State, string> => (kv, text) => {
+    if (program === undefined) throw new Error("the group has not begun")
+    const command = decodeCommand(machine, text)
+    if (Result.isFailure(command)) {
+      throw new Error(`${command.failure}; start this server with a version whose Schema accepts the command`)
+    }
+    return outcomeOf(machine, kv.data, command.success, { index, time: kv.time, version: program.version })
+  }
+
+  const applyValue = (state: Hosted<State>, index: Index, value: string): ReturnType<HostedMachine<State>["apply"]> => {
+    const { request, time } = decodeEntry(value)
+    if (!isClientRequest(request)) {
+      return { state: withProgram({ ...state, ...Advance(state, time) }, request), reply: undefined }
+    }
+    const { kv, reply } = applyOn(transition(index, state.program), state, index, { time, request })
+    return { state: { ...state, ...kv }, reply }
+  }
+
+  function* restore(pieces: ReadonlyArray<string>): Sliced<Hosted<State>> {
+    try {
+      const reader = new Reader("", pieces)
+      const header = readHeader(reader)
+      if (header.name !== name) throw new Error(`it belongs to the machine ${header.name}`)
+      checkVersion(header.program)
+      const state = yield* readBody(reader, header.program, codec, initial)
+      freeze(state.data)
+      snapshotLength = pieces.reduce((length, piece) => length + piece.length, 0)
+      return state
+    } catch (error) {
+      throw cannot("read the snapshot", error)
+    }
+  }
+
+  return {
+    init: { time: 0, data: initial, sessions: Table.empty },
+    encode: (request, elapsed, state) => encodeEntry(Reading(state, elapsed), request),
+    timeOf: ({ time }) => time,
+    apply: (state, index, entry) => {
+      if (entry.type !== "command") return { state, reply: undefined }
+      const epoch = epochIn(entry)
+      if (epoch !== undefined) return { state: { ...state, ...BeginEpoch(state, index, epoch) }, reply: undefined }
+      try {
+        return applyValue(state, index, entry.value)
+      } catch (error) {
+        throw cannot(`apply entry ${index}`, error)
+      }
+    },
+    *piecesOf(state, size) {
+      let length = 0
+      for (const piece of inPieces(snapshotText(name, codec, state), Math.min(size, sliceUnits))) {
+        length += piece.length
+        yield piece
+      }
+      snapshotLength = length
+    },
+    fromPieces: (pieces) => completed(restore(pieces)),
+    restore,
+    digest: { format: digestFormatOf(machine), of: (state) => digestOf(codec, version, state) },
+    once: {
+      idOf: (request) => isClientRequest(request) ? once.idOf(request) : undefined,
+      replyIn: (state, request) => isClientRequest(request) ? once.replyIn(state, request) : undefined
+    },
+    gauges: {
+      sessions: { description: "open sessions", read: ({ sessions }) => sessions.size },
+      bytes: { description: "the size of the state in the latest snapshot", read: () => snapshotLength },
+      version: { description: "the group's version of the machine", read: ({ program }) => program?.version ?? 0 }
+    }
+  }
+}

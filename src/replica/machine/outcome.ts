@@ -1,0 +1,39 @@
+/** Runs a user's `apply`. Whatever goes wrong in it becomes the command's response, and the state stays. */
+import type { ApplyContext, StateMachine } from "../defineMachine.ts"
+import { freeze } from "../state/freeze.ts"
+import { messageOf } from "./reasons.ts"
+import { failed, succeeded } from "./responses.ts"
+
+export interface Outcome<State> {
+  readonly data: State
+  readonly response: string
+}
+
+const checkPair = (returned: unknown): void => {
+  if (Array.isArray(returned) && returned.length === 2) return
+  if (!(returned instanceof Promise)) throw new TypeError("apply must return a pair: [state, result]")
+  // An unhandled rejection would end the process.
+  returned.catch(() => {})
+  throw new TypeError("apply returned a promise: it must be synchronous, and return [state, result]")
+}
+
+const explain = (thrown: unknown): string =>
+  thrown instanceof TypeError && /read.only|extensible/.test(thrown.message)
+    ? `apply changed its state in place, and must return a copy instead: ${messageOf(thrown)}`
+    : messageOf(thrown)
+
+export const outcomeOf = <State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  state: State,
+  command: Command,
+  context: ApplyContext
+): Outcome<State> => {
+  const { version } = context
+  try {
+    const returned = machine.apply(state, command, context)
+    checkPair(returned)
+    return { response: succeeded(machine, version, returned[1]), data: freeze(returned[0]) }
+  } catch (thrown) {
+    return { response: failed(version, explain(thrown)), data: state }
+  }
+}

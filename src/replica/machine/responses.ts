@@ -1,0 +1,95 @@
+/**
+ * The outcome of `apply`, as the text that a session caches. `version` is the group's when the command was applied.
+ *
+ *     response = version "=" json?     a result; without JSON: `undefined`
+ *              | version "!" message   `apply` has thrown
+ */
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import type { Response } from "../../kv/Map.ts"
+import { textCodec } from "./commands.ts"
+import { maxResultLength } from "./limits.ts"
+import { reasonOf } from "./reasons.ts"
+
+interface HasResults<A> {
+  readonly result?: Schema.Codec<A, unknown>
+}
+
+const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
+
+/** A replacer for `JSON.stringify` that throws where a value would not come back as it is. */
+function onlyJson(this: Record<string, unknown>, key: string, replaced: unknown): unknown {
+  const value = this[key]
+  const isJson = typeof value === "object"
+    ? value === null || (value === replaced && (Array.isArray(value) || isPlain(value)))
+    : value === undefined
+    ? !Array.isArray(this)
+    : typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)
+  if (isJson) return value
+  const what = typeof value === "object" ? value?.constructor?.name : typeof value === "number" ? value : typeof value
+  throw new TypeError(key === "" ? `${what}` : `${what} at ${JSON.stringify(key)}`)
+}
+
+const resultText = <A>({ result: schema }: HasResults<A>, result: A): string => {
+  try {
+    return schema === undefined ? JSON.stringify(result, onlyJson) ?? "" : textCodec(schema).encode(result)
+  } catch (error) {
+    throw new TypeError(
+      schema === undefined
+        ? `the result is not JSON (${reasonOf(error)}): give the machine a result Schema`
+        : `the result does not fit its Schema: ${reasonOf(error)}`,
+      { cause: error }
+    )
+  }
+}
+
+/** The response for a result. Throws if the result cannot be encoded. */
+export const succeeded = <A>(machine: HasResults<A>, version: number, result: A): string => {
+  const text = resultText(machine, result)
+  if (text.length > maxResultLength) {
+    throw new RangeError(`the result has more than ${maxResultLength} characters as JSON: get large data with read`)
+  }
+  return `${version}=${text}`
+}
+
+export const failed = (version: number, message: string): string => `${version}!${message}`
+
+const partsOf = (response: Response): { version: number; isResult: boolean; text: string } => {
+  const whole = String(response)
+  const at = whole.search(/[=!]/)
+  return { version: Number(whole.slice(0, at)), isResult: whole[at] === "=", text: whole.slice(at + 1) }
+}
+
+/** Why a command has no result. */
+export interface Thrown {
+  readonly message: string
+  /** Present if `apply` did not throw: the command has taken effect, but this server cannot decode its result. */
+  readonly tookEffect?: true
+}
+
+/** The result in a response. A field that the result Schema lacks, from a newer server, is dropped. */
+export const decodeResponse = <A>(machine: HasResults<A>, response: Response): Result.Result<A, Thrown> => {
+  const { isResult, text } = partsOf(response)
+  if (!isResult) return Result.fail({ message: text })
+  return Result.try({
+    try: () =>
+      machine.result !== undefined
+        ? textCodec(machine.result).decodeLeniently(text)
+        : text === ""
+        ? undefined
+        : JSON.parse(text),
+    catch: (error): Thrown => ({
+      message: `the command has taken effect, but its result does not fit this server's Schema: ${reasonOf(error)}`,
+      tookEffect: true
+    })
+  })
+}
+
+/**
+ * What all servers that run `version` must agree on. An error's text varies between Node versions, and a response from
+ * an earlier version of the group may have been computed by either program.
+ */
+export const agreedPart = (response: Response, version: number): string => {
+  const parts = partsOf(response)
+  return parts.version !== version ? "" : parts.isResult ? `=${parts.text}` : "!"
+}

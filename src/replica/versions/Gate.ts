@@ -1,0 +1,70 @@
+/** Judges a client's request before the log. Every server would stop at an entry that it cannot decode. */
+import * as Result from "effect/Result"
+import { isDuration, isNatural } from "../../kv/Limits.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import { decodeCommand, tooLong } from "../machine/commands.ts"
+import type { HostedRequest } from "../machine/Hosted.ts"
+import { maxCommandLength } from "../machine/limits.ts"
+import { judgeBy } from "./descriptions.ts"
+import type { Judge } from "./descriptions.ts"
+import { Admits, Same } from "./Versions.ts"
+import type { Program, Survey } from "./Versions.ts"
+
+/** Why no program takes the request from a client; `undefined`: it is well-formed. */
+export const malformed = (request: HostedRequest): string | undefined => {
+  if (request.type === "open") {
+    return isDuration(request.timeout) ? undefined : "the timeout of a session must be a whole number of milliseconds"
+  }
+  if (request.type !== "command") return "a client may only open a session or submit a command"
+  const { first, operation, seq, session } = request
+  if (!isNatural(session) || !isNatural(seq) || !isNatural(first) || first < 1 || first > seq) {
+    return "the command has no valid place in a session"
+  }
+  if (typeof operation !== "string") return "the command is not text"
+  return operation.length > maxCommandLength ? tooLong : undefined
+}
+
+export interface Gate {
+  readonly admits: (group: Program | undefined, text: string) => boolean
+  /** Why the command is not admitted, with the members that hold the group back. */
+  readonly reason: (group: Program, text: string, survey: Survey, members: ReadonlyArray<ServerId>) => string
+}
+
+/** The gate of the server `id`, which runs `own`. */
+export const makeGate = <State, Command, A>(
+  machine: StateMachine<State, Command, A>,
+  id: ServerId,
+  own: Program
+): Gate => {
+  const ownJudge: Judge = (text) => {
+    const command = decodeCommand(machine, text)
+    return Result.isFailure(command) ? command.failure : undefined
+  }
+  const judges = new WeakMap<Program, Judge>([[own, ownJudge]])
+  /** A program with this server's description adds nothing to the judgement by this server's Schema. */
+  const judgeOf = (program: Program): Judge => {
+    if (!judges.has(program)) {
+      judges.set(program, program.commands === own.commands ? () => undefined : judgeBy(program.commands))
+    }
+    return judges.get(program)!
+  }
+
+  const reason: Gate["reason"] = (group, text, { reports }, members) => {
+    const reportOf = (member: ServerId): Program | undefined =>
+      Object.hasOwn(reports, member) ? reports[member] : undefined
+    const isBehind = (program: Program | undefined): boolean =>
+      program === undefined || Same(program, group) || program.version < newest
+      || (Same(program, own) ? ownJudge : judgeBy(program.commands))(text) !== undefined
+    const newest = Math.max(...members.map((member) => reportOf(member)?.version ?? 0))
+    const behind = members.filter((member) => isBehind(reportOf(member)))
+    if (behind.length === members.length || behind.length === 0) {
+      return `${ownJudge(text) ?? judgeOf(group)(text)} (at the leader ${id}, with version ${own.version})`
+    }
+    const names = behind.map((member) => reportOf(member) === undefined ? `${member} (no answer)` : member)
+    return `the group is at version ${group.version} of ${machine.name}, whose Schema does not accept the command: `
+      + `upgrade ${names.join(", ")} first`
+  }
+
+  return { admits: (group, text) => Admits(own, group, (program) => judgeOf(program)(text) === undefined), reason }
+}

@@ -1,0 +1,48 @@
+/**
+ * A Schema as a JSON Schema document, with which a server judges commands by a program that it does not run.
+ *
+ * A description has the structure of the encoded form, and Effect's built-in checks on that form. It lacks custom
+ * filters, the logic of transformations, and checks on a decoded value such as a `Date`.
+ */
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import * as SchemaRepresentation from "effect/SchemaRepresentation"
+import type { StateMachine } from "../defineMachine.ts"
+import { reasonOf } from "../machine/reasons.ts"
+import type { Program } from "./Versions.ts"
+
+const strict = { onExcessProperty: "error" } as const
+
+export const describe = (schema: Schema.Constraint): string =>
+  JSON.stringify(Schema.toJsonSchemaDocument(schema, strict))
+
+export const programOf = <State, Command, A>({ command, version }: StateMachine<State, Command, A>): Program => ({
+  version,
+  commands: describe(command)
+})
+
+/** Tells why a JSON text does not fit a description; `undefined`: it fits. */
+export type Judge = (text: string) => string | undefined
+
+const decoderOf = (description: string): (json: unknown) => unknown => {
+  const schema = SchemaRepresentation.fromJsonSchemaDocument(JSON.parse(description), {
+    patterns: "apply",
+    // Effect describes an empty Struct as "not null", which it cannot read back.
+    onEnter: (node) => JSON.stringify(node["not"]) === '{"type":"null"}' ? { ...node, not: undefined } : node
+  })
+  return Schema.decodeUnknownSync(schema as Schema.Codec<unknown>, strict)
+}
+
+/** No text fits a description that cannot be read. */
+export const judgeBy = (description: string): Judge => {
+  const decoder = Result.try({ try: () => decoderOf(description), catch: reasonOf })
+  return (text) => {
+    if (Result.isFailure(decoder)) return `the description of its Schema cannot be read: ${decoder.failure}`
+    try {
+      decoder.success(JSON.parse(text))
+      return undefined
+    } catch (error) {
+      return reasonOf(error)
+    }
+  }
+}

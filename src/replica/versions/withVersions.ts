@@ -1,0 +1,96 @@
+/** Serves the rules of `Versions.ts` beside a replica: the leader's proposals, and its check of each command. */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import { patiently } from "../../client/Servers.ts"
+import type { Answer } from "../../client/Servers.ts"
+import { keptReply } from "../../kv/Machine.ts"
+import type { Command, Reply } from "../../kv/Sessions.ts"
+import { Members } from "../../raft/Server.ts"
+import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
+import type { Mail } from "../../shell/Transport.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import type { Hosted, HostedRequest } from "../machine/Hosted.ts"
+import { stateCodec } from "../state/stateCodec.ts"
+import { makeGate, malformed } from "./Gate.ts"
+import { programOf } from "./descriptions.ts"
+import { askingPeriodMs, makeSurveyor } from "./Surveyor.ts"
+import { MayPropose, Same } from "./Versions.ts"
+
+/** How long a leader waits for its own entry before it proposes another. */
+const proposalTimeoutMs = 5000
+
+/** The replica, with an `ask` that keeps out of the log what a member may be unable to decode. */
+export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<State>, HostedRequest, Reply, never>>(
+  machine: StateMachine<State, Cmd, A>,
+  replica: R,
+  mail: Mail["Service"]
+): Effect.Effect<R, never, Scope.Scope> =>
+  Effect.gen(function*() {
+    const { id } = replica
+    const own = programOf(machine)
+    const gate = makeGate(machine, id, own)
+    const surveyor = yield* makeSurveyor(id, own, mail)
+    const members = Effect.map(replica.status, ({ configuration }) => Members(configuration))
+    const survey = Effect.flatMap(members, surveyor.ask)
+
+    /** The group's program, as far as this server has applied the log. */
+    let group: Hosted<State>["program"]
+    let isCurrent = false
+    /** Open while this server leads a group that has another program, or none. */
+    const isDue = Latch.makeUnsafe()
+    const observe = ({ leader, state }: Applied<Hosted<State>>): void => {
+      if (state.program !== group) isCurrent = Same(own, state.program)
+      group = state.program
+      if (leader === id && !isCurrent) isDue.openUnsafe()
+      else isDue.closeUnsafe()
+    }
+    yield* Effect.acquireRelease(Effect.sync(() => replica.subscribe(observe)), (cancel) => Effect.sync(cancel))
+    yield* Effect.forkScoped(Effect.map(replica.applied, observe))
+
+    const propose = Effect.gen(function*() {
+      if (group === undefined) {
+        // An earlier leader's `begin` may be in the log, and not applied yet.
+        const latest = yield* replica.read("linearizable", ({ program }) => program)
+        if (latest.type !== "replied" || latest.reply !== undefined) return
+        const initial = [...stateCodec(machine.state).parts(machine.initial)]
+        yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
+      } else if (MayPropose(yield* survey, yield* members, own, group)) {
+        yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group moves to it`)
+        yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
+      }
+    })
+    yield* isDue.await.pipe(
+      Effect.andThen(propose),
+      Effect.andThen(Effect.sleep(askingPeriodMs)),
+      Effect.forever,
+      Effect.annotateLogs({ server: id }),
+      Effect.forkScoped
+    )
+
+    /**
+     * A refusal says that the command has had no effect. So it needs a leader that has applied all entries of earlier
+     * leaders: they may have admitted a copy of the command under a later program.
+     */
+    const reconsider = Effect.fnUntraced(function*(command: Command<string>): Effect.fn.Return<Answer<Reply>> {
+      const latest = yield* replica.read("linearizable", (state) => state)
+      if (latest.type !== "replied") return latest
+      const { program } = latest.reply
+      const reply = keptReply(latest.reply, command)
+      if (reply !== undefined) return { type: "replied", reply }
+      if (gate.admits(program, command.operation)) return yield* replica.ask(command)
+      if (program === undefined) return { type: "busy" }
+      const [reports, all] = [yield* survey, yield* members]
+      if (MayPropose(reports, all, own, program) || !Same(program, group)) return { type: "busy" }
+      return { type: "refused", reason: gate.reason(program, command.operation, reports, all) }
+    })
+
+    const ask: R["ask"] = (request, timeoutMs) =>
+      Effect.suspend(() => {
+        const reason = malformed(request)
+        if (reason !== undefined) return Effect.succeed<Answer<Reply>>({ type: "refused", reason })
+        if (request.type !== "command" || gate.admits(group, request.operation)) return replica.ask(request, timeoutMs)
+        return timeoutMs === undefined ? reconsider(request) : patiently(reconsider(request), timeoutMs)
+      })
+    return { ...replica, ask }
+  })
