@@ -152,13 +152,13 @@ export const applyOn = <D, Op>(machine: Transition<D, Op>, kv: KV<D>, index: Ind
 }
 
 /** The store as a machine. */
-const store: Transition<Data, Operation> = (kv, operation) =>
+export const storeMachine = (kv: KV, operation: Operation): ReturnType<Transition<Data, Operation>> =>
   operation.op === "get" && isEpochKey(kv, operation.key)
     ? { data: kv.data, response: readValue(kv, operation.key) }
     : executeAt(kv.time, kv.ends ?? Table.empty, kv.data, operation)
 
 /** A command takes effect on the store, unless it already has. */
-export const Execute = (kv: KV, command: Command): Applied => ExecuteOn(store, kv, command)
+export const Execute = (kv: KV, command: Command): Applied => ExecuteOn(storeMachine, kv, command)
 
 /** What the entry at `index` does to the store. */
-export const apply = (kv: KV, index: Index, entry: Stamped): Applied => applyOn(store, kv, index, entry)
+export const apply = (kv: KV, index: Index, entry: Stamped): Applied => applyOn(storeMachine, kv, index, entry)

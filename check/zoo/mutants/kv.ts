@@ -305,8 +305,8 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     }],
     spec: [{
       file: specSessions,
-      from: "executeAt(kv.time, kv.ends, kv.data, command.operation)",
-      to: "executeAt(kv.time, kv.ends, kv.data, [f \\in DOMAIN command.operation \\ {\"until\"} |-> command.operation[f]])"
+      from: "executeAt(kv.time, kv.ends, kv.data, operation)",
+      to: "executeAt(kv.time, kv.ends, kv.data, [f \\in DOMAIN operation \\ {\"until\"} |-> operation[f]])"
     }],
     expected: [{ model: "kv-until", name: "RefinesKV" }]
   },
