@@ -1,18 +1,18 @@
 -------------------------------- MODULE Once ---------------------------------
-(* Sessions apply each command at most once, in any log and for any meaning  *)
-(* of operations. A command is named by its session and its number. A state  *)
+(* Sessions apply each command at most once, in any log and for any state    *)
+(* machine. A command is named by its session and its number. A state        *)
 (* S has the replicated state `kv`, the index of the last applied entry, and *)
 (* a history that only grows: each OK reply that was ever given.             *)
 EXTENDS Sessions
 
-CONSTANT Responses   \* any set
+CONSTANTS Responses,         \* any set
+          AnyMachine(_, _)   \* any function of a state's time, data and ends, and of an operation
 
 NoneApplied == [kv |-> InitKV, index |-> 0, answered |-> [id \in Int, seq \in Int, response \in Responses |-> FALSE]]
 
-\* The state after an entry at a later index. Indexes may be skipped, as those of configurations are.
-AfterEntry(S, index, entry) ==
-  LET result == apply(S.kv, index, entry)
-      says(id, seq, response) ==
+\* The state after an entry at a later index gave `result`. Indexes may be skipped, as those of configurations are.
+AfterEntry(S, index, result) ==
+  LET says(id, seq, response) ==
         \E reply \in {result.reply} :
           reply.status = "OK" /\ id = reply.session /\ seq = reply.seq /\ response = reply.response
   IN [kv       |-> result.kv,
@@ -47,25 +47,29 @@ OnceInvariant(S) ==
 
 (* The theorem, of every entry in every state of the invariant. *)
 
-SameMap(a, b) == a.data = b.data /\ a.ends = b.ends
+SameData(a, b) == a.data = b.data /\ a.ends = b.ends
 
 \* The entry that gets a command's first OK reply executes the command. Any other entry only lets time pass.
-AtMostOnce(S, index, entry) ==
-  LET result == apply(S.kv, index, entry)
-      command == entry.request
+AtMostOnce(machine(_, _), S, entry, result) ==
+  LET command == entry.request
       now == Advance(S.kv, entry.time)
-      done == executeAt(now.time, now.ends, now.data, command.operation)
+      done == machine(now, command.operation)
       isNew == \A response \in Responses : ~ S.answered[command.session, command.seq, response]
   IN \A reply \in {result.reply} :
        /\ reply.status = "OK" => reply.session = command.session /\ reply.seq = command.seq
        /\ IF reply.status = "OK" /\ isNew
-          THEN SameMap(result.kv, done) /\ reply.response = done.response
-          ELSE SameMap(result.kv, now)
+          THEN SameData(result.kv, done) /\ reply.response = done.response
+          ELSE SameData(result.kv, now)
 
-\* The obligations "sessions" prove both theorems. An entry with an OK reply makes `isNew` false for ever, so at most
-\* one entry executes a command.
+\* The obligations "sessions" prove the theorems. An entry with an OK reply makes `isNew` false for ever, so at most
+\* one entry executes a command. The last theorem is about the store, whose `apply` could leave the shared rule.
 THEOREM OnceInvariant(NoneApplied)
 THEOREM \A S, index, entry :
           OnceInvariant(S) /\ index > S.index =>
-            OnceInvariant(AfterEntry(S, index, entry)) /\ AtMostOnce(S, index, entry)
+            LET result == applyOn(AnyMachine, S.kv, index, entry)
+            IN OnceInvariant(AfterEntry(S, index, result)) /\ AtMostOnce(AnyMachine, S, entry, result)
+THEOREM \A S, index, entry :
+          OnceInvariant(S) /\ index > S.index =>
+            LET result == apply(S.kv, index, entry)
+            IN OnceInvariant(AfterEntry(S, index, result)) /\ AtMostOnce(storeMachine, S, entry, result)
 =============================================================================

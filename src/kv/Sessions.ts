@@ -81,11 +81,16 @@ export interface Applied<D = Data> {
   readonly reply: Reply
 }
 
-/** A machine: the data after an operation, and the response. Only a machine whose data is a map may return `ends`. */
-export type Transition<D, Op> = (
-  kv: KV<D>,
-  operation: Op
-) => { readonly data: D; readonly ends?: Ends; readonly response: Response }
+/** The data after an operation, and the response. */
+export interface Done<D> {
+  readonly data: D
+  /** Absent: unchanged. Only a machine whose data is a map may return it. */
+  readonly ends?: Ends
+  readonly response: Response
+}
+
+/** A machine. It does not see the sessions: spec/proof/Once.tla relies on that. */
+export type Transition<D, Op> = (kv: Omit<KV<D>, "sessions">, operation: Op) => Done<D>
 
 /** The sessions with this one. */
 const withSession = (sessions: KV["sessions"], id: SessionId, s: Session): KV["sessions"] =>
@@ -152,7 +157,7 @@ export const applyOn = <D, Op>(machine: Transition<D, Op>, kv: KV<D>, index: Ind
 }
 
 /** The store as a machine. */
-export const storeMachine = (kv: KV, operation: Operation): ReturnType<Transition<Data, Operation>> =>
+export const storeMachine = (kv: Omit<KV, "sessions">, operation: Operation): Done<Data> =>
   operation.op === "get" && isEpochKey(kv, operation.key)
     ? { data: kv.data, response: readValue(kv, operation.key) }
     : executeAt(kv.time, kv.ends ?? Table.empty, kv.data, operation)

@@ -6,18 +6,19 @@ export interface Definition {
 }
 
 const names = (list: string | undefined): ReadonlyArray<string> =>
-  (list ?? "").split(",").map((p) => p.trim()).filter((p) => p !== "")
+  // Without the arities of operators and the arguments of types, whose commas separate no parameters.
+  (list ?? "").replaceAll(/\([_, ]+\)|<[^<>]*>/g, "").split(",").map((p) => p.trim()).filter((p) => p !== "")
 
 /** Definitions at the left margin: `Name ==` and `Name(a, b) ==`. */
 export const operators = (tla: string): ReadonlyArray<Definition> =>
-  [...tla.matchAll(/^(\w+)(?:\(([^)]*)\))?\s*==/gm)].map(([, name, list]) => ({
+  [...tla.matchAll(/^(\w+)(?:\(((?:[^()]|\([_, ]+\))*)\))?\s*==/gm)].map(([, name, list]) => ({
     name: name!,
     parameters: names(list)
   }))
 
 /** Exported arrow functions: `export const name = (a: A, b: B): R =>`, also with parameters of types. */
 export const functions = (ts: string): ReadonlyArray<Definition> =>
-  [...ts.matchAll(/^export const (\w+) = (?:<[\w ]+>)?\(([^)]*)\)/gm)].map(([, name, list]) => ({
+  [...ts.matchAll(/^export const (\w+) = (?:<[\w ,=]+>)?\(([^)]*)\)/gm)].map(([, name, list]) => ({
     name: name!,
     parameters: names(list).map((p) => p.split(/[:?=]/)[0]!.trim())
   }))

@@ -2,7 +2,7 @@
 import { Contents, sessionRulesOf } from "../code/kv/index.ts"
 import { some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { asFunction, asNumber, asRecord, asTerm, record, setWhere } from "../symbolic/index.ts"
+import { asFunction, asNumber, asRecord, asTerm, field, isRecord, record, setWhere } from "../symbolic/index.ts"
 import type { Fun, Operator, Rec, Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
@@ -38,10 +38,15 @@ const keyOf = (table: Value, name: string): Term => {
 
 /** The proof assumes only that `executeAt` is a function of its arguments. */
 const executeAt: Operator = (time, ends, data, operation) => {
-  const parts = Object.entries(asRecord(operation()).fields).flatMap(([name, part]) => [word(name), asTerm(part())])
+  const fields = isRecord(operation()) ? asRecord(operation()).fields : { whole: operation }
+  const parts = Object.entries(fields).flatMap(([name, part]) => [word(name), asTerm(part())])
   const call = some("call", "Word", [asNumber(time()), keyOf(ends(), "inEnds"), keyOf(data(), "inData"), ...parts])
   return record({ ...anyMap("executed", [call]), ...symbols("executed", { response: Nullable }, [call]) })
 }
+
+/** Nothing is known of `executeAt`, so it serves as any machine. */
+const AnyMachine: Operator = (kv, operation) =>
+  executeAt(...["time", "ends", "data"].map((name) => () => field(kv(), name)), operation)
 
 const anySession = (id: Term): Value =>
   record({
@@ -61,19 +66,34 @@ const anyState = (source: Source): Value =>
     answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
   })
 
+/** The fields of each type of request, besides a command's operation. */
 const requests: Record<string, Rec["fields"]> = {
   open: symbols("request", { timeout: "Int" }),
-  command: {
-    ...symbols("request", { session: "Int", seq: "Int", first: "Int" }),
-    // `rest` stands for all other fields.
-    operation: () => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
-  }
+  command: symbols("request", { session: "Int", seq: "Int", first: "Int" })
 }
 
-const anyEntry = (type: string): Value =>
+/** The theorem is proved of the shared rule with any machine, and of the store's instance. */
+const instances = [
+  {
+    topic: "sessions",
+    machine: "AnyMachine",
+    result: "applyOn(AnyMachine, S.kv, index, entry)",
+    // An operation without structure: the reader refuses a shared rule that looks into it.
+    operation: (): Value => symbol("operation", [], "Word")
+  },
+  {
+    topic: "sessions store",
+    machine: "storeMachine",
+    result: "apply(S.kv, index, entry)",
+    // `rest` stands for all other fields.
+    operation: (): Value => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
+  }
+]
+
+const anyEntry = (type: string, operation: () => Value): Value =>
   record({
     ...symbols("entry", { time: "Int" }),
-    request: () => record({ type: () => word(type), ...requests[type] })
+    request: () => record({ type: () => word(type), ...requests[type], ...type === "command" && { operation } })
   })
 
 /** The theorem is proved once for each of `requests`, so the code may declare or test no other type. */
@@ -92,17 +112,20 @@ export function* sessionObligations(request: Request): Generator<Obligation> {
   const theory = new Theory(request, "Once", {
     Key: () => everything("Word"),
     Responses: () => everything(Nullable),
-    ...source === "spec" ? { executeAt } : sessionRulesOf(sources)
+    ...source === "spec" ? { AnyMachine, executeAt } : sessionRulesOf(sources)
   })
   const claim = { facts: new Map(), source }
   yield* theory.claim("sessions start", { ...claim, goal: "OnceInvariant(NoneApplied)" })
-  for (const type of Object.keys(requests)) {
-    yield* theory.claim(`sessions ${type}`, {
-      ...claim,
-      values: { S: anyState(source), index: constant("entry.index", "Int"), entry: anyEntry(type) },
-      given: ["OnceInvariant(S)", "index > S.index"],
-      goal: "OnceInvariant(AfterEntry(S, index, entry)) /\\ AtMostOnce(S, index, entry)",
-      depth: 2
-    })
+  for (const { machine, operation, result, topic } of instances) {
+    for (const type of Object.keys(requests)) {
+      yield* theory.claim(`${topic} ${type}`, {
+        ...claim,
+        values: { S: anyState(source), index: constant("entry.index", "Int"), entry: anyEntry(type, operation) },
+        given: ["OnceInvariant(S)", "index > S.index"],
+        goal: `LET result == ${result}
+               IN OnceInvariant(AfterEntry(S, index, result)) /\\ AtMostOnce(${machine}, S, entry, result)`,
+        depth: 2
+      })
+    }
   }
 }

@@ -34,8 +34,9 @@ const property = (object: Datum, name: string, node: AnyNode): Datum => {
   if (name === "size" && !isRecord(value)) return sizeOf(contentsOf(value))
   const { fields } = asRecord(value)
   if (Object.hasOwn(fields, name)) return fields[name]!()
-  const mayBeAbsent = "sessions" in fields && ["ends", "restored"].includes(name)
-  return mayBeAbsent ? undefined : refuse(node, `the proof knows no field ${name} here`)
+  // The optional fields of a state, and of a machine's result.
+  const optional = "sessions" in fields ? ["ends", "restored"] : "data" in fields ? ["ends"] : []
+  return optional.includes(name) ? undefined : refuse(node, `the proof knows no field ${name} here`)
 }
 
 const notNull = (datum: Datum, node: AnyNode): Datum => {

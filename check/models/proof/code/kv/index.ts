@@ -1,20 +1,21 @@
 /**
- * Reads `InitKV`, `Advance` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
+ * Reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
  * spec/Sessions.tla. The state is one that was never restored from a backup.
  */
-import { and, eq, symbol } from "../../logic/index.ts"
-import { asRecord, field } from "../../symbolic/index.ts"
+import { field } from "../../symbolic/index.ts"
 import type { Operator, Scope, Value } from "../../symbolic/index.ts"
 import { refuse, withPlace } from "../../tla/index.ts"
 import { argumentsOf } from "../parameters.ts"
 import type { Sources } from "../Program.ts"
 import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
 import type { AnyNode } from "../syntax.ts"
-import { contentsOf, noContents, objectOf, toValue } from "./data.ts"
+import { objectOf, toValue } from "./data.ts"
 import type { Datum } from "./data.ts"
 import { Interpreter } from "./Interpreter.ts"
+import { anyMachine, machineInCode } from "./machines.ts"
 import { onAllPaths } from "./paths.ts"
 import type { Decide } from "./paths.ts"
+import { fromCode, toCode } from "./states.ts"
 import { checkTable, executeAt, trusted } from "./trusted.ts"
 
 export { Contents } from "./data.ts"
@@ -66,22 +67,6 @@ const definitionsOf = (sources: Sources): (id: string) => Datum => {
   return definition
 }
 
-/** The code may leave out `ends` if no key has an expiry time. */
-const toCode = (kv: Value, decide: Decide): Value => {
-  const { ends, ...others } = asRecord(kv).fields
-  const isAbsent = and(eq(contentsOf(ends!()), noContents), symbol("ends.isAbsent", [], "Bool"))
-  return decide(isAbsent) ? { kind: "record", fields: others } : kv
-}
-
-const fromCode = (datum: Datum): Value => {
-  const kv = asRecord(toValue(datum))
-  const other = Object.keys(kv.fields).find((name) => !["time", "data", "sessions", "ends"].includes(name))
-  if (other !== undefined) refuse(`the state may not get the field ${other}`)
-  const ends = contentsOf(kv.fields["ends"]?.() ?? noContents)
-  const data = contentsOf(field(kv, "data"))
-  return objectOf({ time: field(kv, "time"), data, sessions: field(kv, "sessions"), ends })
-}
-
 export const sessionRulesOf = (sources: Sources): Scope => {
   checkTable(sources)
   const definition = definitionsOf(sources)
@@ -92,18 +77,27 @@ export const sessionRulesOf = (sources: Sources): Scope => {
       throw withPlace(error, { file: pathOf("Sessions"), line: 1 })
     }
   }
-  const rule = (name: string, convert: (result: Value) => Value): Operator => (kv, ...args) =>
+  /** The arguments of a function of the code, from those of the operator. */
+  type Arguments = (args: readonly Operator[], decide: Decide) => ReadonlyArray<() => Datum>
+  const onState: Arguments = ([kv, ...args], decide) => [() => toCode(kv!(), decide), ...args]
+  const onMachine: Arguments = ([machine, ...args], decide) =>
+    [() => machineInCode(machine!), ...onState(args, decide)]
+  const applied = (result: Value): Value =>
+    objectOf({ kv: fromCode(field(result, "kv")), reply: field(result, "reply") })
+  const rule = (name: string, passed: Arguments, convert: (result: Value) => Value): Operator => (...args) =>
     inCode((decide) => {
       const callee = definition(`Sessions.${name}`)
       const value = namesOf(pathOf("Sessions"), sources).get(name)
       if (typeof callee !== "function" || typeof value !== "object") refuse(`${name} must be a function`)
-      const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, [() => toCode(kv(), decide), ...args])
+      const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, passed(args, decide))
       return convert(toValue(callee(given.map((argument) => argument()), decide)))
     })
   return {
     InitKV: () => inCode(() => fromCode(definition("Sessions.InitKV"))),
-    Advance: rule("Advance", fromCode),
-    apply: rule("apply", (result) => objectOf({ kv: fromCode(field(result, "kv")), reply: field(result, "reply") })),
+    Advance: rule("Advance", onState, fromCode),
+    applyOn: rule("applyOn", onMachine, applied),
+    apply: rule("apply", onState, applied),
+    AnyMachine: anyMachine,
     executeAt: (...args) => executeAt(args.map((arg) => arg()))
   }
 }
