@@ -24,8 +24,10 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   ],
   // `lockstep admin`, on the data directory of a stopped server.
   "cli/commands/admin.ts#admin": ["src/raft/Alone.ts#IsIndispensable", "src/raft/Alone.ts#GoOnAlone"],
-  // An export of `lockstep/kv`: the array of what the served `piecesOf` yields.
-  "src/kv/index.ts#*": ["src/kv/Encoding.ts#toPieces"],
+  // Exports of `lockstep/kv`: the array of what the served `piecesOf` yields, and the served `ExecuteOn` for the store.
+  "src/kv/index.ts#*": ["src/kv/Encoding.ts#toPieces", "src/kv/Sessions.ts#Execute"],
+  // The snapshots of a user's machine.
+  "src/replica/index.ts#*": ["src/kv/Encoding.ts#readSessions", "src/kv/Encoding.ts#sessionsText"],
   [models]: [
     // The global state of the Raft models: ghost variables that the properties read.
     "src/raft/World.ts#Remember",
@@ -89,7 +91,8 @@ describe("Twins of TLA+ operators", () => {
       const named = specsOf(file).flatMap((spec) => operators(read(spec) ?? "")).map(({ name }) => `${file}#${name}`)
       return functions.filter((twin) => named.includes(twin) && !explored.has(twin))
     })
-    expect(unexplored).toEqual([])
+    // No server calls `Execute` either. It only passes the store to `ExecuteOn`.
+    expect(unexplored).toEqual(["src/kv/Sessions.ts#Execute"])
   })
 
   it("in `check` are worlds around served twins, or are listed with the reason why not", () => {

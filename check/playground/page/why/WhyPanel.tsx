@@ -24,7 +24,9 @@ const relatedRule = ({ moment }: Node): RuleName => {
     if (moment.spec.layer === "transactions") return { file: "src/shards/Coordinator.ts", name: "Step" }
     if (moment.spec.layer === "shards") return { file: "src/shards/Group.ts", name: "Serve" }
     if (moment.spec.layer === "clocks") return { file: "src/raft/Read.ts", name: "HoldsLease" }
-    if (/^(kv|locks|log-time|epochs)$/.test(moment.spec.layer)) return { file: "src/kv/Sessions.ts", name: "Execute" }
+    if (/^(kv|locks|log-time|epochs)$/.test(moment.spec.layer)) {
+      return { file: "src/kv/Sessions.ts", name: "ExecuteOn" }
+    }
     return { file: "src/raft/Election.ts", name: "Timeout" }
   }
   const { message, type } = moment.event

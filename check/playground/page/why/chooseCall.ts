@@ -9,8 +9,8 @@ const decisive: ReadonlyArray<ReadonlyArray<string>> = [
   ["HandleAppendEntriesResponse", "BackUp"],
   ["Timeout", "Campaign"],
   ["HandleInstallSnapshotRequest", "Install"],
-  ["Serve", "Execute"],
-  ["apply", "Execute"],
+  ["Serve", "ExecuteOn"],
+  ["apply", "ExecuteOn"],
   ...["Prepare", "Decide", "Settle", "Commit", "Abort"].map((name) => ["Transact", name]),
   ["Wanted", "Step"]
 ]

@@ -108,7 +108,7 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["session !== c.session", "reply.session # c.session"],
     ["waiting === c.waiting", "reply.seq \\notin outstanding(c)"]
   ],
-  Execute: [
+  ExecuteOn: [
     ["s === undefined", "session \\notin DOMAIN kv.sessions"],
     ["known !== undefined", "seq \\in DOMAIN s.replies"]
   ],

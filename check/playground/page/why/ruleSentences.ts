@@ -156,9 +156,12 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
       + "entry.",
     Reading: "A server stamps an entry with the log's time plus the time that has since passed on its own clock.",
     OpenSession: "A session gets its id from the index of the entry that opens it, so all servers agree on the id.",
-    Execute: "A command takes effect once. The session stores the reply, and a retry gets that reply without being "
+    ExecuteOn: "A command takes effect once. The session stores the reply, and a retry gets that reply without being "
       + "executed again.",
-    apply: "The state machine first advances to the entry's time. It then opens a session or executes a command."
+    applyOn: "The state machine first advances to the entry's time. It then opens a session or executes a command.",
+    storeMachine: "The key-value store is one state machine. The sessions pass each new operation to it.",
+    Execute: "The key-value store executes a command by the rule that all state machines share.",
+    apply: "The key-value store applies an entry by the rule that all state machines share."
   },
   Coordinator: {
     Enter: "The coordinator enters a phase and lists the shards to ask. Its first outcome is final.",

@@ -80,8 +80,7 @@ export const sessionRulesOf = (sources: Sources): Scope => {
   /** The arguments of a function of the code, from those of the operator. */
   type Arguments = (args: readonly Operator[], decide: Decide) => ReadonlyArray<() => Datum>
   const onState: Arguments = ([kv, ...args], decide) => [() => toCode(kv!(), decide), ...args]
-  const onMachine: Arguments = ([machine, ...args], decide) =>
-    [() => machineInCode(machine!), ...onState(args, decide)]
+  const onMachine: Arguments = ([machine, ...args], decide) => [() => machineInCode(machine!), ...onState(args, decide)]
   const applied = (result: Value): Value =>
     objectOf({ kv: fromCode(field(result, "kv")), reply: field(result, "reply") })
   const rule = (name: string, passed: Arguments, convert: (result: Value) => Value): Operator => (...args) =>

@@ -133,7 +133,7 @@ test.each([
 ])("the reader finds the result of %s", (body) => {
   const sources = editedSessions(
     ["entry.request.timeout)", "timeoutOf(kv, entry))"],
-    ["export const apply", `const timeoutOf = (kv, entry) => ${body}\nexport const apply`]
+    ["export const applyOn", `const timeoutOf = (kv, entry) => ${body}\nexport const applyOn`]
   )
   const timeoutOf = new Function("Table", `return (kv, entry) => ${body}`)(Table)
   const real = timeoutOf(InitKV, { time: 3, request: { timeout: 5 } })

@@ -34,7 +34,7 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     ["IS3", "code", "fold rule ReceiveInstallSnapshotRequest"],
     ["IS2", "code", "fold rule ReceiveInstallSnapshotRequest"],
     ["S06", "spec", "fold rule SnapshotAction"],
-    ["K01", "spec", "sessions command / AtMostOnce / SameMap"],
+    ["K01", "spec", "sessions command / AtMostOnce / SameData"],
     ["K04", "code", "sessions command / OnceInvariant / OneResponse"],
     ["K08", "spec", "sessions command / OnceInvariant / SessionsArePast"]
   ])("mutant %s in the %s breaks %s", async (id, source, name) => {
@@ -49,6 +49,27 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     ["fold lemma CommittedIsImage", "spec/Properties.tla", "1), committed[k].entry)", "1), committed[1].entry)"]
   ])("%s fails with a mistake in %s", async (name, file, from, to) => {
     expect(await survives("spec", name, [{ file, from, to }])).toBe(false)
+  })
+
+  const file = "src/kv/Sessions.ts"
+  const executed = "{ ...kv, data: storeMachine(kv, entry.request.operation).data }"
+
+  test.each([
+    [
+      "executes a retry",
+      "sessions",
+      "become(kv.data, s.replies),\n",
+      "become(machine(kv, operation).data, s.replies),\n"
+    ],
+    ["leaves the shared rule", "sessions store", "applyOn(storeMachine, kv,", `applyOn(storeMachine, ${executed},`]
+  ])("code that %s breaks the obligations %s", async (_, topic, from, to) => {
+    expect(await survives("code", `${topic} command / AtMostOnce / SameData`, [{ file, from, to }])).toBe(false)
+  })
+
+  test("the shared rule may not look into an operation", () => {
+    const edit = { file, from: "known !== undefined", to: `known !== undefined && operation.op !== "get"` }
+    expect(() => obligationsOf("code", (topic) => topic === "sessions command", [edit]))
+      .toThrow(/Sessions.ts:\d+: .*record/)
   })
 
   test("the opposite of an obligation is not proved", async () => {
