@@ -6,19 +6,20 @@ import { fuzz } from "../fuzz/Fuzz.ts"
 import { modelOf } from "../../models/compare/Layer.ts"
 import { loadModels } from "../../models/table/load.ts"
 import { runScenario } from "../../models/scenario/Scenario.ts"
-import { decode, encode, toPieces } from "../../../src/kv/Encoding.ts"
+import { decode, encode, readSessions, sessionsText, toPieces } from "../../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../../src/kv/expiringKeys.ts"
 import { epochFrom, epochKey, epochOf, restoredEntry } from "../../../src/kv/Epochs.ts"
 import { isToken, Keep, TakeFor } from "../../../src/kv/Locks.ts"
 import { Anchored, Carried, MayStamp, Pulses, ReadingAt, Reset } from "../../../src/kv/LogTime.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
+import { Reader } from "../../../src/kv/Netstrings.ts"
 import { valuesAt } from "../../../src/kv/Reads.ts"
-import { InitKV } from "../../../src/kv/Sessions.ts"
+import { Execute, InitKV } from "../../../src/kv/Sessions.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
 import { GoOnAlone } from "../../../src/raft/Alone.ts"
 import { Campaign } from "../../../src/raft/Election.ts"
-import "../../../src/raft/Machine.ts"
+import { completed } from "../../../src/raft/Machine.ts"
 import { ChangeMembers } from "../../../src/raft/Membership.ts"
 import { HoldsLease } from "../../../src/raft/Read.ts"
 import { BeginRound } from "../../../src/raft/ReadRound.ts"
@@ -145,6 +146,9 @@ for (const greatest of [null, "1"]) isToken(greatest)
 // Models read the epoch without an entry, and find nothing else under its key.
 const restored = apply(state, 20, { type: "command", term: 1, value: restoredEntry(100) }).state
 apply(restored, 21, { type: "command", term: 1, value: encodeRequest(command(19, { op: "get", key: epochKey("lock") }), 0, restored) })
+// Only a user's machine has sessions without a map, and only a user of the library calls `Execute`.
+for (const known of [state, restored]) completed(readSessions(new Reader("", [...sessionsText(known)])))
+Execute(state, { type: "command", session: 1, seq: 1, first: 1, operation: release })
 epochFrom("x")
 epochOf(init)
 // Only larger models have clients who ask for a lock again.
