@@ -1,9 +1,120 @@
-/** Makes a state read-only, so that a change in place throws. */
+/**
+ * Makes a state read-only, so that a change in place throws. These changes go unnoticed: one to a typed array, to an
+ * instance of a class that is no `Schema.Class`, or to a private field; and a call such as `Map.prototype.set.call`.
+ * Outside strict mode, an assignment is ignored instead of throwing.
+ */
+import * as Chunk from "effect/Chunk"
+import * as HashMap from "effect/HashMap"
+import * as HashSet from "effect/HashSet"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { completed } from "../../raft/Machine.ts"
+import type { Sliced } from "../../raft/Machine.ts"
+import { isPlain } from "./objects.ts"
+import { isFirstVisit } from "./visits.ts"
 
-/** Freezes the value and all that it holds, and returns it. What is frozen already costs nothing. */
-export const freeze = <A>(value: A): A => {
-  if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value
-  if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return value
-  for (const child of Object.values(Object.freeze(value))) freeze(child)
-  return value
+/** Methods that throw, in place of those that change a built-in object. `Object.freeze` does not stop those. */
+const refusals = (
+  type: { readonly name: string; readonly prototype: object },
+  changes: RegExp
+): PropertyDescriptorMap =>
+  Object.fromEntries(
+    Object.getOwnPropertyNames(type.prototype).filter((method) => changes.test(method)).map((method) => [method, {
+      value: () => {
+        throw new TypeError(`Cannot call ${method} on a frozen ${type.name}`)
+      }
+    }])
+  )
+
+const ofMap = refusals(Map, /^(set|delete|clear|getOrInsert.*)$/)
+const ofSet = refusals(Set, /^(add|delete|clear)$/)
+const ofDate = refusals(Date, /^set/)
+
+const guard = (object: object, methods: PropertyDescriptorMap): void => {
+  // Immer freezes a Map or a Set in the same way.
+  if (Object.isExtensible(object)) Object.freeze(Object.defineProperties(object, methods))
 }
+
+/** A node of the tree inside a HashMap. The nodes cache hashes and sizes, so they are visited and not frozen. */
+interface HashNode {
+  readonly children?: ReadonlyArray<HashNode | undefined>
+  readonly entries?: ReadonlyArray<readonly [unknown, unknown]>
+  readonly key?: unknown
+  readonly value?: unknown
+}
+
+function* entriesBelow(root: HashNode): Generator<unknown> {
+  const nodes = [root]
+  for (let node = nodes.pop(); node !== undefined; node = nodes.pop()) {
+    if (node.children !== undefined) {
+      if (isFirstVisit(node)) { for (const child of node.children) if (child !== undefined) nodes.push(child) }
+    } else if (node.entries !== undefined) yield* node.entries.flat()
+    else {
+      yield node.key
+      yield node.value
+    }
+  }
+}
+
+function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator<unknown> {
+  yield* map.keys()
+  yield* map.values()
+}
+
+const partsOfChunk = ({ backing }: Chunk.Chunk<unknown>): ReadonlyArray<unknown> =>
+  backing._tag === "IArray" ? backing.array : Object.values(backing)
+
+const isData = (object: object): boolean =>
+  Option.isOption(object) || Result.isResult(object)
+  || (Schema.isSchema(object.constructor) && !(object instanceof Error))
+
+/** Freezes one object, and returns what it holds. Other instances may cache in themselves, and stay as they are. */
+const freezeOne = (object: object): Iterable<unknown> => {
+  if (Array.isArray(object)) return Object.freeze(object)
+  if (isPlain(object) || isData(object)) return Object.values(Object.freeze(object))
+  if (object instanceof Map) {
+    guard(object, ofMap)
+    return keysAndValues(object)
+  }
+  if (object instanceof Set) {
+    guard(object, ofSet)
+    return object
+  }
+  if (object instanceof Date) guard(object, ofDate)
+  if (HashMap.isHashMap(object)) return entriesBelow(Reflect.get(HashMap.endMutation(object), "_root"))
+  if (HashSet.isHashSet(object)) return [Reflect.get(object, "keyMap")]
+  return Chunk.isChunk(object) ? partsOfChunk(object) : []
+}
+
+const valuesInSlice = 2000
+
+/** `freeze` in slices. */
+export function* freezing<A>(root: A): Sliced<A> {
+  const open: Array<Iterator<unknown>> = [[root].values()]
+  for (let count = 1; open.length > 0; count++) {
+    const { done, value } = open.at(-1)!.next()
+    if (done === true) open.pop()
+    else if (typeof value === "object" && value !== null && isFirstVisit(value))
+      open.push(freezeOne(value)[Symbol.iterator]())
+    if (count % valuesInSlice === 0) yield
+  }
+  return root
+}
+
+/**
+ * Freezes the value and all that it holds, and returns it. Only new objects are entered, so the cost is that of the
+ * objects that a command has made: a copied array or record, or a path in a HashMap.
+ */
+export const freeze = <A>(value: A): A => completed(freezing(value))
+
+/** The messages of V8, of the methods above and of Immer. */
+const changesInPlace = [
+  /^Cannot (assign to read only|(add|delete|define|redefine) property|remove)|is not extensible$/,
+  /^Cannot call \w+ on a frozen/,
+  /^\[Immer\] (This object has been frozen|minified error nr: 2\b)/
+]
+
+/** Whether the error comes from an attempt to change a frozen value. */
+export const isChangeInPlace = (error: unknown): boolean =>
+  error instanceof Error && changesInPlace.some((message) => message.test(error.message))

@@ -1,28 +1,86 @@
-/** Writes, reads and hashes a state through its Schema. */
-import * as Schema from "effect/Schema"
+/** Writes, reads and hashes a state through its Schema, in slices. */
+import * as Hash from "effect/Hash"
+import type * as Schema from "effect/Schema"
 import { createHash } from "node:crypto"
 import type { Sliced } from "../../raft/Machine.ts"
+import { freezing } from "./freeze.ts"
+import { shapeOf } from "./shapes.ts"
+import { parse, Writer } from "./tokens.ts"
+import type { Primitive, Tree } from "./tokens.ts"
+import { Misfit, unlabelled, walk } from "./walk.ts"
+import type { Leaf, Step } from "./walk.ts"
 
 export interface StateCodec<State> {
-  /** The state as one or more lines of well-formed text, lazily. A state that does not fit the Schema throws. */
+  /**
+   * The state as one or more lines of well-formed text, lazily. A field that the Schema lacks, or a value that does not
+   * fit, throws an error with its path.
+   */
   readonly parts: (state: State) => Iterable<string>
-  /** Reads the lines of `parts`. It takes no more of them than the state has, and leaves the iterator open. */
+  /**
+   * Reads the lines of `parts` into a frozen state, without the fields that the Schema lacks. It takes no more lines
+   * than the state has, and leaves the iterator open.
+   */
   readonly restore: (parts: Iterable<string>) => Sliced<State>
+  /**
+   * A state and its round trip have the same digest. The order of the entries of a record, a Map or a Set counts,
+   * because `apply` can observe it. The order of a struct's fields does not count.
+   */
   readonly digest: (state: State) => Sliced<string>
 }
 
-export const stateCodec = <State>(schema: Schema.Codec<State, unknown>): StateCodec<State> => {
-  const json = Schema.toCodecJson(schema)
-  const text = (state: State) => JSON.stringify(Schema.encodeSync(json)(state, { onExcessProperty: "error" }))
-  return {
-    parts: (state) => [text(state)],
-    *restore(parts) {
-      yield
-      return Schema.decodeSync(json)(JSON.parse(parts[Symbol.iterator]().next().value))
-    },
-    *digest(state) {
-      yield
-      return createHash("sha256").update(text(state)).digest("hex")
-    }
+/** Only digests of one format are comparable. It covers Effect's hash function, which orders a HashMap's entries. */
+export const digestFormat = `1.${(Hash.hash({ key: ["text", 1, 0.5, 2n, true, null] }) >>> 0).toString(36)}`
+
+const pathOf = ({ keys }: Misfit): string => {
+  const steps = keys.toReversed().map((key) =>
+    typeof key === "string" && /^[a-z_$][\w$]*$/i.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`
+  )
+  return `state${steps.slice(0, 20).join("")}${steps.length > 20 ? "..." : ""}`
+}
+
+function* explained<A>(subject: string, work: Sliced<A>): Sliced<A> {
+  try {
+    return yield* work
+  } catch (error) {
+    if (!(error instanceof Misfit)) throw error
+    throw new Error(`${subject} does not fit its Schema at ${pathOf(error)}: ${error.reason}`)
   }
 }
+
+const accepted = (leaf: Leaf, value: unknown): Primitive => {
+  if (!leaf.accepts(value)) throw leaf.refusal(value)
+  return value as Primitive
+}
+
+function* linesOf(root: Step, out: Writer): Generator<string> {
+  const writing = walk(root, {
+    shapeOf,
+    leaf: (shape, value) => out.primitive(accepted(shape, value)),
+    branch: (shape, value) => shape.write(value, out),
+    isFull: () => out.isFull
+  })
+  for (const _ of explained("the state", writing)) yield* out.drain()
+  yield* out.end()
+}
+
+export const stateCodec = <State>({ ast }: Schema.Codec<State, unknown>): StateCodec<State> => ({
+  parts: (state) => linesOf({ ast, value: state }, new Writer(false)),
+  *restore(parts) {
+    const reading = walk({ ast, value: yield* parse(parts[Symbol.iterator]()) }, {
+      shapeOf,
+      leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
+      branch: (shape, tree) => shape.read(tree as Tree),
+      isFull: () => false
+    })
+    return yield* freezing((yield* explained("the stored state", reading)) as State)
+  },
+  *digest(state) {
+    const hash = createHash("sha256")
+    for (const line of linesOf({ ast, value: state }, new Writer(true))) {
+      // Where the lines end does not count.
+      if (line !== "[]") hash.update(line.slice(1, -1)).update(",")
+      yield
+    }
+    return hash.digest("hex")
+  }
+})

@@ -1,0 +1,82 @@
+/** The shape of a union. The text names the member, because two members may encode different values alike. */
+import * as SchemaAST from "effect/SchemaAST"
+import type { AST } from "effect/SchemaAST"
+import { crc32 } from "node:zlib"
+import { isContainer } from "./tokens.ts"
+import type { Writer } from "./tokens.ts"
+import { expected, Misfit, unlabelled } from "./walk.ts"
+import type { Branch, Shape, Walk } from "./walk.ts"
+
+/** The outline of a member. Unlike its position, this stays when a later version adds or reorders members. */
+const outlineOf = (ast: AST): string => {
+  if (SchemaAST.isSuspend(ast)) return outlineOf(ast.thunk())
+  if (!SchemaAST.isObjects(ast)) return ast._tag
+  return ast.propertySignatures
+    .map(({ name, type }) => `${String(name)}=${SchemaAST.isLiteral(type) ? type.literal : ""}`)
+    .sort()
+    .join()
+}
+
+interface Member {
+  readonly ast: AST
+  readonly label: number
+}
+
+/** The first member that the value fits. Only a choice between several costs a trial. */
+function* chosen(members: ReadonlyArray<Member>, value: unknown, out: Writer): Walk {
+  for (const member of members.slice(0, -1)) {
+    out.trials++
+    try {
+      yield { ast: member.ast, value }
+      return member
+    } catch (error) {
+      if (!(error instanceof Misfit)) throw error
+    } finally {
+      out.trials--
+    }
+  }
+  return members.at(-1)
+}
+
+export const unionShape = ({ types }: SchemaAST.Union, shapeOf: (ast: AST) => Shape): Branch => {
+  const leaves = types.map(shapeOf).filter((shape) => shape.isLeaf)
+  const others = types.filter((ast) => !shapeOf(ast).isLeaf)
+  const outlines = others.map((ast) => outlineOf(SchemaAST.toEncoded(ast)))
+  const members = others.map((ast, n): Member => {
+    const alike = outlines.slice(0, n).filter((outline) => outline === outlines[n])
+    return { ast, label: crc32(`${outlines[n]} ${alike.length}`) }
+  })
+  const isLeafValue = (value: unknown): boolean => leaves.some((leaf) => leaf.accepts(value))
+  return {
+    accepts: (value) => isLeafValue(value) || members.some(({ ast }) => shapeOf(ast).accepts(value)),
+    *write(value, out) {
+      if (isLeafValue(value)) return out.primitive(value as string)
+      const candidates = members.length === 1 ? members : members.filter(({ ast }) => shapeOf(ast).accepts(value))
+      if (candidates.length === 0) throw expected("a member of the union", value)
+      const { ast, label } = candidates.length === 1
+        ? candidates[0]!
+        : (yield* chosen(candidates, value, out)) as Member
+      if (out.isCanonical) return yield { ast, value }
+      out.open("member")
+      out.primitive(label)
+      yield { ast, value }
+      return out.close()
+    },
+    *read(tree) {
+      const [label, value] = isContainer(tree) && tree.kind === "member" ? tree.items : [undefined, tree]
+      const named = members.find((member) => member.label === label)
+      if (named === undefined && isLeafValue(unlabelled(value))) return unlabelled(value)
+      let misfit: Misfit | undefined
+      // A text from another version of the Schema may fit another member than the one that it names.
+      for (const { ast } of named === undefined ? members : [named, ...members.filter((other) => other !== named)]) {
+        try {
+          return yield { ast, value }
+        } catch (error) {
+          if (!(error instanceof Misfit)) throw error
+          if (misfit === undefined || error.keys.length > misfit.keys.length) misfit = error
+        }
+      }
+      throw misfit ?? new Misfit("expected a member of the union")
+    }
+  }
+}

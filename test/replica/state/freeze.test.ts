@@ -1,0 +1,108 @@
+// Goal: a change in place throws, and the libraries for persistent data keep working, at the cost of what has changed.
+import * as Chunk from "effect/Chunk"
+import * as DateTime from "effect/DateTime"
+import * as Equal from "effect/Equal"
+import * as HashMap from "effect/HashMap"
+import * as HashSet from "effect/HashSet"
+import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
+import { enableMapSet, produce } from "immer"
+import { expect, test } from "vitest"
+import { completed } from "../../../src/raft/Machine.ts"
+import { freeze, freezing, isChangeInPlace } from "../../../src/replica/state/freeze.ts"
+import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
+
+class Box extends Schema.Class<Box>("Box")({ inside: Schema.Any }) {}
+
+const errorOf = (change: () => unknown): unknown => {
+  try {
+    change()
+  } catch (error) {
+    return error
+  }
+  return undefined
+}
+
+test.for<readonly [string, () => object, (value: any) => unknown]>([
+  ["an assignment", () => ({ a: 1 }), (object) => object.a = 2],
+  ["a new key", () => ({}), (object) => object.a = 2],
+  ["a deletion", () => ({ a: 1 }), (object) => delete object.a],
+  ["push", () => [1], (array) => array.push(2)],
+  ["pop", () => [1], (array) => array.pop()],
+  ["shift", () => [1], (array) => array.shift()],
+  ["splice", () => [1, 2], (array) => array.splice(0, 1)],
+  ["sort", () => [2, 1], (array) => array.sort()],
+  ["Map.set", () => new Map(), (map) => map.set(1, 2)],
+  ["Map.clear", () => new Map([[1, 2]]), (map) => map.clear()],
+  ["Set.delete", () => new Set([1]), (set) => set.delete(1)],
+  ["Date.setFullYear", () => new Date(0), (date) => date.setFullYear(2000)],
+  ["a field of a class", () => new Box({ inside: 1 }), (box) => box.inside = 2],
+  ["a Map that Immer has frozen", () => produce({}, () => ({ map: new Map() })), (state) => state.map.set(1, 2)]
+])("%s throws and changes nothing", ([, make, change]) => {
+  const value = freeze(make())
+  expect(isChangeInPlace(errorOf(() => change(value)))).toBe(true)
+  expect(value).toStrictEqual(make())
+})
+
+test("another error is no change in place", () => {
+  expect(isChangeInPlace(errorOf(() => (undefined as any).a))).toBe(false)
+})
+
+test.for<readonly [string, (inside: object) => unknown]>([
+  ["an object that is frozen at the top", (inside) => Object.freeze({ list: [inside] })],
+  ["a Map's key", (inside) => new Map([[inside, 1]])],
+  ["a Map's value", (inside) => new Map([[1, inside]])],
+  ["a Set", (inside) => new Set([inside])],
+  ["a HashMap", (inside) => HashMap.make([1, {}], [2, inside])],
+  // These two keys have the same hash.
+  ["colliding keys", (inside) => HashMap.make([2 ** 30, {}], [0, inside])],
+  ["a HashSet", (inside) => HashSet.make(inside)],
+  ["a Chunk", (inside) => Chunk.drop(Chunk.append(Chunk.make({}, {}), inside), 1)],
+  ["an Option", Option.some],
+  ["a class", (inside) => new Box({ inside })]
+])("freezing reaches into %s", ([, around]) => {
+  const inside = {}
+  freeze(around(inside))
+  expect(Object.isFrozen(inside)).toBe(true)
+})
+
+test("a restored state is frozen", () => {
+  const codec = stateCodec(Schema.Array(Schema.Array(Schema.Int)))
+  expect(Object.isFrozen(completed(codec.restore(codec.parts([[1]])))[0])).toBe(true)
+})
+
+test("Effect's data types keep working, also those that cache in themselves", () => {
+  const entries = Array.from({ length: 100 }, (_, n) => [n, { n }] as const)
+  const map = freeze(HashMap.fromIterable(entries))
+  const changed = HashMap.mutate(map, (draft) => void HashMap.remove(HashMap.set(draft, 100, { n: 0 }), 0))
+  expect(Equal.equals(map, HashMap.fromIterable(entries))).toBe(true)
+  expect([HashMap.has(changed, 0), HashMap.has(changed, 100)]).toEqual([false, true])
+  expect([...freeze(Chunk.append(Chunk.of(1), 2))]).toEqual([1, 2])
+  expect(DateTime.toPartsUtc(freeze(DateTime.makeUnsafe(0))).year).toBe(1970)
+})
+
+test("a HashMap that was left open for mutation is closed", () => {
+  const map = freeze(HashMap.set(HashMap.beginMutation(HashMap.empty<number, number>()), 1, 1))
+  HashMap.set(map, 1, 2)
+  expect([...map]).toEqual([[1, 1]])
+})
+
+test("Immer keeps working, with a Map and a class too", () => {
+  enableMapSet()
+  const state = freeze({ map: new Map([["a", { n: 1 }]]), box: new Box({ inside: [1] }) })
+  const next = freeze(produce(state, (draft) => {
+    draft.map.get("a")!.n++
+    draft.box.inside.push(2)
+  }))
+  expect(next).toEqual({ map: new Map([["a", { n: 2 }]]), box: new Box({ inside: [1, 2] }) })
+  expect(state).toEqual({ map: new Map([["a", { n: 1 }]]), box: new Box({ inside: [1] }) })
+})
+
+test("the work is that of the change", () => {
+  const slices = (state: unknown): number => [...freezing(state)].length
+  const rows = Array.from({ length: 100 }, () => Array.from({ length: 100 }, () => ({ n: 0 })))
+  const map = HashMap.fromIterable(Array.from({ length: 10_000 }, (_, n) => [n, { n }]))
+  expect(Math.min(slices(rows), slices(map))).toBeGreaterThan(10)
+  expect(slices(produce(rows, (draft) => void draft[5]![5]!.n++))).toBe(0)
+  expect(slices(HashMap.set(map, 5, { n: 0 }))).toBe(0)
+})
