@@ -12,9 +12,9 @@ import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
 import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../src/shell/backup/BackupCoordinator.ts"
 import { cutIn, restore as restoreOne } from "../../src/shell/backup/restore.ts"
 import { configsIn, whyMissing } from "../../src/shell/backup/cutCompleteness.ts"
-import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { readClusterFile, readStoreFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
-import { aboutText, caveatsOf } from "../common/backupCommand.ts"
+import { caveatsOf, originText } from "../common/backupCommand.ts"
 import { badInput } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
@@ -67,6 +67,7 @@ export const restore = Command.make(
       }
       progress(`${flags.file}: verifying`)
       const about = yield* checkBackup(flags.file)
+      if (about.machine === undefined) yield* readStoreFile(clusterFile)
       const groups = sharing
         && new Map([
           ...[...sharing.groups].map(([g, ids]) => [String(g), ids] as const),
@@ -111,7 +112,7 @@ export const restore = Command.make(
       }
       progress("")
       const text = [
-        `${flags.file}: cluster ${JSON.stringify(about.cluster)} ${aboutText(about)}, of ${about.date}`,
+        `${flags.file}: ${originText(about)}`,
         ...folders.map(([one, folder]) => `${folder}: for ${one} of cluster ${JSON.stringify(cluster)}`),
         ...caveatsOf(about)
       ]

@@ -10,10 +10,11 @@ import { existsSync } from "node:fs"
 import type { ServerId } from "../../src/raft/Server.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { namesIn, qualifiedName } from "../../src/shell/identity/machineName.ts"
 import { forceSingleVoter } from "../../src/shell/operating/forceSingleVoter.ts"
 import { folderOf, layerData } from "../../src/shell/operating/DataDirectory.ts"
 import { openFolder } from "../../src/shell/operating/GroupData.ts"
-import { isFor, presentId } from "../../src/shell/operating/Identity.ts"
+import { isFor, ownerOf, presentId } from "../../src/shell/operating/Identity.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Storage } from "../../src/shell/Storage.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
@@ -36,7 +37,11 @@ const opened = Effect.fnUntraced(function*(file: ClusterFile, folder: string, id
   const { cluster, configuration, sharing, storage } = file
   if (sharing === undefined) {
     yield* isFor(folder, "one")
-    const own: Context.Context<Storage> = yield* Layer.build(layerData({ cluster, id, folder, storage }))
+    // The command reads no state, so it serves whichever machine the directory has.
+    const { machine } = namesIn((yield* ownerOf(folder))?.cluster ?? cluster)
+    const own: Context.Context<Storage> = yield* Layer.build(
+      layerData({ cluster: qualifiedName(cluster, machine), id, folder, storage })
+    )
     return { first: configuration.servers, own }
   }
   const first = group === controllerName ? sharing.controller : sharing.groups.get(Number(group))

@@ -9,6 +9,7 @@ import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { machineText } from "../../src/shell/identity/machineName.ts"
 import { meant } from "../../src/shell/operating/MembershipPlan.ts"
 import type { StorageError } from "../../src/shell/Storage.ts"
 import type { Address } from "../../src/wire/Address.ts"
@@ -47,6 +48,12 @@ export const aboutText = ({ groups, index }: BackupMetadata): string =>
       ? grouped(index)
       : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")
   }`
+
+/** The cluster, machine, index and date of a backup. */
+export const originText = (about: BackupMetadata): string =>
+  `cluster ${JSON.stringify(about.cluster)}${about.machine === undefined ? "" : ` of ${machineText(about.machine)}`} ${
+    aboutText(about)
+  }, of ${about.date}`
 
 /** What the backup may lack, a line each. */
 export const caveatsOf = ({ caveats, unconfirmed }: BackupMetadata): ReadonlyArray<string> =>

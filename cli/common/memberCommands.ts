@@ -29,7 +29,7 @@ import { configurationsIn, findServers, findShardedServers, discoverUntil, place
 import { replacementBlocker, quorumLossAdvice } from "./replacementQuorum.ts"
 import { request } from "./adminHttp.ts"
 import { identityReply } from "./adminReplies.ts"
-import { addressFromFlags } from "./addressFromFlags.ts"
+import { addressFlags, addressFromFlags } from "./addressFromFlags.ts"
 import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
 import { lookAtShards, lossText, lostShards } from "./shardedStatus.ts"
@@ -207,11 +207,13 @@ export const add = Command.make(
         return yield* badInput(
           `--group is required: name the groups that ${server} joins (there are ${groups.join(", ")})`
         )
-      const given = yield* addressFromFlags({ peers, clients, http })
+      const given = yield* addressFromFlags({ peers, clients, http }, addresses)
       const configurations = yield* known(all)
       const place = given ?? addresses.get(serverNameOf(server)) ?? placeAmong(server, configurations, addresses)
       if (place === undefined)
-        return yield* badInput(`${flags.cluster}: no server ${server}: give its addresses with --peers and --clients`)
+        return yield* badInput(
+          `${flags.cluster}: no server ${server}: give its addresses with ${addressFlags(addresses)}`
+        )
       if (given !== undefined)
         yield* move(server, given, configurations, addresses)
       const id = groups === undefined ? server : presentDisk(server, configurations)
@@ -259,7 +261,7 @@ export const replace = Command.make(
       const flags = { ...rest, group: [] }
       const all = yield* named(flags)
       const { addresses } = all
-      const elsewhere = yield* addressFromFlags({ peers, clients, http })
+      const elsewhere = yield* addressFromFlags({ peers, clients, http }, addresses)
       const found = yield* present(all)
       const disksOf = (configuration: Configuration) => meant(serverNameOf(server), Members(configuration))
       const disks = [...new Set([...found.values()].flatMap(disksOf))].sort((a, b) => diskOf(a) - diskOf(b))
@@ -268,7 +270,7 @@ export const replace = Command.make(
       if (latest === undefined) return yield* badInput(`${server} is not a member (there are ${everybody.join(", ")})`)
       const place = elsewhere ?? placeAmong(latest, found, addresses)
       if (place === undefined)
-        return yield* badInput(`the address of ${server} is unknown: give it with --peers and --clients`)
+        return yield* badInput(`the address of ${server} is unknown: give it with ${addressFlags(addresses)}`)
       // Asked again, it goes on with the disk that is on its way in; but that one can be lost, too, and is named then.
       const isUnderWay = disks.length > 1 && server !== latest
       const names = [...found].flatMap(([name, configuration]) => disksOf(configuration).length === 0 ? [] : [name])

@@ -68,7 +68,7 @@ const layerShared = <E>(options: ShardedServerOptions<E>) =>
 const fileFor = Effect.fnUntraced(
   function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
     const file = yield* readStoreFile(flags.cluster)
-    const place = yield* addressFromFlags(flags)
+    const place = yield* addressFromFlags(flags, file.addresses)
     if (place !== undefined) {
       if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
       if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)

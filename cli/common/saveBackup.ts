@@ -11,7 +11,8 @@ import { progress } from "./progress.ts"
 
 export interface Saved {
   readonly bytes: number
-  readonly keys: number
+  /** Absent for a user's machine. */
+  readonly keys: number | undefined
   /** Whether the backup has replaced an earlier file. */
   readonly replaced: boolean
 }

@@ -1,5 +1,6 @@
 /** A backup without a quorum: from the logs of running survivors, and from the data directories of stopped servers. */
 import * as Effect from "effect/Effect"
+import * as Struct from "effect/Struct"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { mapMachine } from "../../src/kv/Machine.ts"
@@ -10,6 +11,7 @@ import type { Taken } from "../../src/shell/backup/ConsistentCut.ts"
 import { mostUpToDate, salvage } from "../../src/shell/backup/salvage.ts"
 import type { LogEnd } from "../../src/shell/backup/salvage.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { machineText } from "../../src/shell/identity/machineName.ts"
 import { ownLog } from "../../src/shell/operating/BackupHttp.ts"
 import { logsIn } from "../../src/shell/operating/StoppedData.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
@@ -50,6 +52,8 @@ interface Candidate extends Taken, LogEnd {
   readonly cluster: string
   readonly hashTags: boolean
   readonly isConfirmed: boolean
+  /** The fields of a backup that describe a user's machine, whose state this command cannot decode. */
+  readonly ofMachine?: Pick<BackupMetadata, "epoch" | "machine">
 }
 
 const nameOf = (group: GroupName): string =>
@@ -65,7 +69,8 @@ const candidateOf = (group: GroupName, source: string, file: string, about: Back
   term: about.term,
   // Earlier versions report only the server's own term.
   lastTerm: about.lastTerm ?? about.term,
-  pieces: storedPieces(file)
+  pieces: storedPieces(file),
+  ...about.machine === undefined ? {} : { ofMachine: Struct.pick(about, ["epoch", "machine"]) }
 })
 
 const fromDirectories = Effect.fnUntraced(function*({ cluster: { sharing }, data }: SurvivorsOptions, scratch: string) {
@@ -142,7 +147,7 @@ const writeUnsharded = Effect.fnUntraced(function*(file: string, found: Candidat
     index: found.index,
     term: found.term,
     date: new Date().toISOString(),
-    ...epochField(yield* decoded(() => mapMachine.fromPieces([...found.pieces()]))),
+    ...found.ofMachine ?? epochField(yield* decoded(() => mapMachine.fromPieces([...found.pieces()]))),
     ...caveats.length === 0 ? {} : { unconfirmed: true, caveats }
   }
   yield* write(file, framesOfState(found.pieces, about))
@@ -202,6 +207,8 @@ export const backupOfSurvivors = Effect.fnUntraced(function*(options: SurvivorsO
     const reason = whyForeign(cluster, one)
     if (reason !== undefined) return yield* badInput(`no backup: ${one.source} has data of ${reason}`)
   }
+  const machines = new Set(all.map(({ ofMachine }) => machineText(ofMachine?.machine)))
+  if (machines.size > 1) return yield* badInput(`no backup: the sources have data of ${[...machines].join(" and ")}`)
   const byGroup = Map.groupBy(all, ({ group }) => group)
   const chosen = new Map([...byGroup].map(([group, logs]) => [group, mostUpToDate(logs)]))
   const caveats = [

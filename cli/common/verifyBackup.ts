@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { grouped } from "../../check/tools/pages/text.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
-import { aboutText, caveatsOf } from "./backupCommand.ts"
+import { caveatsOf, originText } from "./backupCommand.ts"
 import { decodeBackup } from "./decodeBackup.ts"
 import { Ending, violated } from "./Ending.ts"
 import { progress } from "./progress.ts"
@@ -18,9 +18,12 @@ export const verifyBackup = Effect.fnUntraced(function*(
     ({ ending, message }) => new Ending({ ending, message: `${file}: ${message}` })
   )
   progress("")
+  const valid = keys === undefined
+    ? "the checksums are valid; the state was not decoded, because only the machine's program can do that"
+    : `valid; keys: ${grouped(keys)}`
   const lines = [
-    `${file}: cluster ${JSON.stringify(about.cluster)} ${aboutText(about)}, of ${about.date}`,
-    fault === undefined ? `valid; keys: ${grouped(keys)}` : `not whole: ${fault}`,
+    `${file}: ${originText(about)}`,
+    fault === undefined ? valid : `not whole: ${fault}`,
     ...caveatsOf(about)
   ]
   yield* result(json, { backup: about, keys, whole: fault === undefined, reason: fault }, lines.join("\n"))

@@ -7,14 +7,16 @@ import type { BackupMetadata } from "./BackupFile.ts"
 import { cutIn } from "./restore.ts"
 
 export interface BackupContents {
-  /** The number of keys, without those of shards that are migrating. */
-  readonly keys: number
+  /** The number of keys, without those of shards that are migrating. Absent for a user's machine. */
+  readonly keys?: number
   /** Why the backup does not have each shard exactly once. */
   readonly fault: string | undefined
 }
 
 /** Decodes one state at a time, and throws if one cannot be decoded. `about`: the result of `checkBackup`. */
 export const backupContents = (file: string, about: BackupMetadata): BackupContents => {
+  // Only the machine's own program can decode its state.
+  if (about.machine !== undefined) return { fault: undefined }
   if (about.groups === undefined) {
     return { keys: mapMachine.fromPieces([...storedPieces(file)()]).data.size, fault: undefined }
   }

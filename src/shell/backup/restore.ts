@@ -12,6 +12,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { fileNameIn, writeIdentity } from "../identity/IdentityFile.ts"
 import { Blank, KnownOf, markLength } from "../identity/DiskIdentity.ts"
 import type { Folder } from "../identity/DiskIdentity.ts"
+import { qualifiedName } from "../identity/machineName.ts"
 import { StorageError } from "../Storage.ts"
 import { begin, finish } from "../storage/Checkpoint.ts"
 import { claim } from "../storage/Claim.ts"
@@ -141,7 +142,8 @@ export const restore = Effect.fnUntraced(
     }
     if (groups === undefined) {
       const disk = yield* writeDirectory({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
-      return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, identityFor(options))
+      const owner = { cluster: qualifiedName(cluster, about.machine), id }
+      return yield* writeIdentity(disk, fileNameIn(folder), owner, identityFor(options))
     }
     yield* claim(folder, () => false)
     const cut = cutIn(file, about)

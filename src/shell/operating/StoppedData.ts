@@ -10,7 +10,9 @@ import { piecesOf } from "../backup/BackupFile.ts"
 import type { Taken } from "../backup/ConsistentCut.ts"
 import type { LogEnd } from "../backup/salvage.ts"
 import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
+import { machineText, namesIn } from "../identity/machineName.ts"
 import { kept } from "../replica/survivorState.ts"
+import type { KeptState } from "../replica/survivorState.ts"
 import { controllerName } from "../GroupMembership.ts"
 import { StorageError } from "../Storage.ts"
 import type { Durable } from "../Storage.ts"
@@ -28,17 +30,25 @@ export interface StoppedLog extends Taken, LogEnd {
   readonly hashTags: boolean
 }
 
-export const afterWholeLog = <State, Request, Reply>(
+/** The state after the snapshot and all entries. Throws if the machine cannot decode them. */
+export const replayed = <State, Request, Reply>(
   machine: Machine<State, Request, Reply>,
   found: Durable
-): Taken & LogEnd => {
+): KeptState<State> => {
   const data = found.snapshot?.data ?? []
-  const { index, lastTerm, state, term } = kept(machine, found, {
+  return kept(machine, found, {
     state: data.length === 0 ? machine.init : machine.fromPieces(data),
     index: found.log.lastIncludedIndex,
     term: found.currentTerm,
     leader: null
   })
+}
+
+export const afterWholeLog = <State, Request, Reply>(
+  machine: Machine<State, Request, Reply>,
+  found: Durable
+): Taken & LogEnd => {
+  const { index, lastTerm, state, term } = replayed(machine, found)
   return { index, lastTerm, term, pieces: piecesOf(machine, state) }
 }
 
@@ -47,6 +57,12 @@ const logIn = Effect.fnUntraced(function*(directory: string, shards: number, scr
   const identity = yield* readIdentity(yield* realDisk(directory), fileNameIn(directory))
   const { cluster, group = defaultGroup, hashTags = false, id } = identity?.owner ?? {}
   if (cluster === undefined || id === undefined) return undefined
+  const { machine } = namesIn(cluster)
+  if (machine !== undefined) {
+    const reason = `the directory holds the data of ${machineText(machine)}, whose log only its own program can apply: `
+      + "call backUp from lockstep/replica, or start the server and use --from"
+    return yield* new StorageError({ kind: "foreign", file: directory, reason })
+  }
   const found = yield* readStopped(directory, scratch)
   if (found === undefined) return undefined
   const taken = yield* Effect.try({

@@ -1,0 +1,65 @@
+/** The backup of a stopped server. `lockstep admin backup --data` cannot make it, because it lacks the machine. */
+import * as Effect from "effect/Effect"
+import * as fs from "node:fs/promises"
+import * as path from "node:path"
+import { epochField, framesOfState, piecesOf } from "../../shell/backup/BackupFile.ts"
+import type { BackupMetadata } from "../../shell/backup/BackupFile.ts"
+import { machineText, namesIn } from "../../shell/identity/machineName.ts"
+import { ownerOf } from "../../shell/operating/Identity.ts"
+import { replayed } from "../../shell/operating/StoppedData.ts"
+import { StorageError } from "../../shell/Storage.ts"
+import { realDisk } from "../../shell/storage/Disk.ts"
+import { fileMode } from "../../shell/storage/filePermissions.ts"
+import { readStopped } from "../../shell/storage/readStopped.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import { hostedMachine } from "../machine/hostedMachine.ts"
+
+export interface BackUpOptions {
+  /** The data directory of a stopped server. It is not changed. */
+  readonly data: string
+  /** The file to write, for `lockstep restore`. An existing file is replaced only by a complete backup. */
+  readonly file: string
+}
+
+const stored = Effect.fnUntraced(function*(name: string, data: string, scratch: string) {
+  const foreign = (reason: string) => new StorageError({ kind: "foreign", file: data, reason })
+  const owner = (yield* ownerOf(data))?.cluster
+  const found = owner === undefined ? undefined : yield* readStopped(data, scratch)
+  if (owner === undefined || found === undefined) return yield* foreign("the directory has no server data")
+  const { cluster, machine } = namesIn(owner)
+  if (machine === name) return { cluster, found }
+  return yield* foreign(`the directory holds the data of ${machineText(machine)}, not of ${machineText(name)}`)
+})
+
+/**
+ * Writes the state after the server's whole log, and returns the index of its last entry. The backup of one server of
+ * a cluster lacks the commands that never reached that server.
+ */
+export const backUp = async <State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  { data, file }: BackUpOptions
+): Promise<{ readonly index: number }> => {
+  const scratch = await fs.mkdtemp(`${file}.new-`)
+  try {
+    const { cluster, found } = await Effect.runPromise(stored(machine.name, data, scratch))
+    const hosted = hostedMachine(machine)
+    const { index, lastTerm, state, term } = replayed(hosted, found)
+    const about: BackupMetadata = {
+      cluster,
+      machine: machine.name,
+      index: Math.max(index, 1),
+      term,
+      lastTerm,
+      date: new Date().toISOString(),
+      unconfirmed: true,
+      ...epochField(state)
+    }
+    const draft = path.join(scratch, "backup")
+    await fs.writeFile(draft, framesOfState(piecesOf(hosted, state), about), { mode: fileMode, flush: true })
+    await fs.rename(draft, file)
+    await Effect.runPromise(Effect.scoped(Effect.flatMap(realDisk(path.dirname(file)), ({ syncFolder }) => syncFolder)))
+    return { index }
+  } finally {
+    await fs.rm(scratch, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,78 @@
+/** A server of a user's state machine: the assembly of `lockstep serve`, without a client port. */
+import * as Cause from "effect/Cause"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Scope from "effect/Scope"
+import type { ServerId } from "../../raft/Server.ts"
+import type { Restorable } from "../../shell/backup/BackupFile.ts"
+import { Standing } from "../../shell/identity/IdentityService.ts"
+import { assemble } from "../../shell/operating/Assembly.ts"
+import type { Service } from "../../shell/operating/Assembly.ts"
+import { presentId } from "../../shell/operating/Identity.ts"
+import { layerProcessHealth } from "../../shell/operating/ProcessHealth.ts"
+import { Mail } from "../../shell/Transport.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import { hostedMachine } from "../machine/hostedMachine.ts"
+import { withVersions } from "../versions/withVersions.ts"
+import { Lasting } from "./lasting.ts"
+import { serverFor, StartError } from "./options.ts"
+import type { StartOptions } from "./options.ts"
+import { withRenewal } from "./renewal.ts"
+
+export { StartError } from "./options.ts"
+export type { StartOptions } from "./options.ts"
+
+/** A stored state that the machine cannot decode is a defect of the replica, and one more reason not to start. */
+const asStartError = (cause: Cause.Cause<unknown>): Effect.Effect<never, StartError> => {
+  if (Cause.hasInterruptsOnly(cause)) return Effect.interrupt
+  const error = Cause.squash(cause)
+  const message = error instanceof Error ? error.message : String(error)
+  return Effect.fail(error instanceof StartError ? error : new StartError({ message, cause: error }))
+}
+
+const open = Effect.fnUntraced(function*<State extends Restorable, Request, Reply, Gauges extends string>(
+  service: Omit<Service<State, Request, Reply, Gauges, never>, "front"> & { readonly name: string },
+  options: StartOptions
+) {
+  const server = yield* serverFor(service.name, options)
+  const file = yield* withRenewal(server.file, server.id)
+  const lives = yield* Scope.fork(yield* Effect.scope)
+  const begin = Effect.fnUntraced(function*(id: ServerId) {
+    const scope = yield* Scope.fork(lives)
+    const front = () => layerProcessHealth(file.certificates, id)
+    const { replica, services } = yield* Scope.provide(assemble({ ...server, file, id }, { ...service, front }), scope)
+    return { replica, scope, mail: Context.get(services, Mail), adopted: Context.get(services, Standing).adopted }
+  })
+  const first = yield* begin(yield* presentId(server.folder, server.id))
+  const lasting = new Lasting(first)
+  const started = Effect.gen(function*() {
+    for (let life = first;;) {
+      const next = yield* Effect.raceFirst(life.replica.started, life.adopted)
+      if (typeof next !== "string") return next
+      yield* Effect.annotateLogs(Effect.logInfo(`${next} replaces ${life.replica.id}`), { server: next })
+      yield* Scope.close(life.scope, Exit.void)
+      life = yield* Effect.orDie(begin(next))
+      lasting.restart(life)
+    }
+  })
+  yield* Effect.forkScoped(lasting.attach(started), { startImmediately: true })
+  return lasting.server
+})
+
+/**
+ * Starts a server, which runs until the scope closes. The effect does not wait for a leader or for the other servers.
+ * A failure releases the directory and the ports at once.
+ */
+export const openServer = <State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  options: StartOptions
+) =>
+  Effect.gen(function*() {
+    const scope = yield* Scope.fork(yield* Effect.scope)
+    return yield* open({
+      name: machine.name,
+      machine: hostedMachine(machine),
+      gate: (replica) => Mail.use((mail) => withVersions(machine, replica, mail))
+    }, options).pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))))
+  }).pipe(Effect.catchCause(asStartError))
