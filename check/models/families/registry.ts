@@ -2,6 +2,7 @@
 import type { ModelSpec } from "../table/Table.ts"
 import { clocks } from "./ClocksFamily.ts"
 import { controller } from "./ControllerFamily.ts"
+import { digests } from "./DigestsFamily.ts"
 import { epochs } from "./EpochsFamily.ts"
 import type { Family } from "./Family.ts"
 import { identity } from "./IdentityFamily.ts"
@@ -11,7 +12,18 @@ import { reads } from "./ReadsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
 
-const families = { clocks, controller, epochs, identity, locks, "log-time": logTime, reads, saving, transactions }
+const families = {
+  clocks,
+  controller,
+  digests,
+  epochs,
+  identity,
+  locks,
+  "log-time": logTime,
+  reads,
+  saving,
+  transactions
+}
 
 export type FamilySpec = Extract<ModelSpec, { readonly layer: keyof typeof families }>
 

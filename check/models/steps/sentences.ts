@@ -109,6 +109,14 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     Release: "% releases the lock",
     Pass: "Log time advances by %"
   },
+  digests: {
+    Apply: "% applies the next log entry",
+    Name: "% learns the index of a comparison",
+    Hash: "% hashes its state",
+    Hear: "% receives a digest",
+    Diverge: "The state of % becomes wrong",
+    Repair: "% starts again with the right state"
+  },
   epochs: {
     Open: "A client opens a session",
     Read: "A client reads the epoch and the state of the lock",

@@ -261,6 +261,20 @@ export const EpochsSpec = Schema.Struct({
 })
 export type EpochsSpec = typeof EpochsSpec.Type
 
+/** A model of spec/Digests.tla. */
+export const DigestsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("digests"),
+  configuration: Schema.Struct({
+    voters: Schema.Array(Schema.Array(Schema.String)),
+    learners: Schema.Array(Schema.String)
+  }),
+  /** The last index of the log. */
+  last: Count,
+  left: Schema.Struct({ faults: Count, restarts: Count })
+})
+export type DigestsSpec = typeof DigestsSpec.Type
+
 /** A model of spec/LogTime.tla, whose constants these are. */
 export const LogTimeSpec = Schema.Struct({
   ...common,
@@ -274,7 +288,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, DigestsSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

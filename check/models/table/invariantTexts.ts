@@ -121,6 +121,13 @@ const transactions: Sentences = {
   RecoveryCleans: "A recovery that meets no failure removes the intent or record for which it was started."
 }
 
+const digests: Sentences = {
+  NoFalseAlarm: "No server refuses writes because of a comparison of states, unless a voter's state was wrong.",
+  OnlyFaultyStop: "A comparison stops only a server whose state was wrong, unless a majority's was.",
+  DivergenceNoticed:
+    "A server that differs from a majority stops, and known differences without a majority stop writes."
+}
+
 /** The sentences under their headings. */
 export const invariantGroups: Readonly<Record<string, Sentences>> = {
   "Raft's five guarantees (Figure 3)": figure3,
@@ -131,6 +138,7 @@ export const invariantGroups: Readonly<Record<string, Sentences>> = {
   "Reads and leases": reads,
   "Storage": storage,
   "Key-value store, sessions and expiry": store,
+  "Comparison of states": digests,
   "Locks": locks,
   "Shards": shards,
   "Transactions": transactions

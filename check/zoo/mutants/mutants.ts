@@ -3,6 +3,7 @@ import { livenessMutants } from "./liveness.ts"
 import type { Mutant } from "./Mutant.ts"
 import { commandMutants } from "./commands.ts"
 import { commitMutants } from "./commit.ts"
+import { digestsMutants } from "./digests.ts"
 import { electionMutants } from "./election.ts"
 import { epochsMutants } from "./epochs.ts"
 import { kvMutants } from "./kv.ts"
@@ -37,6 +38,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...timeMutants,
   ...locksMutants,
   ...epochsMutants,
+  ...digestsMutants,
   ...runtimeMutants
 ]
 

@@ -20,7 +20,7 @@ import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
 import { disputeReason, DivergenceError, sidesOf } from "./DivergenceError.ts"
 import { HashBudget } from "./HashBudget.ts"
-import { Hear, Name, NoRound, Verdict } from "./Round.ts"
+import { Hear, Name, NoRound, Refuses, Verdict } from "./Round.ts"
 import type { Round } from "./Round.ts"
 
 export interface ComparisonOptions<State> {
@@ -60,7 +60,7 @@ class Comparisons<State> {
   #isHashable = true
   /** The time until which the round waits for the others. */
   #waitsUntil = -Infinity
-  /** It outlasts rounds, and ends only when a majority agrees. Writes are refused from the time `from`. */
+  /** The others may still form a majority, so writes are refused only from the time `from`. */
   #dispute: { readonly reason: string; readonly from: number } | undefined
   #isRefusing = false
   /** The comparisons in which this server has agreed with a majority, and the index of the latest. */
@@ -169,14 +169,14 @@ class Comparisons<State> {
   #hear(j: ServerId, index: Index, digest: string): void {
     const round = this.#round = Hear(this.#round, j, index, digest)
     if (this.#configuration === undefined) return
-    this.#verdict = Verdict(round, this.#configuration, this.#id)
-    if (this.#verdict === "differs") {
-      this.#options.replica.fail(new DivergenceError({ id: this.#id, index: round.index, sides: sidesOf(round) }))
-    } else if (this.#verdict === "disputed") {
+    const verdict = this.#verdict = Verdict(round, this.#configuration, this.#id)
+    if (!Refuses(this.#dispute !== undefined, verdict)) this.#dispute = undefined
+    else if (verdict === "disputed") {
       this.#dispute = { reason: disputeReason(round), from: this.#dispute?.from ?? this.#waitsUntil }
-    } else if (this.#verdict === "agrees") {
-      this.#dispute = undefined
-      if (round.index === this.agreed.comparedIndex) return
+    }
+    if (verdict === "differs") {
+      this.#options.replica.fail(new DivergenceError({ id: this.#id, index: round.index, sides: sidesOf(round) }))
+    } else if (verdict === "agrees" && round.index !== this.agreed.comparedIndex) {
       this.agreed = { comparisons: this.agreed.comparisons + 1, comparedIndex: round.index }
     }
   }

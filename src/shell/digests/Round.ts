@@ -14,18 +14,18 @@ export const NoRound: Round = { index: 0, digests: {} }
 export const Name = (round: Round, index: Index, lastApplied: Index): Round =>
   index === round.index || index < lastApplied ? round : { index, digests: {} }
 
-/** Server `j` has this digest at `index`. It replaces an earlier one, since `j` may have been repaired. */
+/** Server `j` has this digest at `index` (Digest.SameIndex). It replaces an earlier one: `j` may have been repaired. */
 export const Hear = (round: Round, j: ServerId, index: Index, digest: string): Round =>
   index === round.index ? { index, digests: { ...round.digests, [j]: digest } } : round
 
-/** Whether a majority of the voters has this digest; of both halves, if the configuration is joint. */
+/** Whether a majority of the voters has this digest; of both halves, if the configuration is joint (Digest.Majority). */
 export const HasMajority = ({ digests }: Round, { voters }: Configuration, digest: string): boolean =>
   voters.every((half) => 2 * half.filter((j) => digests[j] === digest).length > half.length)
 
 /**
  * - `agrees`, `differs`: a majority has one digest, and the server has that one, or another.
  * - `disputed`: two voters differ, and no digest has a majority so far.
- * - `open`: too little is known. Silence is never evidence.
+ * - `open`: too little is known. Silence is never evidence (Digest.Evidence).
  */
 export type Verdict = "agrees" | "differs" | "disputed" | "open"
 
@@ -38,3 +38,7 @@ export const Verdict = (round: Round, configuration: Configuration, i: ServerId)
   if (majority !== undefined) return majority === own ? "agrees" : "differs"
   return ofVoters.length > 1 ? "disputed" : "open"
 }
+
+/** Whether a server refuses writes. A dispute outlasts rounds, and ends only when a majority agrees (Digest.Resume). */
+export const Refuses = (refused: boolean, verdict: Verdict): boolean =>
+  verdict === "disputed" || (refused && verdict !== "agrees")
