@@ -268,20 +268,20 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   /** Any server answers most reads, so they stay with the one that did, whoever leads. */
   const nearestOf = perShard((shard) => makeLeader(null, shard))
 
-  const lookAt = (keys: ReadonlyArray<string>, deadline: number, mode: InternalReadMode = "linearizable"): Effect.Effect<Values, ClerkError> =>
+  const readShard = (keys: ReadonlyArray<string>, deadline: number, mode: InternalReadMode = "linearizable"): Effect.Effect<Values, ClerkError> =>
     Effect.suspend(() => {
       const shard = servers.shardOf!(keys[0]!)
       const operation = { op: "get", key: keys[0]! } as const
-      return Effect.flatMap(nearestOf(shard).look(keys, mode, deadline), ({ reply, trouble }) => {
+      return Effect.flatMap(nearestOf(shard).read(keys, mode, deadline), ({ reply, trouble }) => {
         if (reply !== undefined) return Effect.succeed(reply)
         // After another entry it is clear.
-        if (trouble.includes(isDoubted)) return Effect.flatMap(performerOf(shard)(operation, deadline), () => lookAt(keys, deadline, mode))
+        if (trouble.includes(isDoubted)) return Effect.flatMap(performerOf(shard)(operation, deadline), () => readShard(keys, deadline, mode))
         return Effect.fail(new Unavailable({ operation, reason: trouble }))
       })
     })
   const { swap } = yield* transactions<ClerkError>({
     execute: (operation, deadline) => performerOf(shardOfAll(keysOf(operation), servers)!)(operation, deadline),
-    look: lookAt,
+    read: readShard,
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : leaderOf,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
@@ -311,8 +311,8 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
       if (servers.look === undefined && mode === "linearizable") return execute(operation) as Effect.Effect<string | null, ClerkError>
       const deadline = now(clock) + patience
       const whom = mode === "lease" ? leaderOf : nearestOf
-      const look = (lockedMs?: number): Effect.Effect<string | null, ClerkError> =>
-        Effect.flatMap(whom(servers.shardOf?.(key)).look([key], mode, deadline, lockedMs), ({ reply, trouble }) => {
+      const attempt = (lockedMs?: number): Effect.Effect<string | null, ClerkError> =>
+        Effect.flatMap(whom(servers.shardOf?.(key)).read([key], mode, deadline, lockedMs), ({ reply, trouble }) => {
           if (reply !== undefined) return Effect.succeed(reply[0]!)
           const left = deadline - now(clock)
           const isLogged = mode === "linearizable" || trouble === isLocked || trouble.includes(isDoubted)
@@ -320,9 +320,9 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
           // It was refused, by an older program maybe, or since the key may have ended or is locked; the log says the same.
           return Effect.catch(execute(operation, left) as Effect.Effect<string | null, ClerkError>, ({ reason }) =>
             // A read-only client has no session, and can only wait. A read has no effect, so its outcome is never unknown.
-            trouble === isLocked && now(clock) < deadline ? look() : Effect.fail(new Unavailable({ operation, reason })))
+            trouble === isLocked && now(clock) < deadline ? attempt() : Effect.fail(new Unavailable({ operation, reason })))
         })
-      return look(lockedReadMs)
+      return attempt(lockedReadMs)
     })
 
   return {

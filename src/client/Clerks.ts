@@ -67,11 +67,11 @@ const make = Effect.fnUntraced(function*(
   const executeOne = (operation: Operation, deadline: number): Effect.Effect<Response, Refusal> =>
     executeAt(shardOfAll(keysOf(operation), servers)!, operation, deadline)
   const reserve = reservations(executeOne, (key) => servers.shardOf?.(key))
-  const lookAt = serverReads({ servers, own: first, clock, makeLeader, execute: executeOne, reserve })
+  const readShard = serverReads({ servers, own: first, clock, makeLeader, execute: executeOne, reserve })
 
   const several = yield* transactions<Refusal>({
     execute: executeOne,
-    look: lookAt,
+    read: readShard,
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
@@ -80,16 +80,16 @@ const make = Effect.fnUntraced(function*(
   })
 
   /** `reservation`: the id of the one that the caller holds. */
-  const lookWith = (reservation?: string): Gateway["Service"]["look"] => (keys, patience = usual, mode) =>
+  const readWith = (reservation?: string): Gateway["Service"]["read"] => (keys, patience = usual, mode) =>
     Effect.suspend((): Effect.Effect<Values, Refusal> => {
       if (keys.length === 0) return Effect.succeed([])
       const deadline = now(clock) + patience
-      const values = shardOfAll(keys, servers) === null ? several.look(keys, deadline, mode, reservation) : lookAt(keys, deadline, mode)
+      const values = shardOfAll(keys, servers) === null ? several.read(keys, deadline, mode, reservation) : readShard(keys, deadline, mode)
       return Effect.mapError(values, asNotDone)
     })
 
   const holderOf = (id: string): KeyAccess => ({
-    look: lookWith(id),
+    read: readWith(id),
     execute: (operation, patience = usual) => {
       const deadline = now(clock) + patience
       // An older version may have become the leader since.
@@ -100,12 +100,12 @@ const make = Effect.fnUntraced(function*(
     }
   })
 
-  const look = lookWith()
+  const read = readWith()
   return Gateway.of({
     execute,
-    look,
+    read,
     reserve: (keys, patience, work) =>
-      Effect.suspend(() => reserve(keys, "write", now(clock) + patience, (id) => work(id === undefined ? { execute, look } : holderOf(id)))),
+      Effect.suspend(() => reserve(keys, "write", now(clock) + patience, (id) => work(id === undefined ? { execute, read } : holderOf(id)))),
     free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual)),
     recover: several.recover
   })

@@ -15,7 +15,7 @@ export interface OneShard<E extends Refusal> {
   /** Executes the operation with at most one effect, however often it is retried. */
   readonly execute: (operation: Operation, deadline: number) => Effect.Effect<Response, E>
   /** Reads these keys atomically. */
-  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
+  readonly read: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
   readonly shardOf: (key: string) => Shard
   /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
   readonly leaderOf: ((shard: Shard) => Leader) | undefined

@@ -3,7 +3,7 @@
  * owns the shard.
  */
 import * as Context from "effect/Context"
-import type * as Effect from "effect/Effect"
+import * as Effect from "effect/Effect"
 import type { KV, Request } from "../kv/Sessions.ts"
 import type { ServerId } from "../raft/Server.ts"
 import type { Shard } from "../shards/Configs.ts"
@@ -16,6 +16,32 @@ import type { Answer, Values } from "./Servers.ts"
  * included.
  */
 export type WholeMap = Pick<KV, "data" | "ends" | "time">
+
+/** The values or, if the server does not have them at hand, an effect that gives its answer. */
+export type ReadResult = Values | Effect.Effect<Answer<Values>>
+
+export const isValues = (result: ReadResult): result is Values => Array.isArray(result)
+
+/** A read calls back, because a fiber would cost as much as the rest of the read. */
+export type ReadKeys<S = Shard | undefined> = (
+  keys: ReadonlyArray<string>,
+  mode: InternalReadMode,
+  shard: S,
+  callback: (result: ReadResult) => void
+) => void
+
+/** The read as an effect. */
+export const readAnswer = <S>(
+  read: ReadKeys<S>,
+  keys: ReadonlyArray<string>,
+  mode: InternalReadMode,
+  shard: S
+): Effect.Effect<Answer<Values>> =>
+  Effect.callback((resume) =>
+    read(keys, mode, shard, (result) => {
+      resume(isValues(result) ? Effect.succeed({ type: "replied", reply: result }) : result)
+    })
+  )
 
 export class Frontend extends Context.Service<Frontend, {
   readonly id: ServerId
@@ -38,17 +64,7 @@ export class Frontend extends Context.Service<Frontend, {
    * Reads these keys without a log entry. The reply takes at most about one election timeout. `shard` is the keys'
    * shard, as for `ask`. Absent: reads go through the log.
    */
-  readonly look?: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard?: Shard) => Effect.Effect<Answer<Values>>
-  /**
-   * `look` without a fiber, which costs as much as the rest of a read. If the callback gets `undefined`, the caller
-   * falls back to `look`.
-   */
-  readonly glanceAt?: (
-    keys: ReadonlyArray<string>,
-    mode: InternalReadMode,
-    callback: (values: Values | undefined) => void,
-    shard?: Shard
-  ) => void
+  readonly read?: ReadKeys
   /** Reads the whole store atomically, without a log entry. Absent: the cluster is sharded. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
 }>()("lockstep/client/Front") {}

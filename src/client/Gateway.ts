@@ -32,7 +32,7 @@ export interface KeyAccess {
    * `linearizable`. It costs no entry of the log, unless a key is due to expire, writes keep disturbing the read, or the
    * keys are in several shards that are not converted. Keys of several shards are always read linearizably. It fails only as `Unavailable`.
    */
-  readonly look: (keys: ReadonlyArray<string>, patience?: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
+  readonly read: (keys: ReadonlyArray<string>, patience?: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
 }
 
 export class Gateway extends Context.Service<Gateway, KeyAccess & {

@@ -39,7 +39,7 @@ export interface Leader<Op = Operation> {
    * In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. `lockedMs`: once a key
    * has been locked for so long, the read ends with the trouble `isLocked`.
    */
-  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number, lockedMs?: number) => Effect.Effect<Asked<Values>>
+  readonly read: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number, lockedMs?: number) => Effect.Effect<Asked<Values>>
   /** In the same way, a coordinator's request. Only where the servers have `transact`. */
   readonly transact: (request: TransactionRequest, deadline: number) => Effect.Effect<Asked<Vote>>
 }
@@ -214,7 +214,7 @@ export const leaderOf = <Op extends Operation | string>(
         const patience = attemptTimeout + (asks.type === "command" ? (1 + silences) * transferTime(asks.operation) : 0)
         return servers.ask(server, asks, Math.min(left, patience), shard)
       }, deadline),
-    look: (keys, mode, deadline, lockedMs) =>
+    read: (keys, mode, deadline, lockedMs) =>
       // The size of the reply is unknown, and each retry makes a server send all of it again.
       put((server, left, silences) =>
         servers.look?.(server, keys, mode, Math.min(left, 2 ** silences * attemptTimeout + extraTimeoutMs(keys.length)))

@@ -107,7 +107,7 @@ const explicit = (part: Swap, read: ReadonlyArray<Said>): Swap | undefined => {
 }
 
 export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
-  { execute, look, notDone, shardOf }: OneShard<E>
+  { execute, read, notDone, shardOf }: OneShard<E>
 ): Effect.fn.Return<LockProtocol<E>> {
   const clock = yield* Clock.Clock
   const random = yield* Random.Random
@@ -124,7 +124,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     deadline: number
   ): Effect.Effect<ReadonlyArray<{ key: string; value: string | null; lock: string | null }>, E> =>
     Effect.map(
-      look([...keys, ...keys.map(lockOf)], deadline),
+      read([...keys, ...keys.map(lockOf)], deadline),
       (values) => keys.map((key, n) => ({ key, value: values[n]!, lock: values[keys.length + n]! }))
     )
 
@@ -157,7 +157,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     deadline: number
   ): Effect.fn.Return<void, E> {
     while (now(clock) < deadline) {
-      const [lock, record] = yield* look([lockOf(home), recordOf(id)], deadline)
+      const [lock, record] = yield* read([lockOf(home), recordOf(id)], deadline)
       if (!isLockOf(id, lock)) {
         const committed = record !== null && isRecordText(record!)
         return yield* finish(id, committed ? record! : null, committed ? keysFrom(record!) : keys, deadline)
@@ -213,7 +213,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       if (taken.length > 0) yield* freeAll(taken, deadline)
       else if (differs >= 0) return differs < compared ? "mismatch" : "retry"
       else if (part.until !== undefined) {
-        const texts = yield* look(part.until.map(([key]) => key), deadline, "ends")
+        const texts = yield* read(part.until.map(([key]) => key), deadline, "ends")
         if (part.until.some(([, end], n) => (texts[n] === null ? null : lastingFrom(texts[n]!).end) !== end))
           return "mismatch"
       }
@@ -232,7 +232,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     let first: Swap | undefined
     for (const asked of parts) {
       const unread = unreadIn(asked)
-      const values = unread.length === 0 ? [] : yield* look(unread, deadline)
+      const values = unread.length === 0 ? [] : yield* read(unread, deadline)
       const part = explicit(asked, unread.map((key, n) => [key, values[n]!]))
       if (part === undefined) return "mismatch"
       const locking = lockKeysWithin(limits, id, home, part)
@@ -273,7 +273,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   return {
     free: (key, deadline) =>
       Effect.flatMap(
-        look([lockOf(key)], deadline),
+        read([lockOf(key)], deadline),
         ([lock]) => lock === null ? Effect.void : freeAll([{ key, lock: lock! }], deadline)
       ),
     swap: Effect.fnUntraced(function*(swap: Swap, deadline: number): Effect.fn.Return<boolean, E> {

@@ -86,7 +86,7 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
 
   const readRemotely = (read: Read): Effect.Effect<Values, Refusal> =>
     Effect.flatMap(
-      othersOf(servers.shardOf?.(read.keys[0]!)).look(read.keys, read.mode, read.deadline, 0),
+      othersOf(servers.shardOf?.(read.keys[0]!)).read(read.keys, read.mode, read.deadline, 0),
       ({ reply, trouble }) =>
         reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? onLocked(read) : onRefused(read, trouble)
     )

@@ -65,7 +65,7 @@ export class Servers extends Context.Service<Servers, {
    * whose request it is, where the map is shared out.
    */
   readonly ask: (server: ServerId, request: Request, patience: number, shard?: Shard) => Effect.Effect<Answer>
-  /** Asks the server what these keys have, without an entry of the log. Not there: reads are requests. */
+  /** Reads these keys at the server, without a log entry. Absent: reads are requests. `lockstep/clerk` exports this name. */
   readonly look?: (server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode, patience: number) => Effect.Effect<Answer<Values>>
   /** Puts a coordinator's request to the server once, as `ask` does. Not there: cross-shard transactions use the lock protocol. */
   readonly transact?: (server: ServerId, request: TransactionRequest, patience: number, shard: Shard) => Effect.Effect<Answer<Vote>>

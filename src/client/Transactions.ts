@@ -21,7 +21,7 @@ export interface Transactions<E> {
   /** Executes the swap atomically, across any shards. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
   /** Reads these keys atomically, across any shards. `reservation`: the id of the caller's reservation for the keys. */
-  readonly look: (
+  readonly read: (
     keys: ReadonlyArray<string>,
     deadline: number,
     mode?: InternalReadMode,
@@ -83,10 +83,10 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
     deadline: number,
     mode: InternalReadMode | undefined
   ): Effect.Effect<Values, E> => {
-    const plain = Effect.suspend(() => Effect.map(shards.look(keys, deadline, mode), (values) => [null, ...values]))
+    const plain = Effect.suspend(() => Effect.map(shards.read(keys, deadline, mode), (values) => [null, ...values]))
     if (intents === undefined) return plain
     return Effect.catch(
-      shards.look(keys, deadline, mode === "ends" ? "versioned-ends" : "versioned"),
+      shards.read(keys, deadline, mode === "ends" ? "versioned-ends" : "versioned"),
       (error) => error.message.includes(knowsNoMode) ? plain : Effect.fail(error)
     )
   }
@@ -103,22 +103,22 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
   ): Effect.fn.Return<Values | undefined, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
     const readEachPart = (
-      read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>
-    ): Effect.Effect<Array<Values>, E> => Effect.forEach(parts, read, { concurrency: "unbounded" })
+      readPart: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>
+    ): Effect.Effect<Array<Values>, E> => Effect.forEach(parts, readPart, { concurrency: "unbounded" })
     const first = yield* readEachPart((part) => versioned(part, deadline, mode))
     const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
     hasSeenConverted ||= first.some(([version]) => version !== null)
     // Txn.Version: each shard was read at a different moment. If no version has changed since, all values held together
     // between the rounds.
     const isAtomic = !byLocks && first.every(([version]) => version !== null)
-      ? (yield* readEachPart((part) => shards.look(part, deadline, "version"))).every(([version], p) =>
+      ? (yield* readEachPart((part) => shards.read(part, deadline, "version"))).every(([version], p) =>
         version === first[p]![0]
       )
       : yield* swap(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
     return isAtomic ? keys.map((key) => seen.get(key)!) : undefined
   })
 
-  const look: Transactions<E>["look"] = Effect.fnUntraced(function*(keys, deadline, mode, held) {
+  const read: Transactions<E>["read"] = Effect.fnUntraced(function*(keys, deadline, mode, held) {
     const began = now(clock)
     for (let conflicts = 0;; conflicts++) {
       const byLocks = conflicts >= versionedAttempts
@@ -136,7 +136,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
 
   return {
     swap,
-    look,
+    read,
     // The lock's home is converted. Once this shard is too, its servers recover the transaction.
     free: (key, deadline) => unlessConverted(locks.free(key, deadline), () => intents!.convert(shardOf(key), deadline)),
     recover: (coordinator) => intents?.finish(coordinator) ?? Effect.void

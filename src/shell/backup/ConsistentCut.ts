@@ -34,7 +34,7 @@ export interface Taken {
 /** The part of a group's replica that a backup needs. */
 export interface Source {
   /** Reads the committed state, if this server leads the group. */
-  readonly look: Effect.Effect<Answer<Omit<Taken, "term">>>
+  readonly read: Effect.Effect<Answer<Omit<Taken, "term">>>
   readonly term: Effect.Effect<Term>
 }
 
@@ -72,11 +72,11 @@ export const makeConsistentCuts = Effect.fnUntraced(
       })
 
     /** The group's state and term, or the reason why they cannot be read. */
-    const look = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
+    const read = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
       const source = sourceOf(group)
       if (source === undefined) return `isn't in group ${group}`
       const term = yield* source.term
-      const answer = yield* source.look
+      const answer = yield* source.read
       if (answer.type !== "replied") return `doesn't lead group ${group}`
       return term === (yield* source.term) ? { ...answer.reply, term } : `group ${group} has another leader`
     })
@@ -94,7 +94,7 @@ export const makeConsistentCuts = Effect.fnUntraced(
         const current = held
         if (current?.id !== id || current.isOver) return holdExpired
         for (const group of groups) {
-          const found = yield* look(group)
+          const found = yield* read(group)
           if (typeof found === "string") return found
           current.taken.set(group, found)
         }
@@ -105,7 +105,7 @@ export const makeConsistentCuts = Effect.fnUntraced(
         if (current?.id !== id || current.isOver) return holdExpired
         let failure: string | undefined
         for (const [group, { term }] of current.taken) {
-          const found = yield* look(group)
+          const found = yield* read(group)
           if (typeof found === "string") failure ??= found
           else if (found.term !== term) failure ??= `group ${group} has had another leader`
         }

@@ -66,7 +66,7 @@ export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string
 
 /** A replica that may wait for admission. It has no state to read until it has started. */
 export interface Pending<State, Request, Reply, Gauges extends string> extends Replicated<Request, Reply, Gauges> {
-  readonly glance: RunningReplica<State, Request, Reply, Gauges>["glance"] | undefined
+  readonly readThen: RunningReplica<State, Request, Reply, Gauges>["readThen"] | undefined
   readonly read: RunningReplica<State, Request, Reply, Gauges>["read"] | undefined
   readonly kept: Kept<State>["kept"] | undefined
   readonly started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>
@@ -114,8 +114,8 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
         ? Effect.map(waitingFor, (waitsFor) => ({ id, ...withoutLog, ...zeros, waitsFor }))
         : running.status
     ),
-    get glance() {
-      return running?.glance
+    get readThen() {
+      return running?.readThen
     },
     get kept() {
       return running?.kept

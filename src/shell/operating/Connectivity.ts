@@ -33,11 +33,11 @@ export const connectivityProblem = (samples: ReadonlyArray<Contact>, at: string)
     : undefined
 }
 
-/** Logs a connectivity problem once, and again when it is over. `look` returns the current state. */
-export const watchConnectivity = (look: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
+/** Logs a connectivity problem once, and again when it is over. `contact` returns the current state. */
+export const watchConnectivity = (contact: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
   let samples: ReadonlyArray<Contact> = []
   let reported: string | undefined
-  return Effect.flatMap(look, (now) => {
+  return Effect.flatMap(contact, (now) => {
     samples = [...samples, now].slice(-windowSeconds - 1)
     const problem = samples.length > windowSeconds ? connectivityProblem(samples, at) : reported
     if (problem === reported) return Effect.void

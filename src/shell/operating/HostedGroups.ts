@@ -122,7 +122,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     )
     sources.set(name, {
       term: Effect.map(replica.status, ({ term }) => term),
-      look: replica.read(
+      read: replica.read(
         "linearizable",
         (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) })
       )
@@ -170,8 +170,8 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     const replica = yield* started.pipe(Scope.provide(own.scope), Effect.annotateLogs({ group: name }))
     running.set(name, { scope: own.scope, replica, leaves: false })
     yield* Effect.forkIn(stopOnFailure(replica.failed), own.scope)
-    const look = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
-    yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(look, ""), { server: id, group: name }), own.scope)
+    const contact = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
+    yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(contact, ""), { server: id, group: name }), own.scope)
     const untilLeaderKnown = Effect.repeat(replica.status, {
       until: ({ leader }) => leader !== null,
       schedule: Schedule.spaced("200 millis")

@@ -3,7 +3,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Frontend } from "../../client/Frontend.ts"
+import { Frontend, readAnswer } from "../../client/Frontend.ts"
 import { bytewise } from "../../client/RemoteServers.ts"
 import type { RemoteOptions } from "../../client/RemoteServers.ts"
 import type { ServerId } from "../../raft/Server.ts"
@@ -52,9 +52,9 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
         look: (server, keys, mode, timeoutMs) => {
           if (server !== front.id) return others.look!(server, keys, mode, timeoutMs)
           const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)
-          return front.look === undefined
+          return front.read === undefined
             ? Effect.succeed({ type: "refused", reason: "reads only by its log" })
-            : Effect.map(patiently(front.look(keys, mode, shard), timeoutMs), translated)
+            : Effect.map(patiently(readAnswer(front.read, keys, mode, shard), timeoutMs), translated)
         }
       })
     })

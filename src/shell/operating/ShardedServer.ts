@@ -139,8 +139,7 @@ export const layerFront = Layer.effect(
         yield* TransportCounts
       ),
       transact: router.transact,
-      look: (keys, mode, shard) => router.look(keys, mode, shard!),
-      glanceAt: (keys, mode, onReply, shard) => router.glance(keys, mode, onReply, shard!)
+      read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback)
     }
   })
 )

@@ -13,19 +13,10 @@ import type { KV } from "../../kv/Sessions.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import { Replica } from "../replica/Replica.ts"
 
-const expiryUnknown = { type: "refused", reason: isDoubted } as const
+const expiryUnknown: Answer<never> = { type: "refused", reason: isDoubted }
 
-/** The reply, or a refusal if the reply depends on whether a key has expired. */
-const unlessExpiryUnknown = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
-  // The replica may not have started yet.
-  answer === undefined
-    ? Effect.succeed({ type: "notLeader", leader: null })
-    : Effect.map(answer, (result): Answer<A> =>
-      result.type !== "replied"
-        ? result
-        : result.reply === undefined
-        ? expiryUnknown
-        : { type: "replied", reply: result.reply })
+/** The answer of a server whose replica has not started yet. */
+const notStarted = Effect.succeed<Answer<never>>({ type: "notLeader", leader: null })
 
 /** The values of the keys; `undefined` if they depend on whether a key has expired. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
@@ -45,23 +36,18 @@ const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Frontend["Ser
     request.type === "command"
       ? queue.submit(0, request, replica.ask(request, timeoutMs))
       : replica.ask(request, timeoutMs),
-  look: (keys, mode) =>
-    Effect.suspend(() =>
-      unlessExpiryUnknown<Values>(
-        replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode))
-      )
+  read: (keys, mode, _shard, callback) =>
+    replica.readThen === undefined ? callback(notStarted) : replica.readThen(
+      readModeOf(mode),
+      (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode),
+      (answer) =>
+        callback(answer.type === "replied" ? answer.reply ?? Effect.succeed(expiryUnknown) : Effect.succeed(answer))
     ),
-  glanceAt: (keys, mode, onReply) =>
-    replica.glance === undefined
-      ? onReply(undefined)
-      : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), onReply),
   map: Effect.suspend(() =>
-    unlessExpiryUnknown<WholeMap>(
-      replica.read?.("follower", (kv, _, elapsed) => {
-        const time = kv.time + elapsed
-        return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
-      })
-    )
+    replica.read?.("follower", (kv, _, elapsed): WholeMap => {
+      const time = kv.time + elapsed
+      return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
+    }) ?? notStarted
   )
 })
 

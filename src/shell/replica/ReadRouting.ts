@@ -1,12 +1,11 @@
 /** Chooses the path of a read: served locally, or after a confirmation from the leader. */
-import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../Transport.ts"
-import { lookFor } from "./Reads.ts"
-import type { PendingRead, Reads } from "./Reads.ts"
+import type { Reads } from "./Reads.ts"
 import type { Readable } from "./Replicated.ts"
 import type { Steps } from "./Steps.ts"
 import { serveReadIndex } from "./ReadIndexMessages.ts"
@@ -35,39 +34,30 @@ export interface ReadingOptions<State> {
 
 export const reading = <State>(
   { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
-): Pick<Readable<State, never, unknown>, "glance" | "read"> => {
-  /** A single read starts its round at once. If several reads shared the latest round, this one waits for more. */
-  const begin = (pending: PendingRead<State>): void => {
-    const refusal = unavailable?.()
-    if (refusal !== undefined) return pending.refuse(refusal)()
-    if (isOver() || !reads.answers(pending.mode)) return pending.refuse({ type: "notLeader", leader: steps.leader })()
-    if (!reads.ask(pending) || reads.isUnderWay) return
+): Pick<Readable<State, never, unknown>, "read" | "readThen"> => {
+  /** The answer to a read that this server cannot serve now, if it cannot. */
+  const refusalOf = (mode: ReadMode): Answer<never> | undefined => {
+    if (mode !== "stale" && older().length > 0)
+      return { type: "refused", reason: `the program of ${older().join(", ")} is older: only the log can be read` }
+    return unavailable?.()
+      ?? (isOver() || !reads.answers(mode) ? { type: "notLeader", leader: steps.leader } : undefined)
+  }
+
+  const readThen: Readable<State, never, unknown>["readThen"] = (mode, view, callback) => {
+    const refusal = refusalOf(mode)
+    if (refusal !== undefined) return callback(refusal)
+    const see = (state: State, index: Index) => {
+      const reply = view(state, index, elapsed(state))
+      return () => callback({ type: "replied", reply })
+    }
+    if (!reads.ask({ mode, see, refuse: (answer) => () => callback(answer) }) || reads.isUnderWay) return
+    // A single read starts its round at once. If several reads shared the latest round, this one waits for more.
     if (reads.areShared) gather()
     else proceed()
   }
 
-  const read: Readable<State, never, unknown>["read"] = (mode, look) =>
-    Effect.suspend(() => {
-      const olderMembers = mode === "stale" ? [] : older()
-      if (olderMembers.length > 0)
-        return Effect.succeed({
-          type: "refused",
-          reason: `the program of ${olderMembers.join(", ")} is older: only the log can be read`
-        })
-      const { answer, wanted: pending } = lookFor(mode, (state: State, index) => look(state, index, elapsed(state)))
-      begin(pending)
-      return Deferred.await(answer)
-    })
-
-  const glance: Readable<State, never, unknown>["glance"] = (mode, look, callback) => {
-    const decline = () => callback(undefined)
-    if (mode !== "stale" && older().length > 0) return decline()
-    const see = (state: State, index: Index) => {
-      const result = look(state, index, elapsed(state))
-      return () => callback(result)
-    }
-    begin({ mode, see, refuse: () => decline })
-  }
+  const read: Readable<State, never, unknown>["read"] = (mode, view) =>
+    Effect.callback((resume) => readThen(mode, view, (answer) => resume(Effect.succeed(answer))))
 
   /**
    * Sends `j` the commit index ahead of the next write or heartbeat. A peer that is not `pipelined` learns it while it
@@ -80,11 +70,15 @@ export const reading = <State>(
 
   if (mail !== undefined) {
     const index = (callback: (index: Index | undefined) => void) =>
-      glance("linearizable", (_, index) => index, callback)
+      readThen(
+        "linearizable",
+        (_, index) => index,
+        (answer) => callback(answer.type === "replied" ? answer.reply : undefined)
+      )
     const handleMessage = serveReadIndex({ mail, life, server: () => steps.server, reads, proceed, index, announce })
     mail.listen((message) => {
       if (!isOver()) handleMessage(message)
     })
   }
-  return { read, glance }
+  return { read, readThen }
 }

@@ -4,8 +4,6 @@
  * the commit index, and replies once it has applied that index. Reads that arrive during a confirmation round wait for
  * the next round and share it: a read that joined an earlier round could miss the writes of a newer leader.
  */
-import * as Deferred from "effect/Deferred"
-import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { HoldsLease } from "../../raft/Read.ts"
@@ -24,21 +22,6 @@ export interface PendingRead<State> {
   readonly see: (state: State, index: Index) => PreparedReply
   /** Prepares the reply for a read that this server cannot serve. */
   readonly refuse: (answer: Answer<never>) => PreparedReply
-}
-
-/** A pending read, and the `Deferred` that receives its reply. */
-export interface Looking<State, A> {
-  readonly wanted: PendingRead<State>
-  readonly answer: Deferred.Deferred<Answer<A>>
-}
-
-export const lookFor = <State, A>(mode: ReadMode, read: (state: State, index: Index) => A): Looking<State, A> => {
-  const answer = Deferred.makeUnsafe<Answer<A>>()
-  const prepare = (response: Answer<A>): PreparedReply => () => Deferred.doneUnsafe(answer, Effect.succeed(response))
-  return {
-    answer,
-    wanted: { mode, see: (state, index) => prepare({ type: "replied", reply: read(state, index) }), refuse: prepare }
-  }
 }
 
 export interface ReadsOptions<State> {
@@ -63,12 +46,6 @@ export interface ReadIndexRequest {
   readonly term: Term
   readonly round: number
 }
-
-/** @deprecated Use `PendingRead`. */
-export type Look<State> = PendingRead<State>
-
-/** @deprecated Use `ReadIndexRequest`. */
-export type Question = ReadIndexRequest
 
 /** The longest time for which a read waits for others to join its round, in tenths of milliseconds. */
 const maxBatchDelay = 10

@@ -73,7 +73,7 @@ export interface OfMap {
   readonly kept?: Kept<MeasuredKV>["kept"] | undefined
   /** Absent: reads must go through the log. */
   readonly read?: Readable<MeasuredKV, Request, Reply>["read"] | undefined
-  readonly glance?: Readable<MeasuredKV, Request, Reply>["glance"] | undefined
+  readonly readThen?: Readable<MeasuredKV, Request, Reply>["readThen"] | undefined
 }
 
 /** A replica of the key-value store, from which clients are served. */
@@ -381,7 +381,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     /** The members whose version supports neither membership changes nor leadership transfer. */
     const older = () => transport.understood?.("members") ?? []
 
-    const { glance, read } = reading({
+    const { readThen, read } = reading({
       steps,
       reads,
       proceed,
@@ -454,7 +454,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         })),
       removed: Effect.raceFirst(Deferred.await(removed), transport.removed ?? Effect.never),
       read,
-      glance,
+      readThen,
       applied: readDurable(applied),
       kept: readDurable(() => kept(machine, steps.server, applied())),
       subscribe: (listener) => subscriptions.add(listener, applied()),

@@ -83,27 +83,20 @@ export interface Applied<State> {
   readonly leader: ServerId | null
 }
 
+/** What a read takes from the state after `index` entries. `elapsed`: the milliseconds since the state's time. */
+export type View<State, A> = (state: State, index: Index, elapsed: number) => A
+
 /** A replica whose state other parts of its process can read. */
 export interface Readable<State, Request, Reply, Gauges extends string = never>
   extends Replicated<Request, Reply, Gauges>
 {
   /**
-   * Reads the state without a log entry. `look` gets the state, its index, and the milliseconds since the state's time.
-   * If `mode` needs the leader, any other server replies with a redirect.
+   * Reads the state without a log entry, and then calls back with the result of `view`. If `mode` needs the leader, any
+   * other server answers with a redirect.
    */
-  readonly read: <A>(
-    mode: ReadMode,
-    look: (state: State, index: Index, elapsed: number) => A
-  ) => Effect.Effect<Answer<A>>
-  /**
-   * The fast path of `read`, with a callback in place of an Effect. The callback gets `undefined` if this server cannot
-   * serve the read, or if `look` returns that. The caller then falls back to `read`.
-   */
-  readonly glance: <A>(
-    mode: ReadMode,
-    look: (state: State, index: Index, elapsed: number) => A | undefined,
-    callback: (result: A | undefined) => void
-  ) => void
+  readonly readThen: <A>(mode: ReadMode, view: View<State, A>, callback: (answer: Answer<A>) => void) => void
+  /** `readThen` as an effect. */
+  readonly read: <A>(mode: ReadMode, view: View<State, A>) => Effect.Effect<Answer<A>>
   /**
    * The applied state, once it is on this server's disk, so that no crash can undo it. It may lag behind other servers.
    */

@@ -5,6 +5,7 @@ import { limitsFor } from "../../kv/Limits.ts"
 import type { GivenLimits } from "../../kv/Limits.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Replica } from "../replica/Replica.ts"
+import { isValues } from "../../client/Frontend.ts"
 import type { Front } from "../../client/Frontend.ts"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { shardOfAll } from "../../client/perShard.ts"
@@ -15,7 +16,7 @@ import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { OptimisticCommands } from "./OptimisticCommands.ts"
 import type { RequestLimits } from "./requestLimits.ts"
-import { lookStored } from "./storedValues.ts"
+import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import type { Role } from "../../wire/Authorization.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
@@ -136,16 +137,16 @@ export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: Inte
   return {
     type: "later",
     alone: true,
-    answer: Effect.suspend(() => told(Effect.map(lookStored(gateway, keys, Math.max(1, until - now()), read), said))),
+    answer: Effect.suspend(() => told(Effect.map(readStored(gateway, keys, Math.max(1, until - now()), read), said))),
     soon: keys.some(hasEpochPrefix) ? undefined : soonBy(front, keys, read, said)
   }
 }
 
 export const soonBy = (front: Front["Service"], keys: ReadonlyArray<Bytes>, mode: InternalReadMode, said: (values: Values) => RespValue): Later["soon"] => {
-  const { glanceAt } = front
+  const { read } = front
   const shard = shardOfKeys(keys, front)
-  if (glanceAt === undefined || shard === null) return undefined
-  return (tell) => glanceAt(keys, mode, (values) => tell(values && unlessDefect(said, values)), shard)
+  if (read === undefined || shard === null) return undefined
+  return (tell) => read(keys, mode, shard, (result) => tell(isValues(result) ? unlessDefect(said, result) : undefined))
 }
 
 /** The replica's loop calls this, so nothing may be thrown. The fiber of `answer` meets the defect again, and reports it. */

@@ -84,7 +84,7 @@ const telling = (summary: string, tell: (milliseconds: number) => number): Comma
   onKeys({
     ...singleKey,
     arity: 2,
-    looksAtEnds: true,
+    readsExpiryTimes: true,
     summary,
     does: ([, key], view) => {
       const left = view.left(key!)

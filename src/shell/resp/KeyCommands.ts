@@ -12,12 +12,12 @@ import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { onKeys } from "./defineKeyCommand.ts"
 import { byteRange, parseOffset } from "./offsets.ts"
 import type { Job } from "./OptimisticCommands.ts"
-import { lookStored } from "./storedValues.ts"
+import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, nil, type RespValue, simple } from "../../wire/Resp.ts"
 
 const get = ({ gateway }: Surroundings, key: Bytes, { read }: Client) =>
-  Effect.map(lookStored(gateway, [key], undefined, read), ([value]) => value!)
+  Effect.map(readStored(gateway, [key], undefined, read), ([value]) => value!)
 
 const succeeds = ({ gateway }: Surroundings, operation: Operation & { readonly op: "cas" | "delete" }, patience?: number) =>
   gateway.execute(operation, patience) as Effect.Effect<boolean, Refusal>

@@ -17,7 +17,7 @@ import { keysOf } from "../../kv/Map.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
-import { lookStored } from "./storedValues.ts"
+import { readStored } from "./storedValues.ts"
 import { View } from "./TransactionView.ts"
 import type { Seen } from "./TransactionView.ts"
 
@@ -194,12 +194,12 @@ export class OptimisticCommands {
       const view = new View(seen, hasExpiryTimes, constants)
       const replies = repliesOf(jobs, view)
       if (replies instanceof LimitExceeded) return yield* Effect.fail(notDone(replies.message))
-      for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
+      for (const key of view.unseenConstants) constants.set(key, (yield* gateway.read([key], left))[0]!)
       if (view.unseen.size > 0) {
         // Keys that were read before are read again, so that all values come from one point in time.
-        const keys = view.looked
-        hasExpiryTimes = view.looksAtEnds
-        const values = yield* lookStored(gateway, keys, left, hasExpiryTimes ? "ends" : undefined)
+        const keys = view.keysRead
+        hasExpiryTimes = view.readsExpiryTimes
+        const values = yield* readStored(gateway, keys, left, hasExpiryTimes ? "ends" : undefined)
         seen = new Map(keys.map((key, n) => [key, values[n]!]))
         continue
       }

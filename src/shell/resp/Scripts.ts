@@ -84,7 +84,7 @@ const releaseAll: LockScript = {
 
 /** The TTL of a key that holds the token; 0 if the key has another value or no expiry. */
 const remainingTtl = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effect<number, Refusal> =>
-  Effect.map(gateway.look([key], undefined, "ends"), ([seen]) => {
+  Effect.map(gateway.read([key], undefined, "ends"), ([seen]) => {
     const view = new View(new Map([[key, seen!]]), true)
     return view.get(key) === token ? view.left(key) ?? 0 : 0
   })

@@ -26,6 +26,7 @@
  * asked for by `WRONGGROUP [<id> <host:port>]`: not taken.
  */
 import * as Effect from "effect/Effect"
+import { readAnswer } from "../../client/Frontend.ts"
 import { exceeded, numberProblem } from "../../kv/Limits.ts"
 import { keysOf } from "../../kv/Map.ts"
 import type { Operation } from "../../kv/Map.ts"
@@ -130,8 +131,8 @@ const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil
 const libraries = new WeakSet<Client>()
 
 const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client, server: Surroundings): Later | RespValue => {
-  const { look } = server.front
-  if (look === undefined) return error("ERR only the log can be read here")
+  const { read: readKeys } = server.front
+  if (readKeys === undefined) return error("ERR only the log can be read here")
   const shard = shardOfKeys(keys, server.front)
   if (shard === null) return severalShards("looked at")
   const until = server.now() + server.commandTimeout + extraTimeoutMs(keys.length)
@@ -140,18 +141,18 @@ const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client
     answer.type === "refused" && answer.reason === isDoubted
       ? Effect.matchEffect(server.gateway.execute(entryFor(keys[0]!, shard)), {
         onFailure: () => Effect.succeed(answer),
-        onSuccess: () => look(keys, afterEntry(mode), shard)
+        onSuccess: () => readAnswer(readKeys, keys, afterEntry(mode), shard)
       })
       : Effect.succeed(answer)
   // A read that waits holds up the later replies of its connection. A coordinator may need those to end its transaction.
   const unlocked = (answer: Answer<Values>): Effect.Effect<Answer<Values>> =>
     answer.type === "busy" && answer.locked === true && (client.role === "read-only" || !libraries.has(client))
-      ? Effect.match(server.gateway.look(keys, until - server.now(), mode), {
+      ? Effect.match(server.gateway.read(keys, until - server.now(), mode), {
         onFailure: () => answer,
         onSuccess: (reply) => ({ type: "replied", reply })
       })
       : Effect.succeed(answer)
-  const inTime = (): Effect.Effect<Answer<Values>> => patiently(look(keys, mode, shard).pipe(Effect.flatMap(settled), Effect.flatMap(unlocked)), Math.max(1, until - server.now()))
+  const inTime = (): Effect.Effect<Answer<Values>> => patiently(readAnswer(readKeys, keys, mode, shard).pipe(Effect.flatMap(settled), Effect.flatMap(unlocked)), Math.max(1, until - server.now()))
   const answer = Effect.suspend(() => Effect.map(inTime(), (answer) =>
     // Whoever wants any server is not to be sent to the leader.
     told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server)))

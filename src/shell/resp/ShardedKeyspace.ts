@@ -29,13 +29,13 @@ const presentAmong = (
 ): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
   Effect.map(
     Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / keysPerRead)).values(), (some) =>
-      Effect.map(gateway.look(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
+      Effect.map(gateway.read(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
     (found) =>
       found.flat()
   )
 
 const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refusal> =>
-  Effect.map(gateway.look([name], undefined, "scan"), partIn)
+  Effect.map(gateway.read([name], undefined, "scan"), partIn)
 
 /**
  * Under steady transactions, some key of a shard is always about to be created or deleted. The page does not wait for a

@@ -11,7 +11,7 @@ import { createHash } from "node:crypto"
 import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
 import { requestLimitsOf } from "./requestLimits.ts"
-import { lookStored } from "./storedValues.ts"
+import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import { exceeded, limitsFor } from "../../kv/Limits.ts"
 import { replyBytes } from "../../wire/replyParts.ts"
@@ -100,7 +100,7 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
 const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   if (client.transaction !== undefined) return error("ERR WATCH inside MULTI is not allowed")
   return alone(
-    Effect.map(lookStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length)), (values) => {
+    Effect.map(readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length)), (values) => {
       const watched = client.watched ??= { digests: new Map(), bytes: 0 }
       const added = new Map(keys.flatMap((key, n) => watched.digests.has(key) ? [] : [[key, values[n]!] as const]))
       const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)

@@ -34,7 +34,7 @@ export class View {
   }
 
   /** Whether the result depends on expiry times. */
-  get looksAtEnds(): boolean {
+  get readsExpiryTimes(): boolean {
     return this.#readsExpiryTimes
   }
 
@@ -100,7 +100,7 @@ export class View {
   }
 
   /** The keys on whose values the result depends. */
-  get looked(): ReadonlyArray<Bytes> {
+  get keysRead(): ReadonlyArray<Bytes> {
     return [...new Set([...this.#from.keys(), ...this.unseen])]
   }
 

@@ -3,14 +3,14 @@ import { alone, type Command, keysIn, seen } from "./Command.ts"
 import { View } from "./TransactionView.ts"
 
 /**
- * `run`: an optional fast path with the same effect. `looksAtEnds`: whether a read-only command reports expiry times.
+ * `run`: an optional fast path with the same effect. `readsExpiryTimes`: whether a read-only command reports expiry times.
  */
 export const onKeys = (
-  { looksAtEnds = false, ...command }:
+  { readsExpiryTimes = false, ...command }:
     & Omit<Command, "run">
     & Required<Pick<Command, "does">>
     & Partial<Pick<Command, "run">>
-    & { readonly looksAtEnds?: boolean }
+    & { readonly readsExpiryTimes?: boolean }
 ): Command => ({
   ...command,
   run: command.run ?? ((words, client, server) => {
@@ -22,9 +22,10 @@ export const onKeys = (
     }
     return seen(
       keys,
-      looksAtEnds ? { read: "ends" } : client,
+      readsExpiryTimes ? { read: "ends" } : client,
       server,
-      (values) => does(words, new View(new Map(keys.map((key, n) => [key, values[n]!])), looksAtEnds), server.limits)
+      (values) =>
+        does(words, new View(new Map(keys.map((key, n) => [key, values[n]!])), readsExpiryTimes), server.limits)
     )
   })
 })

@@ -5,12 +5,12 @@ import { hasEpochPrefix } from "../../kv/Epochs.ts"
 import { lastingFrom } from "../../kv/expiringKeys.ts"
 
 /**
- * `look`, except that an absent key with the prefix of epochs is absent. A read of expiry times never shows the epoch.
+ * `read`, except that an absent key with the prefix of epochs is absent. A read of expiry times never shows the epoch.
  */
-export const lookStored = (
+export const readStored = (
   gateway: KeyAccess,
-  ...[keys, timeoutMs, mode]: Parameters<KeyAccess["look"]>
-): ReturnType<KeyAccess["look"]> =>
+  ...[keys, timeoutMs, mode]: Parameters<KeyAccess["read"]>
+): ReturnType<KeyAccess["read"]> =>
   mode === "ends" || !keys.some(hasEpochPrefix)
-    ? gateway.look(keys, timeoutMs, mode)
-    : Effect.map(gateway.look(keys, timeoutMs, "ends"), (texts) => texts.map((text) => text && lastingFrom(text).value))
+    ? gateway.read(keys, timeoutMs, mode)
+    : Effect.map(gateway.read(keys, timeoutMs, "ends"), (texts) => texts.map((text) => text && lastingFrom(text).value))

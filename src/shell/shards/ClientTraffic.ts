@@ -8,7 +8,7 @@ type Contents = GroupState["shards"]
 
 const contentsOf = (replica: GroupReplica): Contents => {
   let contents: Contents = Table.empty
-  replica.glance("stale", ({ shards }) => void (contents = shards), () => {})
+  replica.readThen("stale", ({ shards }) => void (contents = shards), () => {})
   return contents
 }
 
@@ -26,13 +26,9 @@ export class ClientTraffic {
     this.#replicas.set(group, replica)
     return {
       ...replica,
-      read: (mode, query) => {
+      readThen: (mode, view, callback) => {
         this.#reads++
-        return replica.read(mode, query)
-      },
-      glance: (mode, query, callback) => {
-        this.#reads++
-        replica.glance(mode, query, callback)
+        replica.readThen(mode, view, callback)
       }
     }
   }

@@ -32,7 +32,7 @@ import type { TenureClaims } from "./TenureClaims.ts"
 
 export type GroupReplica = Pick<
   Readable<GroupState, GroupCommand, GroupReply>,
-  "applied" | "ask" | "glance" | "id" | "read"
+  "applied" | "ask" | "id" | "readThen"
 >
 
 /** The maximum time between two polls of the group's applied state. */

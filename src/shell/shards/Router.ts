@@ -6,10 +6,11 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
+import type { ReadKeys, ReadResult } from "../../client/Frontend.ts"
 import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
-import type { Answer, Values } from "../../client/Servers.ts"
+import type { Answer } from "../../client/Servers.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
@@ -84,17 +85,7 @@ export interface Router {
     shard: Shard
   ) => Effect.Effect<Answer<Vote>>
   /** Reads these keys of the shard without a log entry. */
-  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard: Shard) => Effect.Effect<Answer<Values>>
-  /**
-   * `look` with a callback, if the local group can serve the read. Otherwise the callback gets `undefined`, and the
-   * caller falls back to `look`.
-   */
-  readonly glance: (
-    keys: ReadonlyArray<string>,
-    mode: InternalReadMode,
-    callback: (values: Values | undefined) => void,
-    shard: Shard
-  ) => void
+  readonly read: ReadKeys<Shard>
   /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
   /** The intents and records in the groups that this server leads. */
@@ -213,6 +204,12 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     }
   }
 
+  const readResult = (shard: Shard, seen: Seen | undefined): ReadResult => {
+    if (seen === undefined) return Effect.suspend(() => elsewhere(shard))
+    if (seen === "overdue") return Effect.succeed({ type: "refused", reason: isDoubted })
+    return "status" in seen ? Effect.suspend(() => obstructed(shard, seen)) : seen
+  }
+
   /** The group that has the shard, if it is in this process. */
   const localGroup = (shard: Shard): { readonly g: GroupId; readonly replica: GroupReplica } | undefined => {
     const g = whereIs(options, shard)
@@ -249,32 +246,14 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
           )
         )
       }),
-    look: (keys, mode, shard) =>
-      Effect.suspend(() => {
-        const found = localGroup(shard)
-        if (found === undefined) return elsewhere(shard)
-        return Effect.flatMap(
-          found.replica.read(readModeOf(mode), readIn(found.g, shard, keys, mode)),
-          (result): Effect.Effect<Answer<Values>> =>
-            result.type !== "replied"
-              ? Effect.succeed(result)
-              : result.reply === undefined
-              ? elsewhere(shard)
-              : result.reply === "overdue"
-              ? Effect.succeed({ type: "refused", reason: isDoubted })
-              : "status" in result.reply
-              ? obstructed(shard, result.reply)
-              : Effect.succeed({ type: "replied", reply: result.reply })
-        )
-      }),
-    glance: (keys, mode, callback, shard) => {
+    read: (keys, mode, shard, callback) => {
       const found = localGroup(shard)
-      if (found === undefined) return callback(undefined)
-      const read = readIn(found.g, shard, keys, mode)
-      found.replica.glance(readModeOf(mode), (...state): Values | undefined => {
-        const seen = read(...state)
-        return seen === undefined || seen === "overdue" || "status" in seen ? undefined : seen
-      }, callback)
+      if (found === undefined) return callback(Effect.suspend(() => elsewhere(shard)))
+      found.replica.readThen(
+        readModeOf(mode),
+        readIn(found.g, shard, keys, mode),
+        (answer) => callback(answer.type === "replied" ? readResult(shard, answer.reply) : Effect.succeed(answer))
+      )
     }
   }
 })

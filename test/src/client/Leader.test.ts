@@ -177,7 +177,7 @@ describe("The timeout of an attempt", () => {
     })
     runVirtually(Effect.gen(function*() {
       const leader = (yield* Effect.provideService(leaders, Servers, servers))("s1")
-      yield* leader.look(["key"], "linearizable", (yield* nowMs) + 60_000)
+      yield* leader.read(["key"], "linearizable", (yield* nowMs) + 60_000)
     }))
     expect(timeouts).toEqual([1_000, 2_000, 4_000, 8_000])
   })

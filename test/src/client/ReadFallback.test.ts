@@ -79,29 +79,29 @@ describe("The library's client", () => {
 })
 
 describe("The client inside a server", () => {
-  const look = (keys: ReadonlyArray<string>, mode?: InternalReadMode) =>
-    Gateway.use((gateway) => gateway.look(keys, timeoutMs, mode)).pipe(Effect.provide(layerClerks("s1")))
+  const read = (keys: ReadonlyArray<string>, mode?: InternalReadMode) =>
+    Gateway.use((gateway) => gateway.read(keys, timeoutMs, mode)).pipe(Effect.provide(layerClerks("s1")))
 
   test.each(["ends", "scan"] as const)("never returns a plain value from the log for a read in mode %s", (mode) => {
-    expect(run(look(["k"], mode), () => older)).toMatchObject({ told: "not done: an older version", logged: false })
-    expect(run(look(["k"], mode), (_, n) => n === 0 ? expiring : direct))
+    expect(run(read(["k"], mode), () => older)).toMatchObject({ told: "not done: an older version", logged: false })
+    expect(run(read(["k"], mode), (_, n) => n === 0 ? expiring : direct))
       .toMatchObject({ told: ["read directly"], logged: true })
   })
 
   test("reads one key through the log if its own server cannot read directly, or another one refuses", () => {
-    expect(run(look(["k"])).told).toEqual(["from the log"])
-    expect(run(look(["k"]), (_, n) => n === 0 ? { type: "busy" } : expiring).told).toEqual(["from the log"])
+    expect(run(read(["k"])).told).toEqual(["from the log"])
+    expect(run(read(["k"]), (_, n) => n === 0 ? { type: "busy" } : expiring).told).toEqual(["from the log"])
   })
 
   test("waits one second for its own server, and for all servers no longer than the timeout", () => {
-    const { tookMs } = run(look(["k"]), (_, n) => n === 0 ? undefined : direct)
+    const { tookMs } = run(read(["k"]), (_, n) => n === 0 ? undefined : direct)
     expect(tookMs).toBe(1_001)
-    expect(run(look(["k"]), () => undefined))
+    expect(run(read(["k"]), () => undefined))
       .toMatchObject({ told: expect.stringMatching(/^not done: s.: no answer/), tookMs: timeoutMs, logged: false })
   })
 
   test("gives up in time on keys that keep expiring", () => {
-    const { told, tookMs } = run(look(["k", "l"]), () => expiring)
+    const { told, tookMs } = run(read(["k", "l"]), () => expiring)
     expect(told).toMatch(/^not done: |^outcome unknown: /)
     expect(tookMs).toBeLessThanOrEqual(timeoutMs + 1)
   })

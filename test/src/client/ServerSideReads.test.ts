@@ -33,7 +33,7 @@ const looking = (
       Effect.forEach(
         looks,
         (keys) =>
-          Effect.map(Effect.result(pool.look(keys, 1_500, mode)), (result) =>
+          Effect.map(Effect.result(pool.read(keys, 1_500, mode)), (result) =>
             Result.isSuccess(result) ? result.success : result.failure.message)
       )
     ).pipe(Effect.provide(layerClerks("s1")))

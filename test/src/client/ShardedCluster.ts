@@ -35,7 +35,12 @@ export const startSharded = async (hashTags = false, looks = false): Promise<Sha
       shards: groups.holder.length,
       hashTags,
       ask: (request, patience, shard) => patiently(groups.ask(id, request, shard), patience ?? 60_000),
-      ...groups.looks ? { look: (keys, mode) => patiently(groups.look(id, keys, mode), 60_000) } : {}
+      ...groups.looks
+        ? {
+          read: (keys, mode, _, callback) =>
+            callback(patiently(Effect.suspend(() => groups.look(id, keys, mode)), 60_000))
+        }
+        : {}
     })
     return RespServer.layer({ listen: { host, port: ports.get(id)! }, addresses, commandTimeout: 1_500 }).pipe(
       Layer.provide(layerClerks(id, { patience: 1_500 })),

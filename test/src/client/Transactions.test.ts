@@ -134,7 +134,7 @@ test.each(protocols)(
       Effect.gen(function*() {
         yield* open(yield* makeClerk())
         const pool = yield* Gateway
-        const look = Effect.map(pool.look([a, b], undefined, "ends"), (seen) => seen.map((text) => lastingFrom(text!)))
+        const look = Effect.map(pool.read([a, b], undefined, "ends"), (seen) => seen.map((text) => lastingFrom(text!)))
         const swap = (until: Swap["until"], life: number) =>
           pool.execute({ op: "swap", from: [], to: [], lives: [[a, life], [b, life]], until: until! })
         const first = yield* swap([[a, null], [b, null]], 5000)
@@ -154,7 +154,7 @@ type Amounts = readonly [from: string | null, to: string | null]
 const transfer = (pool: Gateway["Service"], from: string, to: string) =>
   Effect.gen(function*() {
     while (true) {
-      const [a, b] = (yield* pool.look([from, to])) as Amounts
+      const [a, b] = (yield* pool.read([from, to])) as Amounts
       const swap: Swap = {
         op: "swap",
         from: [[from, a], [to, b]],
@@ -168,7 +168,7 @@ const transfer = (pool: Gateway["Service"], from: string, to: string) =>
 const deposit = (pool: Gateway["Service"], account: string) =>
   Effect.gen(function*() {
     while (true) {
-      const [amount] = (yield* pool.look([account])) as Amounts
+      const [amount] = (yield* pool.read([account])) as Amounts
       if (yield* pool.execute({ op: "cas", key: account, from: amount, to: `${Number(amount) + 1}` })) return
     }
   })
@@ -220,7 +220,7 @@ test.each(protocols)(
               )
               yield* Effect.all([...acts, ...others], { concurrency: "unbounded" })
               yield* recoverAll(servers, pool)
-              return (yield* pool.look(accounts)).map(Number)
+              return (yield* pool.read(accounts)).map(Number)
             }).pipe(Effect.provide(layerClerks("s1", { patience: 60_000 }))),
             seed
           )
@@ -269,7 +269,7 @@ describe.each(protocols)("with %s", (protocol) => {
           yield* Effect.timeoutOption(pool.execute(both("x")), ms)
           yield* Effect.sleep(1_000)
           expect(leftovers(servers)).toEqual([])
-          return (yield* pool.look([a, b])).join()
+          return (yield* pool.read([a, b])).join()
         })))
     }
     expect([...seen]).toEqual(["10,10", "x,x"])
@@ -285,7 +285,7 @@ describe.each(protocols)("with %s", (protocol) => {
           to: [[other, "1"], [kept, "2"]],
           lives: [[kept, null]]
         })
-        return [done, yield* pool.look([other, kept])]
+        return [done, yield* pool.read([other, kept])]
       }))).toEqual([true, ["1", "2"]])
   })
 
@@ -319,7 +319,7 @@ describe.each(protocols)("with %s", (protocol) => {
           Effect.forever(Effect.suspend(() => Effect.delay(pool.execute(both(flips++ % 2 === 0 ? "x" : "10")), 20)))
         )
         return yield* Effect.forEach(Array.from({ length: 200 }), () =>
-          Effect.map(pool.look([a, b]), (values) => values.join()))
+          Effect.map(pool.read([a, b]), (values) => values.join()))
       }))
     expect(new Set(seen)).toEqual(new Set(["10,10", "x,x"]))
   })
@@ -334,7 +334,7 @@ test("With intents, a write of two shards takes four entries, a failed compariso
     })
   expect(withPool(servers, (pool) =>
     Effect.all([
-      entriesOf(pool.look([a, b])),
+      entriesOf(pool.read([a, b])),
       entriesOf(pool.execute(both("x"))),
       entriesOf(pool.execute(both("y"))),
       entriesOf(pool.execute({ ...both("z"), from: [[a, "x"]] }))
@@ -358,7 +358,7 @@ test("A conversion of any shards at any moment of a transaction leaves all of it
           yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 500)))
           const done = yield* pool.execute({ op: "swap", from: [[a, "10"]], to: [[a, "x"], [b, "x"], [c, null]] })
           yield* Fiber.join(converting)
-          const values = yield* pool.look([a, b, c])
+          const values = yield* pool.read([a, b, c])
           servers.convert()
           yield* Effect.sleep(2_000)
           expect(leftovers(servers)).toEqual([])
@@ -374,7 +374,7 @@ test("A malformed lock that an earlier version has stored is removed when it blo
     Effect.gen(function*() {
       yield* pool.execute({ op: "put", key: `\0lock ${a}`, value: "hello" })
       yield* pool.free(a)
-      return yield* pool.look([a])
+      return yield* pool.read([a])
     }))).toEqual(["10"])
 })
 

@@ -29,7 +29,7 @@ const run = <A>(script: Script, work: (transact: Effect.Effect<unknown>) => Effe
     const sent: Array<string> = []
     let sessions = 0
     const leaderOf = (shard: number): Leader => ({
-      look: () => Effect.die("no read is expected"),
+      read: () => Effect.die("no read is expected"),
       ask: () =>
         Effect.sync(() => ({
           reply: script[`open ${shard}`] === undefined ? { status: "OPENED", session: ++sessions } : undefined,

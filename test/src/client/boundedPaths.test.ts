@@ -43,7 +43,7 @@ describe("DBSIZE without shards", () => {
 
 describe("A listing of a shard", () => {
   const serverWith = (look: (key: string) => Effect.Effect<Values, Refusal>) =>
-    testServer({ ...new MemoryGateway().service, look: ([key]) => look(key!) }, memoryReplica(), {
+    testServer({ ...new MemoryGateway().service, read: ([key]) => look(key!) }, memoryReplica(), {
       ...memoryReplica(),
       shards: 1
     })
@@ -130,8 +130,8 @@ describe("The client inside a server", () => {
   test("reads keys that are always locked by the log, or under a reservation", () => {
     const look = (_: string, steps: ReadonlyArray<string>): Answer<Values> =>
       steps.at(-1) === "read" ? { type: "replied", reply: ["a", "b"] } : { type: "busy", locked: true }
-    expect(run((gateway) => gateway.look(["k"]), undefined, look)).toEqual({ result: [null], steps: ["get"] })
-    expect(run((gateway) => gateway.look(["k", "l"]), undefined, look)).toEqual({
+    expect(run((gateway) => gateway.read(["k"]), undefined, look)).toEqual({ result: [null], steps: ["get"] })
+    expect(run((gateway) => gateway.read(["k", "l"]), undefined, look)).toEqual({
       result: ["a", "b"],
       steps: ["read", "end"]
     })
@@ -140,7 +140,7 @@ describe("The client inside a server", () => {
   test("reads by log time only after its entry has a reply, and is refused without one", () => {
     const look = (mode: string): Answer<Values> =>
       mode === "linearizable" ? { type: "refused", reason: isDoubted } : { type: "replied", reply: ["a", "b"] }
-    const read = (gateway: Gateway["Service"]) => gateway.look(["k", "l"], 1000)
+    const read = (gateway: Gateway["Service"]) => gateway.read(["k", "l"], 1000)
     expect(run(read, undefined, look)).toEqual({ result: ["a", "b"], steps: ["get"] })
     expect(run(read, () => ({ type: "unreachable", reason: "silence" }), look).result).toBe("Unavailable")
   })

@@ -5,6 +5,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Scope from "effect/Scope"
+import { readAnswer } from "../../../../src/client/Frontend.ts"
 import type { Servers } from "../../../../src/client/Servers.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
@@ -222,7 +223,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     return {
       look: (id, keys, mode, patience) =>
         this.call(client, id, {
-          put: ({ shards }) => shards.router.look(keys, mode, shardOf(keys[0]!, this.sharing.shards)),
+          put: ({ shards }) => readAnswer(shards.router.read, keys, mode, shardOf(keys[0]!, this.sharing.shards)),
           say: (answer) => {
             if (answer.type === "replied") this.happens(`reads.${mode}`)
             return answer

@@ -77,7 +77,7 @@ export interface Server {
   readonly sharded?: SharedGroups["Service"] & { readonly replicas: ReadonlyMap<GroupId, GroupReplica> }
   readonly unsharded?: {
     /** Calls back with the applied state, if the server can tell it at once. */
-    readonly glance: (see: (kv: KV, index: number) => void) => void
+    readonly read: (see: (kv: KV, index: number) => void) => void
     /** What `GET /backup` sends. */
     readonly backup: Effect.Effect<Taken>
   }
@@ -127,7 +127,12 @@ export const startUnsharded = Effect.fnUntraced(function*(
     replicaOf: () => replica,
     failed: replica.failed,
     unsharded: {
-      glance: (see) => replica.glance("stale", (kv, index) => [kv, index] as const, (seen) => seen && see(...seen)),
+      read: (see) =>
+        replica.readThen(
+          "stale",
+          (kv, index) => [kv, index] as const,
+          (answer) => answer.type === "replied" && see(...answer.reply)
+        ),
       backup: Effect.map(
         backupState(replica),
         ({ index, state, term }) => ({ index: Math.max(index, 1), term, pieces: piecesOf(mapMachine, state) })

@@ -125,8 +125,9 @@ export class SystemWorld extends Machines<Program> {
   get groups(): ReadonlyMap<GroupId, GroupState> {
     for (const id of this.ids) {
       for (const [g, replica] of this.program(id)?.sharded?.replicas ?? []) {
-        replica.glance("stale", (state, index) => ({ index, state }), (seen) => {
-          if (seen !== undefined && seen.index > (this.#groups.get(g)?.index ?? -1)) this.#groups.set(g, seen)
+        replica.readThen("stale", (state, index) => ({ index, state }), (answer) => {
+          if (answer.type !== "replied") return
+          if (answer.reply.index > (this.#groups.get(g)?.index ?? -1)) this.#groups.set(g, answer.reply)
         })
       }
     }
@@ -135,7 +136,7 @@ export class SystemWorld extends Machines<Program> {
 
   get served(): ReadonlyMap<Shard, Served> {
     for (const id of this.ids) {
-      this.program(id)?.unsharded?.glance((kv, index) => {
+      this.program(id)?.unsharded?.read((kv, index) => {
         if (index > (this.#map?.index ?? -1)) this.#map = { index, content: { opened: 0, kv } }
       })
     }

@@ -16,7 +16,7 @@ const held = (story: (moments: ConsistentCuts, group: Group) => Generator<Effect
   const group: Group = { index: 7, term: 2, leads: true }
   const source: Source = {
     term: Effect.sync(() => group.term),
-    look: Effect.sync(() =>
+    read: Effect.sync(() =>
       group.leads
         ? { type: "replied", reply: { index: group.index, pieces: () => [] } }
         : { type: "notLeader", leader: null }

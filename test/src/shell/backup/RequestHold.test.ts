@@ -26,7 +26,7 @@ const withGroups = (story: Story): void => {
     const reply = { index: 10 * Number(name), pieces: () => [] }
     return {
       term: Effect.sync(() => one.term),
-      look: Effect.suspend(() =>
+      read: Effect.suspend(() =>
         Effect.as(one.during, one.leads ? { type: "replied", reply } : { type: "notLeader", leader: null })
       )
     }

@@ -21,7 +21,7 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
     const log = logs.get(name)!
     return {
       term: Effect.sync(() => log.term),
-      look: Effect.map(
+      read: Effect.map(
         delay,
         () =>
           log.isDeposed

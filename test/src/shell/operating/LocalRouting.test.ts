@@ -29,9 +29,8 @@ const beside = <A>(
 test.each([{}, { shards: 64 }, { shards: 64, hashTags: true }])("a read comes with its shard: %j", (sharding) => {
   const key = "{tag}key"
   const shard = sharding.shards && shardOfBytes(key, sharding.shards, sharding.hashTags)
-  const look: Front["Service"]["look"] = (keys, mode, shard) =>
-    Effect.succeed({ type: "replied", reply: [`${keys} ${mode} ${shard}`] })
-  beside({ ...sharding, look }, (servers) =>
+  const read: Front["Service"]["read"] = (keys, mode, shard, callback) => callback([`${keys} ${mode} ${shard}`])
+  beside({ ...sharding, read }, (servers) =>
     Effect.gen(function*() {
       expect(servers.shardOf?.(key)).toBe(shard)
       expect(yield* servers.look!("s1", [key], "lease", 10))
@@ -51,12 +50,16 @@ test.each<[string, (id: string | null) => Answer<never>]>([
 ])("a redirect to another %s names only servers that the client can ask", (_, redirect) => {
   const follow = (id: string | null, directory?: Directory) => {
     const reply = () => Effect.succeed(redirect(id))
-    return beside({ ask: reply, look: reply }, (servers) =>
-      Effect.gen(function*() {
-        const answer = yield* servers.ask("s1", open, 10)
-        expect(yield* servers.look!("s1", ["k"], "stale", 10)).toEqual(answer)
-        return [answer, servers.ids.join(" ")]
-      }), directory)
+    return beside(
+      { ask: reply, read: (_keys, _mode, _shard, callback) => callback(reply()) },
+      (servers) =>
+        Effect.gen(function*() {
+          const answer = yield* servers.ask("s1", open, 10)
+          expect(yield* servers.look!("s1", ["k"], "stale", 10)).toEqual(answer)
+          return [answer, servers.ids.join(" ")]
+        }),
+      directory
+    )
   }
   for (const id of [null, "s1", "s2"]) expect(follow(id)).toEqual([redirect(id), "s1 s2"])
   expect(follow("s4")).toEqual([redirect(null), "s1 s2"])

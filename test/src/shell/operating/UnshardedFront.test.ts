@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { expect, test } from "vitest"
-import { Front } from "../../../../src/client/Frontend.ts"
+import { Front, readAnswer } from "../../../../src/client/Frontend.ts"
 import { afterEntry } from "../../../../src/client/ReadMode.ts"
 import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
 import { isDoubted } from "../../../../src/client/Servers.ts"
@@ -29,10 +29,7 @@ const frontOf = (replica: object) => {
   return {
     map: () => Effect.runSync(front.map!),
     read: (keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable") => {
-      const answer = Effect.runSync(front.look!(keys, mode))
-      const glanced: Array<unknown> = []
-      front.glanceAt!(keys, mode, (values) => glanced.push(values))
-      expect(glanced).toEqual([answer.type === "replied" ? answer.reply : undefined])
+      const answer = Effect.runSync(readAnswer(front.read!, keys, mode, undefined))
       return answer.type === "replied" ? answer.reply : answer
     }
   }
@@ -46,7 +43,10 @@ const at = (elapsedMs: number, kv: KV = expiring, modes: Array<ReadMode> = []) =
       mode: ReadMode,
       see: See
     ) => (modes.push(mode), Effect.succeed({ type: "replied", reply: see(kv, 2, elapsedMs) })),
-    glance: (mode: ReadMode, see: See, tell: (seen: unknown) => void) => (modes.push(mode), tell(see(kv, 2, elapsedMs)))
+    readThen: (mode: ReadMode, see: See, callback: (answer: unknown) => void) => {
+      modes.push(mode)
+      callback({ type: "replied", reply: see(kv, 2, elapsedMs) })
+    }
   })
 
 test("a key is read until it is due to expire, and then only by a stale read", () => {
@@ -74,12 +74,15 @@ test("each read is confirmed as its mode demands", () => {
   const front = at(0, expiring, modes)
   for (const mode of ["linearizable", "lease", "stale"] as const) front.read(["k"], mode)
   front.map()
-  expect(modes).toEqual(["follower", "follower", "lease", "lease", "stale", "stale", "follower"])
+  expect(modes).toEqual(["follower", "lease", "stale", "follower"])
 })
 
 test("a replica that does not lead, or has not started, sends the client elsewhere", () => {
   const redirect = { type: "notLeader", leader: "s2" }
-  const follower = frontOf({ read: () => Effect.succeed(redirect) })
+  const follower = frontOf({
+    read: () => Effect.succeed(redirect),
+    readThen: (_mode: ReadMode, _see: See, callback: (answer: unknown) => void) => callback(redirect)
+  })
   expect([follower.read(["k"]), follower.map()]).toEqual([redirect, redirect])
   expect([frontOf({}).read(["k"]), frontOf({}).map()]).toEqual(Array(2).fill({ type: "notLeader", leader: null }))
 })

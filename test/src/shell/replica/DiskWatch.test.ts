@@ -50,9 +50,6 @@ test.each(["follower", "stale"] as const)(
       // The first read waits for the disk when the stall is noticed. The others come later.
       expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ type: "notLeader", leader: first.id })
       expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ ...stalled, leader: first.id })
-      const told: Array<unknown> = []
-      follower.replica.glance(mode, (sum) => sum, (seen) => told.push(seen))
-      expect(told).toEqual([undefined])
     })
 )
 
@@ -64,11 +61,11 @@ test("a read that was refused for a stall gets no second reply when the disk res
     yield* first.replica.ask(7)
     yield* Effect.sleep(200)
     const told: Array<unknown> = []
-    follower.replica.glance("stale", (sum) => sum, (seen) => told.push(seen))
+    follower.replica.readThen("stale", (sum) => sum, ({ type }) => told.push(type))
     yield* Effect.sleep(5000)
     follower.disk.openUnsafe()
     yield* Effect.sleep(100)
-    expect(told).toEqual([undefined])
+    expect(told).toEqual(["notLeader"])
   }))
 
 test("a snapshot that hangs on an idle leader is a stall, and the leader is replaced", () =>

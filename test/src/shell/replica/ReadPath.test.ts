@@ -49,7 +49,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     reads.proceed()
     readIndexSender(mail, "life", reads.questions())
   }
-  const { glance, read } = reading({
+  const { read, readThen } = reading({
     steps,
     reads,
     mail,
@@ -66,7 +66,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     steps,
     reads,
     replies,
-    glance,
+    readThen,
     take: () => done.splice(0),
     hear: (source: ServerId, words: object) => listener({ source, text: JSON.stringify(words) }),
     /** Its reply is the index that it saw, or the leader that it is sent to. */
@@ -336,11 +336,12 @@ describe("A read is refused", () => {
     expect(s.reads.end()).toEqual([])
   })
 
-  test("on the fast path too while a server runs an older version, unless it may be stale", () => {
+  test("while a server runs an older version, unless it may be stale", () => {
     const s = serverOf("s1")
     s.env.older = ["s3"]
     const seen: Array<unknown> = []
-    for (const mode of ["linearizable", "stale"] as const) s.glance(mode, (_, index) => index, (one) => seen.push(one))
-    expect(seen).toEqual([undefined, 1])
+    for (const mode of ["linearizable", "stale"] as const)
+      s.readThen(mode, (_, index) => index, ({ type }) => seen.push(type))
+    expect(seen).toEqual(["refused", "replied"])
   })
 })

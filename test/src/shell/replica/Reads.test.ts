@@ -16,7 +16,7 @@ import type { ReadMode } from "../../../../src/client/ReadMode.ts"
 import { reading } from "../../../../src/shell/replica/ReadRouting.ts"
 import type { ReadingOptions } from "../../../../src/shell/replica/ReadRouting.ts"
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
-import type { Look, Question } from "../../../../src/shell/replica/Reads.ts"
+import type { PendingRead, ReadIndexRequest } from "../../../../src/shell/replica/Reads.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import type { Mail } from "../../../../src/shell/Transport.ts"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
@@ -111,30 +111,35 @@ it("a leader that is cut off answers no linearizable read, though another one ha
   )
 })
 
-it("at a glance a server sees the same, or says that it can't", () => {
+it("a read with a callback gets the value, or the reason why not", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
       yield* clerk.put("k", "old")
       const leader = yield* world.leader
-      const glance = (id: string, mode: ReadMode) =>
-        Effect.callback<string | null | undefined>((resume) =>
-          world.replica(id)!.glance!(mode, ({ data }) => valueOf(data, "k"), (seen) => resume(Effect.succeed(seen)))
+      const read = (id: string, mode: ReadMode) =>
+        Effect.callback<string | null>((resume) =>
+          world.replica(id)!.readThen!(mode, ({ data }) =>
+            valueOf(data, "k"), (answer) =>
+            resume(Effect.succeed(answer.type === "replied" ? answer.reply : answer.type)))
         )
-      for (const mode of readModes) expect(yield* glance(leader, mode)).toBe("old")
-      const others = world.ids.filter((id) => id !== leader)
+      for (const mode of readModes)
+        expect(yield* read(leader, mode)).toBe("old")
+      const others = world.ids.filter((id) =>
+        id !== leader
+      )
       for (const id of others) {
-        expect(yield* glance(id, "linearizable")).toBe(undefined)
+        expect(yield* read(id, "linearizable")).toBe("notLeader")
         // It has a word from the leader.
-        expect(yield* glance(id, "follower")).toBe("old")
+        expect(yield* read(id, "follower")).toBe("old")
       }
       world.disconnect(others[0]!)
-      expect(yield* glance(others[0]!, "follower")).toBe(undefined)
+      expect(yield* read(others[0]!, "follower")).toBe("notLeader")
       world.connect(others[0]!)
       world.disconnect(leader)
-      const late = yield* Effect.forkChild(glance(leader, "linearizable"), { startImmediately: true })
+      const late = yield* Effect.forkChild(read(leader, "linearizable"), { startImmediately: true })
       yield* clerk.put("k", "new")
-      expect(yield* Fiber.join(late)).toBe(undefined)
+      expect(yield* Fiber.join(late)).toBe("notLeader")
       world.connect(leader)
     })
   )
@@ -200,7 +205,7 @@ it("beside an older program, which answers no rounds, only what is stale is read
     const options = { steps: { leader: "s2", server: { role: "follower" } }, isOver: () => false, elapsed: () => 0 }
     const reads = {
       answers: () => true,
-      ask: ({ see }: Look<undefined>) => {
+      ask: ({ see }: PendingRead<undefined>) => {
         see(undefined, 0)()
         return false
       }
@@ -340,7 +345,7 @@ it("who vouched for a leader before a read had begun is no witness of it (etcd #
     reads.proceed()
     return reads.questions()[0]!
   }
-  const vouched = ({ round, term, to }: Question) => {
+  const vouched = ({ round, term, to }: ReadIndexRequest) => {
     const counts = reads.vouched(to, term, round)
     reads.proceed()
     return [counts, answered]

@@ -11,7 +11,7 @@ import { keysOf, valueOf } from "../../../../src/kv/Map.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import { memoryReplica, MemoryGateway, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
+import { memoryReplica, slowRead, MemoryGateway, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
 import { runDialogue } from "./dialogue.ts"
 import type { Dialogue } from "./dialogue.ts"
@@ -238,7 +238,7 @@ describe("on all keys", () => {
 test("names of locks between shards are refused where there are shards", async () => {
   const dialogue = (answer: string): Dialogue => [[`SET "\\x00lock k" v`, answer]]
   await runDialogue(dialogue("+OK"))
-  const server = testServer(undefined, undefined, { ...memoryReplica(), look: () => Effect.succeed({ type: "replied", reply: [null] }), shards: 10 })
+  const server = testServer(undefined, undefined, { ...memoryReplica(), read: slowRead(() => Effect.succeed({ type: "replied", reply: [null] })), shards: 10 })
   await runDialogue(dialogue("-ERR names of locks between shards are the servers' own"), server)
   // Clients with sessions see to locks themselves.
   await runDialogue([[`LOCKSTEP.READ linearizable "\\x00lock k"`, "$-1"]], server)
@@ -308,10 +308,10 @@ describe("keys that end", () => {
 
   test("what a key has left is looked at again if somebody changes it meanwhile", async () => {
     const gateway = new MemoryGateway()
-    const { look } = gateway.service
+    const { read } = gateway.service
     let others = 2
-    const service = { ...gateway.service, look: (...asked: Parameters<typeof look>) =>
-      Effect.tap(look(...asked), () => Effect.sync(() => {
+    const service = { ...gateway.service, read: (...asked: Parameters<typeof read>) =>
+      Effect.tap(read(...asked), () => Effect.sync(() => {
         if (others-- > 0) gateway.execute({ op: "swap", from: [], to: [["k", "v"]], lives: [["k", 1000 * (others + 5)]] })
       })) }
     const terminal = new Terminal(testServer(service))

@@ -27,7 +27,7 @@ class Waiting<A> {
 
 const slowGateway = () => {
   const operations = new Waiting<Response>()
-  return { operations, gateway: Gateway.of({ execute: () => operations.ask, look: () => Effect.map(operations.ask, (value) => [value as string | null]), free: () => Effect.void }) }
+  return { operations, gateway: Gateway.of({ execute: () => operations.ask, read: () => Effect.map(operations.ask, (value) => [value as string | null]), free: () => Effect.void }) }
 }
 const slowReplica = () => {
   const requests = new Waiting<Answer>()
@@ -140,19 +140,18 @@ describe("the end", () => {
 
 describe("what the server sees by itself", () => {
   /** It answers when the test says so. */
-  const glancing = () => {
+  const withPendingReads = () => {
     const tells: Array<(values: Values | undefined) => void> = []
     const { gateway, operations } = slowGateway()
     const front: Front["Service"] = {
       ...memoryReplica(),
-      look: () => Effect.die("a glance is enough"),
-      glanceAt: (_, __, tell) => void tells.push(tell)
+      read: (_keys, _mode, _shard, tell) => void tells.push((values) => tell(values ?? Effect.succeed({ type: "busy" })))
     }
     return { operations, tells, terminal: new Terminal(testServer(gateway, memoryReplica(), front)) }
   }
 
   test("is answered without the gateway, in order", async () => {
-    const { operations, tells, terminal } = glancing()
+    const { operations, tells, terminal } = withPendingReads()
     expect(await terminal.hear("GET a\r\nPING\r\nLOCKSTEP.READ lease b\r\nLOCKSTEP.READ lease c d\r\n")).toBe("")
     expect(tells).toHaveLength(1)
     tells[0]!(["1"])
@@ -166,7 +165,7 @@ describe("what the server sees by itself", () => {
   })
 
   test("what it doesn't see, others are asked for", async () => {
-    const { operations, tells, terminal } = glancing()
+    const { operations, tells, terminal } = withPendingReads()
     await terminal.hear("GET a\r\n")
     tells[0]!(undefined)
     expect(operations.waiting).toHaveLength(1)
@@ -175,7 +174,7 @@ describe("what the server sees by itself", () => {
   })
 
   test("when it stops it says that it doesn't know, and asks nobody any more", async () => {
-    const { operations, tells, terminal } = glancing()
+    const { operations, tells, terminal } = withPendingReads()
     await terminal.hear("GET a\r\n")
     terminal.conversation.stop()
     tells[0]!(undefined)

@@ -26,10 +26,10 @@ test.each([1, 2, 3, 4])("each reply names its own command (seed %i)", async (see
       const response = request.type === "command" && "key" in request.operation ? request.operation.key : null
       return valued({ type: "replied", reply: { status: "OK", session: 1, seq: 1, response } })
     },
-    look: (keys) => valued({ type: "replied", reply: keys }),
-    glanceAt: (keys, _, tell) => soonOrLater(() => tell(random.percent(50) ? keys : undefined))
+    read: (keys, _mode, _shard, tell) =>
+      soonOrLater(() => tell(random.percent(50) ? keys : valued({ type: "replied", reply: keys })))
   }
-  const gateway = Gateway.of({ execute: () => Effect.die("nothing is written"), look: valued, free: () => Effect.void })
+  const gateway = Gateway.of({ execute: () => Effect.die("nothing is written"), read: valued, free: () => Effect.void })
   const terminal = new Terminal(testServer(gateway, memoryReplica(), front))
   const commands = Array.from({ length: 300 }, (_, n) => ({
     text: `${

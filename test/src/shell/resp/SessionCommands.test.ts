@@ -6,7 +6,7 @@ import type { Front } from "../../../../src/client/Frontend.ts"
 import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { memoryReplica, MemoryGateway, testServer } from "./fakes.ts"
+import { memoryReplica, slowRead, MemoryGateway, testServer } from "./fakes.ts"
 import { runDialogue } from "./dialogue.ts"
 
 describe("of a session", () => {
@@ -91,7 +91,7 @@ describe("of a session", () => {
       stale: { type: "replied", reply: [null, "b"] }
     }
     const modes = "-ERR mode is none of linearizable, lease, follower, stale"
-    const front: Front["Service"] = { ...memoryReplica(), look: (_, mode) => Effect.succeed(answers[mode]!) }
+    const front: Front["Service"] = { ...memoryReplica(), read: slowRead((mode) => Effect.succeed(answers[mode]!)) }
     await runDialogue([
       ["LOCKSTEP.READ linearizable k", "$1 | a"],
       ["LOCKSTEP.READ lease k", "-NOTLEADER s2 127.0.0.1:7002"],
@@ -112,7 +112,7 @@ describe("of a session", () => {
   test("LOCKSTEP.READ without a key says how this connection's plain commands read, until RESET", async () => {
     const { service } = new MemoryGateway()
     const modes: Array<InternalReadMode | undefined> = []
-    const look: typeof service.look = (keys, _, mode) =>
+    const read: typeof service.read = (keys, _, mode) =>
       Effect.sync(() => {
         modes.push(mode)
         return keys.map(() => null)
@@ -128,7 +128,7 @@ describe("of a session", () => {
       ["STRLEN k", ":0"],
       ["RESET", "+RESET"],
       ["GET k", "$-1"]
-    ], testServer({ ...service, look }))
+    ], testServer({ ...service, read }))
     // What GETSET changes, it sees as it is.
     expect(modes.map((mode) => mode ?? "linearizable")).toEqual([
       "linearizable",
@@ -144,7 +144,7 @@ describe("of a session", () => {
   test("clients are told whether hash tags say the shards of keys, and keys of one tag can be looked at together", async () => {
     const front: Front["Service"] = {
       ...memoryReplica(),
-      look: () => Effect.succeed({ type: "replied", reply: ["a", "b"] }),
+      read: slowRead(() => Effect.succeed({ type: "replied", reply: ["a", "b"] })),
       shards: 1000
     }
     const asked = "LOCKSTEP.READ linearizable {k}a {k}b"

@@ -100,8 +100,7 @@ const startSharded = Effect.fnUntraced(function*(isConverted: boolean) {
     shards,
     ask: (request, patience, shard) => router.ask(request, patience, shard!),
     transact: router.transact,
-    look: (keys, mode, shard) => router.look(keys, mode, shard!),
-    glanceAt: (keys, mode, tell, shard) => router.glance(keys, mode, tell, shard!)
+    read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback)
   })
   return { ...applied, front, contents: () => Table.entries(applied.state().shards).map(([, content]) => content) }
 })

@@ -39,10 +39,10 @@ const load = (port: number, count: number, pipeline: number) =>
 
 /** Answers at once, or in the next turn of the event loop. */
 const gateways: Readonly<Record<string, Gateway["Service"]>> = {
-  "at once": { execute: () => Effect.succeed(null), look: () => Effect.succeed([null]), free: () => Effect.void },
+  "at once": { execute: () => Effect.succeed(null), read: () => Effect.succeed([null]), free: () => Effect.void },
   "after a turn": {
     execute: () => Effect.callback((resume) => void setImmediate(() => resume(Effect.succeed(null)))),
-    look: () => Effect.callback((resume) => void setImmediate(() => resume(Effect.succeed([null])))),
+    read: () => Effect.callback((resume) => void setImmediate(() => resume(Effect.succeed([null])))),
     free: () => Effect.void
   }
 }

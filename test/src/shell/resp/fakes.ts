@@ -1,6 +1,9 @@
 /** What a RESP server needs of a cluster, in memory: a map that answers at once, and a leader that has only itself. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import type { ReadKeys } from "../../../../src/client/Frontend.ts"
+import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
+import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { lastingText } from "../../../../src/kv/expiringKeys.ts"
 import { executeAt } from "../../../../src/kv/Map.ts"
 import type { Data, Operation, Response } from "../../../../src/kv/Map.ts"
@@ -15,7 +18,6 @@ import { Front } from "../../../../src/client/Frontend.ts"
 import type { WholeMap } from "../../../../src/client/Frontend.ts"
 import { Gateway, type Refusal } from "../../../../src/client/Gateway.ts"
 import type { Bytes } from "../../../../src/wire/Resp.ts"
-import type { Answer } from "../../../../src/client/Servers.ts"
 
 /** A map. `before` is what happens first, with each operation: it may take its time, or refuse. */
 export class MemoryGateway {
@@ -27,7 +29,7 @@ export class MemoryGateway {
     const execute = (operation: Operation) => Effect.map(before(operation), () => this.execute(operation))
     this.service = Gateway.of({
       execute,
-      look: (keys, _, mode) => Effect.forEach(keys, (key) =>
+      read: (keys, _, mode) => Effect.forEach(keys, (key) =>
         Effect.map(execute({ op: "get", key }) as Effect.Effect<string | null, Refusal>, (value) => mode === "ends" ? lastingText(this.kv, this.kv.time, key) : value)),
       free: () => Effect.void
     })
@@ -184,3 +186,7 @@ export class Terminal {
     return this.output.slice(before)
   }
 }
+
+/** The read of a front end that never has the values at hand. */
+export const slowRead = (answer: (mode: InternalReadMode) => Effect.Effect<Answer<Values>>): ReadKeys =>
+  (_keys, mode, _shard, callback) => callback(Effect.suspend(() => answer(mode)))

@@ -12,7 +12,7 @@ type Commands = ReadonlyArray<ReadonlyArray<string>>
 /** Every key has the value 1 and no TTL, and every write succeeds. */
 const gateway = Gateway.of({
   execute: () => Effect.succeed(true),
-  look: (keys, _, mode) => Effect.succeed(keys.map(() => mode === "ends" ? "0  1" : "1")),
+  read: (keys, _, mode) => Effect.succeed(keys.map(() => mode === "ends" ? "0  1" : "1")),
   free: () => Effect.void
 })
 
@@ -51,11 +51,11 @@ test("a BITOP of more keys than fit on the stack is accepted", () => run([["BITO
 
 test.each(["MSETNX", "MGET", "WATCH"])("the timeout of %s grows with its keys", async (name) => {
   const timeouts: Array<number | undefined> = []
-  const look: typeof gateway.look = (keys, timeout) => {
+  const read: typeof gateway.read = (keys, timeout) => {
     timeouts.push(timeout)
-    return gateway.look(keys)
+    return gateway.read(keys)
   }
-  const terminal = new Terminal({ ...testServer({ ...gateway, look }), limits: { key: 64, value: 2 ** 23 } })
+  const terminal = new Terminal({ ...testServer({ ...gateway, read }), limits: { key: 64, value: 2 ** 23 } })
   for (const count of [2, 2000]) {
     await terminal.hear(encodeCommand([name, ...keysUpTo(count).flatMap((key) => name === "MSETNX" ? [key, ""] : key)]))
   }

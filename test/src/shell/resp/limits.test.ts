@@ -225,8 +225,7 @@ test.each([
   const silent = (front: Front["Service"]): Front["Service"] => ({
     ...front,
     ask: (_, patience = Infinity) => Effect.as(Effect.sleep(patience), { type: "unreachable", reason: "silent" }),
-    look: () => Effect.never,
-    glanceAt: () => {},
+    read: () => {},
     map: Effect.never
   })
   withServer("unsharded", function*(send) {
@@ -308,7 +307,7 @@ test("an exception on the fast path of a read does not reach the replica", async
   // A value with an expiry that is no text makes TTL throw.
   const front: Front["Service"] = {
     ...replica,
-    glanceAt: (_, __, tell) => finish = () => tell([0 as unknown as string])
+    read: (_keys, _mode, _shard, tell) => finish = () => tell([0 as unknown as string])
   }
   const terminal = new Terminal(testServer(undefined, replica, front))
   terminal.send("TTL k\r\n")

@@ -5,7 +5,7 @@ import { isDoubted } from "../../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { roleForCommand } from "../../../../src/wire/Authorization.ts"
 import type { Role } from "../../../../src/wire/Authorization.ts"
-import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
+import { MemoryGateway, memoryReplica, slowRead, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 
 const terminalOf = (role: Role, gateway = new MemoryGateway()): Terminal =>
   new Terminal(serverOf(gateway), { ...testClient(), role })
@@ -39,11 +39,11 @@ test("a read-only client writes neither in a transaction nor after RESET", async
 
 test("the server settles a doubtful expiry for a read-only client, which has no session to do so", async () => {
   const gateway = new MemoryGateway()
-  const look = (): Effect.Effect<Answer<Values>> =>
+  const answer = (): Effect.Effect<Answer<Values>> =>
     Effect.sync(() =>
       gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] }
     )
-  const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), look })
+  const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), read: slowRead(answer) })
   const terminal = new Terminal(server, { ...testClient(), role: "read-only" })
   expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toBe("$-1\r\n")
   expect(gateway.operations).toEqual([{ op: "get", key: "k" }])

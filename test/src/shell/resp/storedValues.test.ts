@@ -10,18 +10,24 @@ import { MemoryGateway, memoryReplica, testServer } from "./fakes.ts"
 test("an absent key with the prefix of epochs is absent, and locks still get tokens above the epoch", () => {
   const [store, replica] = [new MemoryGateway(), memoryReplica()]
   const plain = (keys: ReadonlyArray<string>) => keys.map((key) => readValue(BeginEpoch(store.kv, 1, 500), key))
-  const look: Gateway["Service"]["look"] = (keys, patience, mode) =>
-    mode === "ends" ? store.service.look(keys, patience, mode) : Effect.sync(() => plain(keys))
+  const read: Gateway["Service"]["read"] = (keys, patience, mode) =>
+    mode === "ends" ? store.service.read(keys, patience, mode) : Effect.sync(() => plain(keys))
   const key = String.raw`"\x00epoch1"`
-  return runDialogue([
-    [`GET ${key}`, "$-1"],
-    [`EXISTS ${key}`, ":0"],
-    [`MGET other ${key}`, "*2 | $-1 | $-1"],
-    [`WATCH ${key}`, "+OK"],
-    ["MULTI", "+OK"],
-    [`APPEND ${key} mine`, "+QUEUED"],
-    ["EXEC", "*1 | :4"],
-    [`GET ${key}`, "$4 | mine"],
-    ["LOCKSTEP.LOCK job owner 1000", ":501"]
-  ], testServer({ ...store.service, look }, replica, { ...replica, glanceAt: (keys, _, tell) => tell(plain(keys)) }))
+  return runDialogue(
+    [
+      [`GET ${key}`, "$-1"],
+      [`EXISTS ${key}`, ":0"],
+      [`MGET other ${key}`, "*2 | $-1 | $-1"],
+      [`WATCH ${key}`, "+OK"],
+      ["MULTI", "+OK"],
+      [`APPEND ${key} mine`, "+QUEUED"],
+      ["EXEC", "*1 | :4"],
+      [`GET ${key}`, "$4 | mine"],
+      ["LOCKSTEP.LOCK job owner 1000", ":501"]
+    ],
+    testServer({ ...store.service, read }, replica, {
+      ...replica,
+      read: (keys, _mode, _shard, tell) => tell(plain(keys))
+    })
+  )
 })

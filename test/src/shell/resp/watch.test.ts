@@ -185,8 +185,8 @@ test("of transactions that wait for one key and run in one batch, each sees the 
 test("WATCH and EXEC read the latest values, also on a connection that has asked for stale reads", async () => {
   const gateway = new MemoryGateway()
   const modes: Array<string | undefined> = []
-  const { look } = gateway.service
-  Object.assign(gateway.service, { look: ((...args) => (modes.push(args[2]), look(...args))) satisfies typeof look })
+  const { read } = gateway.service
+  Object.assign(gateway.service, { read: ((...args) => (modes.push(args[2]), read(...args))) satisfies typeof read })
   const terminal = new Terminal(serverOf(gateway), { ...testClient(), read: "stale" })
   await replyTo(terminal, "WATCH k\r\nMULTI\r\nEXEC\r\n", "+OK\r\n+OK\r\n*0\r\n".length)
   expect(modes.map((mode) => mode ?? "linearizable")).toEqual(["linearizable", "linearizable"])

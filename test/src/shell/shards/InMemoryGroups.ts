@@ -76,13 +76,12 @@ export class LogInMemory {
               ? { type: "replied", reply: this.enter(request) }
               : { type: "notLeader", leader: this.leader }
         ),
-      read: (_, look) =>
-        Effect.sync(() =>
-          this.leader === id
-            ? { type: "replied", reply: look(this.state, 0, 0) }
+      readThen: (mode, view, callback) =>
+        callback(
+          this.leader === id || mode === "stale"
+            ? { type: "replied", reply: view(this.state, 0, 0) }
             : { type: "notLeader", leader: this.leader }
-        ),
-      glance: (mode, look, tell) => tell(this.leader === id || mode === "stale" ? look(this.state, 0, 0) : undefined)
+        )
     }
   }
 }

@@ -69,9 +69,9 @@ test.each<readonly [string, Scenario]>([
 })
 
 const readsAtSource = ({ handovers }: InMemoryGroups): void =>
-  handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
+  handovers.get("s11")!.replica.readThen("lease", () => 0, () => {})
 const readsAtTarget = ({ handovers }: InMemoryGroups) =>
-  Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
+  handovers.get("s21")!.replica.readThen("lease", () => 0, () => {})
 
 /** A message as a target of an older version sends it. */
 const older = (word: ShardMessage): ShardMessage => {

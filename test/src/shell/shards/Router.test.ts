@@ -1,6 +1,7 @@
 // Goal: a request gets to the group that has its shard, also while groups are configurations apart. Method: what one process knows.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
+import { isValues } from "../../../../src/client/Frontend.ts"
 import { change } from "../../../../src/shards/Configs.ts"
 import type { GroupId, Wish } from "../../../../src/shards/Configs.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
@@ -43,7 +44,7 @@ test.each<readonly [string, expected: GroupId, here: ReadonlyArray<readonly [Gro
   expect(where(...here)).toBe(expected)
 })
 
-test("at a glance a process sees what its leading group has, and of all else nothing", () => {
+test("a process has the values of its leading group at hand, and no others", () => {
   const log = new LogInMemory(1, "s1")
   log.enter({ type: "reconfigure", config: catalogue.at(1)! })
   const { session } = log.enter({ type: "serve", shard: 4, request: { type: "open", timeout: 1000 } }) as {
@@ -54,21 +55,21 @@ test("at a glance a process sees what its leading group has, and of all else not
     shard: 4,
     request: { type: "command", session, seq: 1, first: 1, operation: { op: "put", key: "k", value: "v" } }
   })
-  const glance = (id: string, shard: number) => {
+  const read = (id: string, shard: number) => {
     const seen: Array<unknown> = []
     const here = new Map([[1, {
       replica: log.replicaOf(id),
       seen: () => ({ state: log.state, index: 0, term: 1, leader: "s1" })
     }]])
-    Effect.runSync(route({ catalogue, groups: new Map(), here })).glance(
+    Effect.runSync(route({ catalogue, groups: new Map(), here })).read(
       ["k", "none"],
       "linearizable",
-      (values) => seen.push(values),
-      shard
+      shard,
+      (result) => seen.push(isValues(result) ? result : undefined)
     )
     return seen
   }
-  expect(glance("s1", 4)).toEqual([["v", null]])
-  expect(glance("s2", 4)).toEqual([undefined])
-  expect(glance("s1", 99)).toEqual([undefined])
+  expect(read("s1", 4)).toEqual([["v", null]])
+  expect(read("s2", 4)).toEqual([undefined])
+  expect(read("s1", 99)).toEqual([undefined])
 })

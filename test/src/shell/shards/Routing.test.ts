@@ -3,6 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import { describe, expect, test } from "vitest"
+import { readAnswer } from "../../../../src/client/Frontend.ts"
 import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../../../src/client/Servers.ts"
 import type { Operation, Swap } from "../../../../src/kv/Map.ts"
@@ -39,8 +40,10 @@ const server = () => {
   const inner = log.replicaOf("s1")
   const replica: GroupReplica = {
     ...inner,
-    read: (mode, look) => (env.modes.push(mode), inner.read(mode, (state, index) => look(state, index, env.elapsedMs))),
-    glance: (mode, look, tell) => inner.glance(mode, (state, index) => look(state, index, env.elapsedMs), tell)
+    readThen: (mode, view, callback) => {
+      env.modes.push(mode)
+      inner.readThen(mode, (state, index) => view(state, index, env.elapsedMs), callback)
+    }
   }
   const seen = () => ({ state: env.seen ?? log.state, index: 0, term: 1, leader: log.leader })
   const groups = new Map([[1, ["s1"]], [2, ["s4", "s5"]]])
@@ -61,12 +64,8 @@ const server = () => {
     execute: (operation: Operation) => ask({ type: "command", session: session(), seq: 1, first: 1, operation }),
     prepare: (id: string, key: string) =>
       transact({ type: "prepare", id, slot: { session: session(), seq: 1 }, swap: write(key), timeoutMs: 70 }),
-    /** The fast path must see the same values, or nothing. */
     read: (keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable", shard = 1) => {
-      const answer = runVirtually(router.look(keys, mode, shard))
-      const glanced: Array<unknown> = []
-      router.glance(keys, mode, (values) => glanced.push(values), shard)
-      expect(glanced).toEqual([answer.type === "replied" ? answer.reply : undefined])
+      const answer = runVirtually(readAnswer(router.read, keys, mode, shard))
       return answer.type === "replied" ? answer.reply : answer
     },
     blockers: () => Effect.runSync(Queue.clear(router.locked))
