@@ -7,7 +7,6 @@ import type { Answer } from "../../client/Servers.ts"
 import { MayStamp, Pulses } from "../../kv/LogTime.ts"
 import { Apply } from "../../raft/Commit.ts"
 import { LeaderContactLost, Timeout } from "../../raft/Election.ts"
-import type { Machine } from "../../raft/Machine.ts"
 import type { Step } from "../../raft/Message.ts"
 import { Handle } from "../../raft/Raft.ts"
 import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../raft/Replication.ts"
@@ -16,18 +15,12 @@ import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
-import type { Admission } from "./Admission.ts"
-import type { Changes } from "./AdminChanges.ts"
-import type { CatchUp } from "./CatchUp.ts"
-import type { MachineClock } from "./MachineClock.ts"
+import type { Core } from "./Core.ts"
 import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
-import type { PeerContact } from "./PeerContact.ts"
-import type { Reads } from "./Reads.ts"
-import type { PendingRequest, Requests, PreparedReply } from "./Requests.ts"
-import type { Snapshots } from "./Snapshots.ts"
+import type { PendingRequest, PreparedReply } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 import { Sweeper } from "./ExpirySweeper.ts"
-import type { TimerName, Timers } from "./Timers.ts"
+import type { TimerName } from "./Timers.ts"
 
 export type Input<Request, Reply> =
   | { readonly type: "parcel"; readonly parcel: Parcel }
@@ -43,7 +36,7 @@ export type Input<Request, Reply> =
     readonly answer: Deferred.Deferred<ChangeResult>
   }
   /** Reads the state in mailbox order, and replies once that state is durable. */
-  | { readonly type: "look"; readonly look: () => PreparedReply }
+  | { readonly type: "read"; readonly read: () => PreparedReply }
   /** A finished snapshot of the state machine at an index. Without `pieces`, the snapshot was given up. */
   | { readonly type: "made"; readonly index: Index; readonly pieces: ReadonlyArray<string> | undefined }
   /** Wakes the loop for pending work, such as entries to apply. */
@@ -74,24 +67,8 @@ const timeouts: Readonly<
   quorum: ["CheckQuorumAction", CheckQuorum]
 }
 
-export interface LoopOptions<State, Request, Reply> {
-  readonly clock: MachineClock<State>
-  /** Tenths of milliseconds since the server started, at least 1. This time identifies a heartbeat round. */
-  readonly elapsed: () => number
-  readonly machine: Machine<State, Request, Reply>
-  readonly steps: Steps<State>
-  readonly timers: Timers
-  readonly requests: Requests<Request, Reply>
-  readonly changes: Changes
-  readonly contact: PeerContact
-  readonly catchUp: CatchUp
-  readonly reads: Reads<State>
-  readonly snapshots: Snapshots<State>
-  readonly admission: Admission<State, Request>
-}
-
 export class Loop<State, Request, Reply> {
-  readonly #options: LoopOptions<State, Request, Reply>
+  readonly #core: Core<State, Request, Reply>
   readonly #sweeper: Sweeper<State, Request>
   /** The last entry of the latest pulses. No more are proposed in that term until it is applied. */
   #lastPulse: { readonly term: Term; readonly index: Index } | undefined
@@ -104,24 +81,32 @@ export class Loop<State, Request, Reply> {
   /** `stopping`: the loop accepts no more requests. `stopped`: it handles no more input at all. */
   stopping = false
   stopped = false
+  #isHalted = false
 
-  constructor(options: LoopOptions<State, Request, Reply>) {
-    this.#options = options
-    this.#sweeper = new Sweeper(options.machine)
+  constructor(core: Core<State, Request, Reply>) {
+    this.#core = core
+    this.#sweeper = new Sweeper(core.machine)
   }
 
   /** Whether the latest turn has done a slice of long work, so that the event loop must run before the next. */
   get yields(): boolean {
-    return this.#sweeper.isSpent || this.#options.steps.isRestoring
+    return this.#sweeper.isSpent || this.#core.steps.isRestoring
+  }
+
+  /** After a defect the state cannot be trusted, so the loop takes no more steps. Pending reads get the answer. */
+  halt(answer: Answer<never>): void {
+    this.#isHalted = this.stopping = this.stopped = true
+    for (const reply of this.#core.reads.end(answer)) reply()
   }
 
   /** Handles the inputs and applies committed entries. Returns whether entries remain to be applied. */
   turn(inputs: ReadonlyArray<Input<Request, Reply>>): boolean {
-    const { changes, reads, requests, steps } = this.#options
+    if (this.#isHalted) return false
+    const { changes, reads, requests, steps } = this.#core
     for (const input of inputs) this.#handle(input)
     if (steps.isRestoring) this.#restore()
     if (!steps.isRestoring) {
-      if (this.#pendingReads.length > 0) steps.aside(...this.#pendingReads.splice(0).map((look) => look()))
+      if (this.#pendingReads.length > 0) steps.aside(...this.#pendingReads.splice(0).map((read) => read()))
       this.#applyCommitted()
     }
     changes.proceed()
@@ -137,22 +122,22 @@ export class Loop<State, Request, Reply> {
 
   /** Decodes more of an installed snapshot; all of it in the last turn, since callers may still ask for the state. */
   #restore(): void {
-    const { clock, steps } = this.#options
+    const { clock, steps } = this.#core
     do steps.restore()
     while (this.stopped && steps.isRestoring)
     if (!steps.isRestoring) clock.installed(steps.state)
   }
 
   #handle(input: Input<Request, Reply>): void {
-    const { changes, clock, elapsed, reads, requests, snapshots, steps, timers } = this.#options
+    const { changes, clock, elapsed, reads, requests, snapshots, steps, timers } = this.#core
     const { server, state } = steps
     switch (input.type) {
       case "parcel": {
         this.received++
         const { message } = input.parcel
         steps.take(receiveAction(message), Handle(server, message), [], input.parcel)
-        this.#options.contact.record(steps.server, message)
-        this.#options.catchUp.record(steps.server, message)
+        this.#core.contact.record(steps.server, message)
+        this.#core.catchUp.record(steps.server, message)
         if (steps.state !== state) clock.installed(steps.state)
         if (steps.isRestoring) steps.aside(...reads.end())
         return
@@ -179,9 +164,9 @@ export class Loop<State, Request, Reply> {
         if (!changes.holds) this.#pulse(0)
         changes.transfer(input.to, input.older, input.answer)
         return
-      case "look":
-        if (steps.isRestoring) this.#pendingReads.push(input.look)
-        else steps.aside(input.look())
+      case "read":
+        if (steps.isRestoring) this.#pendingReads.push(input.read)
+        else steps.aside(input.read())
         return
       case "made":
         snapshots.made()
@@ -202,7 +187,7 @@ export class Loop<State, Request, Reply> {
    * whose replication takes longer than the client's timeout would queue behind its own copies, and never complete.
    */
   #request(request: Request, answer: Deferred.Deferred<Answer<Reply>>): void {
-    const { machine, requests, steps } = this.#options
+    const { machine, requests, steps } = this.#core
     const { state } = steps
     const id = machine.once?.idOf(request)
     if (requests.joins(id, answer)) return
@@ -214,7 +199,7 @@ export class Loop<State, Request, Reply> {
 
   /** T4: proposes the pulses that are due. No client waits for them, and the quota does not apply. */
   #pulse(periodMs: number): void {
-    const { clock, machine, steps } = this.#options
+    const { clock, machine, steps } = this.#core
     const { server, state } = steps
     if (machine.expiry === undefined || server.role !== "leader" || mustWait(steps)) return
     if (this.#lastPulse?.term === server.currentTerm && this.#lastPulse.index > server.lastApplied) return
@@ -230,7 +215,7 @@ export class Loop<State, Request, Reply> {
    */
   #propose(batch: ReadonlyArray<PendingRequest<Request, Reply>>): void {
     if (batch.length === 0) return
-    const { admission, clock, requests, steps } = this.#options
+    const { admission, clock, requests, steps } = this.#core
     const { leader, server, state } = steps
     if (server.role !== "leader" || this.stopping) {
       for (const pending of batch) steps.aside(requests.answer(pending, { type: "notLeader", leader }))
@@ -250,7 +235,7 @@ export class Loop<State, Request, Reply> {
 
   /** Fig2.A1: applies committed entries, and replies to their clients. */
   #applyCommitted(): void {
-    const { clock, machine, requests, snapshots, steps } = this.#options
+    const { clock, machine, requests, snapshots, steps } = this.#core
     this.#sweeper.beginTurn()
     for (let n = 0; n < appliesPerTurn && steps.server.lastApplied < steps.server.commitIndex; n++) {
       const index = steps.server.lastApplied + 1
@@ -264,8 +249,8 @@ export class Loop<State, Request, Reply> {
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
       for (const listener of this.onApplied) listener(index, state)
     }
-    const isDue = snapshots.isDue(steps.server, steps.state, this.#options.catchUp)
-      || this.#options.admission.needsSnapshot(steps.server, steps.state)
+    const isDue = snapshots.isDue(steps.server, steps.state, this.#core.catchUp)
+      || this.#core.admission.needsSnapshot(steps.server, steps.state)
     if (isDue && !snapshots.isPaused) snapshots.begin(steps.server, steps.state)
   }
 }

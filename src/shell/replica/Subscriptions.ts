@@ -1,6 +1,16 @@
 /** The listeners that follow a replica's applied state, term and leader. */
+import { awaitsEpoch } from "../backup/firstStart.ts"
 import type { Applied } from "./Replicated.ts"
 import type { PreparedReply } from "./Requests.ts"
+import type { Steps } from "./Steps.ts"
+
+/** The applied state in memory, which may not be durable yet. */
+export const appliedOf = <State>({ leader, server, state }: Steps<State>): Applied<State> => ({
+  state,
+  index: server.lastApplied,
+  term: server.currentTerm,
+  leader: awaitsEpoch(server) ? null : leader
+})
 
 interface Subscription<State> {
   readonly listener: (applied: Applied<State>) => void

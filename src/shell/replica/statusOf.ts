@@ -1,0 +1,38 @@
+/** A replica's status, collected from its parts. */
+import { lastIndex } from "../../raft/Server.ts"
+import { membersStatus } from "./MembershipStatus.ts"
+import type { Parts } from "./Parts.ts"
+import type { ReplicaStatus } from "./Replicated.ts"
+
+/** The result also has a field for each gauge of the machine. */
+export const statusOf = <State, Request, Reply>(
+  { core, disk, loop, output, writer }: Parts<State, Request, Reply>
+): ReplicaStatus => {
+  const { admission, catchUp, contact, machine, requests, snapshots } = core
+  const { leader, number, server, state } = core.steps
+  return {
+    id: server.id,
+    role: server.role,
+    term: server.currentTerm,
+    leader: contact.liveLeader(server, leader),
+    commitIndex: server.commitIndex,
+    lastApplied: server.lastApplied,
+    lastIndex: lastIndex(server.log),
+    snapshotIndex: server.log.lastIncludedIndex,
+    logBytes: snapshots.logBytes(server),
+    ...Object.fromEntries(Object.entries(machine.gauges).map(([name, { read }]) => [name, read(state)])),
+    ...membersStatus(server),
+    unresponsive: server.role === "leader" ? contact.unresponsive(server) : [],
+    matchIndex: server.role === "leader" ? server.matchIndex : {},
+    ...catchUp.status(server),
+    ...disk.stalledMs === undefined ? {} : { stalledMs: disk.stalledMs },
+    ...snapshots.error === undefined ? {} : { snapshotError: snapshots.error },
+    ...admission.closed === undefined ? {} : { writesRefused: admission.closed },
+    waiting: requests.size,
+    steps: number,
+    saves: writer.count.saves,
+    measurements: output.metrics.read(admission.memory(server, state)),
+    sent: writer.count.sent,
+    received: loop.received
+  }
+}
