@@ -1,0 +1,38 @@
+/** The errors of a node's calls. Each says whether the command may have taken effect. */
+import * as Data from "effect/Data"
+
+/** The command does not fit its Schema, or is too large. It never reached the log. */
+export class InvalidCommand extends Data.TaggedError("InvalidCommand")<{ readonly reason: string }> {
+  readonly mayHaveTakenEffect = false
+  override readonly message = `invalid command: ${this.reason}`
+}
+
+/** The machine's `apply` threw on this command, and the state stayed as it was. */
+export class CommandFailed extends Data.TaggedError("CommandFailed")<{ readonly reason: string }> {
+  readonly mayHaveTakenEffect = false
+  override readonly message = `apply threw: ${this.reason}`
+}
+
+/** The group refused the call, or no leader took it within the timeout. The command will never take effect. */
+export class Unavailable extends Data.TaggedError("Unavailable")<{ readonly reason: string }> {
+  readonly mayHaveTakenEffect = false
+  override readonly message = `not done: ${this.reason}`
+}
+
+/** The command took effect once, or will, or never does. `cause`: the node's `Stopped`, if that ended the call. */
+export class OutcomeUnknown
+  extends Data.TaggedError("OutcomeUnknown")<{ readonly reason: string; readonly cause?: unknown }>
+{
+  readonly mayHaveTakenEffect = true
+  override readonly message = `outcome unknown: ${this.reason}`
+}
+
+/** The node is closed, or `cause` has stopped its server. A retry at this node cannot succeed. */
+export class Stopped extends Data.TaggedError("Stopped")<{ readonly reason: string; readonly cause?: unknown }> {
+  readonly mayHaveTakenEffect = false
+  override readonly message = this.reason
+}
+
+export type ReadError = Unavailable | Stopped
+
+export type SubmitError = InvalidCommand | CommandFailed | OutcomeUnknown | ReadError

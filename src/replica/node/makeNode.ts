@@ -1,0 +1,76 @@
+/** The Effect interface of one server of a user's machine, over any replica and mail, real or simulated. */
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type * as Stream from "effect/Stream"
+import { usualPatience } from "../../client/Clerk.ts"
+import type { Reply, Request } from "../../kv/Sessions.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import type { RunningReplica } from "../../shell/replica/Replicated.ts"
+import type { Mail } from "../../shell/Transport.ts"
+import type { StateMachine } from "../defineMachine.ts"
+import { Stopped } from "../errors.ts"
+import type { ReadError, SubmitError } from "../errors.ts"
+import type { Hosted } from "../machine/Hosted.ts"
+import { askLeader } from "./askLeader.ts"
+import { leadershipOf, readWithin, statesOf } from "./reading.ts"
+import type { Leadership, StateAt } from "./reading.ts"
+import { submitting } from "./submitting.ts"
+import { watch } from "./View.ts"
+
+export interface NodeOptions {
+  /** The time for which `submit` and `read` retry; 10 seconds by default. A number is in milliseconds. */
+  readonly timeout?: Duration.Input | undefined
+}
+
+export interface EffectNode<State, Command, Result> {
+  /** The server's id. It changes when `lockstep admin replace` admits a server that has lost its disk. */
+  readonly id: ServerId
+  /** Applies the command once, between the call and its return. Concurrent commands take effect in any order. */
+  readonly submit: (command: Command) => Effect.Effect<Result, SubmitError>
+  /** Queries a state that has every command completed before the call. A throw of `query` is a defect of this call. */
+  readonly read: <A>(query: (state: State) => A) => Effect.Effect<A, ReadError>
+  /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
+  readonly states: Stream.Stream<StateAt<State>, Stopped>
+  /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
+  readonly leadership: Stream.Stream<Leadership, Stopped>
+  /** Succeeds when the node closes, and fails when its server fails. */
+  readonly stopped: Effect.Effect<void, Stopped>
+}
+
+/** The timeout in milliseconds; `NaN` unless it is a positive, finite duration. */
+export const timeoutOf = ({ timeout = usualPatience }: NodeOptions): number => {
+  const duration = Duration.fromInput(timeout)
+  const ms = duration._tag === "Some" ? Duration.toMillis(duration.value) : Number.NaN
+  return ms > 0 && ms < Infinity ? ms : Number.NaN
+}
+
+export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  replica: Pick<
+    RunningReplica<Hosted<State>, Request<string>, Reply>,
+    "applied" | "ask" | "failed" | "id" | "read" | "removed" | "subscribe"
+  >,
+  mail: Mail["Service"],
+  options: NodeOptions = {}
+): Effect.fn.Return<EffectNode<State, Command, Result>, never, Scope.Scope> {
+  const timeoutMs = timeoutOf(options)
+  const view = yield* watch(replica)
+  const submit = yield* submitting(machine, { ask: yield* askLeader(replica, mail, view), view, timeoutMs })
+  const current = readWithin(replica, view, timeoutMs)
+  // This finalizer runs first, so the calls in flight end with its reason.
+  yield* Effect.addFinalizer(() => Effect.sync(() => view.stop(new Stopped({ reason: `${replica.id} is closed` }))))
+  const span = { attributes: { machine: machine.name }, captureStackTrace: false }
+  const traced = <A, E>(name: string, call: Effect.Effect<A, E>) => Effect.withSpan(call, name, span)
+  return {
+    get id() {
+      return replica.id
+    },
+    submit: (command) => traced("lockstep.submit", submit(command)),
+    // The query runs outside the replica: states are values.
+    read: (query) => traced("lockstep.read", Effect.map(current, ({ state }) => query(state))),
+    states: statesOf(replica, view),
+    leadership: leadershipOf(replica, view),
+    stopped: Effect.flatMap(view.ended, (stopped) => stopped.cause === undefined ? Effect.void : Effect.fail(stopped))
+  }
+})

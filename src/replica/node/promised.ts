@@ -1,0 +1,67 @@
+/** The promise interface, as a wrapper of the Effect interface. */
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import type { ServerId } from "../../raft/Server.ts"
+import { OutcomeUnknown, Unavailable } from "../errors.ts"
+import type { EffectNode } from "./makeNode.ts"
+import type { Leadership, StateAt } from "./reading.ts"
+
+export interface CallOptions {
+  /** Gives the call up. A command that is under way then ends with `OutcomeUnknown`. */
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface Node<State, Command, Result> extends AsyncDisposable {
+  readonly id: ServerId
+  /** Applies the command once, between the call and its return. Concurrent commands take effect in any order. */
+  readonly submit: (command: Command, options?: CallOptions) => Promise<Result>
+  /** Queries a state that has every command completed before the call. A throw of `query` rejects only this call. */
+  readonly read: <A>(query: (state: State) => A, options?: CallOptions) => Promise<A>
+  /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
+  readonly states: () => AsyncIterable<StateAt<State>>
+  /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
+  readonly leadership: () => AsyncIterable<Leadership>
+  /** Resolves when the node closes, and rejects with `Stopped` when its server fails. Its files are closed by then. */
+  readonly stopped: () => Promise<void>
+  /** Ends the calls in flight, and releases the server's ports and files. */
+  readonly close: () => Promise<void>
+}
+
+const reason = "the caller gave up"
+
+/** Opens the node in a scope of its own, which `close` ends. */
+export const promised = <State, Command, Result, E>(
+  open: Effect.Effect<EffectNode<State, Command, Result>, E, Scope.Scope>
+): Effect.Effect<Node<State, Command, Result>, E> =>
+  Effect.gen(function*() {
+    const scope = Scope.makeUnsafe()
+    const node = yield* Scope.provide(open, scope).pipe(
+      Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause)))
+    )
+    const context = yield* Effect.context<never>()
+    const runExit = Effect.runPromiseExitWith(context)
+    const run = async <A>(call: Effect.Effect<A, unknown>, signal?: AbortSignal, isCommand = false): Promise<A> => {
+      if (signal?.aborted === true) throw new Unavailable({ reason })
+      const exit = await runExit(call, { signal })
+      if (Exit.isSuccess(exit)) return exit.value
+      if (!Cause.hasInterruptsOnly(exit.cause)) throw Cause.squash(exit.cause)
+      throw isCommand ? new OutcomeUnknown({ reason }) : new Unavailable({ reason })
+    }
+    let closing: Promise<void> | undefined
+    const close = () => closing ??= run(Scope.close(scope, Exit.void))
+    return {
+      get id() {
+        return node.id
+      },
+      submit: (command, options) => run(node.submit(command), options?.signal, true),
+      read: (query, options) => run(node.read(query), options?.signal),
+      states: () => Stream.toAsyncIterableWith(node.states, context),
+      leadership: () => Stream.toAsyncIterableWith(node.leadership, context),
+      stopped: () => run(node.stopped).finally(close),
+      close,
+      [Symbol.asyncDispose]: close
+    }
+  })

@@ -1,0 +1,59 @@
+/** Starts a server of a user's machine on a real disk and network: as a scoped Effect, a Layer or a promise. */
+import type * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as LogLevel from "effect/LogLevel"
+import * as References from "effect/References"
+import type * as Scope from "effect/Scope"
+import type { StateMachine } from "../defineMachine.ts"
+import { openServer } from "../server/openServer.ts"
+import { StartError } from "../server/options.ts"
+import type { StartOptions } from "../server/options.ts"
+import { closingOnFailure } from "./closingOnFailure.ts"
+import { makeNode, timeoutOf } from "./makeNode.ts"
+import type { EffectNode, NodeOptions } from "./makeNode.ts"
+import { promised } from "./promised.ts"
+import type { Node } from "./promised.ts"
+
+export interface OpenOptions extends StartOptions, NodeOptions {}
+
+export interface PromiseOptions extends OpenOptions {
+  /** The least severe level that the server logs to stderr; `Warn` by default. */
+  readonly logLevel?: LogLevel.LogLevel | undefined
+}
+
+/** Starts the server, which runs until the scope closes. */
+export const open = <State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  options: OpenOptions
+): Effect.Effect<EffectNode<State, Command, Result>, StartError, Scope.Scope> =>
+  closingOnFailure(Effect.gen(function*() {
+    if (Number.isNaN(timeoutOf(options)))
+      return yield* new StartError({ message: "timeout: expected a positive, finite duration" })
+    const { mail, replica } = yield* openServer(machine, options)
+    return yield* makeNode(machine, replica, mail, options)
+  }))
+
+/** Provides the node as a service, whose key the program declares with the types of its machine. */
+export const layer = <Id, State, Command, Result>(
+  key: Context.Key<Id, EffectNode<State, Command, Result>>,
+  machine: StateMachine<State, Command, Result>,
+  options: OpenOptions
+): Layer.Layer<Id, StartError> => Layer.effect(key, open(machine, options))
+
+/** Starts the server, which keeps the process alive until `close`. Rejects with a `StartError`. */
+export const start = async <State, Command, Result>(
+  machine: StateMachine<State, Command, Result>,
+  options: PromiseOptions
+): Promise<Node<State, Command, Result>> => {
+  const { logLevel = "Warn" } = options ?? {}
+  if (!LogLevel.values.includes(logLevel))
+    throw new StartError({ message: `logLevel: expected one of ${LogLevel.values.join(", ")}` })
+  return await promised(open(machine, options ?? {})).pipe(
+    Effect.provideService(Logger.CurrentLoggers, new Set([Logger.withConsoleError(Logger.formatLogFmt)])),
+    Effect.provideService(References.MinimumLogLevel, logLevel),
+    Effect.withTracerEnabled(false),
+    Effect.runPromise
+  )
+}

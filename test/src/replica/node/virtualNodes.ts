@@ -1,0 +1,127 @@
+/** Nodes of a user's machine on virtual time, with mail that a test can lose, delay and repeat. */
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Queue from "effect/Queue"
+import * as Schema from "effect/Schema"
+import * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { defineMachine } from "../../../../src/replica/defineMachine.ts"
+import type { StateMachine } from "../../../../src/replica/defineMachine.ts"
+import { startReplica } from "../../../../src/replica/node/startReplica.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import type { StorageRecord } from "../../../../src/shell/Storage.ts"
+import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
+import { Transport } from "../../../../src/shell/Transport.ts"
+import type { Letter, Mail, Parcel } from "../../../../src/shell/Transport.ts"
+
+/** Adds a number and returns the sum. A string changes nothing, and a negative number throws. */
+export const adder = defineMachine({
+  name: "adder",
+  version: 1,
+  state: Schema.Number,
+  command: Schema.Union([Schema.Number, Schema.String]),
+  initial: 0,
+  apply: (sum, n) => {
+    if (typeof n === "string") return [sum, sum]
+    if (n < 0) throw new RangeError("negative")
+    return [sum + n, sum + n]
+  }
+})
+
+export type Member<S, C, R> = Effect.Success<ReturnType<typeof startReplica<S, C, R>>> & {
+  readonly id: string
+  readonly close: Effect.Effect<void>
+}
+
+export interface Group<S, C, R> {
+  readonly members: Map<string, Member<S, C, R>>
+  /** Starts a server, on its earlier disk if it has one. */
+  readonly start: (id: string) => Effect.Effect<Member<S, C, R>>
+  /** Waits for a leader among the connected servers, and returns it before the others. */
+  readonly elected: Effect.Effect<readonly [leader: Member<S, C, R>, ...Array<Member<S, C, R>>]>
+  /** The servers that no message reaches or leaves. */
+  readonly isolated: Set<string>
+  /** The delays of the copies of a forwarding letter, in milliseconds. */
+  copies: (letter: Letter) => ReadonlyArray<number>
+}
+
+const servers = ["s1", "s2", "s3"]
+
+export const onVirtualNodes = <S, C, R>(
+  machine: StateMachine<S, C, R>,
+  scenario: (group: Group<S, C, R>) => Generator<Effect.Effect<unknown, unknown, Scope.Scope>, void, never>
+): void => {
+  const simulator = new Simulator(new Choices([]))
+  const configuration = {
+    servers,
+    electionTimeout: { min: 300, max: 600 },
+    heartbeatInterval: 60,
+    maxRaftStateBytes: -1,
+    settings: servedSettings
+  }
+  const disks = new Map<string, Array<StorageRecord>>()
+  const ports = new Map<string, { inbox: Queue.Queue<Parcel>; listeners: Array<(letter: Letter) => void> }>()
+  const members = new Map<string, Member<S, C, R>>()
+  const isolated = new Set<string>()
+  const carry = (from: string, to: string, ms: number, deliver: () => void) => {
+    if (!isolated.has(from) && !isolated.has(to)) simulator.clock.after(ms, deliver)
+  }
+
+  const start = Effect.fnUntraced(function*(id: string) {
+    const port = { inbox: yield* Queue.unbounded<Parcel>(), listeners: [] as Array<(letter: Letter) => void> }
+    ports.set(id, port)
+    disks.set(id, disks.get(id) ?? [])
+    const post = (to: string, text: string) => {
+      const letter = { source: id, text }
+      for (const ms of text[0] === ">" ? group.copies(letter) : [1])
+        carry(id, to, ms, () => ports.get(to)?.listeners.forEach((listener) => listener(letter)))
+    }
+    const send = (parcel: Parcel) =>
+      carry(id, parcel.message.dest, 1, () => {
+        const inbox = ports.get(parcel.message.dest)?.inbox
+        if (inbox !== undefined) Queue.offerUnsafe(inbox, parcel)
+      })
+    const scope = Scope.makeUnsafe()
+    const storage = yield* Layer.buildWithScope(layerMemory(disks.get(id)!), scope)
+    const started = yield* startReplica(machine, id, configuration).pipe(
+      Effect.provideContext(storage),
+      Effect.provideService(Transport, {
+        send: (parcels) => Effect.sync(() => parcels.forEach(send)),
+        receive: Queue.takeAll(port.inbox),
+        mail: { post, listen: (listener) => void port.listeners.push(listener) } as Mail["Service"]
+      }),
+      Scope.provide(scope)
+    )
+    const close = Effect.andThen(Effect.sync(() => members.delete(id)), Scope.close(scope, Exit.void))
+    members.set(id, { ...started, id, close })
+    return members.get(id)!
+  }, Effect.orDie)
+
+  const elected = Effect.gen(function*() {
+    for (;; yield* Effect.sleep(50)) {
+      const connected = [...members.values()].filter(({ id }) => !isolated.has(id))
+      const views = yield* Effect.forEach(connected, ({ node }) => Stream.runCollect(Stream.take(node.leadership, 1)))
+      const leaders = new Set(views.map(([view]) => view?.leader))
+      const leader = connected.find(({ id }) => leaders.has(id))
+      if (leader === undefined || leaders.size > 1) continue
+      yield* leader.node.read(() => {})
+      return [leader, ...connected.filter((member) => member !== leader)] as const
+    }
+  }).pipe(Effect.orDie)
+
+  const group: Group<S, C, R> = { members, start, elected, isolated, copies: () => [1] }
+  const program = Effect.gen(function*() {
+    yield* Effect.forEach(servers, start)
+    yield* Effect.gen(() => scenario(group))
+    yield* Effect.forEach([...members.values()], ({ close }) => close)
+  }).pipe(Effect.scoped, Effect.provideService(Logger.CurrentLoggers, new Set()))
+  const ending = simulator.run(program, new Host(simulator, new Chance(1)).context, 600_000)
+  if (ending.type !== "done") throw new Error(`the scenario is ${ending.type} at ${simulator.now} ms`)
+  Effect.runSync(ending.exit)
+}
