@@ -3,6 +3,7 @@ import * as Schema from "effect/Schema"
 import { completed } from "../raft/Machine.ts"
 import { maxInitialLength } from "./machine/limits.ts"
 import { reasonOf } from "./machine/reasons.ts"
+import { foreignSchema } from "./state/oneEffect.ts"
 import { stateCodec } from "./state/stateCodec.ts"
 
 /** What `apply` may know beside the state and the command. It is the same on every server. */
@@ -63,9 +64,10 @@ const problemOf = <State, Command, Result>(machine: StateMachine<State, Command,
     return "name must be 1 to 63 letters, digits, dots, hyphens or underscores, and begin with a letter or digit"
   }
   if (!Number.isSafeInteger(version) || version < 1) return "version must be a whole number from 1"
-  if (!Schema.isSchema(state)) return "state must be an Effect Schema"
-  if (!Schema.isSchema(command)) return "command must be an Effect Schema"
-  if (result !== undefined && !Schema.isSchema(result)) return "result must be an Effect Schema, or absent"
+  for (const [field, schema] of Object.entries({ state, command, ...result !== undefined && { result } })) {
+    const reason = Schema.isSchema(schema) ? foreignSchema(schema) : "must be an Effect Schema"
+    if (reason !== undefined) return `${field} ${reason}`
+  }
   if (typeof apply !== "function") return "apply must be a function"
   if (/Async|Generator/.test(apply.constructor.name)) return "apply must be synchronous, and return [state, result]"
   return initialProblem(state, initial)

@@ -11,6 +11,7 @@ import { logTime } from "./LogTimeFamily.ts"
 import { reads } from "./ReadsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
+import { versions } from "./VersionsFamily.ts"
 
 const families = {
   clocks,
@@ -22,7 +23,8 @@ const families = {
   "log-time": logTime,
   reads,
   saving,
-  transactions
+  transactions,
+  versions
 }
 
 export type FamilySpec = Extract<ModelSpec, { readonly layer: keyof typeof families }>

@@ -127,5 +127,19 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     Backup: "The operator takes a backup",
     Migrate: "The shard migrates",
     Restore: "The operator restores backup %"
+  },
+  versions: {
+    Install: "% restarts with another version",
+    Join: "% becomes a member",
+    Elect: "% becomes the leader",
+    Learn: "% applies the committed log",
+    Survey: "% asks the members which versions they run",
+    Report: "% reports its version",
+    Hear: "The leader receives a report from %",
+    ProposeBegin: "% proposes to begin the group with its version",
+    ProposeUpgrade: "% proposes to move the group to its version",
+    CommitBegin: "The entry that begins the group with version % commits",
+    CommitUpgrade: "The entry that moves the group to version % commits",
+    Submit: "The leader admits a command that is new in version %"
   }
 }

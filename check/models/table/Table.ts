@@ -275,6 +275,19 @@ export const DigestsSpec = Schema.Struct({
 })
 export type DigestsSpec = typeof DigestsSpec.Type
 
+/** A model of spec/Versions.tla. */
+export const VersionsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("versions"),
+  /** The first members, and the servers that may be added. */
+  founders: Schema.Array(Schema.String),
+  joining: Schema.Array(Schema.String),
+  /** The highest version. */
+  newest: Count,
+  left: Schema.Struct({ installs: Count, surveys: Count, elections: Count, proposals: Count })
+})
+export type VersionsSpec = typeof VersionsSpec.Type
+
 /** A model of spec/LogTime.tla, whose constants these are. */
 export const LogTimeSpec = Schema.Struct({
   ...common,
@@ -288,7 +301,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, DigestsSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, DigestsSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

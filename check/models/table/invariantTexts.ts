@@ -82,7 +82,9 @@ const store: Sentences = {
   NeverBack: "Once a client may have seen that a key has expired, no client sees the key again.",
   NeverLate: "No client sees a key after its TTL has passed on the slowest clock, plus the permitted delay.",
   EventuallyGone: "The entry that removes an expired key is written one tick later, even if no client reads the key.",
-  NeverAgain: "No session id or fencing token is issued twice, and a restored cluster issues only greater ones."
+  NeverAgain: "No session id or fencing token is issued twice, and a restored cluster issues only greater ones.",
+  CommandsAreDecodable: "A server that does not stop at the group's version can decode every command of the log.",
+  NoEarlyUpgrade: "A group moves only to a version that all members have run during one survey."
 }
 
 const locks: Sentences = {

@@ -18,6 +18,7 @@ import { snapshotMutants } from "./snapshot.ts"
 import { storageMutants } from "./storage.ts"
 import { timeMutants } from "./time.ts"
 import { transactionsMutants } from "./transactions.ts"
+import { versionsMutants } from "./versions.ts"
 
 export { emptyHeartbeats } from "./replication.ts"
 
@@ -38,6 +39,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...timeMutants,
   ...locksMutants,
   ...epochsMutants,
+  ...versionsMutants,
   ...digestsMutants,
   ...runtimeMutants
 ]

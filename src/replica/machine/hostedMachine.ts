@@ -12,7 +12,7 @@ import type { Machine, Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
 import type { StateMachine } from "../defineMachine.ts"
 import { freeze } from "../state/freeze.ts"
-import { stateCodec } from "../state/stateCodec.ts"
+import { digestFormat, stateCodec } from "../state/stateCodec.ts"
 import { describe } from "../versions/descriptions.ts"
 import { Adopt, Begin, CanRun } from "../versions/Versions.ts"
 import type { Program } from "../versions/Versions.ts"
@@ -30,7 +30,7 @@ export type HostedMachine<State> = Machine<Hosted<State>, HostedRequest, Reply, 
 /** Servers compare digests only if they run the same version with the same Schemas. */
 const digestFormatOf = <State, Command, A>({ result, state, version }: StateMachine<State, Command, A>): string => {
   const schemas = createHash("sha256").update(describe(state)).update(result === undefined ? "" : describe(result))
-  return `${format}-${version}-${schemas.digest("hex").slice(0, 16)}`
+  return `${format}-${digestFormat}-${version}-${schemas.digest("hex").slice(0, 16)}`
 }
 
 export const isClientRequest = (request: HostedRequest): request is Request<string> =>
@@ -56,7 +56,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     const program = (request.type === "begin" ? Begin : Adopt)(state.program, request.program)
     checkVersion(program)
     if (program === undefined || program === state.program) return state
-    const data = request.type === "begin" ? freeze(completed(codec.restore(request.initial))) : state.data
+    const data = request.type === "begin" ? completed(codec.restore(request.initial)) : state.data
     return { ...state, program, data }
   }
 
@@ -85,7 +85,6 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
       if (header.name !== name) throw new Error(`it belongs to the machine ${header.name}`)
       checkVersion(header.program)
       const state = yield* readBody(reader, header.program, codec, initial)
-      freeze(state.data)
       snapshotLength = pieces.reduce((length, piece) => length + piece.length, 0)
       return state
     } catch (error) {

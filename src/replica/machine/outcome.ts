@@ -1,6 +1,6 @@
 /** Runs a user's `apply`. Whatever goes wrong in it becomes the command's response, and the state stays. */
 import type { ApplyContext, StateMachine } from "../defineMachine.ts"
-import { freeze } from "../state/freeze.ts"
+import { freeze, isChangeInPlace } from "../state/freeze.ts"
 import { messageOf } from "./reasons.ts"
 import { failed, succeeded } from "./responses.ts"
 
@@ -18,7 +18,7 @@ const checkPair = (returned: unknown): void => {
 }
 
 const explain = (thrown: unknown): string =>
-  thrown instanceof TypeError && /read.only|extensible/.test(thrown.message)
+  isChangeInPlace(thrown)
     ? `apply changed its state in place, and must return a copy instead: ${messageOf(thrown)}`
     : messageOf(thrown)
 

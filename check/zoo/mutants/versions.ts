@@ -1,0 +1,61 @@
+/** The version change of a user's machine: the ways in which a server meets an entry that it cannot apply. */
+import type { Expected, Mutant } from "./Mutant.ts"
+
+type Replaced = readonly [from: string, to: string]
+
+const pair = (id: string, title: string, code: Replaced, spec: Replaced, expected: Expected): Mutant => ({
+  id,
+  rule: "Versions",
+  title,
+  edits: [{ file: "src/replica/versions/Versions.ts", from: code[0], to: code[1] }],
+  spec: [{ file: "spec/Versions.tla", from: spec[0], to: spec[1] }],
+  expected: [expected]
+})
+
+const early: Expected = { model: "versions", name: "NoEarlyUpgrade" }
+const undecodable: Expected = { model: "versions", name: "CommandsAreDecodable" }
+
+export const versionsMutants: ReadonlyArray<Mutant> = [
+  pair(
+    "V01",
+    "a leader moves the group to its version without waiting for all members",
+    ["members.every(", "members.some("],
+    ["\\A s \\in members : Same", "\\E s \\in members : Same"],
+    early
+  ),
+  pair(
+    "V02",
+    "a late report counts, although its server was rolled back before the survey",
+    ["round === survey.round ? { round, reports", "true ? { round: survey.round, reports"],
+    ["IF round = survey.round THEN", "IF TRUE THEN"],
+    early
+  ),
+  pair(
+    "V03",
+    "a leader admits every command that its own version can decode",
+    ["accepts(own) && accepts(group)", "accepts(own)"],
+    ["accepts(own) /\\ accepts(group)", "accepts(own)"],
+    undecodable
+  ),
+  pair(
+    "V04",
+    "a second entry that begins the group replaces its version",
+    ["group ?? proposed", "proposed"],
+    ["== IF group = 0 THEN proposed ELSE group", "== proposed"],
+    early
+  ),
+  pair(
+    "V05",
+    "a late proposal lowers the group's version",
+    [" && proposed.version >= group.version", ""],
+    [" /\\ proposed >= group", ""],
+    { ...undecodable, model: "versions-join" }
+  ),
+  pair(
+    "V06",
+    "a server of an earlier version goes on after the group has moved",
+    ["group.version <= version", "true"],
+    ["== group <= version", "== TRUE"],
+    undecodable
+  )
+]
