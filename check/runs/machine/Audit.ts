@@ -1,0 +1,149 @@
+/** The checks of one version of a machine that need no cluster: of a command, a call of `apply`, and a state. */
+import * as Result from "effect/Result"
+import { completed } from "../../../src/raft/Machine.ts"
+import type { ApplyContext, StateMachine } from "../../../src/replica/defineMachine.ts"
+import { decodeCommand, encodeCommand } from "../../../src/replica/machine/commands.ts"
+import { reasonOf } from "../../../src/replica/machine/reasons.ts"
+import { decodeResponse, succeeded } from "../../../src/replica/machine/responses.ts"
+import { freeze } from "../../../src/replica/state/freeze.ts"
+import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
+import type { StateCodec } from "../../../src/replica/state/stateCodec.ts"
+import { difference, show } from "./difference.ts"
+import type { Difference } from "./difference.ts"
+import { Finding, orFinding } from "./Finding.ts"
+import { outcomeDifference, outcomeOf } from "./outcome.ts"
+import type { Outcome } from "./outcome.ts"
+import { opposite, usual } from "./surroundings.ts"
+
+export type AnyMachine = StateMachine<unknown, unknown, unknown>
+
+/** A frozen state that fits its Schema, with its snapshot. */
+export interface Audited {
+  readonly state: unknown
+  readonly snapshot: ReadonlyArray<string>
+}
+
+/** A call of `apply`, and the state after it. */
+export interface AuditedCall extends Audited {
+  readonly outcome: Outcome
+}
+
+const notDeterministic = (cause: string, { left, path, right }: Difference): Finding =>
+  new Finding(
+    "Deterministic",
+    `apply is not deterministic: ${cause}. For the same arguments, ${path} is ${left} in one call and ${right} in another`
+  )
+
+const outside = "it depends on something besides its arguments, such as a variable outside the state"
+
+const checkUnchanged = (name: "state" | "command", before: unknown, after: unknown): void => {
+  const found = difference(before, after, name)
+  if (found === undefined) return
+  const change = `${found.path} was ${found.left} and is ${found.right} afterwards`
+  throw new Finding("Immutable", `apply changes its ${name} in place: ${change}. Change a copy instead`)
+}
+
+export class Audit {
+  readonly machine: AnyMachine
+  readonly #codec: StateCodec<unknown>
+
+  constructor(machine: AnyMachine) {
+    this.machine = machine
+    this.#codec = stateCodec(machine.state)
+  }
+
+  /** The text of a generated command. */
+  encode(command: unknown): string {
+    const encoded = encodeCommand(this.machine, command)
+    if (Result.isSuccess(encoded)) return encoded.success
+    throw new Finding("CommandFits", `the generated command ${show(command)} is invalid: ${encoded.failure}`)
+  }
+
+  decode(text: string): unknown {
+    return Result.getOrThrowWith(decodeCommand(this.machine, text), (reason) => new Error(reason))
+  }
+
+  restore(snapshot: ReadonlyArray<string>): unknown {
+    return completed(this.#codec.restore(snapshot))
+  }
+
+  /** Checks that the state fits its Schema, and that a snapshot gives it back. */
+  state(state: unknown, name = "the state that apply returns"): Audited {
+    const snapshot = orFinding("StateFits", `${name} does not fit the state Schema, so no snapshot can hold it`, () => [
+      ...this.#codec.parts(state)
+    ])
+    const restored = orFinding("SnapshotRestores", `a snapshot of ${name} cannot be read`, () => this.restore(snapshot))
+    const found = difference(state, restored, "state")
+    if (found === undefined) return { state: freeze(state), snapshot }
+    const { left, path, right } = found
+    const what = right === "absent" ? `forgets ${path}, which is ${left}` : `alters ${path} from ${left} to ${right}`
+    throw new Finding("SnapshotRestores", `a snapshot ${what}. The state Schema must give back what it encodes`)
+  }
+
+  /** A group begins with a decoded copy of the initial state. */
+  initial(name: string): Audited {
+    return this.state(this.restore(this.state(this.machine.initial, name).snapshot), name)
+  }
+
+  /** Checks a call of `apply`, its result and its state. The caller judges a throw. */
+  call(before: Audited, text: string, context: ApplyContext): AuditedCall {
+    const outcome = this.#pureOutcome(before, text, context)
+    if (outcome.type === "threw") return { ...before, outcome }
+    this.#checkResult(outcome.result)
+    return { ...outcome.state === before.state ? before : this.state(outcome.state), outcome }
+  }
+
+  #pureOutcome({ snapshot, state }: Audited, text: string, context: ApplyContext): Outcome {
+    const decode = () => orFinding("CommandFits", `the command Schema cannot decode ${text}`, () => this.decode(text))
+    const used = new Set<string>()
+    const call = (on: unknown, surroundings = usual): Outcome => {
+      const command = decode()
+      const outcome = outcomeOf(() => this.machine.apply(on, command, { ...context }), surroundings, used)
+      checkUnchanged("command", decode(), command)
+      return outcome
+    }
+    const copy = this.restore(snapshot)
+    const outcome = call(state)
+    // Some values cannot be frozen, such as a Uint8Array.
+    checkUnchanged("state", copy, state)
+    const repeat = (): void => {
+      const found = outcomeDifference(outcome, call(state))
+      if (found !== undefined) throw notDeterministic(outside, found)
+    }
+    repeat()
+
+    const elsewhere = used.size === 0 ? undefined : outcomeDifference(outcome, call(state, opposite))
+    if (elsewhere !== undefined) {
+      const remedy = used.has("Math.random()") ? "put the value into the command" : "use context.time"
+      throw notDeterministic(`it calls ${[...used].join(" and ")} (${remedy})`, elsewhere)
+    }
+
+    // The copy is not frozen, so a change in place shows where it is, also outside strict mode.
+    const onCopy = call(copy)
+    checkUnchanged("state", state, copy)
+    const found = outcomeDifference(outcome, onCopy)
+    if (found === undefined) return outcome
+    // The difference is due to the copy only if both calls repeat their outcomes.
+    repeat()
+    const again = outcomeDifference(onCopy, call(this.restore(snapshot)))
+    if (again !== undefined) throw notDeterministic(outside, again)
+    if (outcome.type === "threw" && outcome.error instanceof TypeError) {
+      throw new Finding("Immutable", `apply changes its state in place: ${reasonOf(outcome.error)}`, outcome.error)
+    }
+    throw new Finding(
+      "SnapshotRestores",
+      `apply acts differently after a snapshot: ${found.path} is ${found.right} instead of ${found.left}. `
+        + "A snapshot keeps neither private fields, nor the identity of objects, nor the order of a Struct's keys"
+    )
+  }
+
+  #checkResult(result: unknown): void {
+    const what = `the result ${show(result)} cannot be stored`
+    const response = orFinding("ResultFits", what, () => succeeded(this.machine, this.machine.version, result))
+    const stored = decodeResponse(this.machine, response)
+    if (Result.isFailure(stored)) throw new Finding("ResultFits", `${what}: ${stored.failure.message}`)
+    const found = difference(result, stored.success, "result")
+    if (found === undefined) return
+    throw new Finding("ResultFits", `${what}: the submitter gets ${found.right} for ${found.path}`)
+  }
+}

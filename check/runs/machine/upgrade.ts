@@ -1,0 +1,38 @@
+/** Checks that two versions of a machine can be in one group: each reads the other's snapshots, and they agree. */
+import type { Audit, Audited, AuditedCall } from "./Audit.ts"
+import { difference } from "./difference.ts"
+import { Finding, orFinding } from "./Finding.ts"
+import { outcomeDifference } from "./outcome.ts"
+import type { Outcome } from "./outcome.ts"
+
+export const readByOther = (reader: Audit, { snapshot }: Audited, who: "new" | "previous"): unknown => {
+  const what = `the ${who} version cannot read a snapshot of the ${who === "new" ? "previous" : "new"} version`
+  return orFinding("Upgrade", what, () => reader.restore(snapshot))
+}
+
+/** An old server must get its own state from the snapshot of a new server. */
+export const checkDowngrade = (previous: Audit, old: Audited, now: Audited): void => {
+  const found = difference(old.state, readByOther(previous, now, "previous"), "state")
+  if (found === undefined) return
+  throw new Finding(
+    "Upgrade",
+    `the new version treats old snapshots differently: ${found.path} is ${found.left} in the previous version, `
+      + `and ${found.right} once a new server has passed the snapshot on`
+  )
+}
+
+/** A new server that applies an old entry must reach the state that it would read from an old server's snapshot. */
+export const checkSameCall = (previous: Audit, next: Audit, old: AuditedCall, now: AuditedCall): void => {
+  const expected: Outcome = old.outcome.type === "threw"
+    ? old.outcome
+    : { ...old.outcome, state: readByOther(next, old, "new") }
+  const found = outcomeDifference(expected, now.outcome)
+  if (found === undefined) return checkDowngrade(previous, old, now)
+  const { version } = previous.machine
+  const raise = next.machine.version === version ? "Raise the version, and keep" : "Keep"
+  throw new Finding(
+    "Upgrade",
+    `the new version treats an old entry differently: ${found.path} is ${found.left} by the previous version, and `
+      + `${found.right} by the new one. ${raise} the old behaviour while context.version is ${version}`
+  )
+}
