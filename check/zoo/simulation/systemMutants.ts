@@ -21,6 +21,7 @@ const transfer = "src/shell/shards/ShardTransfer.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
 const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
@@ -287,5 +288,17 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "salvage",
     properties: [...wrongReply, "NeverAgain"],
     edits: [edit(salvage, "leaving.filter((l) => l.shard === shard)", "leaving.slice(0, 0)")]
+  },
+  "digest-too-early": {
+    title: "a server hashes the state that it has when it learns the index of a comparison",
+    profile: "contention",
+    properties: ["NoFalseAlarm"],
+    edits: [edit(comparisons, "steps.server.lastApplied !== index ||", "steps.server.lastApplied > index ||")]
+  },
+  "snapshot-drifts": {
+    title: "a loaded snapshot adds a millisecond to each session's last use, which no client notices",
+    profile: "contention",
+    properties: ["NoFalseAlarm"],
+    edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
   }
 }

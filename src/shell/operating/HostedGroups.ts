@@ -31,6 +31,7 @@ import type { StorageError } from "../Storage.ts"
 import type { GroupId as GroupName, SharedTransport } from "../Transport.ts"
 import { watchConnectivity } from "./Connectivity.ts"
 import { logConfigDifference } from "./AddressBook.ts"
+import { withSnapshotDigest } from "../digests/hash.ts"
 import { serveGroup } from "./GroupReplica.ts"
 import type { Heeded } from "./GroupReplica.ts"
 import type { GroupFolder, openData } from "./GroupData.ts"
@@ -117,7 +118,8 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
         roster.goBy(name, { configuration, index }, committed)
         return logDifference(change)
       })
-    const replica = yield* serveGroup(machine, id, { ...file.configuration, servers }, name, onConfiguration).pipe(
+    const compared = withSnapshotDigest(machine)
+    const replica = yield* serveGroup(compared, id, { ...file.configuration, servers }, name, onConfiguration).pipe(
       Effect.provideContext(Context.merge(transport, storage).pipe(Context.merge(observerContext)))
     )
     sources.set(name, {

@@ -44,6 +44,9 @@ export const gates: ReadonlyArray<string> = [
   "repliesDuringStall",
   "snapshotsInstalled",
   "snapshotsLoaded",
+  // Comparisons of states: by the machine, by the origin of a state, and by what else holds.
+  ...["store", "group", "controller", "restart", "install", "restore", "loss", "added", "agreed"]
+    .map((name) => `digests.${name}`),
   // Administration.
   "migrations",
   "migrationsWithTtl",

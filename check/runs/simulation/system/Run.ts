@@ -70,6 +70,10 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
     yield* readEverything(stage)
   }
   yield* deleteEverything(stage)
+  for (const { comparisons = 0, id, writesRefused } of [...world.logs.keys()].flatMap((log) => world.statusesOf(log))) {
+    if (comparisons > 0) world.happens("digests.agreed")
+    if (writesRefused !== undefined) world.violate("NoFalseAlarm", `${id} refuses writes: ${writesRefused}`)
+  }
 })
 
 /** `searchBytes`: the memory of each search for a linearization. */

@@ -17,6 +17,7 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
 import type { Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { withSnapshotDigest } from "../../../../src/shell/digests/hash.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { layerLocalRouting } from "../../../../src/shell/operating/LocalRouting.ts"
 import { serveGroup } from "../../../../src/shell/operating/GroupReplica.ts"
@@ -63,8 +64,8 @@ export interface Surroundings {
   readonly disk: (log: string) => Disk
   readonly peers: (log: string) => Transport["Service"]
   readonly mail: Mail["Service"]
-  /** Counts an event. */
-  readonly happens: (what: string) => void
+  /** Is told that the server starts this log from a snapshot. */
+  readonly loaded: (log: string) => void
   /** Sees each reply to a request of a session, and passes it on. */
   readonly watch: (answer: Answer, shard?: Shard) => Answer
 }
@@ -93,13 +94,13 @@ const clientPort = ({ configuration: { servers: ids }, id }: Surroundings) => {
   )
 }
 
-const openLog = ({ disk, happens }: Surroundings, log: string) =>
+const openLog = ({ disk, loaded }: Surroundings, log: string) =>
   Effect.map(fileLog(disk(log), segmentBytes), (storage) =>
     Storage.of({
       ...storage,
       load: Effect.tap(storage.load, (found) =>
         Effect.sync(() => {
-          if ((found?.snapshot?.data.length ?? 0) > 0) happens("snapshotsLoaded")
+          if ((found?.snapshot?.data.length ?? 0) > 0) loaded(log)
         }))
     }))
 
@@ -108,7 +109,8 @@ export const startUnsharded = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Server, StorageError, Scope.Scope> {
   const { configuration, founders, id, mail, peers, watch } = surroundings
   const first = founders.get(defaultGroup)!
-  const replica = yield* serveGroup(mapMachine, id, { ...configuration, servers: first.includes(id) ? first : [] })
+  const machine = withSnapshotDigest(mapMachine)
+  const replica = yield* serveGroup(machine, id, { ...configuration, servers: first.includes(id) ? first : [] })
     .pipe(
       Effect.provideServiceEffect(Storage, openLog(surroundings, defaultGroup)),
       Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })

@@ -23,6 +23,7 @@ import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import { Port } from "../replicas/Port.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
+import { DigestWatch } from "./DigestWatch.ts"
 import { limits, startSharded, startUnsharded } from "./Server.ts"
 import type { LogReplica, Server, Surroundings } from "./Server.ts"
 import { Process, Sockets } from "./Sockets.ts"
@@ -61,6 +62,10 @@ export class SystemWorld extends Machines<Program> {
   converts: boolean
   readonly #options: SystemOptions
   readonly #sessions = new Set<string>()
+  readonly #digests = new DigestWatch({
+    happens: (what) => this.happens(what),
+    violate: (property, detail) => this.violate(property, detail)
+  })
   /** The latest applied states that any replica has shown since the last restore. */
   readonly #groups = new Map<GroupId, { readonly index: number; readonly state: GroupState }>()
   #map: { readonly index: number; readonly content: Content } | undefined
@@ -151,6 +156,7 @@ export class SystemWorld extends Machines<Program> {
   /** All servers lose power; their data is about to be replaced. */
   discardCluster(): void {
     for (const id of this.ids) this.crash(id)
+    for (const log of this.logs.keys()) this.#digests.forget(log)
     this.#groups.clear()
     this.#map = undefined
     this.founders = this.logs
@@ -164,6 +170,7 @@ export class SystemWorld extends Machines<Program> {
     this.tell("adm", `starts group ${group} again with empty disks`)
     for (const id of ids) this.giveDisk(id, new ForgetfulDisk())
     this.#groups.delete(group)
+    this.#digests.forget(`${group}`)
     for (const id of ids) this.start(id)
   }
 
@@ -183,7 +190,10 @@ export class SystemWorld extends Machines<Program> {
       configuration,
       founders: this.founders,
       disk: (log) => this.#stallable(id, this.diskOf(id, life, log)),
-      happens: (what) => this.happens(what),
+      loaded: (log) => {
+        this.happens("snapshotsLoaded")
+        this.#digests.loaded(log, id, "restart")
+      },
       peers: (log) => this.#peers(id, life, log),
       mail: this.#mail(id, life),
       watch: (answer, shard) => life.over ? answer : this.#watchSessions(answer, shard)
@@ -229,8 +239,14 @@ export class SystemWorld extends Machines<Program> {
 
   #mail(id: ServerId, life: Life<Program>): Mail["Service"] {
     const mail = this.mail(id, life)
+    const circumstances = (): ReadonlyArray<string> => [
+      ...this.restores.length > 0 ? ["restore"] : [],
+      ...this.network.conditions.lossPercent > 0 ? ["loss"] : [],
+      ...[...this.founders.values()].some((ids) => ids.includes(id)) ? [] : ["added"]
+    ]
     const post = (dest: ServerId, text: string): void => {
       this.#checkFrame(id, "a control message", Buffer.byteLength(text))
+      if (!life.over) this.#digests.see(id, text, circumstances)
       mail.post(dest, text)
     }
     return { ...mail, post, send: (dest, text) => Effect.sync(() => post(dest, text)) }
@@ -246,7 +262,10 @@ export class SystemWorld extends Machines<Program> {
       this.happens("messages")
       // The size of a snapshot's chunks is a constant, which is not scaled down.
       if (message.type !== "InstallSnapshotRequest") this.#checkFrame(id, `an ${message.type}`, body.length)
-      if (message.type === "InstallSnapshotResponse" && message.done) this.happens("snapshotsInstalled")
+      if (message.type === "InstallSnapshotResponse" && message.done) {
+        this.happens("snapshotsInstalled")
+        this.#digests.loaded(log, id, "install")
+      }
       this.deliver(id, message.dest, ({ ports }) => {
         const decoded = decodeParcels(message, body)
         if (typeof decoded === "string") this.violate("FramesFit", `${message.dest} cannot decode a frame: ${decoded}`)

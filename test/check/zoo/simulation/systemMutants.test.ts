@@ -18,6 +18,7 @@ describe("A known bug", () => {
     "recreated-group",
     "endless-lease",
     "dropped-ttl",
+    "digest-too-early",
     "oversized-entry"
   ]
 
