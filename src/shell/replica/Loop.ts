@@ -17,6 +17,7 @@ import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
 import type { Core } from "./Core.ts"
 import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
+import type { Refusals } from "./Refusals.ts"
 import type { PendingRequest, PreparedReply } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 import { Sweeper } from "./ExpirySweeper.ts"
@@ -69,6 +70,7 @@ const timeouts: Readonly<
 
 export class Loop<State, Request, Reply> {
   readonly #core: Core<State, Request, Reply>
+  readonly #refusals: Refusals<State, Request, Reply>
   readonly #sweeper: Sweeper<State, Request>
   /** The last entry of the latest pulses. No more are proposed in that term until it is applied. */
   #lastPulse: { readonly term: Term; readonly index: Index } | undefined
@@ -83,7 +85,8 @@ export class Loop<State, Request, Reply> {
   stopped = false
   #isHalted = false
 
-  constructor(core: Core<State, Request, Reply>) {
+  constructor(core: Core<State, Request, Reply>, refusals: Refusals<State, Request, Reply>) {
+    this.#refusals = refusals
     this.#core = core
     this.#sweeper = new Sweeper(core.machine)
   }
@@ -93,16 +96,19 @@ export class Loop<State, Request, Reply> {
     return this.#sweeper.isSpent || this.#core.steps.isRestoring
   }
 
-  /** After a defect the state cannot be trusted, so the loop takes no more steps. Pending reads get the answer. */
-  halt(answer: Answer<never>): void {
+  /** After a defect the state cannot be trusted, so the loop takes no more steps, and sends its clients elsewhere. */
+  halt(): void {
     this.#isHalted = this.stopping = this.stopped = true
-    for (const reply of this.#core.reads.end(answer)) reply()
+    this.#refusals.dismissAll(this.#refusals.toOther)
   }
 
   /** Handles the inputs and applies committed entries. Returns whether entries remain to be applied. */
   turn(inputs: ReadonlyArray<Input<Request, Reply>>): boolean {
-    if (this.#isHalted) return false
     const { changes, reads, requests, steps } = this.#core
+    if (this.#isHalted) {
+      for (const input of inputs) this.#refusals.refuse(input, steps.server.log.lastIncludedIndex, false)
+      return false
+    }
     for (const input of inputs) this.#handle(input)
     if (steps.isRestoring) this.#restore()
     if (!steps.isRestoring) {

@@ -1,4 +1,4 @@
-/** Chooses the path of a read: served locally, or after a confirmation from the leader. */
+/** The entry of every read: it is refused, served at once, or joins a confirmation round. */
 import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"

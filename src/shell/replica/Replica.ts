@@ -74,9 +74,9 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
   // The loop takes inputs from the mailbox, and steps the Raft core and the state machine in memory.
   const mailbox = yield* makeMailbox<Request, Reply>()
   const core = yield* makeCore({ machine, configuration, stored, mailbox, mail, saved: (): Log => writer.saved.log })
-  const loop = new Loop(core)
-  const rounds = yield* makeReadRounds(core, mail, mailbox.wake)
   const refusals = new Refusals(core)
+  const loop = new Loop(core, refusals)
+  const rounds = yield* makeReadRounds(core, mail, mailbox.wake)
 
   // The writer persists the steps, and then sends their messages and replies.
   const disk = new DiskWatch({ id, clock, timeoutMs: 2 * configuration.electionTimeout.max, onStall: refusals.onStall })
@@ -89,9 +89,10 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
     rounds.send()
     return loop.yields ? Effect.andThen(output.handOver(), Effect.yieldNow) : output.handOver()
   })
-
   yield* resume(stored, core, output)
-  const supervisor = new Supervisor(() => loop.halt(refusals.toOther))
+
+  // Timers, snapshots and peers fill the mailbox. Clients do so through the interface.
+  const supervisor = new Supervisor(() => loop.halt())
   for (const timer of [...core.timers.run, core.requests.patience.run, disk.run]) yield* Effect.forkScoped(timer)
   yield* supervisor.fork(writer.run)
   yield* supervisor.fork(core.snapshots.run({ stage }, (index, pieces) => mailbox.put({ type: "made", index, pieces })))

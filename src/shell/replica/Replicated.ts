@@ -99,6 +99,7 @@ export interface Readable<State, Request, Reply, Gauges extends string = never>
   readonly read: <A>(mode: ReadMode, view: View<State, A>) => Effect.Effect<Answer<A>>
   /**
    * The applied state, once it is on this server's disk, so that no crash can undo it. It may lag behind other servers.
+   * A replica that has `failed` gives no answer.
    */
   readonly applied: Effect.Effect<Applied<State>>
 }

@@ -6,7 +6,7 @@ import type * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { Machine } from "../../raft/Machine.ts"
-import type { Index, Server, Snapshot } from "../../raft/Server.ts"
+import type { Index, Server, ServerId, Snapshot } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
@@ -36,6 +36,7 @@ const logLimits = (configuration: Configuration, server: Server): LogLimits => (
 export class Snapshots<State> {
   readonly #machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">
   readonly #configuration: Configuration
+  readonly #id: ServerId
   readonly #meter: LogMeter
   /** The limit for the log after this snapshot. */
   #limit: LogLimits
@@ -56,6 +57,7 @@ export class Snapshots<State> {
   ) {
     this.#machine = machine
     this.#configuration = configuration
+    this.#id = server.id
     this.#meter = new LogMeter(server.log)
     this.#limit = logLimits(configuration, server)
   }
@@ -134,7 +136,8 @@ export class Snapshots<State> {
   /** The log still holds every entry, so the server goes on. A later state may be one that can be encoded. */
   readonly #giveUp = Effect.fnUntraced({ self: this }, function*(error: unknown, report: Effect.Effect<unknown>) {
     const message = error instanceof Error ? error.message : String(error)
-    if (message !== this.error) yield* Effect.logWarning(`a snapshot failed, so the log keeps growing: ${message}`)
+    const warning = Effect.logWarning(`a snapshot failed, so the log keeps growing: ${message}`)
+    if (message !== this.error) yield* Effect.annotateLogs(warning, { server: this.#id })
     this.error = message
     this.isPaused = true
     yield* report

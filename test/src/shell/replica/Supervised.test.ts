@@ -2,6 +2,7 @@
 // virtual time.
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import { expect, it } from "vitest"
 import type { Applied, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import { snapshotRetryMs } from "../../../../src/shell/replica/Snapshots.ts"
@@ -61,7 +62,13 @@ it("a failed replica serves nothing, and the others elect a leader", () =>
   onVirtualCluster(counter, {}, function*({ leader, members }) {
     const first = yield* leader()
     const error = new Error("the state differs")
+    first.disk.closeUnsafe()
+    const ask = Effect.forkChild(first.replica.ask(0), { startImmediately: true })
+    const proposed = yield* ask
+    yield* Effect.sleep(1)
+    const late = yield* ask
     first.replica.fail(error)
+    for (const fiber of [proposed, late]) expect(yield* Fiber.join(fiber)).toMatchObject({ type: "notLeader" })
     expect(yield* errorOf(first.replica)).toBe(error)
     expect(yield* first.replica.read("stale", (sum) => sum)).toMatchObject({ type: "notLeader" })
     expect(yield* first.replica.ask(1)).toMatchObject({ type: "notLeader" })
@@ -77,7 +84,7 @@ it("an error of apply is the replica's failure", () => {
   }
   onVirtualCluster({ ...counter, apply }, {}, function*({ leader }) {
     const { replica } = yield* leader()
-    yield* replica.ask(13, 100)
+    expect(yield* replica.ask(13)).toEqual({ type: "notLeader", leader: null })
     expect(yield* errorOf(replica)).toBe(error)
     expect(yield* replica.read("stale", (sum) => sum)).toMatchObject({ type: "notLeader" })
   })

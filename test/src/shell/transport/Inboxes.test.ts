@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import type { Socket } from "node:net"
 import { expect, test } from "vitest"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { Inboxes } from "../../../../src/shell/transport/Inboxes.ts"
+import { Inbox, Inboxes } from "../../../../src/shell/transport/Inboxes.ts"
 import { vote } from "./transports.ts"
 
 class Connection {
@@ -72,4 +72,13 @@ test("where groups share connections, what comes for one that has too much is lo
   expect(await Effect.runPromise(slow)).toEqual(many(undefined))
   inboxes.put([of(undefined, 7)], 100, socket)
   expect(await Effect.runPromise(slow)).toEqual([of(undefined, 7)])
+})
+
+test("every listener hears each message, and the first one empties a full queue", () => {
+  const inbox = new Inbox<string>()
+  const heard: Array<string> = []
+  inbox.put(["early"], 2 ** 30)
+  for (const name of ["a", "b"]) inbox.listen((message) => heard.push(`${name} ${message}`))
+  inbox.put(["late"], 1)
+  expect([heard, inbox.isFull]).toEqual([["a early", "a late", "b late"], false])
 })
