@@ -4,7 +4,7 @@
 (* abstract: a proposal commits at any later time, or never. A program is   *)
 (* its version, and 0 stands for none. Command n is new in version n, and   *)
 (* a later version decodes all earlier commands.                            *)
-(* Twin of src/replica/versions/Versions.ts, which has the rules, and of    *)
+(* Twin of src/replica/machine/Versions.ts, which has the rules, and of     *)
 (* check/models/kv/Versions.ts, which has the steps.                        *)
 EXTENDS Integers
 

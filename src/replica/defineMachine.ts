@@ -1,35 +1,14 @@
-/** A user's state machine: its definition, and the checks of that definition. */
+/** Checks the definition of a user's state machine. */
 import * as Schema from "effect/Schema"
 import { completed } from "../raft/Machine.ts"
+import { describe } from "./machine/descriptions.ts"
 import { maxInitialLength } from "./machine/limits.ts"
 import { reasonOf } from "./machine/reasons.ts"
+import type { ApplyContext, StateMachine } from "./machine/StateMachine.ts"
 import { foreignSchema } from "./state/oneEffect.ts"
 import { stateCodec } from "./state/stateCodec.ts"
 
-/** What `apply` may know beside the state and the command. It is the same on every server. */
-export interface ApplyContext {
-  /** The index of the command's log entry. */
-  readonly index: number
-  /** Log time in milliseconds. It starts at 0, never falls, and stands still while no server runs. */
-  readonly time: number
-  /** The group's version at this entry. It is below the machine's until all members run the machine's. */
-  readonly version: number
-}
-
-export interface StateMachine<State, Command, Result> {
-  /** A data directory and a group belong to one name. */
-  readonly name: string
-  /** A whole number from 1. A server stops if its group has moved to a higher one. */
-  readonly version: number
-  readonly state: Schema.Codec<State, unknown>
-  readonly command: Schema.Codec<Command, unknown>
-  /** Without this Schema, a result must be JSON or `undefined`. */
-  readonly result?: Schema.Codec<Result, unknown>
-  /** The state of a new group. The first leader's counts, and a later change has no effect on that group. */
-  readonly initial: State
-  /** Returns the next state and the result. It must be deterministic and synchronous, and change nothing in place. */
-  readonly apply: (state: State, command: Command, context: ApplyContext) => readonly [State, Result]
-}
+export type { ApplyContext, StateMachine }
 
 /** The Schemas alone determine the types of states and commands. */
 export interface MachineDefinition<State, Command, Result>
@@ -45,6 +24,18 @@ export interface MachineDefinition<State, Command, Result>
 
 const namePattern = /^[A-Za-z0-9][\w.-]{0,62}$/
 
+const schemaProblem = (schema: unknown): string | undefined => {
+  if (!Schema.isSchema(schema)) return "must be an Effect Schema"
+  const foreign = foreignSchema(schema)
+  if (foreign !== undefined) return foreign
+  try {
+    describe(schema)
+    return undefined
+  } catch (error) {
+    return `has no JSON form: ${reasonOf(error)}`
+  }
+}
+
 const initialProblem = <State>(schema: Schema.Codec<State, unknown>, initial: State): string | undefined => {
   try {
     const codec = stateCodec(schema)
@@ -54,7 +45,7 @@ const initialProblem = <State>(schema: Schema.Codec<State, unknown>, initial: St
       ? `initial has more than ${maxInitialLength} characters as JSON: load large data with commands`
       : undefined
   } catch (error) {
-    return `initial does not fit the state Schema: ${reasonOf(error)}`
+    return `initial cannot be stored: ${reasonOf(error)}`
   }
 }
 
@@ -65,7 +56,7 @@ const problemOf = <State, Command, Result>(machine: StateMachine<State, Command,
   }
   if (!Number.isSafeInteger(version) || version < 1) return "version must be a whole number from 1"
   for (const [field, schema] of Object.entries({ state, command, ...result !== undefined && { result } })) {
-    const reason = Schema.isSchema(schema) ? foreignSchema(schema) : "must be an Effect Schema"
+    const reason = schemaProblem(schema)
     if (reason !== undefined) return `${field} ${reason}`
   }
   if (typeof apply !== "function") return "apply must be a function"

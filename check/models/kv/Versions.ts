@@ -2,8 +2,8 @@
  * The version change of a user's state machine. Twin of spec/Versions.tla, which explains the fields. The world holds
  * numbers; each step turns them into programs, calls a served rule, and reads the numbers back.
  */
-import * as Rules from "../../../src/replica/versions/Versions.ts"
-import type { Program, Survey } from "../../../src/replica/versions/Versions.ts"
+import * as Rules from "../../../src/replica/machine/Versions.ts"
+import type { Program, Survey } from "../../../src/replica/machine/Versions.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 

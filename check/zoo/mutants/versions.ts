@@ -7,7 +7,7 @@ const pair = (id: string, title: string, code: Replaced, spec: Replaced, expecte
   id,
   rule: "Versions",
   title,
-  edits: [{ file: "src/replica/versions/Versions.ts", from: code[0], to: code[1] }],
+  edits: [{ file: "src/replica/machine/Versions.ts", from: code[0], to: code[1] }],
   spec: [{ file: "spec/Versions.tla", from: spec[0], to: spec[1] }],
   expected: [expected]
 })

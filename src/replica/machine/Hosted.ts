@@ -1,6 +1,6 @@
 /** The replicated state around a user's state, and the requests that change it. */
 import type { KV, Request } from "../../kv/Sessions.ts"
-import type { Program } from "../versions/Versions.ts"
+import type { Program } from "./Versions.ts"
 
 export interface Hosted<State> extends KV<State> {
   /** The group's program. Absent: the group has not begun, and `data` is only this server's `initial`. */

@@ -10,7 +10,7 @@
  */
 import { netstring, Reader } from "../../kv/Netstrings.ts"
 import type { Time } from "../../kv/Sessions.ts"
-import type { Program } from "../versions/Versions.ts"
+import type { Program } from "./Versions.ts"
 import type { HostedRequest } from "./Hosted.ts"
 
 /** The first word of every entry and snapshot. */

@@ -1,6 +1,5 @@
 /** A user's state machine as a `Machine` for the replica, with the store's sessions, log time and epochs. */
 import * as Result from "effect/Result"
-import { createHash } from "node:crypto"
 import { BeginEpoch, epochIn } from "../../kv/Epochs.ts"
 import { once } from "../../kv/Machine.ts"
 import { inPieces, Reader } from "../../kv/Netstrings.ts"
@@ -10,30 +9,34 @@ import * as Table from "../../kv/Table.ts"
 import { completed } from "../../raft/Machine.ts"
 import type { Machine, Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
-import type { StateMachine } from "../defineMachine.ts"
+import type { StateMachine } from "./StateMachine.ts"
+import { hashOf } from "../../shell/digests/hash.ts"
 import { freeze } from "../state/freeze.ts"
 import { digestFormat, stateCodec } from "../state/stateCodec.ts"
-import { describe } from "../versions/descriptions.ts"
-import { Adopt, Begin, CanRun } from "../versions/Versions.ts"
-import type { Program } from "../versions/Versions.ts"
+import { describe } from "./descriptions.ts"
+import { Adopt, Begin, CanRun } from "./Versions.ts"
+import type { Program } from "./Versions.ts"
 import { decodeCommand } from "./commands.ts"
 import { decodeEntry, encodeEntry, format } from "./entries.ts"
 import type { Hosted, HostedRequest, ProgramRequest } from "./Hosted.ts"
 import { outcomeOf } from "./outcome.ts"
 import { CannotApply, reasonOf } from "./reasons.ts"
-import { digestOf, readBody, readHeader, sliceUnits, snapshotText } from "./snapshots.ts"
+import { digestOf, readBody, readData, readHeader, snapshotText } from "./snapshots.ts"
 
-export type HostedGauges = "sessions" | "bytes" | "version"
+export type HostedGauges = "sessions" | "bytes" | "machine_version"
 
 export type HostedMachine<State> = Machine<Hosted<State>, HostedRequest, Reply, HostedGauges>
 
+/** Encoding a longer piece of a snapshot would block the server. */
+const maxPieceLength = 2 ** 16
+
 /** Servers compare digests only if they run the same version with the same Schemas. */
 const digestFormatOf = <State, Command, A>({ result, state, version }: StateMachine<State, Command, A>): string => {
-  const schemas = createHash("sha256").update(describe(state)).update(result === undefined ? "" : describe(result))
-  return `${format}-${digestFormat}-${version}-${schemas.digest("hex").slice(0, 16)}`
+  const schemas = completed(hashOf([describe(state), result === undefined ? "" : describe(result)]))
+  return `${format}-${digestFormat}-${version}-${schemas}`
 }
 
-export const isClientRequest = (request: HostedRequest): request is Request<string> =>
+const isClientRequest = (request: HostedRequest): request is Request<string> =>
   request.type === "command" || request.type === "open"
 
 export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Command, A>): HostedMachine<State> => {
@@ -56,7 +59,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     const program = (request.type === "begin" ? Begin : Adopt)(state.program, request.program)
     checkVersion(program)
     if (program === undefined || program === state.program) return state
-    const data = request.type === "begin" ? completed(codec.restore(request.initial)) : state.data
+    const data = request.type === "begin" ? completed(readData(codec, request.initial)) : state.data
     return { ...state, program, data }
   }
 
@@ -108,7 +111,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     },
     *piecesOf(state, size) {
       let length = 0
-      for (const piece of inPieces(snapshotText(name, codec, state), Math.min(size, sliceUnits))) {
+      for (const piece of inPieces(snapshotText(name, codec, state), Math.min(size, maxPieceLength))) {
         length += piece.length
         yield piece
       }
@@ -124,7 +127,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     gauges: {
       sessions: { description: "open sessions", read: ({ sessions }) => sessions.size },
       bytes: { description: "the size of the state in the latest snapshot", read: () => snapshotLength },
-      version: { description: "the group's version of the machine", read: ({ program }) => program?.version ?? 0 }
+      machine_version: { description: "the group's version of the machine", read: ({ program }) => program?.version ?? 0 }
     }
   }
 }

@@ -1,5 +1,5 @@
 /** Runs a user's `apply`. Whatever goes wrong in it becomes the command's response, and the state stays. */
-import type { ApplyContext, StateMachine } from "../defineMachine.ts"
+import type { ApplyContext, StateMachine } from "./StateMachine.ts"
 import { freeze, isChangeInPlace } from "../state/freeze.ts"
 import { messageOf } from "./reasons.ts"
 import { failed, succeeded } from "./responses.ts"

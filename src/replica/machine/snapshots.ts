@@ -5,16 +5,17 @@
  *              | "m1" name program sessions part*          the parts of the encoded state
  *     sessions = the snapshot of an empty store: epoch, log time and sessions (`src/kv/Encoding.ts`)
  */
-import { createHash } from "node:crypto"
 import { readSessions, sessionsText } from "../../kv/Encoding.ts"
-import { inPieces, netstring } from "../../kv/Netstrings.ts"
+import { netstring } from "../../kv/Netstrings.ts"
 import type { Reader } from "../../kv/Netstrings.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Sliced } from "../../raft/Machine.ts"
+import { hashOf } from "../../shell/digests/hash.ts"
 import type { StateCodec } from "../state/stateCodec.ts"
-import type { Program } from "../versions/Versions.ts"
+import type { Program } from "./Versions.ts"
 import { format, programText, readFormat, readProgram } from "./entries.ts"
 import type { Hosted } from "./Hosted.ts"
+import { reasonOf } from "./reasons.ts"
 import { agreedPart } from "./responses.ts"
 
 export function* snapshotText<State>(name: string, codec: StateCodec<State>, state: Hosted<State>): Generator<string> {
@@ -42,6 +43,16 @@ function* remainingTexts(reader: Reader): Generator<string> {
   while (!reader.done) yield reader.text()
 }
 
+/** Reads a state, which an earlier version of the machine may have written. */
+export function* readData<State>(codec: StateCodec<State>, parts: Iterable<string>): Sliced<State> {
+  try {
+    return yield* codec.restore(parts)
+  } catch (cause) {
+    const advice = "a new Schema must accept old states, so a new field must be optional or have a decoding default"
+    throw new Error(`${reasonOf(cause)}; ${advice}`, { cause })
+  }
+}
+
 /** Reads what follows the header. `initial`: the data of a group that has not begun. */
 export function* readBody<State>(
   reader: Reader,
@@ -51,7 +62,7 @@ export function* readBody<State>(
 ): Sliced<Hosted<State>> {
   const sessions = yield* readSessions(reader)
   if (program === undefined) return { ...sessions, data: initial }
-  return { ...sessions, program, data: yield* codec.restore(remainingTexts(reader)) }
+  return { ...sessions, program, data: yield* readData(codec, remainingTexts(reader)) }
 }
 
 /** The parts of the sessions that servers of this version must agree on. */
@@ -63,16 +74,9 @@ function* agreedSessions({ restored, sessions, time }: Hosted<unknown>, version:
   }
 }
 
-/** The code units of a snapshot's piece, or of a slice of a digest. More would block the server. */
-export const sliceUnits = 2 ** 16
-
 /** The digest of the whole replicated state, for servers that run `version`. */
 export function* digestOf<State>(codec: StateCodec<State>, version: number, state: Hosted<State>): Sliced<string> {
-  const hash = createHash("sha256")
-  if (state.program !== undefined) hash.update(programText(state.program)).update(yield* codec.digest(state.data))
-  for (const piece of inPieces(agreedSessions(state, version), sliceUnits)) {
-    hash.update(piece)
-    yield
-  }
-  return hash.digest("hex").slice(0, 32)
+  const { data, program } = state
+  const own = program === undefined ? [] : [programText(program), yield* codec.digest(data)]
+  return yield* hashOf([...own, yield* hashOf(agreedSessions(state, version))])
 }

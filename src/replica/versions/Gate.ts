@@ -2,14 +2,14 @@
 import * as Result from "effect/Result"
 import { isDuration, isNatural } from "../../kv/Limits.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import type { StateMachine } from "../defineMachine.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
 import { decodeCommand, tooLong } from "../machine/commands.ts"
 import type { HostedRequest } from "../machine/Hosted.ts"
 import { maxCommandLength } from "../machine/limits.ts"
-import { judgeBy } from "./descriptions.ts"
-import type { Judge } from "./descriptions.ts"
-import { Admits, Same } from "./Versions.ts"
-import type { Program, Survey } from "./Versions.ts"
+import { judgeBy } from "../machine/descriptions.ts"
+import type { Judge } from "../machine/descriptions.ts"
+import { Admits, Same } from "../machine/Versions.ts"
+import type { Program, Survey } from "../machine/Versions.ts"
 
 /** Why no program takes the request from a client; `undefined`: it is well-formed. */
 export const malformed = (request: HostedRequest): string | undefined => {
@@ -51,17 +51,15 @@ export const makeGate = <State, Command, A>(
   }
 
   const reason: Gate["reason"] = (group, text, { reports }, members) => {
-    const reportOf = (member: ServerId): Program | undefined =>
-      Object.hasOwn(reports, member) ? reports[member] : undefined
+    const newest = Math.max(...members.map((member) => reports[member]?.version ?? 0))
     const isBehind = (program: Program | undefined): boolean =>
       program === undefined || Same(program, group) || program.version < newest
-      || (Same(program, own) ? ownJudge : judgeBy(program.commands))(text) !== undefined
-    const newest = Math.max(...members.map((member) => reportOf(member)?.version ?? 0))
-    const behind = members.filter((member) => isBehind(reportOf(member)))
+      || (Same(program, own) && ownJudge(text) !== undefined)
+    const behind = members.filter((member) => isBehind(reports[member]))
     if (behind.length === members.length || behind.length === 0) {
       return `${ownJudge(text) ?? judgeOf(group)(text)} (at the leader ${id}, with version ${own.version})`
     }
-    const names = behind.map((member) => reportOf(member) === undefined ? `${member} (no answer)` : member)
+    const names = behind.map((member) => reports[member] === undefined ? `${member} (no answer)` : member)
     return `the group is at version ${group.version} of ${machine.name}, whose Schema does not accept the command: `
       + `upgrade ${names.join(", ")} first`
   }

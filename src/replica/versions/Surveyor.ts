@@ -12,8 +12,8 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"
 import { now } from "../../wire/Timer.ts"
 import { programText, readProgram } from "../machine/entries.ts"
-import { NewSurvey, Record } from "./Versions.ts"
-import type { Program, Survey } from "./Versions.ts"
+import { NewSurvey, Record } from "../machine/Versions.ts"
+import type { Program, Survey } from "../machine/Versions.ts"
 
 /** How long a survey waits for answers before it asks again. */
 export const askingPeriodMs = 250

@@ -1,4 +1,4 @@
-/** Serves the rules of `Versions.ts` beside a replica: the leader's proposals, and its check of each command. */
+/** Serves the rules of `machine/Versions.ts` beside a replica: the leader's proposals, and its check of each command. */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
@@ -9,13 +9,13 @@ import type { Command, Reply } from "../../kv/Sessions.ts"
 import { Members } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
 import type { Mail } from "../../shell/Transport.ts"
-import type { StateMachine } from "../defineMachine.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
 import type { Hosted, HostedRequest } from "../machine/Hosted.ts"
 import { stateCodec } from "../state/stateCodec.ts"
 import { makeGate, malformed } from "./Gate.ts"
-import { programOf } from "./descriptions.ts"
+import { programOf } from "../machine/descriptions.ts"
 import { askingPeriodMs, makeSurveyor } from "./Surveyor.ts"
-import { MayPropose, Same } from "./Versions.ts"
+import { MayPropose, Same } from "../machine/Versions.ts"
 
 /** How long a leader waits for its own entry before it proposes another. */
 const proposalTimeoutMs = 5000
@@ -56,8 +56,9 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
         const initial = [...stateCodec(machine.state).parts(machine.initial)]
         yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
       } else if (MayPropose(yield* survey, yield* members, own, group)) {
-        yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group moves to it`)
         yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
+        if (!Same(own, (yield* replica.applied).state.program)) return
+        yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group has moved to it`)
       }
     })
     yield* isDue.await.pipe(

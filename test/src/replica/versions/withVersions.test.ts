@@ -3,7 +3,7 @@ import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { maxCommandLength } from "../../../../src/replica/machine/limits.ts"
-import { programOf } from "../../../../src/replica/versions/descriptions.ts"
+import { programOf } from "../../../../src/replica/machine/descriptions.ts"
 import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
 import { founders, onGroup } from "./group.ts"
 import type { Group } from "./group.ts"
@@ -119,6 +119,20 @@ describe("a rolling upgrade", () => {
       yield* group.start("s3", v1)
       expect(group.stopped.get("s3")).toBe(`version 1 of seats cannot read the snapshot: ${line}`)
     }))
+
+  it("cannot see a custom filter, so an older server stops at a command that only the newer filter accepts", () => {
+    const seat = Schema.String.check(Schema.makeFilter((text) => text !== "13A" || "no such seat"))
+    onGroup({ ...v1, command: Schema.TaggedStruct("book", { seat }) }, function*(group) {
+      yield* group.submit(book("1A"))
+      for (const id of ["s1", "s2"]) yield* group.start(id, { ...v1, version: 2 })
+      yield* group.lead("s1")
+      expect(yield* group.submit(book("13A"))).toBe(1)
+      yield* group.settled()
+      expect(group.stopped.get("s3")).toContain("no such seat")
+      yield* group.start("s3", { ...v1, version: 2 })
+      expect(yield* group.settled()).toEqual(founders.map(() => [2, { seats: { "1A": "guest", "13A": "guest" } }]))
+    })
+  })
 
   it("does not refuse the retry of a command that has taken effect", () =>
     onGroup(v2, function*(group) {

@@ -4,11 +4,12 @@
  * A description has the structure of the encoded form, and Effect's built-in checks on that form. It lacks custom
  * filters, the logic of transformations, and checks on a decoded value such as a `Date`.
  */
+import type { JsonSchema } from "effect/JsonSchema"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as SchemaRepresentation from "effect/SchemaRepresentation"
-import type { StateMachine } from "../defineMachine.ts"
-import { reasonOf } from "../machine/reasons.ts"
+import type { StateMachine } from "./StateMachine.ts"
+import { reasonOf } from "./reasons.ts"
 import type { Program } from "./Versions.ts"
 
 const strict = { onExcessProperty: "error" } as const
@@ -24,11 +25,16 @@ export const programOf = <State, Command, A>({ command, version }: StateMachine<
 /** Tells why a JSON text does not fit a description; `undefined`: it fits. */
 export type Judge = (text: string) => string | undefined
 
+/** Effect describes an empty Struct as "not null", which it cannot read back. */
+const withoutNotNull = (node: JsonSchema): JsonSchema => {
+  const { not, ...rest } = node
+  return JSON.stringify(not) === JSON.stringify({ type: "null" }) ? rest : node
+}
+
 const decoderOf = (description: string): (json: unknown) => unknown => {
   const schema = SchemaRepresentation.fromJsonSchemaDocument(JSON.parse(description), {
     patterns: "apply",
-    // Effect describes an empty Struct as "not null", which it cannot read back.
-    onEnter: (node) => JSON.stringify(node["not"]) === '{"type":"null"}' ? { ...node, not: undefined } : node
+    onEnter: withoutNotNull
   })
   return Schema.decodeUnknownSync(schema as Schema.Codec<unknown>, strict)
 }

@@ -1,0 +1,27 @@
+/** A user's state machine, as `defineMachine` returns it. */
+import type * as Schema from "effect/Schema"
+
+/** What `apply` may know beside the state and the command. It is the same on every server. */
+export interface ApplyContext {
+  /** The index of the command's log entry. */
+  readonly index: number
+  /** Log time in milliseconds. It starts at 0, never falls, and stands still while no server runs. */
+  readonly time: number
+  /** The group's version at this entry. It is below the machine's until all members run the machine's. */
+  readonly version: number
+}
+
+export interface StateMachine<State, Command, Result> {
+  /** A data directory and a group belong to one name. */
+  readonly name: string
+  /** A whole number from 1. A server stops if its group has moved to a higher one. */
+  readonly version: number
+  readonly state: Schema.Codec<State, unknown>
+  readonly command: Schema.Codec<Command, unknown>
+  /** Without this Schema, a result must be JSON or `undefined`. */
+  readonly result?: Schema.Codec<Result, unknown>
+  /** The state of a new group. The first leader's counts, and a later change has no effect on that group. */
+  readonly initial: State
+  /** Returns the next state and the result. It must be deterministic and synchronous, and change nothing in place. */
+  readonly apply: (state: State, command: Command, context: ApplyContext) => readonly [State, Result]
+}
