@@ -8,6 +8,7 @@ import { ReferenceGraph } from "./ReferenceGraph.ts"
 import type { Declaration } from "./ReferenceGraph.ts"
 
 const serve = "cli/commands/serve.ts#serve"
+const openServer = "src/replica/server/openServer.ts#openServer"
 const models = "cli/commands/equal.ts#equal"
 
 /** Functions of twin modules that no server calls, by the entry point that does call them. */
@@ -97,7 +98,8 @@ describe("Twins of TLA+ operators", () => {
 
   it("in `check` are worlds around served twins, or are listed with the reason why not", () => {
     const worlds = sources("check/**/*.ts").filter(isTwin)
-    const servedTwins = served.intersection(new Set(declared.flatMap((file) => graph.functionsOf(file))))
+    const hosted = graph.reachableFrom(openServer)
+    const servedTwins = served.union(hosted).intersection(new Set(declared.flatMap((file) => graph.functionsOf(file))))
     const isDetached = (world: string): boolean => graph.reachableFrom(`${world}#*`).isDisjointFrom(servedTwins)
     expect(worlds.length).toBeGreaterThan(10)
     expect(worlds.filter(isDetached)).toEqual(detachedWorlds.toSorted())

@@ -127,7 +127,10 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     gauges: {
       sessions: { description: "open sessions", read: ({ sessions }) => sessions.size },
       bytes: { description: "the size of the state in the latest snapshot", read: () => snapshotLength },
-      machine_version: { description: "the group's version of the machine", read: ({ program }) => program?.version ?? 0 }
+      machine_version: {
+        description: "the group's version of the machine",
+        read: ({ program }) => program?.version ?? 0
+      }
     }
   }
 }

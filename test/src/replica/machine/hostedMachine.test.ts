@@ -99,8 +99,8 @@ describe("a command", () => {
   it("is not encoded if it does not fit, has an unknown field, or is too long", () => {
     const machine = { command: Schema.Struct({ seat: Schema.String }) }
     const reasonFor = (command: unknown) => Result.merge(encodeCommand(machine, command as never))
-    expect(reasonFor({ seat: 1 })).toBe("the command does not fit its Schema: Expected string at [\"seat\"]")
-    expect(reasonFor({ seat: "1A", meal: true })).toContain("at [\"meal\"]")
+    expect(reasonFor({ seat: 1 })).toBe('the command does not fit its Schema: Expected string at ["seat"]')
+    expect(reasonFor({ seat: "1A", meal: true })).toContain('at ["meal"]')
     expect(reasonFor({ seat: "A".repeat(maxCommandLength) })).toContain(`more than ${maxCommandLength} characters`)
   })
 })
@@ -113,17 +113,17 @@ describe("a mistake in apply", () => {
     ["sold out", throwing(new Error("sold out"))],
     ["a text", throwing("a text")],
     ["undefined", throwing(undefined)],
-    ["{\"code\":7}", throwing({ code: 7 })],
+    ['{"code":7}', throwing({ code: 7 })],
     ["cannot be printed", throwing(cyclic)],
     ["changed its state in place", (state, n) => [state, (state as Array<number>).push(n)]],
     ["must return a pair", (state, n) => [...state, n]],
     ["must return a pair", () => undefined],
     ["returned a promise", () => Promise.reject(new Error("late"))],
-    ["not JSON (Date at \"at\"): give the machine a result Schema", (_, n) => [[n], { at: new Date(0) }]],
+    ['not JSON (Date at "at"): give the machine a result Schema', (_, n) => [[n], { at: new Date(0) }]],
     ["not JSON (Map)", (_, n) => [[n], new Map()]],
     ["not JSON (NaN)", (_, n) => [[n], NaN]],
     ["not JSON (bigint)", (_, n) => [[n], 1n]],
-    ["not JSON (undefined at \"0\")", (_, n) => [[n], [undefined]]],
+    ['not JSON (undefined at "0")', (_, n) => [[n], [undefined]]],
     ["circular", (_, n) => [[n], cyclic]],
     ["get large data with read", (_, n) => [[n], "x".repeat(maxResultLength)]]
   ])("is a result, and the state stays: %s", (message, apply) => {
@@ -140,15 +140,16 @@ describe("a mistake in apply", () => {
 
   it("does not include an undefined result, or one that only the submitter cannot decode", () => {
     expect(applying((state) => [state, undefined]).submit(1)).toBeUndefined()
-    const decoded = (response: string) => Result.merge(decodeResponse({ result: Schema.Struct({ a: Schema.Int }) }, response))
-    expect(decoded("2={\"a\":1,\"b\":2}")).toEqual({ a: 1 })
+    const decoded = (response: string) =>
+      Result.merge(decodeResponse({ result: Schema.Struct({ a: Schema.Int }) }, response))
+    expect(decoded('2={"a":1,"b":2}')).toEqual({ a: 1 })
     expect(decoded("2=true")).toMatchObject({ tookEffect: true })
   })
 })
 
 describe("a server never skips", () => {
   it.each([
-    ["m1 0 do 2 1 1 3:\"1\" ", "the command does not fit its Schema: Expected number; start this server with"],
+    ['m1 0 do 2 1 1 3:"1" ', "the command does not fit its Schema: Expected number; start this server with"],
     ["m1 0 upgrade 2 2:{} ", "the group has moved to version 2"],
     ["m1 0 undo 2 ", "its kind is unknown"],
     ["m1 0 open 5 5 ", "it has more fields than expected"],
@@ -176,13 +177,13 @@ describe("a server never skips", () => {
 
 describe("the stored formats", () => {
   const entries = [
-    "m1 10 begin 1 2:{} 1 16:[[\"array\"],4,[]] ",
+    'm1 10 begin 1 2:{} 1 16:[["array"],4,[]] ',
     "m1 20 open 1000 ",
     "m1 30 do 2 1 1 1:5 ",
     "m1 40 upgrade 2 2:{} ",
     restoredEntry(900)
   ]
-  const snapshot = "m1 4:list 2 2:{} restored 900 895 40 0 1 2 1000 30 1 1 1 3:1=1 18:[[\"array\"],4,5,[]] "
+  const snapshot = 'm1 4:list 2 2:{} restored 900 895 40 0 1 2 1000 30 1 1 1 3:1=1 18:[["array"],4,5,[]] '
 
   it("are those of this sample", () => {
     const hosted = hostedMachine({ ...list, version: 2 })
@@ -250,6 +251,7 @@ describe("the digest", () => {
       ...list,
       result: Schema.Int
     }]
-    expect(new Set(machines.map((machine) => hostedMachine<Numbers, number, unknown>(machine).digest!.format)).size).toBe(4)
+    expect(new Set(machines.map((machine) => hostedMachine<Numbers, number, unknown>(machine).digest!.format)).size)
+      .toBe(4)
   })
 })
