@@ -1,7 +1,8 @@
 /**
  * Makes a state read-only, so that a change in place throws. These changes go unnoticed: one to a typed array, to an
- * instance of a class that is no `Schema.Class`, or to a private field; and a call such as `Map.prototype.set.call`.
- * Outside strict mode, an assignment is ignored instead of throwing.
+ * instance of a class that is no `Schema.Class`, to a private field, or to a Map, Set or Date that the user has passed
+ * to `Object.freeze`; and a call such as `Map.prototype.set.call`. Outside strict mode, an assignment is ignored
+ * instead of throwing.
  */
 import * as Chunk from "effect/Chunk"
 import * as HashMap from "effect/HashMap"

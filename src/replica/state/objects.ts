@@ -33,7 +33,12 @@ export const objectShape = ({ indexSignatures, propertySignatures }: SchemaAST.O
   const records = indexSignatures.map(({ parameter, type }) => ({ has: keyTest(parameter), type }))
   const astOf = (key: string): AST | undefined => fields.get(key) ?? records.find(({ has }) => has(key))?.type
   return {
-    accepts: (value) => isPlain(value) && tags.every(({ key, literal }) => value[key] === literal),
+    // A tag alone selects a member, so that a missing field gets a precise message.
+    accepts: (value) =>
+      isPlain(value)
+      && (tags.length > 0
+        ? tags.every(({ key, literal }) => value[key] === literal)
+        : required.every(([key]) => Object.hasOwn(value, key))),
     *write(object, out) {
       if (!isPlain(object)) throw expected("a plain object", object)
       for (const [key] of required) if (!Object.hasOwn(object, key)) throw misfitAt(key, "the field is missing")

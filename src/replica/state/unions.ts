@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib"
 import { isContainer } from "./tokens.ts"
 import type { Writer } from "./tokens.ts"
 import { expected, Misfit, unlabelled } from "./walk.ts"
-import type { Branch, Shape, Walk } from "./walk.ts"
+import type { Branch, Shape, Step } from "./walk.ts"
 
 /** The outline of a member. Unlike its position, this stays when a later version adds or reorders members. */
 const outlineOf = (ast: AST): string => {
@@ -22,9 +22,13 @@ interface Member {
   readonly label: number
 }
 
-/** The first member that the value fits. Only a choice between several costs a trial. */
-function* chosen(members: ReadonlyArray<Member>, value: unknown, out: Writer): Walk {
-  for (const member of members.slice(0, -1)) {
+/** The first of the members that the value fits, if any. Nothing is written. */
+function* firstFitting(
+  members: ReadonlyArray<Member>,
+  value: unknown,
+  out: Writer
+): Generator<Step, Member | undefined> {
+  for (const member of members) {
     out.trials++
     try {
       yield { ast: member.ast, value }
@@ -35,7 +39,7 @@ function* chosen(members: ReadonlyArray<Member>, value: unknown, out: Writer): W
       out.trials--
     }
   }
-  return members.at(-1)
+  return undefined
 }
 
 export const unionShape = ({ types }: SchemaAST.Union, shapeOf: (ast: AST) => Shape): Branch => {
@@ -53,9 +57,10 @@ export const unionShape = ({ types }: SchemaAST.Union, shapeOf: (ast: AST) => Sh
       if (isLeafValue(value)) return out.primitive(value as string)
       const candidates = members.length === 1 ? members : members.filter(({ ast }) => shapeOf(ast).accepts(value))
       if (candidates.length === 0) throw expected("a member of the union", value)
-      const { ast, label } = candidates.length === 1
-        ? candidates[0]!
-        : (yield* chosen(candidates, value, out)) as Member
+      const tried = candidates.length > 1 ? yield* firstFitting(candidates.slice(0, -1), value, out) : undefined
+      // A second walk within another union's trial would double the time at each level.
+      if (tried !== undefined && out.trials > 0) return undefined
+      const { ast, label } = tried ?? candidates.at(-1)!
       if (out.isCanonical) return yield { ast, value }
       out.open("member")
       out.primitive(label)

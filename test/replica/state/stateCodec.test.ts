@@ -293,6 +293,14 @@ describe("a large state", () => {
     expect(stored(schema, restored(schema, lines)).join()).toBe(lines.join())
   })
 
+  test("of nested unions without tags takes no exponential work", () => {
+    const next = Schema.suspend((): AnySchema => nested)
+    const nested: AnySchema = Schema.Union([Schema.Tuple([counted, next]), Schema.Array(Schema.Null)])
+    const before = checks
+    stored(nested, numbers.slice(0, 16).reduce<unknown>((rest, n) => [n, rest], []))
+    expect(checks - before).toBeLessThan(16 * 16)
+  })
+
   test("has a long string in short lines, also if a cut divides a character", () => {
     const long = `a${"😀".repeat(50_000)}`
     const lines = stored(Schema.String, long)
