@@ -5,7 +5,7 @@ import type { ApplyContext, StateMachine } from "../../../src/replica/defineMach
 import { decodeCommand, encodeCommand } from "../../../src/replica/machine/commands.ts"
 import { reasonOf } from "../../../src/replica/machine/reasons.ts"
 import { decodeResponse, succeeded } from "../../../src/replica/machine/responses.ts"
-import { freeze } from "../../../src/replica/state/freeze.ts"
+import { freeze, isChangeInPlace } from "../../../src/replica/state/freeze.ts"
 import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
 import type { StateCodec } from "../../../src/replica/state/stateCodec.ts"
 import { difference, show } from "./difference.ts"
@@ -14,6 +14,7 @@ import { Finding, orFinding } from "./Finding.ts"
 import { outcomeDifference, outcomeOf } from "./outcome.ts"
 import type { Outcome } from "./outcome.ts"
 import { opposite, usual } from "./surroundings.ts"
+import { thawed } from "./thawed.ts"
 
 export type AnyMachine = StateMachine<unknown, unknown, unknown>
 
@@ -69,7 +70,7 @@ export class Audit {
 
   /** Checks that the state fits its Schema, and that a snapshot gives it back. */
   state(state: unknown, name = "the state that apply returns"): Audited {
-    const snapshot = orFinding("StateFits", `${name} does not fit the state Schema, so no snapshot can hold it`, () => [
+    const snapshot = orFinding("StateFits", `no snapshot can hold ${name}`, () => [
       ...this.#codec.parts(state)
     ])
     const restored = orFinding("SnapshotRestores", `a snapshot of ${name} cannot be read`, () => this.restore(snapshot))
@@ -102,7 +103,7 @@ export class Audit {
       checkUnchanged("command", decode(), command)
       return outcome
     }
-    const copy = this.restore(snapshot)
+    const copy = thawed(this.restore(snapshot))
     const outcome = call(state)
     // Some values cannot be frozen, such as a Uint8Array.
     checkUnchanged("state", copy, state)
@@ -118,18 +119,17 @@ export class Audit {
       throw notDeterministic(`it calls ${[...used].join(" and ")} (${remedy})`, elsewhere)
     }
 
-    // The copy is not frozen, so a change in place shows where it is, also outside strict mode.
     const onCopy = call(copy)
     checkUnchanged("state", state, copy)
+    if (outcome.type === "threw" && isChangeInPlace(outcome.error)) {
+      throw new Finding("Immutable", `apply changes its state in place: ${reasonOf(outcome.error)}`, outcome.error)
+    }
     const found = outcomeDifference(outcome, onCopy)
     if (found === undefined) return outcome
     // The difference is due to the copy only if both calls repeat their outcomes.
     repeat()
-    const again = outcomeDifference(onCopy, call(this.restore(snapshot)))
+    const again = outcomeDifference(onCopy, call(thawed(this.restore(snapshot))))
     if (again !== undefined) throw notDeterministic(outside, again)
-    if (outcome.type === "threw" && outcome.error instanceof TypeError) {
-      throw new Finding("Immutable", `apply changes its state in place: ${reasonOf(outcome.error)}`, outcome.error)
-    }
     throw new Finding(
       "SnapshotRestores",
       `apply acts differently after a snapshot: ${found.path} is ${found.right} instead of ${found.left}. `

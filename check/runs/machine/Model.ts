@@ -21,7 +21,7 @@ export interface Application {
 export class Model {
   /** The last one may have failed its checks. */
   readonly applications: Array<Application> = []
-  readonly counts = { changes: 0, throws: 0, commandsInBothVersions: 0 }
+  readonly counts = { changes: 0, throws: 0, commandsInBothVersions: 0, commandsInNewVersion: 0 }
   readonly #subject: Subject
   /** By version: the initial state, then one for each application. The previous version's end with the upgrade. */
   readonly #states = new Map<Audit, Array<Audited | AuditedCall>>()
@@ -71,6 +71,7 @@ export class Model {
       this.counts.changes++
       this.#checkInvariants(now.state, `by ${show(now.state)}`)
     }
+    if (!isMixed && context.version === current.machine.version) this.counts.commandsInNewVersion++
     this.#states.get(current)!.push(now)
   }
 

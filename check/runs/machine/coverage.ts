@@ -31,5 +31,6 @@ export const shortfall = (met: Met, runs: number, isUpgrade: boolean): string | 
   if (met("changes") === 0) return `no command changed the state in ${all}. Generate commands that apply accepts`
   if (met("snapshotsInstalled") === 0) return `no server installed a snapshot in ${all}. ${more}`
   if (isUpgrade && met("commandsInBothVersions") === 0) return `no command met both versions in ${all}. ${more}`
+  if (met("commandsInNewVersion") === 0) return `no command came after the upgrade in ${all}. ${more}`
   return undefined
 }

@@ -47,6 +47,9 @@ const list = (title: string, lines: ReadonlyArray<string>): ReadonlyArray<string
     ...lines.slice(-shown).map((line) => `  ${line}`)
   ]
 
+/** No mistake in a machine should violate these. */
+const ofLockstep = ["AppliedOnce", "Linearizable", "Exception"]
+
 export const failureError = (name: string, seed: number, { applications, finding, plan }: Failure): SimulationError => {
   const faults = plan === undefined ? [] : faultTexts(plan)
   const commands = applications.map(({ command, context: { index, time, version } }) =>
@@ -56,6 +59,7 @@ export const failureError = (name: string, seed: number, { applications, finding
   const verdict = finding.property === "StoryEnds" ? "undecided" : "violated"
   const message = [
     `${name}: ${verdict === "undecided" ? "undecided: the group does not recover from the faults" : finding.message}`,
+    ...ofLockstep.includes(finding.property) ? ["The machine passed its own checks: Lockstep may have a defect."] : [],
     ...list("Commands", commands),
     ...list("Faults", faults),
     `Replay with the option seed: ${seed}`

@@ -2,7 +2,8 @@ import * as HashMap from "effect/HashMap"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { produce } from "immer"
+import { describe, expect, it, vi } from "vitest"
 import { defineMachine, simulate, SimulationError } from "../../../../check/runs/machine/index.ts"
 import type { ApplyContext } from "../../../../check/runs/machine/index.ts"
 
@@ -65,6 +66,16 @@ describe("a correct machine", () => {
     expect((await simulate(machine, { ...options, runs: 4 })).changes).toBeGreaterThan(20)
   })
 
+  it("may use Immer, in a test with fake timers", async () => {
+    const machine = counter((state, add) => [produce(state, (draft) => void (draft.total += add)), undefined])
+    vi.useFakeTimers()
+    try {
+      expect((await simulate(machine, { ...options, runs: 3 })).changes).toBeGreaterThan(0)
+    } finally {
+      vi.useRealTimers()
+    }
+  })
+
   it("may throw what mayThrow accepts", async () => {
     const machine = counter((state, add, context) => {
       if (add > 7) throw new RangeError("too much")
@@ -107,6 +118,7 @@ describe("a mistake in apply", () => {
     ["a field that the Schema lacks", "StateFits", "extra", (state) => [{ ...state, extra: 1 }, 0]],
     ["a value of another type", "StateFits", "total", () => [{ total: "1" as never }, 0]],
     ["a result that is not JSON", "ResultFits", "give the machine a result Schema", (state) => [state, new Map()]],
+    ["a function as a result", "ResultFits", "cannot be stored", (state) => [state, () => 1]],
     ["no pair", "ReturnsPair", "apply returns { total: 0 }", (state) => state as never],
     ["a promise", "ReturnsPair", "apply returns a promise", () => Promise.reject(new Error("late")) as never]
   ])("is found: %s", async (_, property, message, apply) => {
@@ -125,6 +137,16 @@ describe("a mistake in apply", () => {
     })
     const error = await failure(simulate(machine, { commands: fc.array(commands), seed: 1 }))
     expect(error.message).toContain("apply changes its command in place: command was [ 1 ] and is [] afterwards")
+  })
+
+  it("is found if it changes a value in a HashMap, whatever mayThrow accepts", async () => {
+    const machine = defineMachine({
+      ...counter(adds),
+      state: Schema.HashMap(Schema.String, Schema.mutable(Schema.Array(Schema.Number))),
+      initial: HashMap.make(["list", []]),
+      apply: (lists, add) => [lists, HashMap.getUnsafe(lists, "list").push(add)]
+    })
+    expect((await failure(simulate(machine, { ...options, mayThrow: () => true }))).property).toBe("Immutable")
   })
 
   it("is found if it changes bytes, which cannot be frozen", async () => {
