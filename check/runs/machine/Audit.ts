@@ -32,7 +32,8 @@ export interface AuditedCall extends Audited {
 const notDeterministic = (cause: string, { left, path, right }: Difference): Finding =>
   new Finding(
     "Deterministic",
-    `apply is not deterministic: ${cause}. For the same arguments, ${path} is ${left} in one call and ${right} in another`
+    `apply is not deterministic: ${cause}. For the same arguments, `
+      + `${path} is ${left} in one call and ${right} in another`
   )
 
 const outside = "it depends on something besides its arguments, such as a variable outside the state"
@@ -56,8 +57,9 @@ export class Audit {
   /** The text of a generated command. */
   encode(command: unknown): string {
     const encoded = encodeCommand(this.machine, command)
-    if (Result.isSuccess(encoded)) return encoded.success
-    throw new Finding("CommandFits", `the generated command ${show(command)} is invalid: ${encoded.failure}`)
+    const decoded = Result.flatMap(encoded, (text) => Result.map(decodeCommand(this.machine, text), () => text))
+    if (Result.isSuccess(decoded)) return decoded.success
+    throw new Finding("CommandFits", `the generated command ${show(command)} is invalid: ${decoded.failure}`)
   }
 
   decode(text: string): unknown {

@@ -20,10 +20,11 @@ import type { Life, MachinesOptions, Serving } from "../simulation/replicas/Mach
 import { Observed } from "../simulation/replicas/Observed.ts"
 import type { AnyMachine, Audit } from "./Audit.ts"
 import { show } from "./difference.ts"
-import { Finding, orFinding } from "./Finding.ts"
+import { Finding } from "./Finding.ts"
 import type { Ledger, Witness } from "./Ledger.ts"
 import type { Subject } from "./Model.ts"
 import { outcomeOf } from "./outcome.ts"
+import { readOldCommand } from "./upgrade.ts"
 
 interface Ticketed {
   readonly ticket: number
@@ -77,7 +78,11 @@ export class MachineWorld extends Machines<Program> {
   run(story: Effect.Effect<void>, limit: number): void {
     const violation = this.tellStory(story, limit)
     if (this.#thrown !== undefined) throw this.#thrown.error
-    if (violation !== undefined) throw new Finding(violation.property, `${violation.property}: ${violation.detail}`)
+    if (violation === undefined) return
+    // A server that cannot decode an entry stops before it calls `apply`.
+    const stop = this.#subject.previous && /version \d+ of \S+ cannot .*/.exec(violation.detail)
+    if (stop) throw new Finding("Upgrade", `a server stops during the upgrade: ${stop[0]}`)
+    throw new Finding(violation.property, `${violation.property}: ${violation.detail}`)
   }
 
   override get leading(): ServerId | undefined {
@@ -101,16 +106,11 @@ export class MachineWorld extends Machines<Program> {
   submit(place: number, author: Audit, generated: unknown): void {
     this.#checked(() => {
       const text = author.encode(generated)
+      const upgraded = author === this.#subject.current ? generated : readOldCommand(this.#subject.current, text)
       const programs = this.ids.map((_, n) => this.program(this.ids[(place + n) % this.ids.length]!))
       const program = programs.find((one) => one?.version === author || one?.version === this.#subject.current)
       if (program === undefined) return
-      const command = program.version === author
-        ? generated
-        : orFinding(
-          "Upgrade",
-          `the new version cannot decode the old command ${text}`,
-          () => program.version.decode(text)
-        )
+      const command = program.version === author ? generated : upgraded
       const ticket = this.#ledger.submit(generated, text)
       this.#call(program, program.node.submit({ ticket, command }), {
         onSuccess: (result) => this.#ledger.answered(program, ticket, { type: "returned", result }),

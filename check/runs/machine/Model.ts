@@ -3,9 +3,9 @@ import type { ApplyContext } from "../../../src/replica/defineMachine.ts"
 import { reasonOf } from "../../../src/replica/machine/reasons.ts"
 import type { Audit, Audited, AuditedCall } from "./Audit.ts"
 import { difference, show } from "./difference.ts"
-import { Finding, orFinding } from "./Finding.ts"
+import { Finding } from "./Finding.ts"
 import type { SimulateOptions } from "./options.ts"
-import { checkDowngrade, checkSameCall, readByOther } from "./upgrade.ts"
+import { checkDowngrade, checkSameCall, readByOther, readOldCommand } from "./upgrade.ts"
 
 /** The machine under test. */
 export interface Subject extends Pick<SimulateOptions<unknown, unknown>, "invariants" | "mayThrow"> {
@@ -77,7 +77,7 @@ export class Model {
 
   #applyPrevious(count: number, text: string, context: ApplyContext): AuditedCall {
     const { current, previous } = this.#subject
-    orFinding("Upgrade", `the new version cannot decode the old command ${text}`, () => current.decode(text))
+    readOldCommand(current, text)
     try {
       const old = previous!.call(this.after(previous!, count)!, text, context)
       this.#states.get(previous!)!.push(old)

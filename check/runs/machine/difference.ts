@@ -30,8 +30,11 @@ const isObject = (value: unknown): value is object => typeof value === "object" 
 const step = (key: unknown): string =>
   typeof key === "string" && /^[a-z_$][\w$]*$/i.test(key) ? `.${key}` : `[${show(key)}]`
 
-const kindOf = (value: object): string =>
-  (Object.getPrototypeOf(value) as object | null)?.constructor?.name ?? "Object"
+/** The class, and the tag that an Option or a Result inherits. */
+const kindOf = (value: object): string => {
+  const prototype: { readonly _tag?: unknown } = Object.getPrototypeOf(value) ?? {}
+  return `${prototype.constructor?.name} ${String(prototype._tag)}`
+}
 
 type Entries = ReadonlyArray<readonly [unknown, unknown]>
 

@@ -1,4 +1,4 @@
-/** The options, the result and the error of `simulate`. Loading this file loads neither fast-check nor the simulator. */
+/** The options, the result and the error of `simulate`. This file loads neither fast-check nor the simulator. */
 import type fc from "fast-check"
 import type { StateMachine } from "../../../src/replica/defineMachine.ts"
 

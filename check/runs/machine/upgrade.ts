@@ -5,6 +5,9 @@ import { Finding, orFinding } from "./Finding.ts"
 import { outcomeDifference } from "./outcome.ts"
 import type { Outcome } from "./outcome.ts"
 
+export const readOldCommand = (next: Audit, text: string): unknown =>
+  orFinding("Upgrade", `the new version cannot decode the old command ${text}`, () => next.decode(text))
+
 export const readByOther = (reader: Audit, { snapshot }: Audited, who: "new" | "previous"): unknown => {
   const what = `the ${who} version cannot read a snapshot of the ${who === "new" ? "previous" : "new"} version`
   return orFinding("Upgrade", what, () => reader.restore(snapshot))

@@ -2,7 +2,13 @@ import { expect, it } from "vitest"
 import { shortfall } from "../../../../check/runs/machine/coverage.ts"
 
 const enough = {
- runs: 2, emptyRuns: 0, changes: 1, snapshotsInstalled: 1, commandsInBothVersions: 1, commandsInNewVersion: 1 }
+  runs: 2,
+  emptyRuns: 0,
+  changes: 1,
+  snapshotsInstalled: 1,
+  commandsInBothVersions: 1,
+  commandsInNewVersion: 1
+}
 
 it.each([
   [{}, undefined],

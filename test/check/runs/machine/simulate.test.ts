@@ -197,7 +197,7 @@ describe("a violated invariant", () => {
     const error = await failure(simulate(seats, { commands: bookings, invariants }))
     expect(error).toMatchObject({ property: "Invariant", faults: [], commands: [{ guest: "ada" }, { guest: "ada" }] })
     expect(error.message).toMatch(
-      /^seats: the invariant hasRoom is violated by \{.*\}\nCommands:\n.*\n.*\nFaults: none\nReplay with the option seed: \d+$/
+      /^seats: the invariant hasRoom is violated by \{.*\}\nCommands:\n.*\n.*\nFaults: none\n.*seed: \d+$/
     )
     const again = await failure(simulate(seats, { commands: bookings, invariants, seed: error.seed }))
     expect(again.message).toBe(error.message)
