@@ -29,6 +29,9 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   "src/kv/index.ts#*": ["src/kv/Encoding.ts#toPieces", "src/kv/Sessions.ts#Execute"],
   // The snapshots of a user's machine.
   "src/replica/index.ts#*": ["src/kv/Encoding.ts#readSessions", "src/kv/Encoding.ts#sessionsText"],
+  // The version change of a user's machine.
+  [openServer]: ["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]
+    .map((name) => `src/replica/machine/Versions.ts#${name}`),
   [models]: [
     // The global state of the Raft models: ghost variables that the properties read.
     "src/raft/World.ts#Remember",
