@@ -81,6 +81,11 @@ bench-verify *ARGS: build
 bench-cluster *ARGS: build
     @node bench/cluster/bench.ts "$@"
 
+# lockstep/replica against hashicorp/raft with BoltDB, side by side in one run (needs Go and Linux).
+[no-exit-message]
+bench-replica *ARGS: setup
+    @node bench/replica/bench.ts "$@"
+
 # The library as JavaScript with declarations, in dist/.
 build: setup
     @node scripts/build.mjs

@@ -1,10 +1,7 @@
 /** The program that puts load on a cluster (load/main.go), and one run of it. */
 import { execFile } from "node:child_process"
-import { mkdirSync } from "node:fs"
-import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
-import { Missing } from "./commandLine.ts"
+import { buildGo } from "./buildGo.ts"
 import { endWithUs } from "./leftovers.ts"
 import type { ReadMode } from "../../src/client/ReadMode.ts"
 
@@ -41,20 +38,8 @@ export interface Load {
 const execute = promisify(execFile)
 
 /** Builds the program; the first time of all takes a minute. */
-export const buildLoad = async (): Promise<string> => {
-  const folder = fileURLToPath(new URL("../../node_modules/.cache/lockstep", import.meta.url))
-  const program = join(folder, "load")
-  mkdirSync(folder, { recursive: true })
-  try {
-    const cwd = fileURLToPath(new URL("load", import.meta.url))
-    await execute("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd })
-    return program
-  } catch (error) {
-    const { code, stderr } = error as { readonly code?: string; readonly stderr?: string }
-    const reason = code === "ENOENT" ? "go is not installed" : String(stderr).trim().split("\n").at(-1)
-    throw new Missing(`The program that puts the load can't be built: ${reason}`)
-  }
-}
+export const buildLoad = (): Promise<string> =>
+  buildGo(new URL("load", import.meta.url), "The program that puts the load")
 
 export const runLoad = async (
   program: string,

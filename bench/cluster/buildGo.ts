@@ -1,0 +1,23 @@
+/** Builds the Go programs of the benchmarks. */
+import { execFile } from "node:child_process"
+import { mkdirSync } from "node:fs"
+import { basename, join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { promisify } from "node:util"
+import { Missing } from "./commandLine.ts"
+
+/** Returns the path of the program built from `source`. `what` names the program in an error. */
+export const buildGo = async (source: URL, what: string): Promise<string> => {
+  const folder = fileURLToPath(new URL("../../node_modules/.cache/lockstep", import.meta.url))
+  const cwd = fileURLToPath(source)
+  const program = join(folder, basename(cwd))
+  mkdirSync(folder, { recursive: true })
+  try {
+    await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd })
+    return program
+  } catch (error) {
+    const { code, stderr } = error as { readonly code?: string; readonly stderr?: string }
+    const reason = code === "ENOENT" ? "go is not installed" : String(stderr).trim().split("\n").at(-1)
+    throw new Missing(`${what} can't be built: ${reason}`)
+  }
+}
