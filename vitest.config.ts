@@ -79,7 +79,10 @@ const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|cl
 export default defineConfig(({ mode }) => ({
   // The examples import the library by the name that it has in the package.
   resolve: {
-    alias: [{ find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` }]
+    alias: [
+      { find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` },
+      { find: /^lockstep\/replica$/, replacement: `${import.meta.dirname}/check/runs/machine/index.ts` }
+    ]
   },
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],

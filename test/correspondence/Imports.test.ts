@@ -18,6 +18,7 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "src/wire": { rooms: [], packages: true },
   "src/client": { rooms: [...pure, "src/wire", "src/node.ts"], packages: true },
   "src/shell": { rooms: [...pure, "src/wire", "src/client"], packages: true },
+  "src/replica": { rooms: [...pure, "src/wire", "src/client", "src/shell", "src/node.ts"], packages: true },
   "src/node.ts": { rooms: [], packages: true },
   "check/tools/pages": { rooms: [], packages: true },
   "check/tools/linearizability": { rooms: ["check/tools/pages", "src/node.ts"], packages: true },

@@ -11,6 +11,8 @@ import { forwarding } from "./forwarding.ts"
 import type { Ask } from "./forwarding.ts"
 import type { View } from "./View.ts"
 
+export const noLeader = "no leader is known"
+
 const unsent = (reason: string): Effect.Effect<Answer> => Effect.succeed({ type: "unsent", reason })
 
 export const askLeader = Effect.fnUntraced(function*(
@@ -29,7 +31,7 @@ export const askLeader = Effect.fnUntraced(function*(
   const askNow: Ask = (request, patience) => {
     const { leader, stopped } = view
     if (stopped !== undefined) return Effect.succeed({ type: "refused", reason: stopped.reason })
-    if (leader === null) return unsent("no leader is known")
+    if (leader === null) return unsent(noLeader)
     return (leader === replica.id ? askHere : peers.askAt(leader))(request, patience)
   }
   const elected = view.until(() => view.stopped ?? view.leader ?? undefined)
@@ -40,7 +42,7 @@ export const askLeader = Effect.fnUntraced(function*(
         // The wait is an attempt of its own, so that no attempt outlasts its patience.
         : Effect.flatMap(
           Effect.timeoutOption(elected, patience),
-          () => view.stopped === undefined ? unsent("no leader is known") : askNow(request, patience)
+          () => view.stopped === undefined ? unsent(noLeader) : askNow(request, patience)
         )
     )
 })

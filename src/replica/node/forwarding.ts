@@ -9,6 +9,7 @@ import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../../shell/Transport.ts"
 import { makeReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
+import { now } from "../../wire/Timer.ts"
 import { Channels } from "./Channels.ts"
 import { letterIn, textOf } from "./letters.ts"
 import type { ForwardingLetter } from "./letters.ts"
@@ -31,6 +32,12 @@ interface Call {
   channel: string | undefined
 }
 
+/**
+ * A server that has been silent for so many milliseconds gets a greeting before a request. If it does not answer, the
+ * command has certainly had no effect.
+ */
+const silenceMs = 1000
+
 /** `serve` answers the requests of other servers. */
 export const forwarding = Effect.fnUntraced(function*(
   mail: Pick<Mail["Service"], "listen" | "post">,
@@ -41,7 +48,7 @@ export const forwarding = Effect.fnUntraced(function*(
   // The time tells runs apart even if the program seeds its random numbers.
   const life = `${clock.currentTimeMillisUnsafe()} ${yield* Random.next}`
   const incoming = new Channels(life)
-  const outgoing = new Map<ServerId, string>()
+  const outgoing = new Map<ServerId, { readonly channel: string; heardAt: number }>()
   const calls = new Map<number, Call>()
   let lastCall = 0
   let isOpen = true
@@ -56,8 +63,6 @@ export const forwarding = Effect.fnUntraced(function*(
   const giveUp = (number: number, reason: string): void => {
     const call = calls.get(number)
     if (call === undefined) return
-    // The next attempt begins with a greeting, so a server that stays silent gets no further request.
-    if (outgoing.get(call.server) === call.channel) outgoing.delete(call.server)
     finish(number, { type: call.channel === undefined ? "unsent" : "unreachable", reason })
   }
   const timeouts = makeReplyTimeouts<number>(
@@ -65,8 +70,9 @@ export const forwarding = Effect.fnUntraced(function*(
     (number, ms) => giveUp(number, `${calls.get(number)?.server} did not answer within ${ms} ms`)
   )
   const send = (number: number, call: Call): void => {
-    const channel = call.channel = outgoing.get(call.server)
     const { patience, request, server } = call
+    const known = outgoing.get(server)
+    const channel = call.channel = known && now(clock) < known.heardAt + silenceMs ? known.channel : undefined
     const body = channel === undefined
       ? { type: "hello" as const }
       : { type: "request" as const, channel, patience, request }
@@ -87,11 +93,16 @@ export const forwarding = Effect.fnUntraced(function*(
   const hearReply = (source: ServerId, letter: ForwardingLetter): void => {
     const call = letter.life === life ? calls.get(letter.call) : undefined
     if (call?.server !== source) return
-    if (letter.type === "answer") finish(letter.call, letter.answer)
-    // An earlier run of that server may have taken another copy of the request.
-    else if (letter.type === "unknown") giveUp(letter.call, `${source} has restarted`)
-    else if (letter.type === "welcome" && call.channel === undefined) {
-      outgoing.set(source, letter.channel)
+    if (letter.type === "answer") {
+      const known = outgoing.get(source)
+      if (known !== undefined) known.heardAt = now(clock)
+      finish(letter.call, letter.answer)
+    } else if (letter.type === "unknown") {
+      outgoing.delete(source)
+      // An earlier run of that server may have taken another copy of the request.
+      giveUp(letter.call, `${source} has restarted`)
+    } else if (letter.type === "welcome" && call.channel === undefined) {
+      outgoing.set(source, { channel: letter.channel, heardAt: now(clock) })
       send(letter.call, call)
     }
   }

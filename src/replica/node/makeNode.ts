@@ -1,6 +1,7 @@
 /** The Effect interface of one server of a user's machine, over any replica and mail, real or simulated. */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import * as References from "effect/References"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import { usualPatience } from "../../client/Clerk.ts"
@@ -8,9 +9,9 @@ import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { RunningReplica } from "../../shell/replica/Replicated.ts"
 import type { Mail } from "../../shell/Transport.ts"
-import type { StateMachine } from "../defineMachine.ts"
-import { Stopped } from "../errors.ts"
-import type { ReadError, SubmitError } from "../errors.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
+import { Stopped } from "./errors.ts"
+import type { ReadError, SubmitError } from "./errors.ts"
 import type { Hosted } from "../machine/Hosted.ts"
 import { askLeader } from "./askLeader.ts"
 import { leadershipOf, readWithin, statesOf } from "./reading.ts"
@@ -61,7 +62,9 @@ export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
   // This finalizer runs first, so the calls in flight end with its reason.
   yield* Effect.addFinalizer(() => Effect.sync(() => view.stop(new Stopped({ reason: `${replica.id} is closed` }))))
   const span = { attributes: { machine: machine.name }, captureStackTrace: false }
-  const traced = <A, E>(name: string, call: Effect.Effect<A, E>) => Effect.withSpan(call, name, span)
+  const traced = <A, E>(name: string, call: Effect.Effect<A, E>) =>
+    // Even a disabled span has a cost for each call.
+    Effect.withFiber((fiber) => fiber.getRef(References.TracerEnabled) ? Effect.withSpan(call, name, span) : call)
   return {
     get id() {
       return replica.id

@@ -1,11 +1,12 @@
 /** The promise interface, as a wrapper of the Effect interface. */
+/// <reference lib="esnext.disposable" preserve="true" />
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { ServerId } from "../../raft/Server.ts"
-import { OutcomeUnknown, Unavailable } from "../errors.ts"
+import { OutcomeUnknown, Unavailable } from "./errors.ts"
 import type { EffectNode } from "./makeNode.ts"
 import type { Leadership, StateAt } from "./reading.ts"
 

@@ -8,18 +8,17 @@ import type { Operations } from "../../client/Clerk.ts"
 import { leaderOf } from "../../client/Leader.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
-import type { StateMachine } from "../defineMachine.ts"
-import { CommandFailed, InvalidCommand, OutcomeUnknown, Unavailable } from "../errors.ts"
-import type { SubmitError } from "../errors.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
+import { CommandFailed, InvalidCommand, OutcomeUnknown, Unavailable } from "./errors.ts"
+import type { SubmitError } from "./errors.ts"
 import { decodeResponse, encodeCommand } from "../machine/index.ts"
+import { noLeader } from "./askLeader.ts"
 import type { Ask } from "./forwarding.ts"
 import { sessionPool } from "./SessionPool.ts"
 import type { View } from "./View.ts"
 
 /** The only server that the client knows, since `ask` finds the leader. */
 const here = "the group"
-
-const reasonIn = (trouble: string): string => trouble.replace(`${here}: `, "")
 
 export interface SubmittingOptions {
   readonly ask: Ask
@@ -32,6 +31,7 @@ export const submitting = Effect.fnUntraced(function*<State, Command, Output>(
   { ask, timeoutMs, view }: SubmittingOptions
 ): Effect.fn.Return<(command: Command) => Effect.Effect<Output, SubmitError>> {
   const clock = yield* Clock.Clock
+  const reasonIn = (trouble: string): string => view.leader === null ? noLeader : trouble.replace(`${here}: `, "")
   const errors: Operations<string, SubmitError> = {
     isRead: () => false,
     notDone: (_, trouble) => view.stopped ?? new Unavailable({ reason: reasonIn(trouble) }),

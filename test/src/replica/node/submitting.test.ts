@@ -66,15 +66,36 @@ it("a command whose answers are all lost has an unknown outcome, and takes effec
     expect(yield* follower!.node.read((sum) => sum)).toBe(1)
   }))
 
-it("a server without a leader says that its command has no effect", () =>
+it("a server that is cut off, or has no leader, says that its command has no effect", () =>
   onVirtualNodes(adder, function*(group) {
     const [, follower] = yield* group.elected
     yield* follower!.node.submit(1)
     group.isolated.add(follower!.id)
+    yield* Effect.sleep(2000)
+    expect((yield* Effect.flip(follower!.node.submit(1)))._tag).toBe("Unavailable")
     yield* follower!.close
     const { node } = yield* group.start(follower!.id)
     const error = yield* Effect.flip(node.submit(1))
     expect(error).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining("no leader is known") })
+  }))
+
+it("a command keeps its timeout beside a caller that retries at once", () =>
+  onVirtualNodes(adder, function*(group) {
+    group.isolated.add("s1")
+    const { node } = group.members.get("s1")!
+    const rival = yield* Effect.forkScoped(Effect.forever(Effect.ignore(node.submit(1)), { disableYield: true }))
+    yield* Effect.sleep(100)
+    expect((yield* Effect.timeout(Effect.flip(node.submit(1)), 10_100)).message).toBe("not done: no leader is known")
+    yield* Fiber.interrupt(rival)
+  }))
+
+it("a server that is removed from the cluster stops", () =>
+  onVirtualNodes(adder, function*(group) {
+    const [leader, ...others] = yield* group.elected
+    yield* leader.replica.reconfigure({ voters: others.map(({ id }) => id), learners: [] })
+    const { message } = yield* Effect.flip(leader.node.stopped)
+    expect(message).toBe(`${leader.id} has stopped: it was removed from the cluster`)
+    expect(yield* others[0]!.node.submit(1)).toBe(1)
   }))
 
 it("a command survives the loss of the leader", () =>
