@@ -44,7 +44,7 @@ export const promised = <State, Command, Result, E>(
     )
     const context = yield* Effect.context<never>()
     const runExit = Effect.runPromiseExitWith(context)
-    const run = async <A>(call: Effect.Effect<A, unknown>, signal?: AbortSignal, isCommand = false): Promise<A> => {
+    async function run<A>(call: Effect.Effect<A, unknown>, signal?: AbortSignal, isCommand = false): Promise<A> {
       if (signal?.aborted === true) throw new Unavailable({ reason })
       const exit = await runExit(call, { signal })
       if (Exit.isSuccess(exit)) return exit.value
