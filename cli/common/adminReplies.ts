@@ -50,7 +50,8 @@ const replica = {
   changing: Schema.optionalKey(Schema.Boolean),
   caughtUp: Schema.optionalKey(Names),
   unresponsive: Schema.optionalKey(Names),
-  stalledMs: Schema.optionalKey(Schema.Number)
+  stalledMs: Schema.optionalKey(Schema.Number),
+  writesRefused: Schema.optionalKey(Schema.String)
 }
 
 const Group = Schema.Struct({

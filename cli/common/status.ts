@@ -56,6 +56,7 @@ export const summaryOf = (
   if (stalled.includes(leader.id) || !isQuorum(follow.filter((id) => !stalled.includes(id)))) {
     return { works: false, line: `unavailable: the disk is stalled on ${stalled.join(", ")}` }
   }
+  if (leader.writesRefused !== undefined) return { works: false, line: `unavailable: ${leader.id} refuses writes` }
   const line = `${leader.id} leads term ${leader.term}; ${answers.length} of ${servers} servers respond`
   const astray = strays.map((one) => `${one.id} follows ${one.leader ?? "no leader"}`)
   return { works, line: astray.length === 0 ? line : `${line}, but ${astray.join(", ")}: see the server's log` }

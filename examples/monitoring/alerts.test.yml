@@ -184,6 +184,19 @@ tests:
               summary: A write to the disk does not complete, so the server cannot serve.
   - interval: 1m
     input_series:
+      - series: 'lockstep_writes_refused{job="lockstep",instance="a"}'
+        values: 0x18 1x11
+      - series: 'lockstep_writes_refused{job="lockstep",instance="b"}'
+        values: 0x30
+    alert_rule_test:
+      - alertname: LockstepStatesDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: lockstep, instance: a }
+            exp_annotations:
+              summary: The servers' states differ and none has a majority, so writes are refused.
+  - interval: 1m
+    input_series:
       - series: 'lockstep_follower_lagging{job="lockstep",instance="a"}'
         values: 1x30
       - series: 'lockstep_follower_lagging{job="lockstep",instance="b"}'

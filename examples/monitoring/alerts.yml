@@ -68,6 +68,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: A write to the disk does not complete, so the server cannot serve.
+      - alert: LockstepStatesDiffer
+        expr: lockstep_writes_refused == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The servers' states differ and none has a majority, so writes are refused.
       - alert: LockstepFollowerNotCatchingUp
         expr: lockstep_follower_lagging == 1
         for: 2m

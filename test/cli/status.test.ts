@@ -74,6 +74,11 @@ test("a cluster is unavailable if the disk of its leader or of a majority is sta
   ])
 })
 
+test("a cluster is unavailable if its leader refuses writes", () => {
+  const { text, works } = three({ writesRefused: "DIVERGED" })
+  expect([works, text.split("\n").at(-1)]).toEqual([false, "unavailable: s1 refuses writes"])
+})
+
 test("--timeout sets the time after which a silent server is unreachable", async () => {
   const silent = createServer((socket) => socket.on("error", () => {}).resume()).listen(0, "127.0.0.1")
   await once(silent, "listening")

@@ -14,6 +14,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "AwaitingAdmission.ts#whatFor",
     "AwaitingAdmission.ts#whatIsLost"
   ],
+  "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason"],
   "Connectivity.ts: Effect.logWarning(problem)": ["Connectivity.ts#connectivityProblem"],
   "MigrationDriver.ts: Effect.logError(refusal)": ["TenureClaims.ts"],
   "ProcessHealth.ts: defects.map(warning)": [
@@ -21,7 +22,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "ProcessHealth.ts#defects",
     "Certificates.ts#otherThan"
   ],
-  "Replica.ts: Effect.logWarning(warning)": ["Quota.ts#warning"],
+  "Output.ts: Effect.logWarning(warning)": ["Quota.ts#warning"],
   // These two pass on the texts of `warning`, `error` and `reports.warn`, whose calls are found.
   "ProcessHealth.ts: Effect.logWarning(text)": [],
   "Reports.ts: unlessSaid(Effect.logWarning)": []

@@ -24,7 +24,7 @@ export class DivergenceError extends Data.TaggedError("DivergenceError")<{
   override readonly [Runtime.errorExitCode] = 2
 }
 
-/** Why writes are refused. The first word is the error's name for Redis clients. */
+/** Why writes are refused. */
 export const disputeReason = (round: Round): string =>
   `DIVERGED the servers' states differ at index ${round.index} (${sidesOf(round)}), and no state has a majority: `
   + `writes are refused until one has. ${causes}. Start any stopped server; if all differ, remove the cause and `

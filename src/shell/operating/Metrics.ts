@@ -49,6 +49,11 @@ const addRaft = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
   out.counter("messages_received_total", "Raft messages handled", s.received, labels)
 }
 
+const addComparisons = (out: Exposition, { comparisons = 0, writesRefused }: ReplicaStatus, labels: Labels): void => {
+  out.counter("state_comparisons_total", "comparisons of states that agreed with a majority", comparisons, labels)
+  out.gauge("writes_refused", "1 while states differ without a majority", writesRefused === undefined ? 0 : 1, labels)
+}
+
 /** Only a leader knows the lag. Learners count as followers. */
 const addLag = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
   if (s.role !== "leader") return
@@ -117,7 +122,7 @@ export const metricsOf = <Gauges extends string>(
       const out = new Exposition()
       for (const { attributes = {}, gauges, status } of replicas()) {
         const found = yield* status
-        for (const add of [addRaft, addLag, addMeasurements]) add(out, found, attributes)
+        for (const add of [addRaft, addComparisons, addLag, addMeasurements]) add(out, found, attributes)
         for (const name in gauges) out.gauge(name, gauges[name].description, found[name], attributes)
       }
       const ofProcess = yield* figures

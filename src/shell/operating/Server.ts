@@ -3,6 +3,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { mapMachine } from "../../kv/Machine.ts"
+import { withSnapshotDigest } from "../digests/hash.ts"
 import { Replica } from "../replica/Replica.ts"
 import { TransportCounts } from "../transport/Tcp.ts"
 import { assemble } from "./Assembly.ts"
@@ -17,7 +18,7 @@ export type { ServerOptions } from "./Assembly.ts"
 export const layerServer = (options: ServerOptions) =>
   Layer.effectContext(Effect.map(
     assemble(options, {
-      machine: mapMachine,
+      machine: withSnapshotDigest(mapMachine),
       gate: (replica) =>
         TransportCounts.useSync((peers) => {
           const olderAreThere = Effect.map(peers, (peers) => [...peers.values()].some((peer) => peer.in.isOlder))

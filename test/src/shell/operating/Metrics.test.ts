@@ -72,6 +72,13 @@ test("a scrape shows a stalled disk, a follower that does not catch up, memory a
   ])
 })
 
+test("a scrape counts the comparisons of states, and shows a refusal of writes", () => {
+  const valuesOf = (scrape: string) =>
+    ["state_comparisons_total", "writes_refused"].map((name) => valueOf(scrape, name))
+  expect(valuesOf(scrapeOf({ comparisons: 3, writesRefused: "DIVERGED" }))).toEqual([3, 1])
+  expect(valuesOf(scrapeOf({}))).toEqual([0, 0])
+})
+
 test("a histogram's buckets are cumulative and include their upper bound", () => {
   const [histogram, out] = [new Histogram(), new Exposition()]
   for (const seconds of [0.25, 0.5, 0.75, 60]) histogram.observe(seconds)
@@ -151,6 +158,7 @@ describe("real servers", () => {
     const reaches = async (series: string): Promise<boolean> => valueOf(await scrape("s1"), `${series}${labels}`) > 0
     while (!await reaches("has_leader")) await sleep(100)
     while (labels !== "" && !await reaches("config")) await cluster.admin("join", "1")
+    while (!await reaches("state_comparisons_total")) await sleep(100)
     for (;; await sleep(100)) {
       for (const id of cluster.ids) {
         if (valueOf(await scrape(id), `is_leader${labels}`) !== 1) continue
