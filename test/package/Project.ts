@@ -44,6 +44,9 @@ export const output = (cwd: string, command: string, ...args: ReadonlyArray<stri
 export interface Running {
   /** Resolves when it has written that text. */
   readonly says: (text: string) => Promise<void>
+  /** What it has written to stdout so far. */
+  readonly stdout: () => string
+  readonly type: (line: string) => void
   /** Sends it the signal; what it wrote until it ended. */
   readonly end: (signal: NodeJS.Signals) => Promise<Ended>
 }
@@ -54,7 +57,7 @@ const running = new Set<ChildProcess>()
 export const endAll = (): void => running.forEach((child) => void child.kill("SIGKILL"))
 
 export const start = (cwd: string, command: string, ...args: ReadonlyArray<string>): Running => {
-  const child = spawn(command, args, { cwd, env: environment, stdio: ["ignore", "pipe", "pipe"] })
+  const child = spawn(command, args, { cwd, env: environment, stdio: "pipe" })
   running.add(child)
   const written = { stdout: "", stderr: "" }
   for (const name of ["stdout", "stderr"] as const)
@@ -73,6 +76,8 @@ export const start = (cwd: string, command: string, ...args: ReadonlyArray<strin
         await setTimeout(50)
       }
     },
+    stdout: () => written.stdout,
+    type: (line) => void child.stdin.write(`${line}\n`),
     end: (signal) => {
       child.kill(signal)
       return ended

@@ -1,6 +1,6 @@
 // Goal: whoever installs the package has all of it, and nothing else. Method: a fresh clone is installed into empty projects,
 // from git and as a tarball, and used there, also with the oldest Node that will do, and with one that won't.
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
@@ -8,6 +8,7 @@ import { blocksOf } from "../docs/Page.ts"
 import { session } from "../docs/Session.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { clone, endAll, folder, nodeOf, output, project, run, start } from "./Project.ts"
+import type { Running } from "./Project.ts"
 import { until } from "../../check/tools/support/until.ts"
 import { hasJava } from "../support/hasJava.ts"
 
@@ -281,6 +282,93 @@ test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well t
     status: 0,
     stdout: "",
     stderr: ""
+  })
+})
+
+describe("lockstep/replica", () => {
+  const page = "docs/tutorials/7-replicate-your-state-machine.md"
+  const blocks = blocksOf(page)
+  const writeCluster = async (path: string, ids: ReadonlyArray<string>, settings: object): Promise<void> => {
+    const ports = await freePorts(3 * ids.length)
+    const addresses = () =>
+      Object.fromEntries(["peers", "clients", "http"].map((use) => [use, `127.0.0.1:${ports.pop()}`]))
+    const servers = Object.fromEntries(ids.map((id) => [id, addresses()]))
+    writeFileSync(path, JSON.stringify({ cluster: "local", servers, ...settings }))
+  }
+
+  test(`the servers of tutorial 7 survive a killed leader, from git and with Node ${oldest}`, async () => {
+    for (const { info, language, text } of blocks)
+      if (language === "typescript") writeFileSync(join(fromGit, info), text)
+    // Other programs may keep a server from running for a while, and a call from ending in time.
+    const program = join(fromGit, "server.ts")
+    writeFileSync(program, readFileSync(program, "utf8").replace("id, data:", "id, timeout: 900_000, data:"))
+    const ids = ["s1", "s2", "s3"]
+    await writeCluster(join(fromGit, "lockstep.json"), ids, { electionTimeout: { min: 1000, max: 2000 } })
+    const serve = (id: string) => start(fromGit, oldestNode, "server.ts", id)
+    const answers = (server: Running) => server.stdout().split("\n").filter((line) => /^(booked|refused)/.test(line))
+    const talk = async (server: Running, dialogue: string): Promise<void> => {
+      for (const [, typed, answer] of dialogue.matchAll(/(.*)\n(.*)\n/g)) {
+        const count = answers(server).length
+        server.type(typed!)
+        await until(`the answer to ${typed}`, () => answers(server).length > count)
+        expect(answers(server).at(-1)).toBe(answer)
+      }
+    }
+    const [first, second, third] = blocks.filter(({ info }) => info === "dialogue").map(({ text }) => text)
+
+    const servers = ids.map(serve)
+    const leads = (server: Running) => server.stdout().includes(" leads term ")
+    await until("a leader", () => servers.some(leads))
+    const leader = servers.findIndex(leads)
+    await talk(servers[leader]!, first!)
+    await servers[leader]!.end("SIGINT")
+    await talk(servers[(leader + 1) % 3]!, second!)
+    servers[leader] = serve(ids[leader]!)
+    await talk(servers[leader]!, third!)
+    await Promise.all(servers.map((server) => server.end("SIGINT")))
+  })
+
+  test("simulate prints what tutorial 7 shows, and the tutorial's files are well typed", () => {
+    const { actual, shown } = session(page, user, (command) => run(user, "sh", "-c", command))
+    expect(shown.map(({ status }) => status)).toEqual([1, 0])
+    expect(actual).toEqual(shown)
+    expect(blocks[0]!.text).toContain(` effect@${packageJson.dependencies.effect} `)
+    const nodeTypes = ["--types", "node", "--typeRoots", join(import.meta.dirname, "../../node_modules/@types")]
+    const options = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--allowImportingTsExtensions"]
+    expect(run(user, "node_modules/.bin/tsc", ...options, ...nodeTypes, "server.ts", "check.ts"))
+      .toEqual({ status: 0, stdout: "", stderr: "" })
+  })
+
+  const counter = (schemas: string) => `
+    import * as Schema from "${schemas}"
+    import { defineMachine, start } from "lockstep/replica"
+    const counter = defineMachine({
+      name: "counter", version: 1, state: Schema.Int, command: Schema.Int, initial: 0, apply: (n, by) => [n + by, n + by]
+    })`
+
+  test("one server keeps its state, in a file log and in SQLite", async () => {
+    await writeCluster(join(user, "sqlite.json"), ["s1"], { storage: "sqlite" })
+    const twice = `
+      for (const options of [{ data: "alone" }, { data: "sqlite", cluster: "sqlite.json" }]) {
+        for (const by of [1, 2]) {
+          const node = await start(counter, { ...options, timeout: 900_000 })
+          console.log(await node.submit(by))
+          await node.close()
+        }
+      }`
+    expect(output(user, process.execPath, write("twice.js", counter("effect/Schema") + twice))).toBe("1\n3\n1\n3\n")
+  })
+
+  test("a Schema from a second copy of Effect is refused with the remedy", () => {
+    symlinkSync("effect", join(user, "node_modules/second"))
+    const { status, stderr } = run(
+      user,
+      process.execPath,
+      "--preserve-symlinks",
+      write("second.js", counter("second/Schema"))
+    )
+    expect(status).toBe(1)
+    expect(stderr).toContain("defineMachine: state comes from another copy of effect than Lockstep's: run")
   })
 })
 
