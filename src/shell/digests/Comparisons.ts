@@ -14,8 +14,6 @@ import type { Digest, Sliced } from "../../raft/Machine.ts"
 import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
-import type { Readable, RunningReplica, Supervised } from "../replica/Replicated.ts"
-import type { Steps } from "../replica/Steps.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
 import { disputeReason, DivergenceError, sidesOf } from "./DivergenceError.ts"
@@ -23,9 +21,24 @@ import { HashBudget } from "./HashBudget.ts"
 import { Hear, Name, NoRound, Refuses, Verdict } from "./Round.ts"
 import type { Round } from "./Round.ts"
 
+/** The part of a running replica that comparisons use. */
+export interface Compared {
+  /** Completes once the applied state is durable. */
+  readonly applied: Effect.Effect<unknown>
+  readonly status: Effect.Effect<object>
+  readonly onApplied: (listener: () => void) => void
+  readonly refuseWrites: (reason: string | undefined) => void
+  readonly fail: (error: Error) => void
+}
+
 export interface ComparisonOptions<State> {
   /** Unless `isRestoring`, `state` is the state at `server.lastApplied`. */
-  readonly steps: Pick<Steps<State>, "isRestoring" | "leader" | "server" | "state">
+  readonly steps: {
+    readonly server: Server
+    readonly state: State
+    readonly leader: ServerId | null
+    readonly isRestoring: boolean
+  }
   readonly mail: Pick<Mail["Service"], "listen" | "post"> | undefined
   /** Identifies this incarnation of the server. */
   readonly life: string
@@ -39,7 +52,7 @@ export const comparisonPatienceMs = 1000
 interface Options<State> extends ComparisonOptions<State> {
   readonly mail: NonNullable<ComparisonOptions<State>["mail"]>
   readonly digest: Digest<State>
-  readonly replica: Supervised<State> & Pick<Readable<State, never, unknown>, "applied">
+  readonly replica: Compared
 }
 
 class Comparisons<State> {
@@ -228,11 +241,11 @@ class Comparisons<State> {
 }
 
 /** Lets the replica compare its state with those of its peers, if the machine has a digest and there is mail. */
-export const withComparisons = <State, Request, Reply, Gauges extends string>(
+export const withComparisons = <State, Replica extends Compared>(
   { digest }: { readonly digest?: Digest<State> },
-  replica: RunningReplica<State, Request, Reply, Gauges>,
+  replica: Replica,
   { life, mail, steps }: ComparisonOptions<State>
-): Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, never, Scope.Scope> =>
+): Effect.Effect<Replica, never, Scope.Scope> =>
   Effect.gen(function*() {
     if (digest === undefined || mail === undefined) return replica
     const comparisons = new Comparisons({ digest, life, mail, replica, steps }, yield* Clock.Clock)
