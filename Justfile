@@ -58,6 +58,11 @@ demo-shards: setup
 demo-locks: setup
     @node examples/demos/demoLocks.ts
 
+# 100,000 commands of a user's machine through ten leader kills; each must be applied once.
+[no-exit-message]
+leader-kills *ARGS: setup
+    @node check/runs/leaderKills/main.ts "$@"
+
 # Mutation testing: inject a seeded sample of bugs into the served code, and run the tests that reach each.
 [no-exit-message]
 mutate *ARGS: setup

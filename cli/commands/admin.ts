@@ -62,7 +62,9 @@ const id = Flag.String("id").pipe(
 const snapshotPatience = 5 * 60_000
 
 const snapshotsText = (id: string, found: Snapshots): string =>
-  "index" in found
+  "snapshotError" in found
+    ? `${id}: the snapshot failed: ${found.snapshotError}`
+    : "index" in found
     ? `${id}: the snapshot covers the log up to ${grouped(found.index)}`
     : `${id}: the snapshots cover the logs up to ${Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")}`
 
@@ -78,7 +80,7 @@ const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
     const servers = yield* askAll(wanted, question, snapshotReply)
     const lines = servers.map((one) => "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`)
     yield* result(flags.json, { servers }, lines.join("\n"))
-    if (servers.some((one) => "unreachable" in one)) return yield* violated
+    if (servers.some((one) => "unreachable" in one || "snapshotError" in one.answer)) return yield* violated
   })).pipe(Command.withDescription("Take a snapshot now (log compaction); exit code 1 if a server is unreachable"))
 
 /** The file of a cluster whose groups share the keys out, with these groups. */

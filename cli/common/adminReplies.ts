@@ -110,11 +110,13 @@ export const conversionReply: ReplyDecoder<ConversionStatus> = decoder(
 )
 
 /** The last index that a server's snapshot covers, or that of each of its groups. */
-export type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record<string, number>> }
+export type Snapshots = { readonly index: number; readonly snapshotError?: string } | {
+  readonly groups: Readonly<Record<string, number>>
+}
 
 /** `POST /snapshot`. */
 export const snapshotReply: ReplyDecoder<Snapshots> = decoder(Schema.Union([
-  Schema.Struct({ index: Schema.Number }),
+  Schema.Struct({ index: Schema.Number, snapshotError: Schema.optionalKey(Schema.String) }),
   Schema.Struct({ groups: Schema.Record(Schema.String, Schema.Number) })
 ]))
 

@@ -26,6 +26,11 @@ export const verifyBackup = Effect.fnUntraced(function*(
     fault === undefined ? valid : `not whole: ${fault}`,
     ...caveatsOf(about)
   ]
-  yield* result(json, { backup: about, keys, whole: fault === undefined, reason: fault }, lines.join("\n"))
+  yield* result(json, {
+    backup: about,
+    ...keys === undefined ? { decoded: false } : { keys },
+    whole: fault === undefined,
+    reason: fault
+  }, lines.join("\n"))
   if (fault !== undefined) return yield* violated
 })

@@ -22,7 +22,7 @@ import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
 import { heapShare } from "./heapShare.ts"
-import { namesIn } from "./identity/machineName.ts"
+import { namesIn } from "./machineName.ts"
 import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharding.ts"
 import type { Sharding } from "./Sharding.ts"
 

@@ -4,14 +4,14 @@ import * as fs from "node:fs/promises"
 import * as path from "node:path"
 import { epochField, framesOfState, piecesOf } from "../../shell/backup/BackupFile.ts"
 import type { BackupMetadata } from "../../shell/backup/BackupFile.ts"
-import { machineText, namesIn } from "../../shell/identity/machineName.ts"
+import { machineText, namesIn, noCluster } from "../../shell/machineName.ts"
 import { ownerOf } from "../../shell/operating/Identity.ts"
 import { replayed } from "../../shell/operating/StoppedData.ts"
 import { StorageError } from "../../shell/Storage.ts"
 import { realDisk } from "../../shell/storage/Disk.ts"
 import { fileMode } from "../../shell/storage/filePermissions.ts"
 import { readStopped } from "../../shell/storage/readStopped.ts"
-import type { StateMachine } from "../defineMachine.ts"
+import type { StateMachine } from "../machine/index.ts"
 import { hostedMachine } from "../machine/hostedMachine.ts"
 
 export interface BackUpOptions {
@@ -49,9 +49,8 @@ export const backUp = async <State, Command, Result>(
       machine: machine.name,
       index: Math.max(index, 1),
       term,
-      lastTerm,
       date: new Date().toISOString(),
-      unconfirmed: true,
+      ...cluster === noCluster ? {} : { unconfirmed: true, lastTerm },
       ...epochField(state)
     }
     const draft = path.join(scratch, "backup")

@@ -2,7 +2,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { ClusterFileError, readClusterFile } from "../../shell/ClusterFile.ts"
-import { qualifiedName } from "../../shell/identity/machineName.ts"
+import { qualifiedName } from "../../shell/machineName.ts"
 import type { ServerOptions } from "../../shell/operating/Assembly.ts"
 import { adoptStandalone, layerNoPeers, standaloneFile, standaloneId } from "./standalone.ts"
 
@@ -46,7 +46,10 @@ const inCluster = Effect.fnUntraced(function*(machine: string, cluster: string, 
   return server
 })
 
-/** The server that the options describe. */
+/**
+ * The server that the options describe.
+ * @internal
+ */
 export const serverFor = Effect.fnUntraced(function*(machine: string, options: StartOptions) {
   const { cluster, data, id = standaloneId, join = false } = options
   if (typeof data !== "string" || data === "") return yield* invalid("data is required: the path of a data directory")

@@ -22,6 +22,8 @@ const Stored = Schema.Struct({
   group: Schema.optionalKey(Schema.String),
   /** Set if a sharded cluster uses hash tags. Otherwise the whole key determines the shard. */
   hashTags: Schema.optionalKey(Schema.Literal(true)),
+  /** Set if a user's machine began with this server as its only member, which no later cluster file changes. */
+  beganAlone: Schema.optionalKey(Schema.Literal(true)),
   /** The id of the replaced disk, whose data is still in the groups' directories. */
   earlier: Schema.optionalKey(Schema.String),
   /** Absent if only older versions have used the directory. */

@@ -10,7 +10,7 @@ import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName } from "./IdentityFile.ts"
-import { machineText, namesIn, noCluster } from "./machineName.ts"
+import { machineText, namesIn, noCluster } from "../machineName.ts"
 
 export interface Owner {
   /** For a user's machine, the result of `qualifiedName`. */
@@ -20,6 +20,8 @@ export interface Owner {
   readonly group?: GroupId
   /** Hash tags determine the shards of the stored keys, which would not be found under another rule. */
   readonly hashTags?: true
+  /** Recorded on a new disk, and never compared. */
+  readonly beganAlone?: true
 }
 
 const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>

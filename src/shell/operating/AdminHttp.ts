@@ -77,7 +77,8 @@ export const adminRoutes = <Gauges extends string>(
       HttpRouter.add(
         "POST",
         "/snapshot",
-        Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index }))
+        Effect.zipWith(replica.snapshot, replica.status, (index, { snapshotError }) =>
+          HttpServerResponse.jsonUnsafe({ index, snapshotError }))
       )
     )
   }))

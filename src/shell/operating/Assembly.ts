@@ -10,7 +10,8 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { agreementOf, fingerprint } from "../ClusterSettings.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import { layerStanding } from "../identity/layer.ts"
-import { qualifiedName } from "../identity/machineName.ts"
+import { qualifiedName } from "../machineName.ts"
+import type { Owner } from "../identity/Owner.ts"
 import type { RunningReplica } from "../replica/Replica.ts"
 import { defaultGroup } from "../Transport.ts"
 import type { Mail, SharedTransport } from "../Transport.ts"
@@ -27,7 +28,7 @@ import { shutDownOnClose } from "./GracefulShutdown.ts"
 import { serveGroup } from "./GroupReplica.ts"
 import type { Heeded } from "./GroupReplica.ts"
 import { layerHttp } from "./Http.ts"
-import { isFor, refuseForeign } from "./Identity.ts"
+import { isFor, ownerOf, refuseForeign } from "./Identity.ts"
 import { membersRoutes } from "./MembersHttp.ts"
 import { peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import type { ProcessHealth } from "./ProcessHealth.ts"
@@ -60,9 +61,21 @@ export interface Service<State, Request, Reply, Gauges extends string, E> {
   ) => Layer.Layer<ProcessHealth, E>
 }
 
+/**
+ * The log does not record its initial members. If a longer cluster file gave a single server two more, those two could
+ * elect a leader that lacks its entries.
+ */
+const initialMembers = ({ file: { addresses, configuration }, folder, id, joins = false }: ServerOptions) =>
+  Effect.map(
+    ownerOf(folder),
+    (owner) => joins || !addresses.has(id) ? [] : owner?.beganAlone === true ? [id] : configuration.servers
+  )
+
 /** The storage opens first: a process that finds another server's data must not send messages under that identity. */
-const layerDiskAndPeers = (options: ServerOptions, cluster: string, first: ReadonlyArray<ServerId>) => {
+const layerDiskAndPeers = (options: ServerOptions, name: string | undefined, first: ReadonlyArray<ServerId>) => {
   const { file, folder, id } = options
+  const cluster = qualifiedName(file.cluster, name)
+  const owner: Owner = { cluster, id, ...name !== undefined && first.length === 1 ? { beganAlone: true } : {} }
   const transport: Layer.Layer<Mail | SharedTransport | TransportCounts, TransportError, Standing> = options.transport
     ?? layerTcp({
       ...peersOf(file, id),
@@ -73,8 +86,8 @@ const layerDiskAndPeers = (options: ServerOptions, cluster: string, first: Reado
     })
   return transport.pipe(
     Layer.provideMerge(layerStanding(folder, id, first)),
-    Layer.provideMerge(layerData({ cluster, id, folder, storage: file.storage })),
-    Layer.provide(Layer.effectDiscard(Effect.andThen(isFor(folder, "one"), refuseForeign(folder, { cluster, id }))))
+    Layer.provideMerge(layerData({ ...owner, folder, storage: file.storage })),
+    Layer.provide(Layer.effectDiscard(Effect.andThen(isFor(folder, "one"), refuseForeign(folder, owner))))
   )
 }
 
@@ -86,11 +99,11 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   options: ServerOptions,
   { front, gate, machine, name }: Service<State, Request, Reply, Gauges, E>
 ) {
-  const { file, id, joins = false } = options
+  const { file, id } = options
   const { addresses, cluster, configuration } = file
-  const first = joins || !addresses.has(id) ? [] : configuration.servers
+  const first = yield* initialMembers(options)
   yield* whenHostsAreKnown(file, id)
-  const services = yield* build(layerDiskAndPeers(options, qualifiedName(cluster, name), first))
+  const services = yield* build(layerDiskAndPeers(options, name, first))
   const { counts, own, waitingFor } = Context.get(services, Standing)
   const scoped = <A, F, R>(effect: Effect.Effect<A, F, R>) => Effect.provideContext(effect, services)
 

@@ -25,13 +25,15 @@ export const folderOf = (folder: string, group: GroupId): string =>
 
 /** The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner. */
 export const layerData = (
-  { cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
+  { beganAlone, cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
 ): Layer.Layer<Storage, StorageError> => {
   const groupDirectory = folderOf(folder, group)
   return Layer.effectDiscard(
     identify(
       groupDirectory,
-      group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} }
+      group === defaultGroup
+        ? { cluster, id, ...beganAlone && { beganAlone } }
+        : { cluster, id, group, ...hashTags === true ? { hashTags } : {} }
     )
   ).pipe(
     Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory))

@@ -76,12 +76,12 @@ export const layerClients = (file: ClusterFile, id: ServerId, addressBook: Addre
 export const watch = Effect.fnUntraced(
   function*(file: ClusterFile, id: ServerId, leader: Effect.Effect<Contact["leader"]>) {
     const counts = yield* TransportCounts
-    const look = Effect.zipWith(leader, counts, (leader, peers) => ({
+    const contact = Effect.zipWith(leader, counts, (leader, peers) => ({
       leader,
       received: [...peers.values()].reduce((sum, peer) => sum + peer.in.messages, 0),
       reaches: [...peers].filter(([, peer]) => peer.out.connected).map(([j]) => j)
     }))
-    yield* watchConnectivity(look, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(
+    yield* watchConnectivity(contact, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(
       Effect.annotateLogs({ server: id }),
       Effect.forkScoped
     )

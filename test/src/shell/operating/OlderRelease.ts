@@ -1,9 +1,21 @@
-/** The sources of release dcf1bf7, the last one without intents, taken from the git history. */
+/** Earlier releases: the server of 0.1.0, and the sources of dcf1bf7, the last one without intents, from the git history. */
 import { execFileSync, spawnSync } from "node:child_process"
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { gunzipSync } from "node:zlib"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { main } from "../../../support/Program.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
+
+/** `serve` of release 0.1.0, as one file for Node. It lies below this checkout, so it finds Effect. */
+export const firstRelease = (): string => {
+  const file = join(main(), "../serve-0.1.0.mjs")
+  if (existsSync(file)) return file
+  const partial = `${file}-${process.pid}`
+  writeFileSync(partial, gunzipSync(readFileSync(join(import.meta.dirname, "serve-0.1.0.mjs.gz"))))
+  renameSync(partial, file)
+  return file
+}
 
 const commit = "dcf1bf7"
 const root = join(import.meta.dirname, "../../../..")

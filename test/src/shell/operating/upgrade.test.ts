@@ -1,20 +1,10 @@
 // Goal: a cluster gets a newer program, one server at a time, while clients write: nothing is lost, and who takes part can be changed once
 // all have it. Method: processes of version 0.1.0 (its modules for `serve`, joined into one file), replaced by today's.
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
-import { gunzipSync } from "node:zlib"
 import { expect, onTestFinished, test } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
-import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
-
-/** The file that Node runs; it finds Effect from where it lies. */
-const older = (): string => {
-  const file = join(main(), "../serve-0.1.0.mjs")
-  if (!existsSync(file)) writeFileSync(file, gunzipSync(readFileSync(join(import.meta.dirname, "serve-0.1.0.mjs.gz"))))
-  return file
-}
+import { firstRelease } from "./OlderRelease.ts"
 
 test("servers of version 0.1.0 are upgraded one at a time, under load", async () => {
   const cluster = await ServedCluster.make()
@@ -23,7 +13,7 @@ test("servers of version 0.1.0 are upgraded one at a time, under load", async ()
     const folder = cluster.folderOf(id)
     return new ServerProcess(id, [
       process.execPath,
-      older(),
+      firstRelease(),
       "--cluster",
       `${folder}.json`,
       "--id",
