@@ -99,9 +99,19 @@ export interface LedgerChange {
   readonly barrier: SessionId
 }
 
+/**
+ * The ledger with an index that is built from its intents. Between the chunks of a migration two intents may hold one
+ * key, and a snapshot does not say which came last.
+ */
+const reindexed = (ledger: Ledger): Ledger => {
+  const held = [...Table.walk(ledger.intents)].flatMap(([id, { held }]) => held.map(([key]) => [key, id] as const))
+  return { ...ledger, owners: Table.tableOf(held) }
+}
+
 export const withChange = (before: Ledger, { barrier, intents, records, versions }: LedgerChange): Ledger => {
   let ledger = before
   for (const [id, intent] of Table.walk(intents)) ledger = withIntent(ledger, id, intent)
+  if (intents.size > 0) ledger = reindexed(ledger)
   for (const [id, participants] of Table.walk(records)) ledger = withRecord(ledger, id, participants)
   let counted = ledger.versions
   for (const [bucket, version] of Table.walk(versions)) counted = Table.set(counted, bucket, version)

@@ -4,6 +4,7 @@ import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { transactionIn, transactionArguments } from "../../../src/client/transactionArguments.ts"
 import type { Operation, Swap } from "../../../src/kv/Map.ts"
+import { Reader } from "../../../src/kv/Netstrings.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { Read } from "../../../src/shards/Access.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
@@ -14,6 +15,9 @@ import type { Content } from "../../../src/shards/Group.ts"
 import { Restored } from "../../../src/shards/Intents.ts"
 import type { TransactionRequest } from "../../../src/shards/Intents.ts"
 import { partName } from "../../../src/shards/KeyListing.ts"
+import { EmptyLedger, withChange } from "../../../src/shards/Ledger.ts"
+import type { Intent } from "../../../src/shards/Ledger.ts"
+import { ledgerFrom, ledgerText } from "../../../src/shards/LedgerEncoding.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
 import { Commit, Finish, isWellFormed, LockKeys, lockOf, recordOf } from "../../../src/shards/Transactions.ts"
@@ -298,4 +302,16 @@ describe("a transaction of the lock protocol, with its home in shard 1,", () => 
     expect(Table.keys(first)).toEqual([recordOf(`${id}r`), "h"])
     expect(Table.get(second, lockOf("o"))).toBe(`["${id}r","h",["new"],null]`)
   })
+})
+
+test("a key stays locked if a snapshot falls between the arrival of its next intent and the removal of its last", () => {
+  const intent = { held: [["key", null] as const], to: [], lives: [], timeoutMs: 1 }
+  const change = (id: string, to: Intent | null) => ({ ...EmptyLedger, intents: Table.tableOf([[id, to]]) })
+  for (const [last, next] of [["1:1:1", "1:1:2"], ["1:1:2", "1:1:1"]] as const) {
+    const both = withChange(withChange(EmptyLedger, change(last, intent)), change(next, intent))
+    const restored = withChange(EmptyLedger, ledgerFrom(new Reader([...ledgerText(both)].join(""))))
+    for (const ledger of [both, restored]) {
+      expect(Table.entries(withChange(ledger, change(last, null)).owners)).toEqual([["key", next]])
+    }
+  }
 })
