@@ -30,6 +30,9 @@ import { pieceParts, piecesIn } from "../storage/Records.ts"
 /** The file id of a backup. Other framed files are log segments, and have their segment number here. */
 const backup: FileId = { number: 2 ** 32 - 1, salt: 0 }
 
+/** The backup of a user's machine has another number, so that releases which know only the store refuse it. */
+const machineBackup: FileId = { number: 2 ** 32 - 2, salt: 0 }
+
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
 const Placement = Schema.Struct({
@@ -89,10 +92,11 @@ export const piecesOf =
     machine.piecesOf(state, chunkLength)
 
 function* framesOf(payloads: Iterable<Buffer>, about: BackupMetadata): Generator<Uint8Array, void> {
-  yield fileHeader(backup)
+  const file = about.machine === undefined ? backup : machineBackup
+  yield fileHeader(file)
   let end = fileHeaderLength
   const next = (payload: Buffer) => {
-    const bytes = frame(backup, end, payload)
+    const bytes = frame(file, end, payload)
     end += bytes.length
     return bytes
   }
@@ -157,7 +161,7 @@ function* payloadsOf(handle: number): Generator<{ readonly at: number; readonly 
     return bytes.subarray(0, done)
   }
   const header = read(0, fileHeaderLength)
-  const fault = headerFault(header, backup.number)
+  const fault = headerFault(header, machineBackup.number) && headerFault(header, backup.number)
   if (fault !== undefined) {
     throw new BackupFault(
       fault.kind === "foreign" || fault.offset === 12

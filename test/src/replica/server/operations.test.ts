@@ -1,6 +1,8 @@
 // Goal: the store's operating tools work for a user's machine. Method: servers in this process, and the real commands.
+import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { backUp } from "../../../../src/replica/server/backUp.ts"
+import { headerFault } from "../../../../src/shell/storage/Frame.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }
@@ -67,6 +69,8 @@ test("a stopped server is backed up by its own program, and not by the store's c
     .toMatchObject({ code: 2, stderr: expect.stringMatching(/^.*the machine "counter".*call backUp.*\n$/) })
   await expect(backUp(counterNamed("other"), options)).rejects.toThrow('not of the machine "other"')
   await backUp(counter, options)
+  // Releases that know only the store make this check of a backup.
+  expect(headerFault(readFileSync(options.file), 2 ** 32 - 1)).toBeDefined()
   expect(site.contentOf("s1")).toEqual(before)
   expect(await site.lockstep("restore", "backup", "--cluster", cluster, "--data", "new")).toMatchObject({ code: 0 })
   expect(await (await site.start({ cluster, data: "new/s1" })).read((sum) => sum)).toBe(7)
