@@ -1,23 +1,22 @@
 /**
  * Compares the states of a group's servers, without log entries. The leader names its last index. Each server keeps the
  * state that it has at that index, hashes it in slices, and asks the others for their digests. `Round.ts` has the rules;
- * this file adds letters and time.
+ * this file adds letters and time, and `Hasher.ts` hashes.
  *
  * Only two different digests raise an alarm. A lost letter, a missed index or another format skips a comparison.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import packageJson from "../../../package.json" with { type: "json" }
-import type { Digest, Sliced } from "../../raft/Machine.ts"
+import type { Digest } from "../../raft/Machine.ts"
 import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
-import { disputeReason, DivergenceError, sidesOf } from "./DivergenceError.ts"
-import { HashBudget } from "./HashBudget.ts"
+import { disputeReason, DivergenceError, OnDivergence, sidesOf } from "./DivergenceError.ts"
+import { Hasher } from "./Hasher.ts"
 import { Hear, Name, NoRound, Refuses, Verdict } from "./Round.ts"
 import type { Round } from "./Round.ts"
 
@@ -53,6 +52,7 @@ interface Options<State> extends ComparisonOptions<State> {
   readonly mail: NonNullable<ComparisonOptions<State>["mail"]>
   readonly digest: Digest<State>
   readonly replica: Compared
+  readonly onDivergence: (error: DivergenceError) => void
 }
 
 class Comparisons<State> {
@@ -60,22 +60,19 @@ class Comparisons<State> {
   readonly #clock: Clock.Clock
   /** Another release may encode or hash a state differently. */
   readonly #format: string
-  readonly #budget = new HashBudget()
-  readonly #hasWork = Latch.makeUnsafe(false)
+  readonly #hasher: Hasher<State>
   /** The incarnations that wait for this server's digest. */
   readonly #askers = new Map<ServerId, string>()
   #round: Round = NoRound
   /** The configuration at the round's index, once this server has reached that index. */
   #configuration: Configuration | undefined
   #verdict: Verdict = "open"
-  /** The hashing in progress. It holds the only old state that a comparison needs. */
-  #hashing: Sliced<string> | undefined
-  #isHashable = true
   /** The time until which the round waits for the others. */
   #waitsUntil = -Infinity
   /** The others may still form a majority, so writes are refused only from the time `from`. */
   #dispute: { readonly reason: string; readonly from: number } | undefined
   #isRefusing = false
+  #hasStopped = false
   /** The comparisons in which this server has agreed with a majority, and the index of the latest. */
   agreed = { comparisons: 0, comparedIndex: 0 }
 
@@ -83,29 +80,32 @@ class Comparisons<State> {
     this.#options = options
     this.#clock = clock
     this.#format = `${packageJson.version} ${options.digest.format}`
+    this.#hasher = new Hasher({
+      clock,
+      digest: options.digest,
+      applied: options.replica.applied,
+      snapshotIndex: () => options.steps.server.log.lastIncludedIndex,
+      onHashed: (index, digest, milliseconds) => this.#onHashed(index, digest, milliseconds)
+    })
     options.mail.listen((letter) => this.#receive(letter))
     options.replica.onApplied(() => this.#keep())
   }
 
   readonly start: Effect.Effect<void, never, Scope.Scope> = Effect.gen({ self: this }, function*() {
     const ticks = Effect.andThen(Effect.sleep(comparisonPeriodMs), Effect.suspend(() => this.#tick()))
-    for (const work of [ticks, Effect.andThen(this.#hasWork.await, this.#hash())]) {
+    for (const work of [ticks, this.#hasher.next]) {
       yield* Effect.forever(work).pipe(Effect.annotateLogs({ server: this.#id }), Effect.forkScoped)
     }
   })
 
   /** Keeps the state for hashing, if it is the state at the round's index. */
   #keep(): void {
-    const { digest, steps } = this.#options
+    const { steps } = this.#options
     const { index } = this.#round
     if (steps.server.lastApplied !== index || index === 0 || steps.isRestoring) return
     if (this.#configuration !== undefined) return
-    const { server, state } = steps
-    this.#configuration = configurationAt(server, index)
-    this.#hashing = (function*() {
-      return yield* digest.of(state)
-    })()
-    this.#hasWork.openUnsafe()
+    this.#configuration = configurationAt(steps.server, index)
+    this.#hasher.begin(index, steps.state)
   }
 
   get #id(): ServerId {
@@ -132,8 +132,8 @@ class Comparisons<State> {
 
   /** Whether the leader may name the next index. The end of a dispute does not wait for the budget. */
   #isDue(server: Server, time: number): boolean {
-    if (this.#hashing !== undefined || (this.#verdict !== "agrees" && time < this.#waitsUntil)) return false
-    return this.#dispute !== undefined || (server.members.length > 1 && this.#budget.allows(time))
+    if (this.#hasher.isBusy || (this.#verdict !== "agrees" && time < this.#waitsUntil)) return false
+    return this.#dispute !== undefined || (server.members.length > 1 && this.#hasher.budget.allows(time))
   }
 
   #name(index: Index): void {
@@ -141,7 +141,8 @@ class Comparisons<State> {
     if (round !== this.#round) {
       this.#round = round
       this.#verdict = "open"
-      this.#configuration = this.#hashing = undefined
+      this.#configuration = undefined
+      this.#hasher.abandon()
       this.#askers.clear()
       this.#waitsUntil = now(this.#clock) + comparisonPatienceMs
     }
@@ -188,55 +189,29 @@ class Comparisons<State> {
       this.#dispute = { reason: disputeReason(round), from: this.#dispute?.from ?? this.#waitsUntil }
     }
     if (verdict === "differs") {
-      this.#options.replica.fail(new DivergenceError({ id: this.#id, index: round.index, sides: sidesOf(round) }))
+      this.#stop(new DivergenceError({ id: this.#id, index: round.index, sides: sidesOf(round) }))
     } else if (verdict === "agrees" && round.index !== this.agreed.comparedIndex) {
       this.agreed = { comparisons: this.agreed.comparisons + 1, comparedIndex: round.index }
     }
   }
 
-  #hash(): Effect.Effect<void> {
-    return Effect.gen({ self: this }, function*() {
-      this.#hasWork.closeUnsafe()
-      const [hashing, { index }, startedAt] = [this.#hashing, this.#round, now(this.#clock)]
-      if (hashing === undefined) return
-      // Until the state is durable, a crash can undo an entry that a sole voter has applied.
-      yield* this.#options.replica.applied
-      // A state from before the latest snapshot would need memory that the leader's estimate does not cover.
-      while (this.#hashing === hashing && index >= this.#options.steps.server.log.lastIncludedIndex) {
-        const slice = this.#slice(hashing)
-        if (slice instanceof Error) {
-          if (this.#isHashable) {
-            yield* Effect.logWarning(
-              `the state at index ${index} cannot be hashed, and is not compared: ${slice.message}`
-            )
-          }
-          this.#isHashable = false
-          break
-        }
-        if (slice.done === true) {
-          const time = now(this.#clock)
-          this.#isHashable = true
-          this.#waitsUntil = time + comparisonPatienceMs + (time - startedAt)
-          this.#hear(this.#id, index, slice.value)
-          this.#answer()
-          this.#ask()
-          break
-        }
-        yield* Effect.yieldNow
-      }
-      if (this.#hashing === hashing) this.#hashing = undefined
-    })
+  #onHashed(index: Index, digest: string, milliseconds: number): void {
+    this.#waitsUntil = now(this.#clock) + comparisonPatienceMs + milliseconds
+    this.#hear(this.#id, index, digest)
+    this.#answer()
+    this.#ask()
   }
 
-  #slice(hashing: Sliced<string>): IteratorResult<void, string> | Error {
-    const startedAt = now(this.#clock)
+  /** The finding is stored first, because the failure may end the process at once. */
+  #stop(error: DivergenceError): void {
+    if (this.#hasStopped) return
+    this.#hasStopped = true
     try {
-      return hashing.next()
+      this.#options.onDivergence(error)
     } catch (cause) {
-      return cause instanceof Error ? cause : new Error(String(cause))
-    } finally {
-      this.#budget.spend(startedAt, now(this.#clock) - startedAt)
+      error.message += `. A restart will not be refused, because this finding could not be stored: ${String(cause)}`
     }
+    this.#options.replica.fail(error)
   }
 }
 
@@ -248,7 +223,8 @@ export const withComparisons = <State, Replica extends Compared>(
 ): Effect.Effect<Replica, never, Scope.Scope> =>
   Effect.gen(function*() {
     if (digest === undefined || mail === undefined) return replica
-    const comparisons = new Comparisons({ digest, life, mail, replica, steps }, yield* Clock.Clock)
+    const onDivergence = yield* OnDivergence
+    const comparisons = new Comparisons({ digest, life, mail, onDivergence, replica, steps }, yield* Clock.Clock)
     yield* comparisons.start
     return { ...replica, status: Effect.map(replica.status, (status) => ({ ...status, ...comparisons.agreed })) }
   })

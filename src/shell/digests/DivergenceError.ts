@@ -1,4 +1,5 @@
 /** What a server reports when the states of its group differ. */
+import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import type { Index, ServerId } from "../../raft/Server.ts"
@@ -19,10 +20,15 @@ export class DivergenceError extends Data.TaggedError("DivergenceError")<{
   /** The servers with their digests. */
   readonly sides: string
 }> {
-  override readonly message = `the state of ${this.id} differs from that of a majority at index ${this.index} `
+  override message = `the state of ${this.id} differs from that of a majority at index ${this.index} `
     + `(${this.sides}). ${causes}. Remove the cause, then replace ${this.id} with an empty data directory`
   override readonly [Runtime.errorExitCode] = 2
 }
+
+/** Stores the finding before the server stops, or throws. A server without a data directory stores nothing. */
+export const OnDivergence = Context.Reference<(error: DivergenceError) => void>("lockstep/shell/OnDivergence", {
+  defaultValue: () => () => {}
+})
 
 /** Why writes are refused. */
 export const disputeReason = (round: Round): string =>

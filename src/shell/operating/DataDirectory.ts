@@ -5,8 +5,10 @@
 import * as Layer from "effect/Layer"
 import * as path from "node:path"
 import type { ClusterFile } from "../ClusterFile.ts"
+import { OnDivergence } from "../digests/DivergenceError.ts"
 import type { Owner } from "../identity/Owner.ts"
 import type { Storage, StorageError } from "../Storage.ts"
+import { recordDivergence, refuseDiverged } from "../storage/divergenceFile.ts"
 import { layerFile } from "../storage/FileLog.ts"
 import { layerSqlite } from "../storage/Sqlite.ts"
 import { defaultGroup } from "../Transport.ts"
@@ -23,7 +25,10 @@ export interface DataOptions extends Owner {
 export const folderOf = (folder: string, group: GroupId): string =>
   group === defaultGroup ? folder : path.join(folder, "groups", group)
 
-/** The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner. */
+/**
+ * The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner, or if its state
+ * has differed from a majority's.
+ */
 export const layerData = (
   { beganAlone, cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
 ): Layer.Layer<Storage, StorageError> => {
@@ -36,6 +41,8 @@ export const layerData = (
         : { cluster, id, group, ...hashTags === true ? { hashTags } : {} }
     )
   ).pipe(
-    Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory))
+    Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory)),
+    Layer.provide(Layer.effectDiscard(refuseDiverged(groupDirectory))),
+    Layer.merge(Layer.succeed(OnDivergence, ({ message }) => recordDivergence(groupDirectory, message)))
   )
 }

@@ -9,6 +9,7 @@ import { Storage, StorageError } from "../Storage.ts"
 import type { Durable } from "../Storage.ts"
 import { claimToRead } from "./Claim.ts"
 import { diskFailure } from "./Disk.ts"
+import { refuseDiverged } from "./divergenceFile.ts"
 import { layerFile } from "./FileLog.ts"
 import { fileMode } from "./filePermissions.ts"
 import { layerSqlite } from "./Sqlite.ts"
@@ -18,6 +19,7 @@ const isStorageFile = (name: string): boolean => /^(checkpoint|log-\d+|raft\.sql
 /** `scratch`: the directory in which the copy is made. The result is `undefined` if nothing was ever saved. */
 export const readStopped = Effect.fnUntraced(function*(directory: string, scratch: string) {
   yield* claimToRead(directory)
+  yield* refuseDiverged(directory)
   const attempt = <A>(work: () => A): Effect.Effect<A, StorageError> =>
     Effect.try({ try: work, catch: (cause) => diskFailure(directory, "copy", cause) })
   const copy = yield* Effect.acquireRelease(

@@ -16,6 +16,7 @@ import type { Entry, Server } from "../../../../src/raft/Server.ts"
 import { withComparisons } from "../../../../src/shell/digests/Comparisons.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "../../../../src/shell/digests/DigestLetters.ts"
 import type { DigestLetter } from "../../../../src/shell/digests/DigestLetters.ts"
+import { OnDivergence } from "../../../../src/shell/digests/DivergenceError.ts"
 import type { RunningReplica } from "../../../../src/shell/replica/Replicated.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
 
@@ -40,6 +41,7 @@ class Rig {
   slices: () => Sliced<void> = function*() {}
   listener: (letter: Letter) => void = () => {}
   onApplied = (): void => {}
+  store = (): unknown => undefined
 
   change(fields: Partial<Server>): void {
     this.steps.server = { ...this.steps.server, ...fields }
@@ -93,6 +95,7 @@ const onRig = (scenario: (rig: Rig) => Generator<Effect.Effect<unknown>, void, n
     const logger = Logger.make(({ message }) => void rig.lines.push(String(message)))
     yield* withComparisons({ digest: { format: "plain", of } }, replica, { steps: rig.steps, mail, life: "now" }).pipe(
       Effect.provideService(Clock.Clock, { ...clock, monotonicTimeNanosUnsafe }),
+      Effect.provideService(OnDivergence, () => rig.store()),
       Effect.provideService(Logger.CurrentLoggers, new Set([logger]))
     )
     yield* Effect.gen(() => scenario(rig))
@@ -196,6 +199,17 @@ describe("Other digests from both peers", () => {
   const stop = expect.stringContaining("s1 differs from that of a majority at index 1 (s1: own; s2, s3: other)")
 
   it("stop the server", () => expect(alarmsAfter({})).toContainEqual(stop))
+
+  it("are stored before the server stops", () =>
+    expect(alarmsAfter({}, (rig) => rig.store = () => rig.alarms.push("stored")).slice(0, 2)).toEqual(["stored", stop]))
+
+  it("stop the server even if they cannot be stored", () => {
+    const store = (): never => {
+      throw new Error("no space")
+    }
+    expect(alarmsAfter({}, (rig) => rig.store = store)[0])
+      .toMatch(/^the state of s1 differs.*could not be stored: Error: no space$/)
+  })
 
   it.each<[string, Partial<DigestLetter>]>([
     ["are of another index", { index: 2 }],

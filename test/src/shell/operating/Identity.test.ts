@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, test } from "vitest"
+import { DivergenceError, OnDivergence } from "../../../../src/shell/digests/DivergenceError.ts"
 import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { identify, isFor } from "../../../../src/shell/operating/Identity.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
@@ -42,6 +43,16 @@ test("a group's data has a folder below, and is that group's only", async () => 
   expect((await Effect.runPromise(Effect.flip(groups("stock")))).message).toBe(
     `${folder}/groups/stock: the directory holds the data of group "orders" of s1 of cluster "demo", not of group "stock" of s1 of cluster "demo"`
   )
+})
+
+test("a group whose state has differed is refused, also if the finding was cut short", async () => {
+  const data = layerData({ cluster: "demo", id: "s1", folder, group: "1", storage: "file" })
+  const error = new DivergenceError({ id: "s1", index: 7, sides: "" })
+  await Effect.runPromise(Effect.provide(OnDivergence.useSync((store) => store(error)), data))
+  const refusal = async () => (await Effect.runPromise(Effect.flip(Effect.provide(save, data)))).message
+  expect(await refusal()).toContain("differed from that of a majority at index 7: ")
+  writeFileSync(join(folder, "groups", "1", "diverged"), "")
+  expect(await refusal()).toContain("differed from that of a majority: ")
 })
 
 test("a group's data is found only by the rule that gave keys their shards", async () => {

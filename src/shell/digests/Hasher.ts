@@ -1,0 +1,92 @@
+/** Hashes one state at a time, in slices between other work, and accounts for the time that this takes. */
+import type * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type { Digest, Sliced } from "../../raft/Machine.ts"
+import type { Index } from "../../raft/Server.ts"
+import { now } from "../../wire/Timer.ts"
+import { HashBudget } from "./HashBudget.ts"
+
+export interface HasherOptions<State> {
+  readonly clock: Clock.Clock
+  readonly digest: Digest<State>
+  /** Completes once the applied state is durable. */
+  readonly applied: Effect.Effect<unknown>
+  /** The last index that the latest snapshot covers. */
+  readonly snapshotIndex: () => Index
+  readonly onHashed: (index: Index, digest: string, milliseconds: number) => void
+}
+
+export class Hasher<State> {
+  readonly budget = new HashBudget()
+  readonly #options: HasherOptions<State>
+  readonly #hasWork = Latch.makeUnsafe(false)
+  /** The hashing in progress. It holds the only old state that a comparison needs. */
+  #work: { readonly index: Index; readonly slices: Sliced<string> } | undefined
+  #isHashable = true
+
+  constructor(options: HasherOptions<State>) {
+    this.#options = options
+  }
+
+  get isBusy(): boolean {
+    return this.#work !== undefined
+  }
+
+  /** Replaces the hashing in progress. */
+  begin(index: Index, state: State): void {
+    const { digest } = this.#options
+    const slices = (function*() {
+      return yield* digest.of(state)
+    })()
+    this.#work = { index, slices }
+    this.#hasWork.openUnsafe()
+  }
+
+  abandon(): void {
+    this.#work = undefined
+  }
+
+  /** Waits for a state, and hashes it or gives it up. */
+  readonly next: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
+    const { applied, clock, onHashed, snapshotIndex } = this.#options
+    yield* this.#hasWork.await
+    this.#hasWork.closeUnsafe()
+    const [work, startedAt] = [this.#work, now(clock)]
+    if (work === undefined) return
+    // Until the state is durable, a crash can undo an entry that a sole voter has applied.
+    yield* applied
+    // A state from before the latest snapshot would need memory that the leader's estimate does not cover.
+    while (this.#work === work && work.index >= snapshotIndex()) {
+      const slice = this.#slice(work.slices)
+      if (slice instanceof Error) {
+        if (this.#isHashable) {
+          yield* Effect.logWarning(
+            `the state at index ${work.index} cannot be hashed, and is not compared: ${slice.message}`
+          )
+        }
+        this.#isHashable = false
+        break
+      }
+      if (slice.done === true) {
+        this.#isHashable = true
+        onHashed(work.index, slice.value, now(clock) - startedAt)
+        break
+      }
+      yield* Effect.yieldNow
+    }
+    if (this.#work === work) this.abandon()
+  })
+
+  #slice(slices: Sliced<string>): IteratorResult<void, string> | Error {
+    const { clock } = this.#options
+    const startedAt = now(clock)
+    try {
+      return slices.next()
+    } catch (cause) {
+      return cause instanceof Error ? cause : new Error(String(cause))
+    } finally {
+      this.budget.spend(startedAt, now(clock) - startedAt)
+    }
+  }
+}
