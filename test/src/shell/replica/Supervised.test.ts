@@ -90,12 +90,17 @@ it("an error of apply is the replica's failure", () => {
   })
 })
 
-it("an error in decoding a received snapshot is the replica's failure", () => {
+it.each(["at once", "in a late slice"])("an error in decoding a snapshot %s is the replica's failure", (when) => {
   const error = new Error("cannot decode")
   const fromPieces = (): never => {
     throw error
   }
-  onVirtualCluster({ ...counter, fromPieces }, {}, function*({ leader, members }) {
+  function* restore(): Generator<void, number> {
+    for (let slice = 0; slice < 100; slice++) yield
+    throw error
+  }
+  const machine = when === "at once" ? { ...counter, fromPieces } : { ...counter, restore }
+  onVirtualCluster(machine, {}, function*({ leader, members }) {
     const { id, replica } = yield* leader()
     const follower = members.find((member) => member.id !== id)!
     follower.delay = () => Infinity
