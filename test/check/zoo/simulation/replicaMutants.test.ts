@@ -1,0 +1,48 @@
+// Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and stories for
+// what those do not draw. `node check/zoo/simulation/findMutants.ts` searches for all bugs of the first kind.
+import { describe, expect, it } from "vitest"
+import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
+import { source } from "../../../../check/zoo/mutants/Workshop.ts"
+import { searchFor } from "../../../../check/zoo/simulation/findMutants.ts"
+import { replicaMistakes } from "../../../../check/zoo/simulation/replicaMutants.ts"
+import { runMutated } from "../../../../check/zoo/simulation/runMutated.ts"
+import { stories } from "./replicaStories.ts"
+
+const slow = { timeout: 600_000 }
+
+describe("A bug for simulate", () => {
+  it.each(Object.entries(replicaMistakes))("can be injected: %s", (name, { edits }) => {
+    for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
+  })
+
+  it.each(["early-command", "renumbered-retry", "hasty-read"])("is found, and replays: %s", slow, (name) => {
+    const { failure } = searchFor(name)
+    expect(replicaMistakes[name]!.properties).toContain(failure?.property)
+    expect(failure?.isReproducible).toBe(true)
+  })
+})
+
+describe("A story ends differently", () => {
+  const surveyor = "src/replica/versions/Surveyor.ts"
+  const bugs = [{
+    title: "a new survey keeps the reports of the last one",
+    edit: { file: surveyor, from: "Record(NewSurvey(round), id,", to: "Record({ ...survey, round }, id," },
+    story: "early report",
+    outcomes: { right: 1, wrong: 2 }
+  }, {
+    title: "a report counts for the survey in which it arrives",
+    edit: { file: surveyor, from: "Record(survey, source, round,", to: "Record(survey, source, survey.round," },
+    story: "late report",
+    outcomes: { right: 1, wrong: 2 }
+  }, {
+    title: "a forwarded command is taken twice",
+    edit: { file: "src/replica/node/forwarding.ts", from: `arrival !== "new"`, to: `arrival === "unknown"` },
+    story: "late copy",
+    outcomes: { right: 1, wrong: 11 }
+  }] as const
+
+  it.each(bugs)("if $title", slow, ({ edit, outcomes, story }) => {
+    const wrong = runMutated("story", [edit], new URL("replicaStories.ts", import.meta.url), story)
+    expect({ right: stories[story](), wrong }).toEqual(outcomes)
+  })
+})

@@ -1,0 +1,55 @@
+/**
+ * Stories that `simulate` does not draw: rollbacks, and a refusal that ends. `replicaStories.ts '"NAME"'` prints the
+ * outcome of one as JSON, for a process that has loaded a mutant.
+ */
+import * as Effect from "effect/Effect"
+import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
+import { adder, onVirtualNodes } from "../../../src/replica/node/virtualNodes.ts"
+import { onGroup } from "../../../src/replica/versions/group.ts"
+import { book, v1, v2 } from "../../../src/replica/versions/seats.ts"
+
+/** The group's version after s3 has reported version 2 with this delay, and was rolled back. */
+const versionAfterRollback = (delayMs: number): number | undefined => {
+  let version: number | undefined
+  onGroup(v1, function*(group) {
+    yield* group.submit(book("1A"))
+    yield* group.start("s1", v2)
+    yield* group.lead("s1")
+    group.letterDelay = ({ source }) => source === "s3" ? delayMs : 1
+    yield* group.start("s3", v2)
+    yield* Effect.sleep(roundMs)
+    group.letterDelay = ({ source }) => source === "s3" ? Infinity : 1
+    yield* group.start("s3", v1)
+    yield* Effect.sleep(2 * roundMs)
+    yield* group.start("s2", v2)
+    yield* Effect.sleep(3 * roundMs)
+    version = (yield* (yield* group.leader).applied).state.program?.version
+  })
+  return version
+}
+
+/** The sum after a command of 10 was refused at the leader, and a copy of it came later. */
+const sumAfterRefusal = (): number | undefined => {
+  let sum: number | undefined
+  onVirtualNodes(adder, function*(group) {
+    const [leader, follower] = yield* group.elected
+    yield* follower!.node.submit(1)
+    group.copies = () => [1, 500]
+    leader.replica.refuseWrites("not now")
+    yield* Effect.flip(follower!.node.submit(10))
+    leader.replica.refuseWrites(undefined)
+    yield* Effect.sleep(1000)
+    sum = yield* follower!.node.read((state) => state)
+  })
+  return sum
+}
+
+export const stories = {
+  "early report": () => versionAfterRollback(1),
+  "late report": () => versionAfterRollback(4 * roundMs),
+  "late copy": sumAfterRefusal
+}
+
+if (process.argv[1] === import.meta.filename) {
+  console.log(JSON.stringify(stories[JSON.parse(process.argv[2]!) as keyof typeof stories]()))
+}
