@@ -56,7 +56,8 @@ export const download = (
           return bytes
         } catch (error) {
           if (silence.signal.aborted) throw new Error(`nothing came for ${patience / 1000} seconds`, { cause: error })
-          throw error
+          if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error
+          throw new Error("the connection was closed before the end: see the server's log", { cause: error })
         } finally {
           clearTimeout(timer)
           await handle.close()

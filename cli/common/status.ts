@@ -87,6 +87,15 @@ export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "ver
   return versions.length === 0 ? [] : [`versions: ${versions.join(", ")}`]
 }
 
+/** The name of a user's machine, and the group's version of it, which never falls. */
+const machineIn = (answers: ReadonlyArray<ServerStatus>): ReadonlyArray<string> => {
+  const version = Math.max(...answers.map(({ machine_version = 0 }) => machine_version))
+  return [
+    ...new Set(answers.flatMap(({ machine }) => machine === undefined ? [] : [`machine: ${machine}`])),
+    ...version > 0 ? [`machine version: ${version}`] : []
+  ]
+}
+
 export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
   others.length === 0
     ? `${whatFor(id, others)}: lockstep admin add ${serverNameOf(id)}`
@@ -146,7 +155,7 @@ export const statusOf = (found: Found): Shown => {
     text: [
       table(["server", ...columns.map(([name]) => name)], rows),
       "",
-      ...new Set(answers.flatMap(({ machine }) => machine === undefined ? [] : [`machine: ${machine}`])),
+      ...machineIn(answers),
       ...versionsIn(answers),
       ...unreachableIn(servers),
       ...membersIn(found),

@@ -2,7 +2,7 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { maxCommandLength } from "./limits.ts"
-import { reasonOf } from "./reasons.ts"
+import { messageOf, reasonOf } from "./reasons.ts"
 
 export interface TextCodec<A> {
   readonly encode: (value: A) => string
@@ -34,7 +34,9 @@ interface HasCommands<Command> {
   readonly command: Schema.Codec<Command, unknown>
 }
 
-const unfit = (error: unknown): string => `the command does not fit its Schema: ${reasonOf(error)}`
+/** An error has several issues only for a Union: one for each member that might have fitted. */
+const unfit = (error: unknown): string =>
+  `the command does not fit its Schema: ${reasonOf(messageOf(error).replaceAll(/\]\n(?=\S)/g, "]; or: "))}`
 
 export const tooLong = `the command has more than ${maxCommandLength} characters as JSON`
 

@@ -7,10 +7,10 @@ export class InvalidCommand extends Data.TaggedError("InvalidCommand")<{ readonl
   override readonly message = `invalid command: ${this.reason}`
 }
 
-/** The machine's `apply` threw on this command, and the state stayed as it was. */
+/** The machine's `apply` threw on this command or returned something unusable, and the state stayed as it was. */
 export class CommandFailed extends Data.TaggedError("CommandFailed")<{ readonly reason: string }> {
   readonly mayHaveTakenEffect = false
-  override readonly message = `apply threw: ${this.reason}`
+  override readonly message = `apply failed: ${this.reason}`
 }
 
 /** The group refused the call, or no leader took it within the timeout. The command will never take effect. */

@@ -23,14 +23,25 @@ export interface PromiseOptions extends OpenOptions {
   readonly logLevel?: LogLevel.LogLevel | undefined
 }
 
+const openOptions: ReadonlyArray<keyof OpenOptions> = ["data", "cluster", "id", "join", "timeout"]
+
+/** A misspelled `cluster` would start a server that runs alone. */
+const unknownOption = (options: object, names: ReadonlyArray<string>): StartError | undefined => {
+  const name = Object.keys(options).find((given) => !names.includes(given))
+  if (name === undefined) return undefined
+  return new StartError({ message: `unknown option ${name} (there are ${names.join(", ")})` })
+}
+
 /** Starts the server, which runs until the scope closes. */
 export const open = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
   options: OpenOptions
 ): Effect.Effect<EffectNode<State, Command, Result>, StartError, Scope.Scope> =>
   closingOnFailure(Effect.gen(function*() {
+    const unknown = unknownOption(options, openOptions)
+    if (unknown !== undefined) return yield* unknown
     if (Number.isNaN(timeoutOf(options)))
-      return yield* new StartError({ message: "timeout: expected a positive, finite duration" })
+      return yield* new StartError({ message: 'timeout: expected a positive duration, such as 5000 or "5 seconds"' })
     const { mail, replica } = yield* openServer(machine, options)
     return yield* makeNode(machine, replica, mail, options)
   }))
@@ -47,10 +58,12 @@ export const start = async <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
   options: PromiseOptions
 ): Promise<Node<State, Command, Result>> => {
-  const { logLevel = "Warn" } = options ?? {}
+  const { logLevel = "Warn", ...rest } = options ?? {}
+  const unknown = unknownOption(rest, [...openOptions, "logLevel"])
+  if (unknown !== undefined) throw unknown
   if (!LogLevel.values.includes(logLevel))
     throw new StartError({ message: `logLevel: expected one of ${LogLevel.values.join(", ")}` })
-  return await promised(open(machine, options ?? {})).pipe(
+  return await promised(open(machine, rest)).pipe(
     Effect.provideService(Logger.CurrentLoggers, new Set([Logger.withConsoleError(Logger.formatLogFmt)])),
     Effect.provideService(References.MinimumLogLevel, logLevel),
     Effect.withTracerEnabled(false),

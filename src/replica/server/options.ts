@@ -1,6 +1,7 @@
 /** The options of a server, and their checks. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import { resolve } from "node:path"
 import { ClusterFileError, readClusterFile } from "../../shell/ClusterFile.ts"
 import { qualifiedName } from "../../shell/machineName.ts"
 import type { ServerOptions } from "../../shell/operating/Assembly.ts"
@@ -54,9 +55,11 @@ export const serverFor = Effect.fnUntraced(function*(machine: string, options: S
   const { cluster, data, id = standaloneId, join = false } = options
   if (typeof data !== "string" || data === "") return yield* invalid("data is required: the path of a data directory")
   if (typeof join !== "boolean") return yield* invalid("join: expected true or false")
-  if (typeof cluster === "string") return yield* inCluster(machine, cluster, options)
+  // The program may change its working directory while the server runs.
+  const folder = resolve(data)
+  if (typeof cluster === "string") return yield* inCluster(machine, cluster, { ...options, data: folder })
   if (cluster !== undefined) return yield* invalid("cluster: expected the path of a cluster file")
   if (join || id !== standaloneId) return yield* invalid(`${join ? "join" : "id"} requires cluster, a cluster file`)
-  const server: ServerOptions = { file: yield* standaloneFile, folder: data, id, transport: layerNoPeers }
+  const server: ServerOptions = { file: yield* standaloneFile, folder, id, transport: layerNoPeers }
   return server
 })

@@ -19,6 +19,8 @@ export interface ServerStatus extends Omit<Status, "keys"> {
   readonly keys?: number
   /** The name of a user's machine. */
   readonly machine?: string
+  /** The version of a user's machine at which the group is. */
+  readonly machine_version?: number
   /** The version of Lockstep. Earlier versions omit the field. */
   readonly version?: string
   /**

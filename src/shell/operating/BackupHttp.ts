@@ -2,9 +2,11 @@
  * `GET /backup` streams the state of an unsharded server as a file for `lockstep restore`. In a sharded cluster,
  * further routes tell the group leaders when to capture their state (`ConsistentCut.ts`), and each state is one file.
  */
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
@@ -19,6 +21,12 @@ const noReplica = "has no data yet; if it has rejected its data directory, stop 
 
 /** A special backup id, which selects the state after the server's whole log of a group. No quorum is needed. */
 export const ownLog = "log"
+
+/** The response has begun by then, so only the log can give the reason. */
+const logFailure = (cause: Cause.Cause<never>): Effect.Effect<void> =>
+  Cause.hasInterruptsOnly(cause)
+    ? Effect.void
+    : Effect.logWarning(`a backup failed: ${Cause.prettyErrors(cause)[0]?.message}`)
 
 /** `GET /backup`. */
 export const backupRoute = <State extends Restorable>(
@@ -43,7 +51,7 @@ export const backupRoute = <State extends Restorable>(
         ...isUnconfirmed ? { unconfirmed: true } : {},
         ...lastTerm === undefined ? {} : { lastTerm }
       }
-      return HttpServerResponse.stream(backupOf(piecesOf(machine, state), about), {
+      return HttpServerResponse.stream(Stream.tapCause(backupOf(piecesOf(machine, state), about), logFailure), {
         contentType: "application/octet-stream"
       })
     })
