@@ -45,13 +45,14 @@ test("a backup of a state that does not fit its Schema fails, and the server's l
   await Effect.gen(function*() {
     const node = yield* open(whole, { cluster, data: site.path("d"), timeout: "1 hour" })
     yield* node.submit(0.5)
-    const admin = (...args: Array<string>) =>
-      Effect.promise(() => site.lockstep("admin", ...args, "--cluster", cluster))
-    expect(yield* admin("backup", "backup", "--from", "s1"))
+    expect(
+      yield* Effect.promise(() => site.lockstep("admin", "backup", "backup", "--from", "s1", "--cluster", cluster))
+    )
       .toMatchObject({ code: 2, stderr: expect.stringMatching(/^no backup from s1: .*see the server's log\n$/) })
     expect(lines.join("\n")).toMatch(/^a backup failed: the state does not fit its Schema/m)
     expect(existsSync(site.path("backup"))).toBe(false)
-    expect((yield* admin("status")).stdout).toContain("machine: counter\nmachine version: 3\n")
+    const status = async () => (await site.lockstep("admin", "status", "--cluster", cluster)).stdout
+    yield* Effect.promise(() => expect.poll(status, patient).toContain("machine: counter\nmachine version: 3\n"))
     expect(yield* node.submit(0.5)).toBe(1)
   }).pipe(
     Effect.scoped,
