@@ -1,12 +1,6 @@
-/** Checks the definition of a user's state machine. */
-import * as Schema from "effect/Schema"
-import { completed } from "../raft/Machine.ts"
-import { describe } from "./machine/descriptions.ts"
-import { maxInitialLength } from "./machine/limits.ts"
-import { reasonOf } from "./machine/reasons.ts"
+/** Defines a user's state machine. */
+import { problemOf } from "./machine/problemOf.ts"
 import type { ApplyContext, StateMachine } from "./machine/StateMachine.ts"
-import { foreignSchema } from "./state/oneEffect.ts"
-import { stateCodec } from "./state/stateCodec.ts"
 
 export type { ApplyContext, StateMachine }
 
@@ -22,55 +16,11 @@ export interface MachineDefinition<State, Command, Result>
   ) => readonly [NoInfer<State>, Result]
 }
 
-const namePattern = /^[A-Za-z0-9][\w.-]{0,62}$/
-
-const schemaProblem = (schema: unknown): string | undefined => {
-  if (!Schema.isSchema(schema)) return "must be an Effect Schema"
-  const foreign = foreignSchema(schema)
-  if (foreign !== undefined) return foreign
-  try {
-    describe(schema)
-    return undefined
-  } catch (error) {
-    return `has no JSON form: ${reasonOf(error)}`
-  }
-}
-
-const initialProblem = <State>(schema: Schema.Codec<State, unknown>, initial: State): string | undefined => {
-  try {
-    const codec = stateCodec(schema)
-    const parts = [...codec.parts(initial)]
-    completed(codec.restore(parts))
-    return parts.reduce((length, part) => length + part.length, 0) > maxInitialLength
-      ? `initial has more than ${maxInitialLength} characters as JSON: load large data with commands`
-      : undefined
-  } catch (error) {
-    return `initial cannot be stored: ${reasonOf(error)}`
-  }
-}
-
-const problemOf = <State, Command, Result>(machine: StateMachine<State, Command, Result>): string | undefined => {
-  const { apply, command, initial, name, result, state, version } = machine
-  if (typeof name !== "string" || !namePattern.test(name)) {
-    return "name must be 1 to 63 letters, digits, dots, hyphens or underscores, and begin with a letter or digit"
-  }
-  if (!Number.isSafeInteger(version) || version < 1) return "version must be a whole number from 1"
-  for (const [field, schema] of Object.entries({ state, command, ...result !== undefined && { result } })) {
-    const reason = schemaProblem(schema)
-    if (reason !== undefined) return `${field} ${reason}`
-  }
-  if (typeof apply !== "function") return "apply must be a function"
-  if (/Async|Generator/.test(apply.constructor.name)) return "apply must be synchronous, and return [state, result]"
-  return initialProblem(state, initial)
-}
-
 /** Defines a state machine. Throws a `TypeError` if the definition is not valid. */
 export const defineMachine = <State, Command, Result>(
   definition: MachineDefinition<State, Command, Result>
 ): StateMachine<State, Command, Result> => {
-  const problem = typeof definition === "object" && definition !== null
-    ? problemOf(definition)
-    : "the definition must be an object"
+  const problem = problemOf(definition)
   if (problem !== undefined) throw new TypeError(`defineMachine: ${problem}`)
   return Object.freeze({ ...definition })
 }

@@ -57,9 +57,8 @@ export class Audit {
   /** The text of a generated command. */
   encode(command: unknown): string {
     const encoded = encodeCommand(this.machine, command)
-    const decoded = Result.flatMap(encoded, (text) => Result.map(decodeCommand(this.machine, text), () => text))
-    if (Result.isSuccess(decoded)) return decoded.success
-    throw new Finding("CommandFits", `the generated command ${show(command)} is invalid: ${decoded.failure}`)
+    if (Result.isSuccess(encoded)) return encoded.success
+    throw new Finding("CommandFits", `the generated command ${show(command)} is invalid: ${encoded.failure}`)
   }
 
   decode(text: string): unknown {

@@ -10,10 +10,14 @@ export interface Outcome<State> {
 }
 
 const checkPair = (returned: unknown): void => {
-  if (Array.isArray(returned) && returned.length === 2) return
-  if (!(returned instanceof Promise)) throw new TypeError("apply must return a pair: [state, result]")
-  // An unhandled rejection would end the process.
-  returned.catch(() => {})
+  const isPair = Array.isArray(returned) && returned.length === 2
+  const promises = (isPair ? returned : [returned]).filter((part) => part instanceof Promise)
+  if (promises.length === 0) {
+    if (isPair) return
+    throw new TypeError("apply must return a pair: [state, result]")
+  }
+  // An unhandled rejection would end the process, on every server and at every replay.
+  for (const promise of promises) promise.catch(() => {})
   throw new TypeError("apply returned a promise: it must be synchronous, and return [state, result]")
 }
 

@@ -7,6 +7,8 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { Response } from "../../kv/Map.ts"
+import { withinDepth } from "../state/nesting.ts"
+import { isPlain } from "../state/objects.ts"
 import { textCodec } from "./commands.ts"
 import { maxResultLength } from "./limits.ts"
 import { reasonOf } from "./reasons.ts"
@@ -14,8 +16,6 @@ import { reasonOf } from "./reasons.ts"
 interface HasResults<A> {
   readonly result?: Schema.Codec<A, unknown>
 }
-
-const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
 
 /** A replacer for `JSON.stringify` that throws where a value would not come back as it is. */
 function onlyJson(this: Record<string, unknown>, key: string, replaced: unknown): unknown {
@@ -32,7 +32,10 @@ function onlyJson(this: Record<string, unknown>, key: string, replaced: unknown)
 
 const resultText = <A>({ result: schema }: HasResults<A>, result: A): string => {
   try {
-    return schema === undefined ? JSON.stringify(result, onlyJson) ?? "" : textCodec(schema).encode(result)
+    if (schema !== undefined) return textCodec(schema).encode(result)
+    const text = JSON.stringify(result, onlyJson) ?? ""
+    withinDepth(result)
+    return text
   } catch (error) {
     throw new TypeError(
       schema === undefined
@@ -85,11 +88,18 @@ export const decodeResponse = <A>(machine: HasResults<A>, response: Response): R
   })
 }
 
+/** A replacer for `JSON.stringify`. */
+const withSortedKeys = (_: string, value: unknown): unknown =>
+  isPlain(value) ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, value[key]])) : value
+
 /**
  * What all servers that run `version` must agree on. An error's text varies between Node versions, and a response from
- * an earlier version of the group may have been computed by either program.
+ * an earlier version of the group may have been computed by either program. A default or a transformation may order
+ * a struct's fields differently after a snapshot.
  */
 export const agreedPart = (response: Response, version: number): string => {
-  const parts = partsOf(response)
-  return parts.version !== version ? "" : parts.isResult ? `=${parts.text}` : "!"
+  const { isResult, text, version: appliedAt } = partsOf(response)
+  if (appliedAt !== version) return ""
+  if (!isResult) return "!"
+  return `=${text.includes("{") ? JSON.stringify(JSON.parse(text), withSortedKeys) : text}`
 }

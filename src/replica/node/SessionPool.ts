@@ -23,6 +23,8 @@ interface Place<E> {
 export const sessionPool = <E>(makePerformer: () => Perform<string, E>): Perform<string, E> => {
   const sessions: Array<Session<E>> = []
   const waiting = new Set<Place<E>>()
+  /** Follows the changes of the set. A new iterator for each command would scan all deleted entries again. */
+  const queue = waiting.values()
 
   const take = (): Place<E> => {
     let session = sessions.find(({ inFlight }) => inFlight < commandsPerSession)
@@ -39,8 +41,8 @@ export const sessionPool = <E>(makePerformer: () => Perform<string, E>): Perform
 
   const release = (place: Place<E>): void => {
     if (place.session === undefined) return void waiting.delete(place)
-    const [next] = waiting
-    if (next === undefined) return void place.session.inFlight--
+    if (waiting.size === 0) return void place.session.inFlight--
+    const next = queue.next().value!
     waiting.delete(next)
     next.session = place.session
     Deferred.doneUnsafe(next.granted!, Effect.void)

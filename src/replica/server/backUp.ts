@@ -11,7 +11,7 @@ import { StorageError } from "../../shell/Storage.ts"
 import { realDisk } from "../../shell/storage/Disk.ts"
 import { fileMode } from "../../shell/storage/filePermissions.ts"
 import { readStopped } from "../../shell/storage/readStopped.ts"
-import type { StateMachine } from "../machine/index.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
 import { hostedMachine } from "../machine/hostedMachine.ts"
 
 export interface BackUpOptions {

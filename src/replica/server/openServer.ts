@@ -12,8 +12,9 @@ import type { Service } from "../../shell/operating/Assembly.ts"
 import { presentId } from "../../shell/operating/Identity.ts"
 import { layerProcessHealth } from "../../shell/operating/ProcessHealth.ts"
 import { Mail } from "../../shell/Transport.ts"
-import type { StateMachine } from "../machine/index.ts"
+import type { StateMachine } from "../machine/StateMachine.ts"
 import { hostedMachine } from "../machine/hostedMachine.ts"
+import { problemOf } from "../machine/problemOf.ts"
 import { withVersions } from "../versions/withVersions.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
@@ -69,6 +70,9 @@ export const openServer = <State, Command, Result>(
   options: StartOptions
 ) =>
   Effect.gen(function*() {
+    // A changed copy of a machine has not been through `defineMachine`.
+    const problem = problemOf(machine)
+    if (problem !== undefined) return yield* new StartError({ message: `machine: ${problem}` })
     const scope = yield* Scope.fork(yield* Effect.scope)
     return yield* open({
       name: machine.name,

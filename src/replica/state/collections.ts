@@ -21,7 +21,11 @@ export const arrayShape = ({ elements, rest: [repeated, ...last] }: SchemaAST.Ar
       if (!Array.isArray(array)) throw expected("an array", array)
       checkLength(array.length)
       out.open("array")
-      for (let key = 0; key < array.length; key++) yield { ast: astAt(key, array.length), value: array[key], key }
+      for (let key = 0; key < array.length; key++) {
+        // A hole would come back as `undefined`, which methods such as `forEach` do not skip.
+        if (!(key in array)) throw new Misfit(`the array has a hole at ${key}`)
+        yield { ast: astAt(key, array.length), value: array[key], key }
+      }
       out.close()
     },
     *read(tree) {

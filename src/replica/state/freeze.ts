@@ -109,13 +109,12 @@ export function* freezing<A>(root: A): Sliced<A> {
  */
 export const freeze = <A>(value: A): A => completed(freezing(value))
 
-/** The messages of V8, of the methods above and of Immer. */
-const changesInPlace = [
-  /^Cannot (assign to read only|(add|delete|define|redefine) property|remove)|is not extensible$/,
-  /^Cannot call \w+ on a frozen/,
-  /^\[Immer\] (This object has been frozen|minified error nr: 2\b)/
-]
+/** The messages of the `TypeError`s of V8 and of the methods above. */
+const ownMessages =
+  /^Cannot (assign to read only|(add|delete|define|redefine) property|remove|call \w+ on a frozen)|is not extensible$/
+
+const immerMessages = /^\[Immer\] (This object has been frozen|minified error nr: 2\b)/
 
 /** Whether the error comes from an attempt to change a frozen value. */
 export const isChangeInPlace = (error: unknown): boolean =>
-  error instanceof Error && changesInPlace.some((message) => message.test(error.message))
+  error instanceof Error && (error instanceof TypeError ? ownMessages : immerMessages).test(error.message)

@@ -5,6 +5,7 @@ import * as SchemaAST from "effect/SchemaAST"
 import type { AST } from "effect/SchemaAST"
 import * as SchemaGetter from "effect/SchemaGetter"
 import type { Transformation } from "effect/SchemaTransformation"
+import { isTooDeep, tooDeep } from "./nesting.ts"
 import { absent } from "./objects.ts"
 import { isContainer } from "./tokens.ts"
 import { expected, Misfit } from "./walk.ts"
@@ -18,6 +19,14 @@ export const fitting = <A>(result: Result.Result<A, { readonly message: string }
   throw new Misfit(result.failure.message.replace('at ["value"]', "at ").replace(/\s+at $/, "").replace(/\s+/g, " "))
 }
 
+/** Returns the encoded form if it can be decoded. A snapshot replaces the log, so it must be readable. */
+const decodable = <A>(encoded: A, decode: (encoded: A) => Result.Result<unknown, { readonly message: string }>): A => {
+  fitting(
+    Result.mapError(decode(encoded), ({ message }) => ({ message: `its encoded form cannot be decoded: ${message}` }))
+  )
+  return encoded
+}
+
 const changed = (ast: AST, changes: object): AST =>
   Object.assign(Object.create(Object.getPrototypeOf(ast)), ast, changes)
 
@@ -27,9 +36,11 @@ const linkOf = ({ annotations, typeParameters }: SchemaAST.Declaration): SchemaA
   return typeof toCodec === "function" ? toCodec(typeParameters.map(schemaOf)) : undefined
 }
 
+const declaresClass = ({ annotations }: AST): boolean => annotations?.["~constructor"] !== undefined
+
 /** Whether the Schema is that of a `Schema.Class`, whose encoding is the link of its declaration. */
 export const isClass = (ast: AST): boolean =>
-  SchemaAST.isDeclaration(ast) && ast.encoding?.length === 1
+  SchemaAST.isDeclaration(ast) && declaresClass(ast) && ast.encoding?.length === 1
   && ast.encoding[0].transformation === linkOf(ast)?.transformation
 
 /** `Option`, `Date`, `Chunk`, a class and the like. A declaration without a link is stored as plain data. */
@@ -52,7 +63,7 @@ export const declarationShape = (ast: SchemaAST.Declaration): Branch => {
     ownPrototypes.add(prototype)
     return { ...instance }
   }
-  const storedFormOf = isClass(ast) ? fieldsOf : (value: object) => fitting(encode(value))
+  const storedFormOf = declaresClass(ast) ? fieldsOf : (value: object) => decodable(fitting(encode(value)), decode)
   return {
     accepts,
     *write(value) {
@@ -78,6 +89,8 @@ const wholeShape = (ast: AST): Branch => {
     accepts: Schema.is(schemaOf(ast)),
     *write(value, out) {
       const encoded = fitting(encode({ value }))
+      if (isTooDeep(encoded.value)) throw new Misfit(`${tooDeep} within a transformation`)
+      decodable(encoded, decode)
       if ("value" in encoded) return yield { ast: stored, value: encoded.value }
       out.open("absent")
       return out.close()

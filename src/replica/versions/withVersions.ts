@@ -1,5 +1,6 @@
 /** Serves the rules of `machine/Versions.ts` beside a replica: the leader's proposals, and its check of each command. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import { patiently } from "../../client/Servers.ts"
@@ -19,6 +20,15 @@ import { MayPropose, Same } from "../machine/Versions.ts"
 
 /** How long a leader waits for its own entry before it proposes another. */
 const proposalTimeoutMs = 5000
+
+/** Lets callers join a run that is under way. The run must end by itself, since no caller interrupts it. */
+const shared = <A>(effect: Effect.Effect<A>): Effect.Effect<A> => {
+  let run: Fiber.Fiber<A> | undefined
+  return Effect.gen(function*() {
+    if (run === undefined || run.pollUnsafe() !== undefined) run = yield* Effect.forkDetach(effect)
+    return yield* Fiber.join(run)
+  })
+}
 
 /** The replica, with an `ask` that keeps out of the log what a member may be unable to decode. */
 export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<State>, HostedRequest, Reply, never>>(
@@ -69,6 +79,9 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       Effect.forkScoped
     )
 
+    /** Concurrent commands share a survey. With one each, every answer would wake them all. */
+    const sharedSurvey = shared(survey)
+
     /**
      * A refusal says that the command has had no effect. So it needs a leader that has applied all entries of earlier
      * leaders: they may have admitted a copy of the command under a later program.
@@ -81,7 +94,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       if (reply !== undefined) return { type: "replied", reply }
       if (gate.admits(program, command.operation)) return yield* replica.ask(command)
       if (program === undefined) return { type: "busy" }
-      const [reports, all] = [yield* survey, yield* members]
+      const [reports, all] = [yield* sharedSurvey, yield* members]
       if (MayPropose(reports, all, own, program) || !Same(program, group)) return { type: "busy" }
       return { type: "refused", reason: gate.reason(program, command.operation, reports, all) }
     })

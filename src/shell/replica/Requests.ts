@@ -23,12 +23,6 @@ export interface PendingRequest<Request, Reply> {
   readonly answers: Array<Deferred.Deferred<Answer<Reply>>>
 }
 
-/** @deprecated Use `PreparedReply`. */
-export type Told = PreparedReply
-
-/** @deprecated Use `PendingRequest`. */
-export type Asked<Request, Reply> = PendingRequest<Request, Reply>
-
 /**
  * Batching: while requests are in flight, new ones are queued until the queue is as long as the number in flight. Two
  * batches of about half of the clients then alternate: the disks save one while the leader builds the next. A single

@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema"
 import { expect, expectTypeOf, it } from "vitest"
 import { defineMachine } from "../../../src/replica/defineMachine.ts"
 import { maxInitialLength } from "../../../src/replica/machine/limits.ts"
+import { counter, Site } from "./server/Site.ts"
 
 const seats = defineMachine({
   name: "seats",
@@ -38,4 +39,10 @@ it.each<[string, object]>([
 
 it("refuses what is no definition", () => {
   expect(() => defineMachine(undefined as never)).toThrow("must be an object")
+})
+
+it("a start refuses an invalid copy of a machine, whose entries no server could read", async () => {
+  const site = await Site.make()
+  await expect(site.start({ data: "data" }, { ...counter, version: 1.5 }))
+    .rejects.toMatchObject({ _tag: "StartError", message: "machine: version must be a whole number from 1" })
 })

@@ -5,10 +5,17 @@ import { restoredEntry } from "../../../../src/kv/Epochs.ts"
 import type { Reply } from "../../../../src/kv/Sessions.ts"
 import { completed } from "../../../../src/raft/Machine.ts"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
+import { decodeCommand, encodeCommand } from "../../../../src/replica/machine/commands.ts"
 import { programOf } from "../../../../src/replica/machine/descriptions.ts"
-import { CannotApply, decodeResponse, encodeCommand, hostedMachine } from "../../../../src/replica/machine/index.ts"
-import type { Hosted, HostedMachine, HostedRequest, StateMachine } from "../../../../src/replica/machine/index.ts"
+import { decodeEntry, encodeEntry } from "../../../../src/replica/machine/entries.ts"
+import type { Hosted, HostedRequest } from "../../../../src/replica/machine/Hosted.ts"
+import { hostedMachine } from "../../../../src/replica/machine/hostedMachine.ts"
+import type { HostedMachine } from "../../../../src/replica/machine/hostedMachine.ts"
 import { maxCommandLength, maxResultLength } from "../../../../src/replica/machine/limits.ts"
+import { CannotApply } from "../../../../src/replica/machine/reasons.ts"
+import { decodeResponse } from "../../../../src/replica/machine/responses.ts"
+import type { StateMachine } from "../../../../src/replica/machine/StateMachine.ts"
+import { maxDepth } from "../../../../src/replica/state/nesting.ts"
 import { stateCodec } from "../../../../src/replica/state/stateCodec.ts"
 
 type Numbers = ReadonlyArray<number>
@@ -67,6 +74,8 @@ class Server<State, Command, A> {
 const applying = (apply: (state: Numbers, n: number) => unknown) =>
   new Server({ ...list, apply: apply as typeof list.apply })
 
+const nested = (depth: number): unknown => JSON.parse("[".repeat(depth) + "]".repeat(depth))
+
 const throwing = (thrown: unknown) => (): never => {
   throw thrown
 }
@@ -103,6 +112,21 @@ describe("a command", () => {
     expect(reasonFor({ seat: "1A", meal: true })).toContain('at ["meal"]')
     expect(reasonFor({ seat: "A".repeat(maxCommandLength) })).toContain(`more than ${maxCommandLength} characters`)
   })
+
+  it("is not encoded if no server could decode it", () => {
+    expect(Result.merge(encodeCommand({ command: Schema.fromJsonString(Schema.Number) }, NaN)))
+      .toContain("the command does not fit its Schema")
+  })
+
+  // A warm leader decodes about twice the depth that a restarted server can, which would stop at that entry.
+  it("has a limit on its depth, which does not depend on the stack", () => {
+    const machine = { command: Schema.Unknown }
+    expect(decodeCommand(machine, Result.getOrThrow(encodeCommand(machine, nested(maxDepth)))))
+      .toEqual(Result.succeed(nested(maxDepth)))
+    const tooDeep = nested(maxDepth + 1)
+    for (const refusal of [encodeCommand(machine, tooDeep), decodeCommand(machine, JSON.stringify(tooDeep))])
+      expect(refusal).toEqual(Result.fail(expect.stringContaining("nested more than 100 levels")))
+  })
 })
 
 describe("a mistake in apply", () => {
@@ -124,6 +148,9 @@ describe("a mistake in apply", () => {
     ["not JSON (NaN)", (_, n) => [[n], NaN]],
     ["not JSON (bigint)", (_, n) => [[n], 1n]],
     ['not JSON (undefined at "0")', (_, n) => [[n], [undefined]]],
+    ["returned a promise", () => [Promise.resolve([]), 0]],
+    ["returned a promise", (state) => [state, Promise.reject(new Error("late"))]],
+    ["nested more than 100 levels", (_, n) => [[n], nested(maxDepth + 1)]],
     ["circular", (_, n) => [[n], cyclic]],
     ["get large data with read", (_, n) => [[n], "x".repeat(maxResultLength)]]
   ])("is a result, and the state stays: %s", (message, apply) => {
@@ -192,8 +219,18 @@ describe("the stored formats", () => {
     const state = entries.reduce((before, value, at) => after(before, value, at).state, hosted.init)
     expect([...hosted.piecesOf(state, 1000)]).toEqual([snapshot])
     expect(hosted.fromPieces([snapshot])).toEqual(state)
+    for (const value of entries.slice(0, -1)) {
+      const { request, time } = decodeEntry(value)
+      expect(encodeEntry(time, request)).toBe(value)
+    }
     expect(hosted.gauges.bytes.read(state)).toBe(snapshot.length)
     expect(after(state, "m1 50 open 5 ", 5).reply).toEqual({ status: "OPENED", session: 901 })
+  })
+
+  it("include these responses", () => {
+    const responses = [applying((state) => [state, undefined]), applying(throwing("no"))]
+      .map((server) => server.request({ type: "command", session: 2, seq: 1, first: 1, operation: "5" }))
+    expect(responses).toMatchObject([{ response: "1=" }, { response: "1!no" }])
   })
 
   it("keep sessions in small pieces, also before the group has begun", () => {
@@ -234,6 +271,13 @@ describe("the digest", () => {
     expect(completed(server.hosted.digest!.of(server.hosted.fromPieces(server.snapshot)))).toBe(server.digest)
     const [one, other] = [[1], [2]].map((initial) => hostedMachine({ ...list, initial }))
     expect(completed(one!.digest!.of(one!.init))).toBe(completed(other!.digest!.of(other!.init)))
+  })
+
+  // A default or a transformation orders a struct's fields differently after a snapshot.
+  it("ignores the order of the fields of a result", () => {
+    const digestOf = (result: unknown) => digestAfter((state) => [state, result])
+    expect(digestOf([{ a: 1, b: { c: 2, d: 3 } }])).toBe(digestOf([{ b: { d: 3, c: 2 }, a: 1 }]))
+    expect(digestOf({ a: [1, 2] })).not.toBe(digestOf({ a: [2, 1] }))
   })
 
   it("ignores a result from before the upgrade, which either version may have computed", () => {

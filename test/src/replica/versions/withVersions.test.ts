@@ -78,6 +78,25 @@ describe("a rolling upgrade", () => {
       expect(yield* group.submit(clear)).toBe(2)
     }))
 
+  it("refuses many concurrent commands after one survey", () =>
+    onGroup(v1, function*(group) {
+      yield* group.submit(book("1A"))
+      yield* group.stop("s3")
+      for (const id of ["s1", "s2"]) yield* group.start(id, v2)
+      const [session, operation] = [yield* group.open, JSON.stringify(clear)]
+      let letters = 0
+      group.letterDelay = ({ text }) => {
+        if (text.startsWith("^?")) letters++
+        return 1
+      }
+      const commands = Array.from({ length: 200 }, (_, n) => ({ session, seq: n + 1, first: 1, operation }))
+      const answers = yield* Effect.forEach(commands, (command) => group.ask({ type: "command", ...command }), {
+        concurrency: "unbounded"
+      })
+      expect(answers).toEqual(commands.map(() => refused("upgrade s3 (no answer) first")))
+      expect(letters).toBeLessThan(10)
+    }))
+
   it("ignores a late report from a server that was rolled back", () =>
     onGroup(v1, function*(group) {
       yield* group.submit(book("1A"))

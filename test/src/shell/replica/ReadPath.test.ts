@@ -8,7 +8,7 @@ import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import { reading } from "../../../../src/shell/replica/ReadRouting.ts"
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
-import type { Told } from "../../../../src/shell/replica/Requests.ts"
+import type { PreparedReply } from "../../../../src/shell/replica/Requests.ts"
 import { readIndexSender } from "../../../../src/shell/replica/ReadIndexMessages.ts"
 import type { Letter, Mail } from "../../../../src/shell/Transport.ts"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
@@ -24,7 +24,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
   for (const command of [`elect s1 by ${others}`, `replicate s1 to ${others}`]) runCommand(cluster, command)
   /** Messages, heartbeats and calls to the server's loop, since `take` was last called. */
   const done: Array<string> = []
-  const afterSave: Array<Told> = []
+  const afterSave: Array<PreparedReply> = []
   const replies: Record<string, string> = {}
   const env = { now: 10_000, saved: 9, announced: 0, isOver: false, older: [] as Array<ServerId> }
   const steps = {
@@ -32,7 +32,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     state: "",
     leader: "s1" as ServerId | null,
     announced: () => env.announced,
-    aside: (...told: ReadonlyArray<Told>) => void afterSave.push(...told),
+    aside: (...told: ReadonlyArray<PreparedReply>) => void afterSave.push(...told),
     take: (_: string, step: Step | undefined, _args?: unknown, _received?: unknown, to?: ReadonlyArray<ServerId>) => {
       if (step === undefined) return false
       steps.server = step.server

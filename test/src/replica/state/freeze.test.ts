@@ -8,9 +8,9 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { enableMapSet, produce } from "immer"
 import { expect, test } from "vitest"
-import { completed } from "../../../src/raft/Machine.ts"
-import { freeze, freezing, isChangeInPlace } from "../../../src/replica/state/freeze.ts"
-import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
+import { completed } from "../../../../src/raft/Machine.ts"
+import { freeze, freezing, isChangeInPlace } from "../../../../src/replica/state/freeze.ts"
+import { stateCodec } from "../../../../src/replica/state/stateCodec.ts"
 
 class Box extends Schema.Class<Box>("Box")({ inside: Schema.Any }) {}
 
@@ -46,6 +46,8 @@ test.for<readonly [string, () => object, (value: any) => unknown]>([
 
 test("another error is no change in place", () => {
   expect(isChangeInPlace(errorOf(() => (undefined as any).a))).toBe(false)
+  for (const message of ["Cannot remove a booked seat", "Cannot add property 7", "the lease is not extensible"])
+    expect(isChangeInPlace(new Error(message))).toBe(false)
 })
 
 test.for<readonly [string, (inside: object) => unknown]>([

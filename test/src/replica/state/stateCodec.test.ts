@@ -11,8 +11,8 @@ import * as Schema from "effect/Schema"
 import fc from "fast-check"
 import { inspect } from "node:util"
 import { describe, expect, test } from "vitest"
-import { completed } from "../../../src/raft/Machine.ts"
-import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
+import { completed } from "../../../../src/raft/Machine.ts"
+import { stateCodec } from "../../../../src/replica/state/stateCodec.ts"
 
 type AnySchema = Schema.Codec<any, any>
 
@@ -31,6 +31,8 @@ const observed = (value: any): unknown => {
     : Object.entries(value)
   return [inspect(Object.getPrototypeOf(value)?.constructor?.name), parts.map(observed)]
 }
+
+const nested = (depth: number): unknown => JSON.parse("[".repeat(depth) + "]".repeat(depth))
 
 class Guest extends Schema.Class<Guest>("Guest")({ name: Schema.String }) {}
 class Host extends Schema.Class<Host>("Host")({ name: Schema.String }) {}
@@ -56,6 +58,9 @@ const simple: ReadonlyArray<Case> = [
   { schema: Schema.Literals(["a", 1]), values: fc.constantFrom("a", 1) },
   { schema: Schema.Date, values: fc.date({ noInvalidDate: true }) },
   { schema: Schema.FiniteFromString, values: fc.integer({ min: 0, max: 1 }) },
+  { schema: Schema.DateFromString, values: fc.date({ noInvalidDate: true }) },
+  { schema: Schema.Uint8ArrayFromBase64, values: fc.uint8Array({ maxLength: 4 }) },
+  { schema: Schema.toType(Guest), values: text.map((name) => new Guest({ name })) },
   { schema: Schema.Uint8Array, values: fc.uint8Array({ maxLength: 4 }) },
   { schema: Schema.Unknown, values: fc.oneof(number, fc.jsonValue({ maxDepth: 2 })) },
   { schema: Guest, values: text.map((name) => new Guest({ name })) },
@@ -167,12 +172,55 @@ test("transformations, declarations and keys that are numbers come back", () => 
   expect(restored(schema, stored(schema, state))).toEqual(state)
 })
 
+test("the stored format is that of this sample, with the forms that Effect gives its own types", () => {
+  const { Int, String: Text } = Schema
+  const fields: ReadonlyArray<readonly [AnySchema, unknown]> = [
+    [Schema.Unknown, ["\ud800", 1.5, true, null, undefined, -0, NaN, -Infinity, 7n, { a: 1 }, Object.create(null)]],
+    [Schema.ReadonlyMap(Text, Int), new Map([["a", 1]])],
+    [Schema.HashMap(Text, Int), HashMap.make(["a", 1])],
+    [Schema.ReadonlySet(Int), new Set([1])],
+    [Schema.HashSet(Int), HashSet.make(1)],
+    [Schema.Chunk(Int), Chunk.make(1)],
+    [Schema.Union([Schema.Date, Schema.TaggedStruct("A", { n: Int })]), { _tag: "A", n: 1 }],
+    [Schema.Union([Schema.Duration, Schema.Date]), new Date(0)],
+    [Schema.Option(Int), Option.some(1)],
+    [Schema.Result(Int, Text), Result.fail("no")],
+    [Schema.Duration, Duration.seconds(2)],
+    [Schema.Uint8Array, Uint8Array.of(1, 2)],
+    [Schema.Struct({ a: Schema.OptionFromOptionalKey(Int) }), { a: Option.none() }],
+    [Guest, new Guest({ name: "ada" })]
+  ]
+  const lines = fields.map(([schema, state]) => stored(schema, state).join())
+  expect(lines).toMatchInlineSnapshot(`
+    [
+      "[["array"],"\\ud800",1.5,true,null,["undefined",""],["number","-0"],["number","NaN"],["number","-Infinity"],["bigint","7"],["object"],"a",1,[],["bare"],[],[]]",
+      "[["map"],"a",1,[]]",
+      "[["map"],"a",1,[]]",
+      "[["set"],1,[]]",
+      "[["set"],1,[]]",
+      "[["array"],1,[]]",
+      "[["member"],2747513866,["object"],"_tag","A","n",1,[],[]]",
+      "[["member"],2838989111,"1970-01-01T00:00:00.000Z",[]]",
+      "[["member"],4243397567,["object"],"_tag","Some","value",1,[],[]]",
+      "[["member"],4079579908,["object"],"_tag","Failure","failure","no",[],[]]",
+      "[["member"],4056930436,["object"],"_tag","Millis","value",2000,[],[]]",
+      "["AQI="]",
+      "[["object"],"a",["absent"],[],[]]",
+      "[["object"],"name","ada",[]]",
+    ]
+  `)
+  expect(fields.map(([schema], at) => observed(restored(schema, [lines[at]!]))))
+    .toEqual(fields.map(([, state]) => observed(state)))
+  expect(restored(Text, ['[["text"],"long"]', '["er",[]]'])).toBe("longer")
+})
+
 describe("a state that does not fit is refused with its path", () => {
   const seat = Schema.Struct({ guest: Schema.String })
   const tagged = Schema.Union([Schema.TaggedStruct("A", { n: Schema.Int }), Schema.TaggedStruct("B", {})])
   class Regular extends Guest {}
   const cycle: Array<unknown> = []
   cycle.push(cycle)
+  const chain: AnySchema = Schema.Array(Schema.suspend(() => chain))
 
   test.for<readonly [message: string, AnySchema, unknown]>([
     ['state["1A"].paid: the Schema has no such field', Schema.Record(Schema.String, seat), {
@@ -202,6 +250,10 @@ describe("a state that does not fit is refused with its path", () => {
       1,
       2
     ]],
+    ["state: the array has a hole at 0", Schema.Array(Schema.Unknown), Object.assign([], { 1: 1 })],
+    // JSON turns NaN into null, so no server could start from this snapshot.
+    ["state: its encoded form cannot be decoded", Schema.fromJsonString(Schema.Number), NaN],
+    ["state: it is nested more than 100 levels", Schema.OptionFromNullOr(chain), Option.some(nested(101))],
     ["...: the value contains itself", Schema.Unknown, cycle]
   ])("%s", ([message, schema, state]) => {
     expect(() => stored(schema, state)).toThrow(message)

@@ -1,7 +1,7 @@
 // test/package tries a real second copy of Effect.
 import * as Schema from "effect/Schema"
 import { expect, test } from "vitest"
-import { foreignSchema } from "../../../src/replica/state/oneEffect.ts"
+import { foreignSchema } from "../../../../src/replica/state/oneEffect.ts"
 
 test("only a Schema whose classes are not those of Lockstep's Effect is foreign", () => {
   class Guest extends Schema.Class<Guest>("Guest")({ name: Schema.String }) {}
