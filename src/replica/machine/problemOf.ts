@@ -11,7 +11,7 @@ import { stateCodec } from "../state/stateCodec.ts"
 const namePattern = /^[A-Za-z0-9][\w.-]{0,62}$/
 
 const schemaProblem = (schema: unknown): string | undefined => {
-  if (!Schema.isSchema(schema)) return "must be an Effect Schema"
+  if (!Schema.isSchema(schema)) return "must be an Effect Schema, from version 4 of effect"
   const foreign = foreignSchema(schema)
   if (foreign !== undefined) return foreign
   try {

@@ -25,7 +25,7 @@ it.each<[string, object]>([
   ["name must be", { name: undefined }],
   ["version must be", { version: 0 }],
   ["version must be", { version: "1" }],
-  ["state must be an Effect Schema", { state: undefined }],
+  ["state must be an Effect Schema, from version 4 of effect", { state: undefined }],
   ["command must be an Effect Schema", { command: { parse: () => {} } }],
   ["result must be an Effect Schema", { result: null }],
   ["command has no JSON form", { command: Schema.Struct({ [Symbol.for("seat")]: Schema.String }) }],
