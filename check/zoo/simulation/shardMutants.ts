@@ -22,7 +22,7 @@ export const mistakes: Readonly<
     properties: ["DeletedAfterArrival"]
   },
   "any server with the shard serves reads without confirming leadership": {
-    edits: [{ file: "src/shell/shards/Router.ts", from: "read(readModeOf(mode)", to: 'read("stale"' }],
+    edits: [{ file: "src/shell/shards/Router.ts", from: "readModeOf(mode),", to: '"stale",' }],
     properties: ["Linearizability"]
   }
 }
