@@ -10,6 +10,7 @@ import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
+import type { Watch } from "./WatchEvents.ts"
 
 /**
  * All values and expiry times, and the server's reading of log time. Keys that are overdue by that reading are
@@ -67,6 +68,8 @@ export class Frontend extends Context.Service<Frontend, {
   readonly read?: ReadKeys
   /** Reads the whole store atomically, without a log entry. Absent: the cluster is sharded. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
+  /** Sends the keys under a prefix, and then their changes. Absent: this server offers no watches. */
+  readonly watch?: Watch
 }>()("lockstep/client/Front") {}
 
 /** @deprecated Use `Frontend`. */
