@@ -6,6 +6,7 @@ import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
+import type { ViewPart } from "./WatchEvents.ts"
 
 /**
  * What a server says to a request.
@@ -54,6 +55,19 @@ export const hasNoRoom = "ERR max number of clients reached"
 /** What keys have at one moment, in their order; null where one is absent. */
 export type Values = ReadonlyArray<string | null>
 
+/**
+ * The keys that a watch covers: those of one shard that begin with `prefix`. `shard` is required in a sharded cluster,
+ * and absent otherwise. `mode`:
+ * - `watch`: the listing, and then the changes.
+ * - `once`: only the listing.
+ * - `changes`: an empty first view, and then the changes.
+ */
+export interface RemoteWatch {
+  readonly prefix: string
+  readonly shard: Shard | undefined
+  readonly mode: "watch" | "once" | "changes"
+}
+
 /** Over a network, in the same process, or simulated. */
 export class Servers extends Context.Service<Servers, {
   /** Those that are known; more may become so. */
@@ -69,6 +83,20 @@ export class Servers extends Context.Service<Servers, {
   readonly look?: (server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode, patience: number) => Effect.Effect<Answer<Values>>
   /** Puts a coordinator's request to the server once, as `ask` does. Not there: cross-shard transactions use the lock protocol. */
   readonly transact?: (server: ServerId, request: TransactionRequest, patience: number, shard: Shard) => Effect.Effect<Answer<Vote>>
+  /**
+   * Watches at the server until the watch ends or is interrupted. The result says why it ended; `replied`: the listing
+   * of `once` is complete. The result is `unreachable` if the server is silent for `patience` milliseconds before the
+   * first part, or for several keepalive intervals after it. A sharded cluster refuses a watch without a shard;
+   * `sharding` and `shardOf` are known from then on.
+   */
+  readonly watch?: (
+    server: ServerId,
+    request: RemoteWatch,
+    patience: number,
+    onPart: (part: ViewPart) => void
+  ) => Effect.Effect<Answer<void>>
+  /** The number of shards, and whether hash tags decide a key's shard; `undefined`: not sharded, or not known yet. */
+  readonly sharding?: () => { readonly shards: number; readonly hashTags: boolean } | undefined
 }>()("lockstep/shell/Servers") {}
 
 /** There was no answer in time. */

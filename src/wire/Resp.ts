@@ -27,6 +27,10 @@ export type RespValue =
   | { readonly type: "array"; readonly items: ReadonlyArray<RespValue> }
   /** RESP2 has no maps: there it is an array, keys and values in turn. */
   | { readonly type: "map"; readonly entries: ReadonlyArray<readonly [RespValue, RespValue]> }
+  /** A message outside the order of requests and replies. In RESP2 it is an array. */
+  | { readonly type: "push"; readonly items: ReadonlyArray<RespValue> }
+  /** Several replies to one command, as SUBSCRIBE has. */
+  | { readonly type: "sequence"; readonly items: ReadonlyArray<RespValue> }
 
 export const simple = (text: Bytes): RespValue => ({ type: "simple", text })
 export const error = (text: Bytes): RespValue => ({ type: "error", text })
@@ -35,6 +39,8 @@ export const bulk = (value: Bytes): RespValue => ({ type: "bulk", value })
 export const nil: RespValue = { type: "null" }
 export const nilArray: RespValue = { type: "null", isArray: true }
 export const array = (items: ReadonlyArray<RespValue>): RespValue => ({ type: "array", items })
+export const push = (items: ReadonlyArray<RespValue>): RespValue => ({ type: "push", items })
+export const sequence = (items: ReadonlyArray<RespValue>): RespValue => ({ type: "sequence", items })
 export const map = (entries: ReadonlyArray<readonly [RespValue, RespValue]>): RespValue => ({ type: "map", entries })
 
 /** What has come in isn't RESP. Nobody knows where the next command would begin: the connection can only be closed. */
@@ -61,6 +67,10 @@ export const encode = (value: RespValue, protocol: Protocol): Bytes => {
       return protocol === 3 ? "_\r\n" : value.isArray === true ? "*-1\r\n" : "$-1\r\n"
     case "array":
       return `*${value.items.length}\r\n${value.items.map((item) => encode(item, protocol)).join("")}`
+    case "push":
+      return `${protocol === 3 ? ">" : "*"}${value.items.length}\r\n${encode(sequence(value.items), protocol)}`
+    case "sequence":
+      return value.items.map((item) => encode(item, protocol)).join("")
     case "map": {
       const head = protocol === 3 ? `%${value.entries.length}\r\n` : `*${2 * value.entries.length}\r\n`
       return head + value.entries.flat().map((item) => encode(item, protocol)).join("")

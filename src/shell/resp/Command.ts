@@ -19,6 +19,7 @@ import type { RequestLimits } from "./requestLimits.ts"
 import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import type { Role } from "../../wire/Authorization.ts"
+import type { Pushes } from "../../wire/Pushes.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { type Bytes, error, type Protocol, type RespValue } from "../../wire/Resp.ts"
 
@@ -29,6 +30,7 @@ export interface Client {
   /** When it came, on the server's clock. */
   readonly since: number
   readonly role: Role
+  readonly pushes: Pushes
   protocol: Protocol
   name: Bytes
   readonly library: { name: Bytes; version: Bytes }

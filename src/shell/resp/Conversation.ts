@@ -110,6 +110,7 @@ export class Conversation {
     const limits = limitsFor(server.limits)
     this.#limits = { ...limits, words: Math.min(limits.words, requestLimitsOf(server).words) }
     this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command })
+    client.pushes.attach({ wake: () => this.#wake(), close: () => this.#close() })
   }
 
   receive(chunk: Buffer): void {
@@ -134,6 +135,7 @@ export class Conversation {
   abandon(): void {
     this.#over = true
     this.#watchdog?.interruptUnsafe()
+    this.#client.pushes.endSources()
     for (const slot of this.#slots.splice(0)) slot.breakOff?.()
   }
 
@@ -142,6 +144,20 @@ export class Conversation {
     this.#client.leaving = true
     for (const slot of [...this.#slots]) slot.breakOff?.()
     this.#go()
+  }
+
+  /** Like `stop`, but does not wait for a client that does not read. A command may call this, so it acts later. */
+  #close(): void {
+    this.#client.leaving = true
+    queueMicrotask(() => {
+      this.stop()
+      if (!this.#over) this.#end()
+    })
+  }
+
+  #end(): void {
+    this.abandon()
+    this.#output.end()
   }
 
   get #mayBegin(): boolean {
@@ -156,17 +172,24 @@ export class Conversation {
     while (this.#mayBegin) {
       const command = this.#parser.next()
       if (command === undefined) break
+      this.#queuePushes()
       this.#begin(command)
       if (this.#out.length >= flushLimit) this.#flush()
     }
+    if (this.#client.leaving) this.#client.pushes.endSources()
     this.#flush()
     const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin)
-    if (finished && this.#slots.length === 0 && this.#out === "") {
-      this.#over = true
-      this.#watchdog?.interruptUnsafe()
-      return this.#output.end()
-    }
+    if (finished && this.#slots.length === 0 && this.#out === "") return this.#end()
     this.#throttle()
+    this.#client.pushes.reportDrain()
+  }
+
+  /** Puts the buffered pushes before the reply of the next command. */
+  #queuePushes(): void {
+    const bytes = this.#client.pushes.take()
+    if (bytes === "") return
+    this.#slots.push({ bytes, weight: bytes.length, hurry: undefined, breakOff: undefined })
+    this.#weight += bytes.length
   }
 
   #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {
@@ -280,6 +303,7 @@ export class Conversation {
         if (typeof bytes === "string" || part === undefined) this.#weight -= this.#slots[ready++]!.weight
       }
       if (ready > 0) this.#slots.splice(0, ready)
+      if (this.#slots.length === 0) this.#out += this.#client.pushes.take()
       if (this.#out === "") return
       const out = this.#out
       this.#out = ""

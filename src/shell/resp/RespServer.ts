@@ -15,6 +15,7 @@ import { type Limits, limitsFor } from "../../kv/Limits.ts"
 import { roleOf, unrestricted } from "../../wire/Authorization.ts"
 import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
+import { Pushes } from "../../wire/Pushes.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Replica } from "../replica/Replica.ts"
 import { ConnectionPool } from "../transport/ConnectionPool.ts"
@@ -129,6 +130,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       since: now(),
       role: options.roles === true ? roleOf(socket) : unrestricted,
+      pushes: new Pushes(),
       ...atFirst,
       library: { name: "", version: "" },
       leaving: false

@@ -12,6 +12,7 @@ import type { KV } from "../../../../src/kv/Sessions.ts"
 import { empty } from "../../../../src/kv/Table.ts"
 import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
 import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
+import { Pushes } from "../../../../src/wire/Pushes.ts"
 import { Conversation, type Fork } from "../../../../src/shell/resp/Conversation.ts"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { Front } from "../../../../src/client/Frontend.ts"
@@ -113,6 +114,7 @@ export const testClient = (id = 1): Client => ({
   address: `127.0.0.1:${50_000 + id}`,
   since: 0,
   role: "administrator",
+  pushes: new Pushes(),
   ...atFirst,
   library: { name: "", version: "" },
   leaving: false
