@@ -15,6 +15,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Data from "effect/Data"
+import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Runtime from "effect/Runtime"
@@ -36,6 +37,7 @@ import { isDoubted, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
 import { withinLimits } from "./withinLimits.ts"
+import { putWithTtl } from "./withTtl.ts"
 import { now } from "../wire/Timer.ts"
 
 /** No server has taken the command: it had no effect, and won't have any. `reason` says whether to ask again makes sense. */
@@ -74,6 +76,11 @@ export interface ReadOptions {
   readonly read?: ReadMode | undefined
 }
 
+export interface PutOptions {
+  /** The key expires after this time, unless it is written again. Absent: the key does not expire. */
+  readonly ttl?: Duration.Input | undefined
+}
+
 export interface Clerk {
   /**
    * Takes effect once, between call and return. Commands under way together take effect in any order. `patience`: of this
@@ -82,7 +89,7 @@ export interface Clerk {
   readonly execute: (operation: Operation, patience?: number) => Effect.Effect<Response, ClerkError>
   /** The key's value, without an entry of the log; null when absent. */
   readonly get: (key: string, options?: ReadOptions) => Effect.Effect<string | null, ClerkError>
-  readonly put: (key: string, value: string) => Effect.Effect<void, ClerkError>
+  readonly put: (key: string, value: string, options?: PutOptions) => Effect.Effect<void, ClerkError>
   /** To an absent key it is a `put`. */
   readonly append: (key: string, value: string) => Effect.Effect<void, ClerkError>
   /** Puts `to` if the value is `from` (null: if the key is absent); whether it was. */
@@ -328,7 +335,8 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   return {
     execute,
     get: (key, { read: mode = "linearizable" } = {}) => read(key, mode),
-    put: (key, value) => Effect.asVoid(execute({ op: "put", key, value })),
+    put: (key, value, { ttl } = {}) =>
+      Effect.asVoid(ttl === undefined ? execute({ op: "put", key, value }) : Effect.suspend(() => execute(putWithTtl(key, value, Duration.toMillis(ttl))))),
     append: (key, value) => Effect.asVoid(execute({ op: "append", key, value })),
     cas: (key, from, to) => execute({ op: "cas", key, from, to }) as Effect.Effect<boolean, ClerkError>,
     delete: (key) => execute({ op: "delete", key }) as Effect.Effect<boolean, ClerkError>,

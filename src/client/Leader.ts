@@ -42,6 +42,8 @@ export interface Leader<Op = Operation> {
   readonly read: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number, lockedMs?: number) => Effect.Effect<Asked<Values>>
   /** In the same way, a coordinator's request. Only where the servers have `transact`. */
   readonly transact: (request: TransactionRequest, deadline: number) => Effect.Effect<Asked<Vote>>
+  /** In the same way, any attempt. `to` gets the milliseconds that are left until `deadline`. */
+  readonly find: <R>(to: (server: ServerId, left: number) => Effect.Effect<Answer<R>>, deadline: number) => Effect.Effect<Asked<R>>
 }
 
 /**
@@ -207,6 +209,7 @@ export const leaderOf = <Op extends Operation | string>(
   })
 
   return {
+    find: put,
     ask: (request, deadline) =>
       put((server, left, silences) => {
         const asks = request()

@@ -31,17 +31,24 @@ import type { Operation, Said } from "../kv/Map.ts"
 import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import { makeClerk, OutcomeUnknown, Unavailable } from "./Clerk.ts"
-import type { Clerk, ClerkError, ClerkOptions, ReadOptions } from "./Clerk.ts"
+import type { ClerkError, ClerkOptions, ReadOptions } from "./Clerk.ts"
 import type { LockLost, LockOptions } from "./Lock.ts"
+import type { WatchUpdate } from "./PrefixView.ts"
+import { prefixWatches } from "./PrefixWatch.ts"
+import type { WatchOptions } from "./PrefixWatch.ts"
 import { promisedLock } from "./PromisedLock.ts"
 import type { Lock } from "./PromisedLock.ts"
+import { promisedWatch } from "./PromisedWatch.ts"
 import { layer } from "./RemoteServers.ts"
+import { putWithTtl } from "./withTtl.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 
 export { OutcomeUnknown, SessionExpired, Unavailable } from "./Clerk.ts"
 export type { ReadOptions } from "./Clerk.ts"
 export { LockLost } from "./Lock.ts"
 export type { LockOptions } from "./Lock.ts"
+export type { WatchChange, WatchUpdate } from "./PrefixView.ts"
+export type { WatchOptions, WatchStatus } from "./PrefixWatch.ts"
 export type { Lock } from "./PromisedLock.ts"
 export type { ReadMode } from "./ReadMode.ts"
 
@@ -57,6 +64,11 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+export interface PutOptions extends CallOptions {
+  /** The key expires after so many milliseconds, unless it is written again. Absent: the key does not expire. */
+  readonly ttl?: number | undefined
+}
+
 /**
  * Keys and values are text. Commands may be under way together, and take effect in any order then.
  *
@@ -66,7 +78,7 @@ export interface CallOptions {
 export interface Client {
   /** The key's value, without an entry of the log; null when absent. */
   readonly get: (key: string, options?: ReadOptions & CallOptions) => Promise<string | null>
-  readonly put: (key: string, value: string, options?: CallOptions) => Promise<void>
+  readonly put: (key: string, value: string, options?: PutOptions) => Promise<void>
   /** To an absent key it is a `put`. */
   readonly append: (key: string, value: string, options?: CallOptions) => Promise<void>
   /** Puts `to` if the value is `from` (null: if the key is absent); whether it was. */
@@ -81,15 +93,26 @@ export interface Client {
   readonly close: () => Promise<void>
 }
 
+/** What `connect` returns. */
+export interface WatchingClient extends Client {
+  /** The keys that begin with `prefix`, sorted, with their values. The read of each shard is linearizable. */
+  readonly list: (prefix: string, options?: CallOptions) => Promise<Map<string, string>>
+  /**
+   * The listing, and then an update whenever it has changed. Only the first listing can time out; afterwards the watch
+   * reconnects until the loop is left, `signal` aborts or the client is closed. A slow consumer gets merged changes.
+   */
+  readonly watch: (prefix: string, options?: WatchOptions & CallOptions) => AsyncIterableIterator<WatchUpdate>
+}
+
 /** Connections are made when they are needed. Throws without an address, or if one isn't any. */
-export const connect = ({ certificates, servers, ...options }: ConnectOptions): Client => {
+export const connect = ({ certificates, servers, ...options }: ConnectOptions): WatchingClient => {
   if (servers.length === 0) throw new TypeError("no servers")
   const addresses = new Map(servers.map((text) => [text, addressIn(text)]))
   const scope = Scope.makeUnsafe()
-  const clerk: Clerk = Effect.runSync(
+  const [clerk, watches] = Effect.runSync(
     Effect.flatMap(
       Layer.buildWithScope(layer({ servers: addresses, certificates }), scope),
-      (context) => Effect.provideContext(makeClerk(options), context)
+      (context) => Effect.provideContext(Effect.zip(makeClerk(options), prefixWatches(options)), context)
     )
   )
   const closing = new AbortController()
@@ -108,11 +131,20 @@ export const connect = ({ certificates, servers, ...options }: ConnectOptions): 
 
   return {
     get: (key, options) => run({ op: "get", key }, clerk.get(key, options), options),
-    put: async (key, value, options) => void await execute({ op: "put", key, value }, options),
+    put: async (key, value, options) => {
+      expectTexts({ op: "put", key, value })
+      await execute(options?.ttl === undefined ? { op: "put", key, value } : putWithTtl(key, value, options.ttl), options)
+    },
     append: async (key, value, options) => void await execute({ op: "append", key, value }, options),
     cas: (key, from, to, options) => execute({ op: "cas", key, from, to }, options) as Promise<boolean>,
     delete: (key, options) => execute({ op: "delete", key }, options) as Promise<boolean>,
     swap: (from, to, options) => execute({ op: "swap", from: [...from], to: [...to] }, options) as Promise<boolean>,
+    list: async (prefix, options) => run({ op: "get", key: checkedPrefix(prefix) }, watches.list(prefix), options),
+    watch: (prefix, { onStatus, signal } = {}) => {
+      const operation = { op: "get", key: checkedPrefix(prefix) } as const
+      if (closing.signal.aborted) throw new Unavailable({ operation, reason: "the client is closed" })
+      return promisedWatch(watches.open(prefix, { onStatus }), signal === undefined ? [closing.signal] : [closing.signal, signal])
+    },
     lock: (name, options) => promisedLock(clerk, scope, (effect) => run({ op: "get", key: name }, effect), name, options),
     close: () => {
       closing.abort()
@@ -125,6 +157,11 @@ export const connect = ({ certificates, servers, ...options }: ConnectOptions): 
 const expectTexts = (operation: Operation): void => {
   const texts: ReadonlyArray<unknown> = operation.op === "swap" ? [...operation.from, ...operation.to].flat() : Object.values(operation)
   if (texts.includes(undefined)) throw new TypeError(`${operation.op}: a key or value is undefined`)
+}
+
+const checkedPrefix = (prefix: string): string => {
+  if (typeof prefix !== "string") throw new TypeError(`prefix ${String(prefix)}: expected a string`)
+  return prefix
 }
 
 const addressIn = (text: string): Address => {

@@ -15,12 +15,16 @@
  * ```
  */
 import "../node.ts"
-export { makeClerk, OutcomeUnknown, SessionExpired, Unavailable } from "./Clerk.ts"
-export type { Clerk, ClerkError, ClerkOptions, ReadOptions } from "./Clerk.ts"
+export { OutcomeUnknown, SessionExpired, Unavailable } from "./Clerk.ts"
+export type { Clerk, ClerkError, ClerkOptions, PutOptions, ReadOptions } from "./Clerk.ts"
 export { lock, LockLost } from "./Lock.ts"
 export type { Lock, LockOptions } from "./Lock.ts"
+export type { WatchChange, WatchUpdate } from "./PrefixView.ts"
+export type { WatchOptions, WatchStatus } from "./PrefixWatch.ts"
 export type { ReadMode } from "./ReadMode.ts"
 export { layer } from "./RemoteServers.ts"
 export type { RemoteOptions } from "./RemoteServers.ts"
 export { Servers } from "./Servers.ts"
 export type { Answer } from "./Servers.ts"
+export { makeWatchingClerk as makeClerk } from "./WatchingClerk.ts"
+export type { WatchingClerk } from "./WatchingClerk.ts"
