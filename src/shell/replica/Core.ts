@@ -12,6 +12,7 @@ import type { Mail } from "../Transport.ts"
 import { Changes } from "./AdminChanges.ts"
 import { Admission } from "./Admission.ts"
 import { CatchUp } from "./CatchUp.ts"
+import { CommitNotices } from "./CommitNotices.ts"
 import { MachineClock } from "./MachineClock.ts"
 import type { Mailbox } from "./Mailbox.ts"
 import { PeerContact } from "./PeerContact.ts"
@@ -41,6 +42,7 @@ export interface Core<State, Request, Reply> {
   readonly snapshots: Snapshots<State>
   readonly admission: Admission<State, Request>
   readonly subscriptions: Subscriptions<State>
+  readonly commitNotices: CommitNotices
 }
 
 export interface CoreOptions<State, Request, Reply> {
@@ -96,6 +98,7 @@ export const makeCore = Effect.fnUntraced(function*<State, Request, Reply>(
     reads: new Reads({ steps, elapsed, patience, saved: () => lastIndex(saved()), asksLeader: mail !== undefined }),
     snapshots: new Snapshots(machine, configuration, server),
     admission: new Admission(machine, configuration, yield* CurrentLimits),
-    subscriptions: new Subscriptions()
+    subscriptions: new Subscriptions(),
+    commitNotices: new CommitNotices(steps, mail, time)
   }
 })

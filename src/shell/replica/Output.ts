@@ -41,7 +41,7 @@ const isRemoval = ({ action, step: { server } }: PendingStep): boolean =>
   action === "FinishChangeAction" && server.role !== "leader" && !server.members.includes(server.id)
 
 export const makeOutput = <State, Request, Reply>(
-  { admission, catchUp, steps, subscriptions }: Core<State, Request, Reply>,
+  { admission, catchUp, commitNotices, steps, subscriptions }: Core<State, Request, Reply>,
   { configuration, observer, transport, writer }: OutputOptions
 ): Output => {
   const { id } = steps.server
@@ -60,6 +60,7 @@ export const makeOutput = <State, Request, Reply>(
 
   const handOver = Effect.fnUntraced(function*() {
     for (const line of catchUp.takeLogLines()) yield* Effect.annotateLogs(line, { server: id })
+    commitNotices.proceed()
     if (!subscriptions.isEmpty && !steps.isRestoring) steps.aside(...subscriptions.notices(appliedOf(steps)))
     const work = steps.handOver()
     if (work.steps.length === 0 && work.asides.length === 0) return

@@ -2,9 +2,9 @@
 import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
-import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../Transport.ts"
+import { announceCommit } from "./CommitNotices.ts"
 import type { Reads } from "./Reads.ts"
 import type { Readable } from "./Replicated.ts"
 import type { Steps } from "./Steps.ts"
@@ -59,13 +59,8 @@ export const reading = <State>(
   const read: Readable<State, never, unknown>["read"] = (mode, view) =>
     Effect.callback((resume) => readThen(mode, view, (answer) => resume(Effect.succeed(answer))))
 
-  /**
-   * Sends `j` the commit index ahead of the next write or heartbeat. A peer that is not `pipelined` learns it while it
-   * catches up.
-   */
   const announce = (j: ServerId, committed: Index): void => {
-    if (committed <= steps.announced(j) || !steps.server.pipelined.includes(j) || isOver()) return
-    if (steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(steps.server), [], undefined, [j])) wake()
+    if (!isOver() && announceCommit(steps, j, committed)) wake()
   }
 
   if (mail !== undefined) {

@@ -109,8 +109,12 @@ export interface Supervised<State> {
   /**
    * Calls the listener when the state, the term or the leader has changed and that change is durable, at most once in
    * a turn of the loop. Returns a function that ends the subscription. For the current value, read `applied` next.
+   * `isPrompt`: a follower does not wait for a heartbeat to learn of a commit, which costs the leader a message.
    */
-  readonly subscribe: (listener: (applied: Applied<State>) => void) => () => void
+  readonly subscribe: (
+    listener: (applied: Applied<State>) => void,
+    options?: { readonly isPrompt: boolean }
+  ) => () => void
   /** Calls the listener after each applied entry, which may not be durable yet. An installed snapshot skips indexes. */
   readonly onApplied: (listener: (index: Index, state: State) => void) => void
   /** As the leader, the server refuses every new request with this reason. `undefined` ends the refusal. */

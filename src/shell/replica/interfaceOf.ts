@@ -16,7 +16,7 @@ export const interfaceOf = <State, Request, Reply, Gauges extends string>(
   parts: Parts<State, Request, Reply>
 ): RunningReplica<State, Request, Reply, Gauges> => {
   const { core, disk, loop, mailbox, output, refusals, rounds, supervisor, transport } = parts
-  const { admission, clock, life, machine, reads, requests, steps, subscriptions } = core
+  const { admission, clock, commitNotices, life, machine, reads, requests, steps, subscriptions } = core
 
   /** Reads the state in mailbox order, and returns the result once that state is durable. */
   const readDurable = <A>(view: () => A): Effect.Effect<A> =>
@@ -52,7 +52,14 @@ export const interfaceOf = <State, Request, Reply, Gauges extends string>(
     status: Effect.sync(() => statusOf(parts) as ReplicaStatus & Readonly<Record<Gauges, number>>),
     ...adminCalls(parts),
     removed: output.removed,
-    subscribe: (listener) => subscriptions.add(listener, appliedOf(steps)),
+    subscribe: (listener, options) => {
+      const unsubscribe = subscriptions.add(listener, appliedOf(steps))
+      const release = options?.isPrompt === true ? commitNotices.want() : undefined
+      return () => {
+        unsubscribe()
+        release?.()
+      }
+    },
     onApplied: (listener) => void loop.onApplied.push(listener),
     refuseWrites: (reason) => void (admission.closed = reason),
     fail: (error) => supervisor.fail(Cause.die(error)),
