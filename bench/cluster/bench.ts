@@ -10,6 +10,7 @@
  *     --transactions  instead: writes of two keys, in one shard and in two (transactions.ts)
  *     --members     instead: what it costs clients when servers are restarted, come and go (membershipChanges.ts)
  *     --followers   instead: what it brings when more servers answer reads (followerReads.ts)
+ *     --watch       instead: the delay of events, and writes under 1,000 watchers (watch.ts); 3 rounds of 2 seconds
  *
  * Three servers each, on loopback, with the settings they come with: both sync what they acknowledge. Both clusters are
  * up all the time, and one of them is under load, each for 30 seconds before anything counts: V8 compiles what runs often
@@ -42,6 +43,7 @@ import { benchShards } from "./shards.ts"
 import { measure, summary } from "./sides.ts"
 import type { Figures, Side } from "./sides.ts"
 import { benchTransactions } from "./transactions.ts"
+import { benchWatch } from "./watch.ts"
 
 const verdict = ({ missed }: Contest | Alone): string =>
   missed === undefined ? "" : missed.length === 0 ? "met" : `NOT MET: ${missed.join(", ")}`
@@ -125,18 +127,21 @@ interface Asked {
   readonly followers: boolean
   /** Whether it is about writes of two keys. */
   readonly transactions: boolean
+  /** Whether it is about watchers. */
+  readonly watch: boolean
   readonly only: ReadonlyArray<string>
   readonly rounds: number
   readonly seconds: number
   readonly json: boolean
 }
 
-const run = async ({ followers, json, members, only, rounds, seconds, shards, transactions }: Asked): Promise<boolean> => {
+const run = async ({ followers, json, members, only, rounds, seconds, shards, transactions, watch }: Asked): Promise<boolean> => {
   if (members) return benchMembers({ seconds, json })
   if (followers) return benchFollowers({ rounds, seconds, json })
   if (shards !== undefined) return benchShards({ sizes: shards, seconds, json })
   const version = etcdVersion()
   if (transactions) return benchTransactions({ rounds, seconds, json, version })
+  if (watch) return benchWatch({ rounds, seconds, json, version })
   const load = await buildLoad()
   const isWanted = ({ row }: { readonly row: string }) => only.length === 0 || only.includes(row)
 
@@ -184,20 +189,21 @@ const run = async ({ followers, json, members, only, rounds, seconds, shards, tr
 await program(
   {
     only: { type: "string", multiple: true, default: [] },
-    rounds: { type: "string", default: "5" },
-    seconds: { type: "string", default: "3" },
+    rounds: { type: "string" },
+    seconds: { type: "string" },
     json: { type: "boolean", default: false },
     shards: { type: "boolean", default: false },
     members: { type: "boolean", default: false },
     followers: { type: "boolean", default: false },
     transactions: { type: "boolean", default: false },
+    watch: { type: "boolean", default: false },
     mb: { type: "string", default: "1,100,1000" }
   },
-  ({ followers, json, mb, members, only, rounds, seconds, shards, transactions }): Asked => {
+  ({ followers, json, mb, members, only, shards, transactions, watch, rounds = watch ? "3" : "5", seconds = watch ? "2" : "3" }): Asked => {
     const strange = only.find((name) => rowsNamed(name).length === 0)
     if (strange !== undefined) throw new Error(`--only ${strange}: expected one of: ${rows.join("; ")}`)
     const sizes = shards ? mb.split(",").map((one) => positive("mb", one)) : undefined
-    return { followers, json, members, transactions, only: only.flatMap(rowsNamed), rounds: positive("rounds", rounds), seconds: positive("seconds", seconds), shards: sizes }
+    return { followers, json, members, transactions, watch, only: only.flatMap(rowsNamed), rounds: positive("rounds", rounds), seconds: positive("seconds", seconds), shards: sizes }
   },
   run
 )

@@ -1,4 +1,4 @@
-/** One run of writes under the eyes of watchers (load/watch.go). */
+/** One run of writes while watchers follow the keys (load/watch.go). */
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { endWithUs } from "./leftovers.ts"

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -35,11 +37,7 @@ func (c etcdClient) get(key string) error {
 func etcdClients(servers []string, clients, connections int, _ string) ([]client, error) {
 	pool := make([]*clientv3.Client, connections)
 	for n := range pool {
-		kv, err := clientv3.New(clientv3.Config{
-			Endpoints:   []string{servers[n%len(servers)]},
-			DialTimeout: limit,
-			Logger:      zap.NewNop(),
-		})
+		kv, err := etcdConnection(servers[n%len(servers)])
 		if err != nil {
 			return nil, err
 		}
@@ -50,4 +48,33 @@ func etcdClients(servers []string, clients, connections int, _ string) ([]client
 		all[n] = etcdClient{pool[n%connections]}
 	}
 	return all, nil
+}
+
+func etcdConnection(server string) (*clientv3.Client, error) {
+	return clientv3.New(clientv3.Config{Endpoints: []string{server}, DialTimeout: limit, Logger: zap.NewNop()})
+}
+
+func etcdWatch(server, prefix string, w *watcher, ended func(error)) error {
+	connection, err := etcdConnection(server)
+	if err != nil {
+		return err
+	}
+	// The library retries for ever, also before the watch exists.
+	timeout := time.AfterFunc(limit, func() { connection.Close() })
+	defer timeout.Stop()
+	responses := connection.Watch(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithCreatedNotify())
+	if first := <-responses; !first.Created {
+		return fmt.Errorf("not created: %v", first.Err())
+	}
+	go func() {
+		var response clientv3.WatchResponse
+		for response = range responses {
+			for _, event := range response.Events {
+				w.receive(event.Kv.Key, event.Kv.Value)
+			}
+			w.show()
+		}
+		ended(fmt.Errorf("closed: %v", response.Err()))
+	}()
+	return nil
 }

@@ -5,6 +5,7 @@
 //
 // Client n uses connection n modulo their number, and connection n goes to server n modulo theirs. Prints one JSON
 // document (see result). All protocols share everything but how clients connect and `put`: keys, values, clock and statistics.
+// `load watch` is described in watch.go.
 package main
 
 import (
@@ -73,8 +74,12 @@ const pause = 10 * time.Millisecond
 const limit = 10 * time.Second
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "watch" {
+		watchMain(os.Args[2:])
+		return
+	}
 	if len(os.Args) < 2 || protocols[os.Args[1]] == nil {
-		fail(2, "expected etcd, resp or sessions")
+		fail(2, "expected etcd, resp, sessions or watch")
 	}
 	flags := flag.NewFlagSet(os.Args[1], flag.ExitOnError)
 	servers := flags.String("servers", "", "HOST:PORT,...")
@@ -146,11 +151,16 @@ func (w *worker) run(c client, random *rand.Rand, reads int, pairs pairs, left *
 			time.Sleep(pause)
 			continue
 		}
-		w.all++
-		if !start.Before(from) {
-			w.latencies = append(w.latencies, end.Sub(start))
-			w.last = end
-		}
+		w.record(start, end, from)
+	}
+}
+
+// record notes an acknowledged operation, which counts unless it began before `from`.
+func (w *worker) record(start, end, from time.Time) {
+	w.all++
+	if !start.Before(from) {
+		w.latencies = append(w.latencies, end.Sub(start))
+		w.last = end
 	}
 }
 
@@ -200,11 +210,15 @@ func summary(workers []worker, from time.Time, used time.Duration) result {
 		return r
 	}
 	slices.SortFunc(latencies, cmp.Compare[time.Duration])
-	at := func(percent int) float64 { return ms(latencies[(len(latencies)*percent+99)/100-1]) }
 	r.Seconds = last.Sub(from).Seconds()
-	r.P50Ms, r.P99Ms, r.MaxMs = at(50), at(99), at(100)
+	r.P50Ms, r.P99Ms, r.MaxMs = percentile(latencies, 50), percentile(latencies, 99), percentile(latencies, 100)
 	r.CpuUs = float64(used.Microseconds()) / float64(r.Ops)
 	return r
+}
+
+// percentile of sorted durations, in milliseconds.
+func percentile(sorted []time.Duration, percent int) float64 {
+	return ms(sorted[(len(sorted)*percent+99)/100-1])
 }
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

@@ -1,6 +1,6 @@
 package main
 
-// Writes under the eyes of watchers.
+// Writes while watchers follow the keys.
 //
 //	load watch etcd|sessions --server HOST:PORT --clients N [--watchers N --at HOST:PORT,...] [--own] [--lone]
 //		[--warm DURATION] [--time DURATION] [--patience DURATION]
@@ -21,9 +21,9 @@ import (
 	"time"
 )
 
-// watch returns once no later write can be missed. From then on, one goroutine calls `seen` for each event, and `ended`
-// if the watch ends. The arguments of `seen` are valid only during the call.
-type watch func(server, prefix string, seen func(key, value []byte), ended func(error)) error
+// watch returns once no later write can be missed. From then on, one goroutine passes the events to the watcher, and
+// calls `ended` if the watch ends.
+type watch func(server, prefix string, w *watcher, ended func(error)) error
 
 var watches = map[string]watch{"etcd": etcdWatch, "sessions": respWatch}
 
@@ -32,7 +32,7 @@ const (
 	keyDigits   = 4
 	// versionDigits start each value.
 	versionDigits = 8
-	// timedEvery: of watchers that share a prefix, only each so-manieth records the times of its events.
+	// timedEvery: of watchers that share a prefix, one in so many records the times of its events.
 	timedEvery = 50
 	// lonePause follows the event of a lone write, so that the next write finds an idle cluster.
 	lonePause = 5 * time.Millisecond
@@ -52,6 +52,11 @@ type watchResult struct {
 
 type write struct{ start, acknowledged time.Time }
 
+type change struct {
+	key     int
+	version int32
+}
+
 type event struct {
 	version int32
 	at      time.Time
@@ -61,10 +66,11 @@ type event struct {
 type watcher struct {
 	first    int
 	versions []atomic.Int32
-	events   atomic.Int64
-	last     atomic.Int64 // the time of the latest event, since `began`
-	lock     sync.Mutex
-	timed    [][]event // for each key; nil if this watcher records no times
+	received []change
+	lock     sync.Mutex // for the fields below
+	events   int
+	last     time.Duration // the time of the latest event, since `began`
+	timed    [][]event     // for each key; nil if this watcher records no times
 }
 
 var began = time.Now()
@@ -100,7 +106,7 @@ func watchMain(args []string) {
 		}
 		watchers[n] = w
 		ended := func(err error) { fail(1, fmt.Sprintf("the watch of %s has ended: %v", watched, err)) }
-		if err := watches[args[0]](servers[n%len(servers)], watched, w.see, ended); err != nil {
+		if err := watches[args[0]](servers[n%len(servers)], watched, w, ended); err != nil {
 			ended(err)
 		}
 	})
@@ -159,21 +165,31 @@ func newWatcher(first, keys int, isTimed bool) *watcher {
 	return w
 }
 
-func (w *watcher) see(key, value []byte) {
-	now := time.Now()
+// receive takes an event, which counts from the next call of `show`.
+func (w *watcher) receive(key, value []byte) {
 	n := number(key[max(0, len(key)-keyDigits):]) - w.first
-	version := int32(number(value[:min(len(value), versionDigits)]))
-	if n < 0 || n >= len(w.versions) || len(value) != valueBytes || version <= w.versions[n].Load() {
-		fail(1, fmt.Sprintf("a watcher got a wrong event: %s is %.*q", key, versionDigits, value))
+	if n < 0 || n >= len(w.versions) || len(value) != valueBytes {
+		fail(1, fmt.Sprintf("a watcher got %d bytes for %s, which nobody has written", len(value), key))
 	}
-	if w.timed != nil {
-		w.lock.Lock()
-		w.timed[n] = append(w.timed[n], event{version, now})
-		w.lock.Unlock()
+	w.received = append(w.received, change{n, int32(number(value[:versionDigits]))})
+}
+
+// show makes the received events visible, as a library does for its user.
+func (w *watcher) show() {
+	now := time.Since(began)
+	w.lock.Lock()
+	defer w.lock.Unlock()
+	for _, c := range w.received {
+		if before := w.versions[c.key].Swap(c.version); c.version <= before {
+			fail(1, fmt.Sprintf("a watcher got version %d of key %d after version %d", c.version, w.first+c.key, before))
+		}
+		if w.timed != nil {
+			w.timed[c.key] = append(w.timed[c.key], event{c.version, began.Add(now)})
+		}
+		w.events++
+		w.last = now
 	}
-	w.events.Add(1)
-	w.last.Store(int64(now.Sub(began)))
-	w.versions[n].Store(version)
+	w.received = w.received[:0]
 }
 
 // number is -1 unless all bytes are digits.
@@ -205,14 +221,15 @@ func awaitWatchers(watchers []*watcher, writes [][]write, from, to int, patience
 func watchSummary(writers result, watchers []*watcher, writes [][]write, from time.Time) watchResult {
 	r := watchResult{result: writers}
 	var sinceAck, sinceStart []time.Duration
-	var events, expected, last int64
+	var events, expected int
+	var last time.Duration
 	for _, w := range watchers {
-		events += w.events.Load()
-		last = max(last, w.last.Load())
-		for n := range w.versions {
-			expected += int64(len(writes[w.first+n]))
-		}
 		w.lock.Lock()
+		events += w.events
+		last = max(last, w.last)
+		for n := range w.versions {
+			expected += len(writes[w.first+n])
+		}
 		for n, seen := range w.timed {
 			for earlier, one := range writes[w.first+n] {
 				for int(seen[0].version) <= earlier {
@@ -233,7 +250,7 @@ func watchSummary(writers result, watchers []*watcher, writes [][]write, from ti
 	slices.Sort(sinceStart)
 	r.AckP50Ms, r.AckP99Ms = percentile(sinceAck, 50), percentile(sinceAck, 99)
 	r.StartP50Ms, r.StartP99Ms = percentile(sinceStart, 50), percentile(sinceStart, 99)
-	r.CatchUpMs = max(0, ms(time.Duration(last)-from.Sub(began))-1000*r.Seconds)
+	r.CatchUpMs = max(0, ms(last-from.Sub(began))-1000*r.Seconds)
 	r.Delivered = float64(events) / float64(expected)
 	return r
 }
