@@ -12,6 +12,7 @@ import { reads } from "./ReadsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
 import { versions } from "./VersionsFamily.ts"
+import { watch } from "./WatchFamily.ts"
 
 const families = {
   clocks,
@@ -24,7 +25,8 @@ const families = {
   reads,
   saving,
   transactions,
-  versions
+  versions,
+  watch
 }
 
 export type FamilySpec = Extract<ModelSpec, { readonly layer: keyof typeof families }>

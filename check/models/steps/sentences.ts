@@ -141,5 +141,18 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     CommitBegin: "The entry that begins the group with version % commits",
     CommitUpgrade: "The entry that moves the group to version % commits",
     Submit: "The leader admits a command that is new in version %"
+  },
+  watch: {
+    Write: "Group % commits a write",
+    Freeze: "Group % freezes the shard",
+    Install: "Group % installs the shard",
+    Forget: "Group % deletes its outgoing copy",
+    Apply: "% applies the next log entry",
+    Cut: "% is cut off from its group",
+    Open: "The client opens a watch on %",
+    Report: "The watch on % learns of a state",
+    Probe: "% probes its group with a read",
+    Election: "A probe of % fails during an election",
+    Disconnect: "The connection to % breaks"
   }
 }

@@ -288,6 +288,16 @@ export const VersionsSpec = Schema.Struct({
 })
 export type VersionsSpec = typeof VersionsSpec.Type
 
+/** A model of spec/Watch.tla, whose constants these are. */
+export const WatchSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("watch"),
+  groupOf: Schema.Record(Schema.String, Schema.Literals([1, 2])),
+  patience: Count,
+  left: Schema.Struct({ writes: Count, moves: Count, partitions: Count, interruptions: Count })
+})
+export type WatchSpec = typeof WatchSpec.Type
+
 /** A model of spec/LogTime.tla, whose constants these are. */
 export const LogTimeSpec = Schema.Struct({
   ...common,
@@ -301,7 +311,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, DigestsSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, DigestsSpec, WatchSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

@@ -130,6 +130,14 @@ const digests: Sentences = {
     "A server that differs from a majority stops, and known differences without a majority stop writes."
 }
 
+const watches: Sentences = {
+  ViewIsReal: "Each view of a watch is a state that its shard really had.",
+  NeverBack: "No view is older than the view before it, even after a reconnect or a migration.",
+  FirstViewIsCurrent: "The first view of a watch has every write that was acknowledged before the watch was opened.",
+  CatchesUp: "While the client's view is out of date, the client, a server or a migration can take a step.",
+  Terminates: "Without further writes, migrations and faults, only finitely many steps follow."
+}
+
 /** The sentences under their headings. */
 export const invariantGroups: Readonly<Record<string, Sentences>> = {
   "Raft's five guarantees (Figure 3)": figure3,
@@ -143,7 +151,8 @@ export const invariantGroups: Readonly<Record<string, Sentences>> = {
   "Comparison of states": digests,
   "Locks": locks,
   "Shards": shards,
-  "Transactions": transactions
+  "Transactions": transactions,
+  "Watches": watches
 }
 
 /** The sentence of each property, by its name. */

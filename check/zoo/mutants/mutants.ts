@@ -19,6 +19,7 @@ import { storageMutants } from "./storage.ts"
 import { timeMutants } from "./time.ts"
 import { transactionsMutants } from "./transactions.ts"
 import { versionsMutants } from "./versions.ts"
+import { watchMutants } from "./watch.ts"
 
 export { emptyHeartbeats } from "./replication.ts"
 
@@ -41,6 +42,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...epochsMutants,
   ...versionsMutants,
   ...digestsMutants,
+  ...watchMutants,
   ...runtimeMutants
 ]
 
@@ -59,6 +61,6 @@ export const inCheck: ReadonlyArray<string> = [
   ...["M03", "M17", "M20", "S05b", "Q01", "Q01b", "Q14", "Q15", "Q18"],
   ...["P01", "P05"],
   ...["K01", "K08", "K16", "K17", "K18"],
-  ...["G07", "G08", "G21", "H02", "TX1", "LT1", "EP1"],
+  ...["G07", "G08", "G21", "H02", "TX1", "LT1", "EP1", "WA3"],
   ...["C09", "X10", "X13", "X17"]
 ]
