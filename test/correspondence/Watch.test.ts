@@ -10,5 +10,7 @@ test("the rules of the specification are the served ones, and the model has all 
   const parts = text.split(/\(\* (?:The rules\.|The cluster and the client\.|What must hold\.)/).slice(1)
   const [rules, model] = parts.map((part) => operators(part).map(({ name }) => name))
   expect(rules!.toSorted()).toEqual(Object.keys(served).sort())
-  expect(model!.filter((name) => name.endsWith("Action"))).toEqual([...groupActions, ...serverActions].map(({ name }) => name))
+  expect(model!.filter((name) => name.endsWith("Action"))).toEqual(
+    [...groupActions, ...serverActions].map(({ name }) => name)
+  )
 })

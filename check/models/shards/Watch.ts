@@ -65,7 +65,10 @@ export const logOf = (w: World, s: string, c: Constants): ReadonlyArray<State> =
 
 export const Last = (w: World, i: number): State => w.log[i - 1]!.at(-1)!
 
-const Commit = (w: World, i: number, state: State): World => ({ ...w, log: w.log.with(i - 1, [...w.log[i - 1]!, state]) })
+const Commit = (w: World, i: number, state: State): World => ({
+  ...w,
+  log: w.log.with(i - 1, [...w.log[i - 1]!, state])
+})
 
 export const Behind = (w: World, s: string, c: Constants): number => logOf(w, s, c).length - w.applied[s]!
 

@@ -16,8 +16,8 @@ export const watchMutants: ReadonlyArray<Mutant> = [
   pair(
     "WA1",
     "a watch opens with a local read",
-    ["OpeningRead = \"follower\"", "OpeningRead = \"stale\""],
-    ["OpeningRead == \"follower\"", "OpeningRead == \"stale\""],
+    ['OpeningRead = "follower"', 'OpeningRead = "stale"'],
+    ['OpeningRead == "follower"', 'OpeningRead == "stale"'],
     "NeverBack",
     "FirstViewIsCurrent"
   ),
@@ -31,8 +31,8 @@ export const watchMutants: ReadonlyArray<Mutant> = [
   pair(
     "WA3",
     "a server stays silent after the shard has left",
-    ["? \"end\" :", "? \"keep\" :"],
-    ["THEN \"end\" ELSE", "THEN \"keep\" ELSE"],
+    ['? "end" :', '? "keep" :'],
+    ['THEN "end" ELSE', 'THEN "keep" ELSE'],
     "CatchesUp"
   ),
   pair(
@@ -45,8 +45,8 @@ export const watchMutants: ReadonlyArray<Mutant> = [
   pair(
     "WA5",
     "the probe is a local read",
-    ["ProbeRead = \"follower\"", "ProbeRead = \"stale\""],
-    ["ProbeRead == \"follower\"", "ProbeRead == \"stale\""],
+    ['ProbeRead = "follower"', 'ProbeRead = "stale"'],
+    ['ProbeRead == "follower"', 'ProbeRead == "stale"'],
     "CatchesUp"
   ),
   pair(
