@@ -70,6 +70,7 @@ export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string
 export interface Pending<State, Request, Reply, Gauges extends string> extends Replicated<Request, Reply, Gauges> {
   readonly readThen: RunningReplica<State, Request, Reply, Gauges>["readThen"] | undefined
   readonly read: RunningReplica<State, Request, Reply, Gauges>["read"] | undefined
+  readonly subscribe: RunningReplica<State, Request, Reply, Gauges>["subscribe"] | undefined
   readonly kept: Kept<State>["kept"] | undefined
   readonly started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>
 }
@@ -118,6 +119,9 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
     ),
     get readThen() {
       return running?.readThen
+    },
+    get subscribe() {
+      return running?.subscribe
     },
     get kept() {
       return running?.kept

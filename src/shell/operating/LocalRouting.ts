@@ -49,6 +49,7 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
               ? Effect.map(front.transact!(request, timeoutMs, shard), translated)
               : others.transact!(server, request, timeoutMs, shard)
         },
+        ...others.watch === undefined ? {} : { watch: others.watch },
         look: (server, keys, mode, timeoutMs) => {
           if (server !== front.id) return others.look!(server, keys, mode, timeoutMs)
           const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)

@@ -6,6 +6,7 @@ import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
 import { requestMetrics } from "../resp/RequestMetrics.ts"
+import { watchMetrics } from "../watch/WatchMetrics.ts"
 import { openDescriptors } from "./Descriptors.ts"
 import { eventLoopDelay } from "./EventLoopDelay.ts"
 import { ProcessHealth } from "./ProcessHealth.ts"
@@ -90,6 +91,9 @@ const addClientPort = (out: Exposition, { clients = 0, maxClients, refusedClient
   out.gauge("clients", "connections on the client port", clients)
   out.gauge("max_clients", "the number of connections at which new clients are refused", maxClients)
   out.counter("clients_refused_total", "connections refused at that limit", refusedClients)
+  out.gauge("watches", "open watches, one for each prefix and shard", watchMetrics.open)
+  out.counter("watches_refused_total", "watches refused at the limit of their number", watchMetrics.refused)
+  out.counter("watches_lagged_total", "watches ended because their client read too slowly", watchMetrics.endedByLag)
   const { errors, latency, replies } = requestMetrics
   out.counter("requests_total", "commands completed on the client port", replies)
   out.histogram("request_duration_seconds", "latency of commands that wait for the store", latency.read())

@@ -19,6 +19,7 @@ import { StorageError } from "../Storage.ts"
 import { Mail, SharedTransport } from "../Transport.ts"
 import { routeByGroup } from "../transport/GroupControl.ts"
 import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
+import { serveWatches } from "../watch/serveWatches.ts"
 import { momentRoutes } from "./BackupHttp.ts"
 import { convertRoutes } from "./ConvertHttp.ts"
 import { AddressBook } from "./AddressBook.ts"
@@ -139,7 +140,8 @@ export const layerFront = Layer.effect(
         yield* TransportCounts
       ),
       transact: router.transact,
-      read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback)
+      read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback),
+      watch: yield* serveWatches(router.watchSource)
     }
   })
 )

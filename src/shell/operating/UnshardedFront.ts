@@ -12,6 +12,8 @@ import { valuesAt } from "../../kv/Reads.ts"
 import type { KV } from "../../kv/Sessions.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import { Replica } from "../replica/Replica.ts"
+import { serveWatches } from "../watch/serveWatches.ts"
+import type { WatchedReplica, WatchSource } from "../watch/WatchSource.ts"
 
 const expiryUnknown: Answer<never> = { type: "refused", reason: isDoubted }
 
@@ -51,13 +53,21 @@ const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Frontend["Ser
   )
 })
 
+const watchSourceOf = (replica: Replica["Service"]): WatchSource<KV> => {
+  const watched: WatchedReplica<KV> = {
+    readThen: (mode, view, callback) => replica.readThen!(mode, view, callback),
+    subscribe: (listener, options) => replica.subscribe!(listener, options),
+    visible: (kv) => ({ kv }),
+    timeOf: (kv) => kv.time
+  }
+  return { replicaOf: () => replica.subscribe === undefined ? undefined : watched, elsewhere: () => notStarted }
+}
+
 export const layerFront = Layer.effect(
   Frontend,
   Effect.gen(function*() {
     const replica = yield* Replica
-    return frontendOf(
-      replica,
-      new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))
-    )
+    const queue = new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))
+    return { ...frontendOf(replica, queue), watch: yield* serveWatches(watchSourceOf(replica)) }
   })
 )

@@ -51,6 +51,8 @@ export interface OfMap {
   /** Absent: reads must go through the log. */
   readonly read?: Readable<MeasuredKV, Request, Reply>["read"] | undefined
   readonly readThen?: Readable<MeasuredKV, Request, Reply>["readThen"] | undefined
+  /** Absent: the replica serves no watches, or none yet. */
+  readonly subscribe?: RunningReplica<MeasuredKV, Request, Reply>["subscribe"] | undefined
 }
 
 /** A replica of the key-value store, from which clients are served. */

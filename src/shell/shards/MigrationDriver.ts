@@ -18,7 +18,7 @@ import type { GroupCommand, GroupReply, GroupState } from "../../shards/Machine.
 import { departuresOf, turn } from "../../shards/MigrationChunks.ts"
 import type { Departure, Readiness } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
-import type { Applied, Readable } from "../replica/Replica.ts"
+import type { Applied, Readable, Supervised } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import { ClientTraffic } from "./ClientTraffic.ts"
@@ -30,10 +30,12 @@ import { encodeShardMessage } from "./ShardMessages.ts"
 import type { MigrationReply, ShardMessage } from "./ShardMessages.ts"
 import type { TenureClaims } from "./TenureClaims.ts"
 
-export type GroupReplica = Pick<
-  Readable<GroupState, GroupCommand, GroupReply>,
-  "applied" | "ask" | "id" | "readThen"
->
+export type GroupReplica =
+  & Pick<
+    Readable<GroupState, GroupCommand, GroupReply>,
+    "applied" | "ask" | "id" | "readThen"
+  >
+  & Partial<Pick<Supervised<GroupState>, "subscribe">>
 
 /** The maximum time between two polls of the group's applied state. */
 const pollIntervalMs = 50

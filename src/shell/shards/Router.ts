@@ -26,7 +26,9 @@ import type { GroupReply, GroupState } from "../../shards/Machine.ts"
 import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import type { Blocked } from "../queueing/KeyQueue.ts"
+import type { WatchSource } from "../watch/WatchSource.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
+import { watchedGroup } from "./groupWatches.ts"
 import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
 
 export interface RouterOptions {
@@ -86,6 +88,7 @@ export interface Router {
   ) => Effect.Effect<Answer<Vote>>
   /** Reads these keys of the shard without a log entry. */
   readonly read: ReadKeys<Shard>
+  readonly watchSource: WatchSource<GroupState>
   /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
   /** The intents and records in the groups that this server leads. */
@@ -219,6 +222,14 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
 
   return {
     locked,
+    watchSource: {
+      replicaOf: (shard) => {
+        const found = localGroup(shard)
+        return found && watchedGroup(found.g, found.replica)
+      },
+      elsewhere,
+      onLocked: (keys) => keys.slice(0, maxBlockers).forEach((key) => Queue.offerUnsafe(locked, key))
+    },
     unfinished: () =>
       [...here.values()].flatMap(({ replica, seen }) =>
         seen()?.leader === replica.id ? unfinishedIn(seen()!.state) : []

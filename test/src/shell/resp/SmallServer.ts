@@ -28,6 +28,7 @@ import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommand
 import { acts } from "../../../../src/shell/resp/Scripts.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
+import { serveWatches } from "../../../../src/shell/watch/serveWatches.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 import { encodeCommand, ProtocolError, ReplyParser } from "../../../../src/wire/Resp.ts"
@@ -100,7 +101,8 @@ const startSharded = Effect.fnUntraced(function*(isConverted: boolean) {
     shards,
     ask: (request, patience, shard) => router.ask(request, patience, shard!),
     transact: router.transact,
-    read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback)
+    read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback),
+    watch: yield* serveWatches(router.watchSource)
   })
   return { ...applied, front, contents: () => Table.entries(applied.state().shards).map(([, content]) => content) }
 })

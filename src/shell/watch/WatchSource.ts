@@ -1,0 +1,28 @@
+/** What the watches of a server need from its replicas. Sharded and unsharded servers each provide it. */
+import type * as Effect from "effect/Effect"
+import type { Answer } from "../../client/Servers.ts"
+import type { Time } from "../../kv/Sessions.ts"
+import type { Shard } from "../../shards/Configs.ts"
+import type { Content } from "../../shards/Group.ts"
+import type { Readable, Supervised } from "../replica/Replicated.ts"
+
+/** The keys of a shard or of the unsharded store, and the transactions that hold some of them. */
+export type Store = Pick<Content, "kv" | "ledger">
+
+export interface WatchedReplica<State>
+  extends Pick<Readable<State, never, unknown>, "readThen">, Pick<Supervised<State>, "subscribe">
+{
+  /** What a watch may show of the shard in this state. */
+  readonly visible: (state: State, shard: Shard) => Store | undefined
+  /** The log time of the shard in this state. */
+  readonly timeOf: (state: State, shard: Shard) => Time
+}
+
+export interface WatchSource<State> {
+  /** The local replica that has the shard. One replica is always the same object. */
+  readonly replicaOf: (shard: Shard) => WatchedReplica<State> | undefined
+  /** The answer for a shard that this server does not serve. The effect is synchronous. */
+  readonly elsewhere: (shard: Shard) => Effect.Effect<Answer<never>>
+  /** Reports keys whose locks delay a listing, so that they are recovered. Absent: the store has no lock protocol. */
+  readonly onLocked?: (keys: ReadonlyArray<string>) => void
+}

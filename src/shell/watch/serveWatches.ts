@@ -1,0 +1,109 @@
+/** The watches of a server: their limits, and a hub for each replica that has watchers. */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import type { Answer } from "../../client/Servers.ts"
+import { keepaliveMs } from "../../client/WatchEvents.ts"
+import type { Watch, WatchHandle, WatchSink } from "../../client/WatchEvents.ts"
+import { now } from "../../wire/Timer.ts"
+import { Hub, tickMs } from "./Hub.ts"
+import type { HubOptions } from "./Hub.ts"
+import { endLaggards } from "./retention.ts"
+import { Watcher } from "./Watcher.ts"
+import { watchLimits } from "./watchLimits.ts"
+import type { WatchLimits } from "./watchLimits.ts"
+import { watchMetrics } from "./WatchMetrics.ts"
+import type { WatchedReplica, WatchSource } from "./WatchSource.ts"
+import { Worker } from "./Worker.ts"
+import type { Task } from "./Worker.ts"
+
+const refuse = (sink: WatchSink, answer: Answer<never>): WatchHandle => {
+  sink.end(answer)
+  return { resume() {}, close() {} }
+}
+
+/** An answer that sends the client to another server. */
+const notHere = (reason: string): Answer<never> => ({ type: "notLeader", leader: null, reason })
+
+/** Serves watches until the scope closes. While there are none, nothing is subscribed and no timer runs. */
+export const serveWatches = Effect.fnUntraced(function*<State>(
+  source: WatchSource<State>,
+  limits: WatchLimits = watchLimits()
+): Effect.fn.Return<Watch, never, Scope.Scope> {
+  const clock = yield* Clock.Clock
+  const runSync = Effect.runSyncWith(yield* Effect.context<never>())
+  const worker = new Worker(clock)
+  const options: HubOptions = {
+    ...source,
+    limits,
+    worker,
+    now: () => now(clock),
+    elsewhere: (shard) => runSync(source.elsewhere(shard))
+  }
+  const hubs = new Map<WatchedReplica<State>, Hub<State>>()
+  const watchers = new Set<Watcher>()
+  const hasWatchers = Latch.makeUnsafe(false)
+  let isStopped = false
+  let measureAt = 0
+
+  function* measure(): Task {
+    yield* endLaggards([...hubs.values()].flatMap(({ feeds }) => [...feeds.values()]), limits.lagBytes)
+    measureAt = now(clock) + keepaliveMs - tickMs
+  }
+
+  const tick = Effect.sync(() => {
+    for (const hub of hubs.values()) hub.tick()
+    if (now(clock) < measureAt) return
+    measureAt = Infinity
+    worker.add(measure())
+  })
+
+  const endAll = (reason: string): void => watchers.forEach((watcher) => watcher.end(notHere(reason)))
+  const recover = (defect: unknown): Effect.Effect<void> => {
+    endAll("the watch has ended after an internal error")
+    measureAt = 0
+    return Effect.logError("all watches have ended after an internal error", defect)
+  }
+
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
+      isStopped = true
+      endAll("the server stops")
+    })
+  )
+  for (const step of [worker.step, Effect.andThen(hasWatchers.await, Effect.delay(tick, tickMs))])
+    yield* Effect.forkScoped(Effect.forever(Effect.catchDefect(step, recover), { disableYield: true }))
+
+  return ({ lists, prefix, shard = 0 }, sink) => {
+    if (isStopped) return refuse(sink, notHere("the server stops"))
+    if (prefix.length > limits.prefixBytes)
+      return refuse(sink, { type: "refused", reason: `ERR prefix of more than ${limits.prefixBytes} bytes` })
+    const replica = source.replicaOf(shard)
+    if (replica === undefined) return refuse(sink, options.elsewhere(shard))
+    if (watchers.size >= limits.watches) {
+      watchMetrics.refused++
+      return refuse(sink, notHere(`the server has its limit of ${limits.watches} watches`))
+    }
+    const hub = hubs.get(replica) ?? new Hub(replica, options)
+    const watcher = new Watcher(prefix, sink, () => {
+      watchers.delete(watcher)
+      watchMetrics.open--
+      if (hub.remove(watcher, shard)) hubs.delete(replica)
+      if (watchers.size === 0) hasWatchers.closeUnsafe()
+    })
+    hubs.set(replica, hub)
+    watchers.add(watcher)
+    watchMetrics.open++
+    hasWatchers.openUnsafe()
+    hub.open(watcher, shard, lists)
+    return {
+      resume: () => {
+        watcher.isFull = false
+        watcher.fullSince = undefined
+        hub.resume(watcher)
+      },
+      close: () => watcher.close()
+    }
+  }
+})
