@@ -118,7 +118,7 @@ export class Hub<State> {
     const seen = this.#sighting(read, shard)
     if (watcher.isClosed) return
     if (Open(read.index, seen) === "end") return watcher.end(elsewhere(shard))
-    const feed = this.feeds.get(shard) ?? new Feed(seen, worker, this.#requestRound)
+    const feed = this.feeds.get(shard) ?? new Feed(seen, worker, () => this.#requestRound())
     this.feeds.set(shard, feed)
     this.#watchers.set(watcher, feed)
     feed.watchers.add(watcher)
@@ -130,7 +130,7 @@ export class Hub<State> {
   }
 
   /** States that arrive before the round begins are merged. */
-  readonly #requestRound = (): void => {
+  #requestRound(): void {
     if (this.#isRoundDue) return
     this.#isRoundDue = true
     this.#options.worker.add(this.#round())
