@@ -121,7 +121,7 @@ DisconnectAction(s) == s = at /\ Spend("interruptions") /\ End /\ UNCHANGED <<cl
 
 ViewIsReal == view = Nil \/ view \in 1..written
 
-NeverBack == [][view = Nil \/ view' >= view]_vars
+ViewNeverBack == [][view = Nil \/ view' >= view]_vars
 
 \* The first view of a watch has every write that was acknowledged before the watch was opened.
 FirstViewIsCurrent == [][due # Nil /\ due' = Nil /\ at' # Nil => view' >= due]_vars

@@ -50,7 +50,7 @@ const Less = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean => {
 
 export const properties = (c: Constants): ReadonlyArray<Property> => [
   state("ViewIsReal", ({ view, written }) => view === null || (view >= 1 && view <= written)),
-  step("NeverBack", ({ after, before }) => before.view === null || after.view! >= before.view),
+  step("ViewNeverBack", ({ after, before }) => before.view === null || after.view! >= before.view),
   step("FirstViewIsCurrent", (s) => !isFirstView(s) || s.after.view! >= s.before.due!),
   state("CatchesUp", (w) => w.view === w.written || canSettle(w, c)),
   step("Terminates", (s) => spendsBudget(s) || Less(Work(s.after, c), Work(s.before, c)))

@@ -132,7 +132,7 @@ const digests: Sentences = {
 
 const watches: Sentences = {
   ViewIsReal: "Each view of a watch is a state that its shard really had.",
-  NeverBack: "No view is older than the view before it, even after a reconnect or a migration.",
+  ViewNeverBack: "No view is older than the view before it, even after a reconnect or a migration.",
   FirstViewIsCurrent: "The first view of a watch has every write that was acknowledged before the watch was opened.",
   CatchesUp: "While the client's view is out of date, the client, a server or a migration can take a step.",
   Terminates: "Without further writes, migrations and faults, only finitely many steps follow."

@@ -18,7 +18,7 @@ export const watchMutants: ReadonlyArray<Mutant> = [
     "a watch opens with a local read",
     ['OpeningRead = "follower"', 'OpeningRead = "stale"'],
     ['OpeningRead == "follower"', 'OpeningRead == "stale"'],
-    "NeverBack",
+    "ViewNeverBack",
     "FirstViewIsCurrent"
   ),
   pair(
@@ -54,7 +54,7 @@ export const watchMutants: ReadonlyArray<Mutant> = [
     "a watch shows a state that is reported late",
     ["seen.index <= index", "seen.index === index"],
     ["seen.index <= index", "seen.index = index"],
-    "NeverBack",
+    "ViewNeverBack",
     "Terminates"
   ),
   pair(
@@ -69,6 +69,6 @@ export const watchMutants: ReadonlyArray<Mutant> = [
     "a watch shows the outgoing copy of a shard",
     ["s) : undefined", "s) : g.leaving.find(({ shard }) => shard === s)?.content"],
     ["Visible(g) == g.shard", "Visible(g) == IF g.shard = Nil THEN g.leaving ELSE g.shard"],
-    "NeverBack"
+    "ViewNeverBack"
   )
 ]
