@@ -1,8 +1,8 @@
 /**
  * Servers over the network: requests as commands of the session extension, LOCKSTEP.OPEN, LOCKSTEP.DO, LOCKSTEP.READ and
- * LOCKSTEP.TXN, on one connection to each server, made when it is needed. Where only addresses are known, an address is the server's name.
+ * LOCKSTEP.TXN, on one connection to each server, made when it is needed. Watches have a second one. Where only addresses are known, an address is the server's name.
  */
-import { Buffer } from "node:buffer"
+import { Buffer, isUtf8 } from "node:buffer"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -16,7 +16,8 @@ import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { KnownServers } from "./KnownServers.ts"
 import type { Located } from "./KnownServers.ts"
-import { link } from "./ServerConnection.ts"
+import { RemoteWatches } from "./RemoteWatches.ts"
+import { links } from "./ServerConnection.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
@@ -27,9 +28,10 @@ import { shardOf, shardOfBytes } from "../shards/shardOf.ts"
 import { readInteger, replyItemsLimit } from "../wire/Resp.ts"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
 import { hasNoRoom, isOlder, knowsNoCommand, knowsNoOperation, patiently, Servers, silent } from "./Servers.ts"
-import type { Answer, Values } from "./Servers.ts"
+import type { Answer, RemoteWatch, Values } from "./Servers.ts"
 import { swapArguments } from "./swapArguments.ts"
 import { transactionArguments } from "./transactionArguments.ts"
+import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 import { makeReplyTimeouts } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
@@ -55,13 +57,32 @@ interface Text {
   readonly toBytes: (text: string) => Bytes
   readonly fromBytes: (bytes: Bytes) => string
   readonly shardOf: typeof shardOf
+  /** Leaves out the keys that no text names. */
+  readonly changesFromBytes: (changes: ViewPart["changes"]) => ViewPart["changes"]
 }
 
-const asTheyAre: Text = { toBytes: (text) => text, fromBytes: (bytes) => bytes, shardOf: shardOfBytes }
+const asTheyAre: Text = {
+  toBytes: (text) => text,
+  fromBytes: (bytes) => bytes,
+  shardOf: shardOfBytes,
+  changesFromBytes: (changes) => changes
+}
+
+const beyondAscii = /[\x80-\xff]/
+
+const decodeChange = (change: KeyChange): ReadonlyArray<KeyChange> => {
+  const [key, value] = change
+  if (!beyondAscii.test(key) && !beyondAscii.test(value ?? "")) return [change]
+  if (!isUtf8(Buffer.from(key, "latin1"))) return []
+  const text = utf8.fromBytes(key)
+  return [change[2] === true ? [text, null, true] : [text, value && utf8.fromBytes(value)]]
+}
+
 const utf8: Text = {
   toBytes: (text) => Buffer.from(text).toString("latin1"),
   fromBytes: (bytes) => Buffer.from(bytes, "latin1").toString(),
-  shardOf
+  shardOf,
+  changesFromBytes: (changes) => changes.flatMap(decodeChange)
 }
 
 const operationWords = (o: Operation, { toBytes }: Text): ReadonlyArray<Bytes> => {
@@ -171,9 +192,8 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   /** How many there are, as soon as a server has said so. */
   let shards: number | undefined
   let hashTags = false
-  const known = new KnownServers(servers, areForGood, (address, server) => link({ address, server, certificates }, scope, clock))
+  const known = new KnownServers(servers, areForGood, (address, server) => links({ address, server, certificates }, scope, clock))
   const named = ([id, at]: ReadonlyArray<string>): ServerId | null => id === undefined ? null : known.named([id, at])
-  let listed = -Infinity
 
   const answerIn = (value: RespValue, request: Request): Answer => {
     if (value.type !== "error") {
@@ -235,17 +255,24 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   let isClosed = false
   yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
 
-  const list = (connection: RespConnection): void => {
-    listed = now(clock)
-    connection.send(["LOCKSTEP.SERVERS"], (said) => {
-      if (said instanceof ConnectionLost) {
-        listed = -Infinity
-        return
-      }
-      const found = serversIn(said)
-      if (found !== undefined) known.learn(...found)
-    })
+  /** Makes a function that asks for the list of servers, at most once in `listInterval`. */
+  const makeListing = (): ((connection: RespConnection) => void) => {
+    let listed = -Infinity
+    return (connection) => {
+      if (now(clock) < listed + listInterval) return
+      listed = now(clock)
+      connection.send(["LOCKSTEP.SERVERS"], (said) => {
+        if (said instanceof ConnectionLost) {
+          listed = -Infinity
+          return
+        }
+        const found = serversIn(said)
+        if (found !== undefined) known.learn(...found)
+      })
+    }
   }
+  // A server knows a library's connection by that question, so watches must not take the turn of requests.
+  const [listWithRequest, listWithWatch] = [makeListing(), makeListing()]
 
   const put = <R>(connection: RespConnection, command: ReadonlyArray<Bytes>, heard: (said: RespValue) => Answer<R>, milliseconds: number) =>
     Effect.callback<Answer<R>>((resume) => {
@@ -254,7 +281,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         patience.forget(resume)
         resume(Effect.succeed(said instanceof ConnectionLost ? { type: "unreachable", reason: said.reason } : heard(said)))
       })
-      if (now(clock) >= listed + listInterval) list(connection)
+      listWithRequest(connection)
     })
 
   const putTo = <R>(
@@ -264,7 +291,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     milliseconds: number
   ): Effect.Effect<Answer<R>> => {
     if (isClosed) return Effect.succeed({ type: "refused", reason: "the client is closed" })
-    const linked = known.linkOf(server)
+    const linked = known.linkOf(server)?.requests
     if (linked === undefined) return Effect.succeed({ type: "unsent", reason: "no such server is known" })
     if (linked.present !== undefined) return put(linked.present, command(), heard, milliseconds)
     const answer = Effect.matchEffect(linked.connection, {
@@ -274,7 +301,50 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     return patiently(answer, milliseconds)
   }
 
+  const watchesOn = new WeakMap<RespConnection, RemoteWatches>()
+
+  const watchTrouble = (said: Bytes): Answer<never> => {
+    if (said.startsWith(knowsNoCommand)) return { type: "refused", reason: `${isOlder}, and has no watches` }
+    const [kind, ...reason] = said.split(" ")
+    return kind === "NOTLEADER" ? { type: "notLeader", leader: null, reason: reason.join(" ") } : troubleIn(said)
+  }
+
+  const watchOn = (connection: RespConnection): Effect.Effect<RemoteWatches> => {
+    const present = watchesOn.get(connection)
+    if (present !== undefined) return Effect.succeed(present)
+    const watches = new RemoteWatches(connection, watchTrouble)
+    watchesOn.set(connection, watches)
+    listWithWatch(connection)
+    return Effect.as(Effect.forkIn(Effect.interruptible(watches.supervise(() => listWithWatch(connection))), scope), watches)
+  }
+
+  const watch = Effect.fnUntraced(function*(
+    server: ServerId,
+    request: RemoteWatch,
+    milliseconds: number,
+    onPart: (part: ViewPart) => void
+  ): Effect.fn.Return<Answer<void>, ConnectionLost> {
+    if (isClosed) return { type: "refused", reason: "the client is closed" }
+    if (!request.prefix.isWellFormed()) return { type: "refused", reason: "the prefix has half of a surrogate pair" }
+    const linked = known.linkOf(server)?.watches
+    if (linked === undefined) return { type: "unsent", reason: "no such server is known" }
+    const until = now(clock) + milliseconds
+    const connection = linked.present ?? (yield* Effect.timeoutOrElse(linked.connection, {
+      duration: milliseconds,
+      orElse: () => Effect.succeed(undefined)
+    }))
+    if (connection === undefined) return silent(milliseconds)
+    const watches = yield* Effect.uninterruptible(Effect.suspend(() => watchOn(connection)))
+    return yield* watches.watch(
+      { ...request, prefix: text.toBytes(request.prefix) },
+      Math.max(1, Math.round(until - now(clock))),
+      (part) => onPart({ ...part, changes: text.changesFromBytes(part.changes) })
+    )
+  }, Effect.catch(({ reason }) => Effect.succeed<Answer<void>>({ type: "unsent", reason })))
+
   const service = Servers.of({
+    watch,
+    sharding: () => shards === undefined ? undefined : { shards, hashTags },
     ids: known.names,
     shardOf: (key) => shards === undefined ? undefined : text.shardOf(key, shards, hashTags),
     ask: (server, request, milliseconds, shard) =>

@@ -45,6 +45,13 @@ export interface RespConnection {
   readonly send: (args: ReadonlyArray<Bytes>, tell: Tell) => void
   /** Waits until the connection is lost. */
   readonly lost: Effect.Effect<ConnectionLost>
+  readonly close: (reason: string) => void
+  /** Sets the receiver of RESP3 pushes. Without one, a push closes the connection. */
+  readonly onPush: (receive: (items: ReadonlyArray<RespValue>) => void) => void
+  /** The number of bytes that have arrived. */
+  readonly received: () => number
+  /** Whether only a part of a reply or a push has arrived. */
+  readonly isReceiving: () => boolean
 }
 
 /** Commands that may wait for answers: more do only when the server hangs. */
@@ -55,17 +62,10 @@ const takingTimeout = 1_000
 
 /** Open until its scope closes, or it is lost; it doesn't come back then. */
 export const connect = (options: ConnectOptions): Effect.Effect<RespConnection, ConnectionLost, Scope.Scope> =>
-  Effect.acquireRelease(open(options), ({ lose }) => Effect.sync(() => lose("closed")), { interruptible: true }).pipe(
-    Effect.map(({ connection }) => connection)
-  )
-
-interface Open {
-  readonly connection: RespConnection
-  readonly lose: (reason: string) => void
-}
+  Effect.acquireRelease(open(options), ({ close }) => Effect.sync(() => close("closed")), { interruptible: true })
 
 const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
-  Effect.callback<Open, ConnectionLost>((resume) => {
+  Effect.callback<RespConnection, ConnectionLost>((resume) => {
     const address = textOf({ host, port })
     const parser = new ReplyParser()
     const end = Deferred.makeUnsafe<ConnectionLost>()
@@ -74,6 +74,8 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
     let waiting: Array<Tell> = []
     let answered = 0
     let unsent = ""
+    let received = 0
+    let receivePush = (_: ReadonlyArray<RespValue>): void => lose("answers what nobody asked")
 
     const lose = (reason: string): void => {
       if (lost !== undefined) return
@@ -113,15 +115,24 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       command: (args) =>
         Effect.callback((resume) =>
           send(args, (answer) => resume(answer instanceof ConnectionLost ? Effect.fail(answer) : Effect.succeed(answer)))),
-      lost: Deferred.await(end)
+      lost: Deferred.await(end),
+      close: lose,
+      onPush: (receive) => receivePush = receive,
+      received: () => received,
+      isReceiving: () => parser.unfinished
     }
 
     const receive = (chunk: Buffer): void => {
+      received += chunk.length
       parser.push(chunk)
       for (;;) {
         const reply = parser.next()
         if (reply === undefined || lost !== undefined) return
         if (reply instanceof ProtocolError) return lose(reply.message)
+        if (reply.type === "push") {
+          receivePush(reply.items)
+          continue
+        }
         if (answered === waiting.length) return lose(reply.type === "error" ? reply.text : "answers what nobody asked")
         const tell = waiting[answered++]!
         // Not one by one, which would move all the others each time.
@@ -147,7 +158,7 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
     const patience = setTimeout(() => lose(`no connection within ${connectTimeout} ms`), connectTimeout)
     socket.once(secure === undefined ? "connect" : "secureConnect", () => {
       clearTimeout(patience)
-      resume(Effect.succeed({ connection, lose }))
+      resume(Effect.succeed(connection))
     })
     socket.on("data", receive)
     // No byte has left, nor has any come.

@@ -83,3 +83,22 @@ export const link = ({ address, certificates, server }: LinkOptions, scope: Scop
     })
   }
 }
+
+/** The connections to one server. Watches have their own, so that a long listing delays no reply. */
+export interface Links {
+  readonly requests: Link
+  readonly watches: Link
+  /** Whether the server seems unreachable at this address. */
+  readonly fails: boolean
+}
+
+export const links = (options: LinkOptions, scope: Scope.Scope, clock: Clock.Clock): Links => {
+  const [requests, watches] = [link(options, scope, clock), link(options, scope, clock)]
+  return {
+    requests,
+    watches,
+    get fails() {
+      return (requests.fails || watches.fails) && (requests.present ?? watches.present) === undefined
+    }
+  }
+}

@@ -257,7 +257,7 @@ const replyDepthLimit = 16
 
 /** An array or map, some of whose items are still to come. */
 interface Unfinished {
-  readonly type: "array" | "map"
+  readonly type: "array" | "map" | "push"
   readonly count: number
   readonly items: Array<RespValue>
 }
@@ -317,8 +317,9 @@ export class ReplyParser {
       this.#length = n
       return this.#value()
     }
-    if ((kind === "*" || kind === "%") && n >= 0 && n <= replyItemsLimit && this.#within.length < replyDepthLimit) {
-      this.#within.push({ ...kind === "*" ? { type: "array", count: n } : { type: "map", count: 2 * n }, items: [] })
+    const type = kind === "*" ? "array" : kind === "%" ? "map" : kind === ">" && this.#within.length === 0 ? "push" : undefined
+    if (type !== undefined && n >= 0 && n <= replyItemsLimit && this.#within.length < replyDepthLimit) {
+      this.#within.push({ type, count: type === "map" ? 2 * n : n, items: [] })
       return opened
     }
     return broken(`too much, or of no known type: '${line.slice(0, 20)}'`)
@@ -336,7 +337,7 @@ export class ReplyParser {
     const { count, items, type } = this.#within.at(-1)!
     if (items.length < count) return undefined
     this.#within.pop()
-    return this.#put(type === "array" ? array(items) : map(pairs(items)))
+    return this.#put(type === "map" ? map(pairs(items)) : { type, items })
   }
 }
 

@@ -15,6 +15,7 @@ import { isReserved } from "../../shards/Transactions.ts"
 import { scriptCommands } from "./Scripts.ts"
 import { sessionCommands } from "./SessionCommands.ts"
 import { keep, transactionCommands } from "./TransactionCommands.ts"
+import { watchCommands } from "./WatchCommands.ts"
 
 /** What a client is answered. */
 export const answer = (words: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
@@ -142,6 +143,7 @@ export const table: ReadonlyMap<string, Command> = new Map(
     ...transactionCommands,
     ...connectionCommands,
     ...sessionCommands,
+    ...watchCommands,
     COMMAND: about
   })
 )

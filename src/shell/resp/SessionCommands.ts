@@ -76,7 +76,7 @@ const hint = (kind: string, id: ServerId | null, { addresses }: Surroundings): R
   return error(address === undefined ? kind : `${kind} ${id} ${address}`)
 }
 
-const told = <R>(answer: Answer<R>, replied: (reply: R) => RespValue, server: Surroundings): RespValue => {
+export const told = <R>(answer: Answer<R>, replied: (reply: R) => RespValue, server: Surroundings): RespValue => {
   switch (answer.type) {
     case "replied":
       return replied(answer.reply)
@@ -159,17 +159,17 @@ const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client
   return { type: "later", alone: false, answer, soon: soonBy(server.front, keys, mode, valuesOf) }
 }
 
-const open = (timeout: number, word: Bytes | undefined, server: Surroundings): RespValue | Later => {
-  const { hashTags = false, shards } = server.front
-  if (shards === undefined) {
-    return word === undefined ? ask({ type: "open", timeout }, server) : error("ERR there are no shards here")
-  }
-  if (word === undefined) return error(`${hashTags ? "TAGGED" : "SHARDED"} ${shards} shards: say with which one the session is to be`)
-  const shard = positive(word)
-  return shard === undefined || shard > shards
-    ? error(`ERR shard is not a number from 1 to ${shards}`)
-    : ask({ type: "open", timeout }, server, shard)
+/** The error for a command's shard argument, which a sharded cluster requires and any other refuses. */
+export const shardProblem = (word: Bytes | undefined, { front }: Surroundings, advice: string): RespValue | undefined => {
+  const { hashTags = false, shards } = front
+  if (shards === undefined) return word === undefined ? undefined : error("ERR there are no shards here")
+  if (word === undefined) return error(`${hashTags ? "TAGGED" : "SHARDED"} ${shards} shards: ${advice}`)
+  return (positive(word) ?? Infinity) > shards ? error(`ERR shard is not a number from 1 to ${shards}`) : undefined
 }
+
+const open = (timeout: number, word: Bytes | undefined, server: Surroundings): RespValue | Later =>
+  shardProblem(word, server, "say with which one the session is to be")
+    ?? ask({ type: "open", timeout }, server, word === undefined ? undefined : Number(word))
 
 export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.OPEN": {
