@@ -17,7 +17,7 @@ test.each([
   "1",
   "null",
   "[]",
-  '{"peers":"a:1"}',
+  '{"clients":"a:2"}',
   '{"peers":"a:1","clients":"a:0"}',
   '{"peers":"a:1","clients":"a:2","http":3}'
 ])(
