@@ -87,7 +87,7 @@ describe("on the connection", () => {
       ["GET k", "_"]
     ]],
     ["COMMAND", [
-      ["COMMAND COUNT", ":74"],
+      ["COMMAND COUNT", ":76"],
       ["COMMAND INFO get nope", "*2 | *10 | $3 | get | :2 | *1 | +readonly | :1 | :1 | :1 | *0 | *0 | *0 | *0 | $-1"],
       [
         "COMMAND DOCS echo nope",
