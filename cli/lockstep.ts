@@ -96,6 +96,8 @@ const subcommands = await Promise.all([
     command("cas", "Compare and set a key; exit code 1 if the comparison fails", async () =>
       (await import("./commands/cas.ts")).cas),
     command("delete", "Delete a key; exit code 1 if it was absent", async () => (await import("./commands/delete.ts")).remove),
+    command("watch", "Print the keys under a prefix, and then their changes", async () =>
+      (await import("./commands/watch.ts")).watch),
     command("lock", "Run a command while holding a distributed lock", async () =>
       (await import("./commands/lock.ts")).lock),
     command("admin", "Administer a cluster: status, membership, leadership, shards and backups", async () =>

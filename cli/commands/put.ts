@@ -3,6 +3,7 @@ import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import { isTtl, putWithTtl, withTtl } from "../../src/client/withTtl.ts"
 import { putUnder } from "../common/asking.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
 import { badInput } from "../common/Ending.ts"
@@ -19,9 +20,16 @@ const token = Flag.Int("token").pipe(
   Flag.withDescription("fencing token of the lock, which lockstep lock passes in LOCKSTEP_TOKEN"),
   Flag.optional
 )
+const ttl = Flag.Finite("ttl").pipe(
+  Flag.withDescription("seconds after which the key expires, unless it is written again (default: never)"),
+  Flag.optional
+)
 
-export const put = Command.make("put", { key, value, lock, token, ...flags }, ({ key, lock, token, value, ...given }) => {
-  if (Option.isNone(lock) && Option.isNone(token)) return askAndTell({ op: "put", key, value }, given)
-  if (Option.isNone(lock) || Option.isNone(token)) return badInput("put: --lock and --token go together")
-  return askAndTell(putUnder(lock.value, token.value, key, value), given)
+export const put = Command.make("put", { key, value, ttl, lock, token, ...flags }, ({ key, lock, token, ttl, value, ...given }) => {
+  if (Option.isSome(lock) !== Option.isSome(token)) return badInput("put: --lock and --token go together")
+  const guarded = Option.isSome(lock) && Option.isSome(token) ? putUnder(lock.value, token.value, key, value) : undefined
+  if (Option.isNone(ttl)) return askAndTell(guarded ?? { op: "put", key, value }, given)
+  const ms = 1000 * ttl.value
+  if (!isTtl(ms)) return badInput(`--ttl ${ttl.value}: ${ms > 0 ? "too long" : "expected more than 0"}`)
+  return askAndTell(guarded === undefined ? putWithTtl(key, value, ms) : withTtl(guarded, key, ms), given)
 })

@@ -44,6 +44,7 @@ describe("lockstep get, put, append, cas, delete", () => {
     ["put none new --lock l --token 7", 0, "", ""],
     ["put none new --lock l --token 6", 1, "", "refused: another client has taken the lock\n"],
     ["put none new --lock l", 2, "", "put: --lock and --token go together\n"],
+    ["put none new --ttl 0", 2, "", "--ttl 0: expected more than 0\n"],
     ["append there er", 0, "", ""],
     ["get there --json", 0, "{\n  \"op\": \"get\",\n  \"key\": \"there\",\n  \"response\": \"old\"\n}\n", ""],
     ["cas there old new", 0, "", ""],

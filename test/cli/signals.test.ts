@@ -50,6 +50,7 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   append: ["k", "v", ...noServer],
   cas: ["k", "v", "w", ...noServer],
   delete: ["k", ...noServer],
+  watch: ["k", ...noServer],
   admin: ["status"],
   restore: [pipe, "--cluster", pipe],
   nemesis: ["--seconds", "600"],
