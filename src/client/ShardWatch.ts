@@ -5,6 +5,7 @@ import type * as Random from "effect/Random"
 import type { ServerId } from "../raft/Server.ts"
 import { now } from "../wire/Timer.ts"
 import { attemptTimeout, leaderOf } from "./Leader.ts"
+import type { Asked } from "./Leader.ts"
 import type { ShardView } from "./PrefixView.ts"
 import { silent } from "./Servers.ts"
 import type { Answer, RemoteWatch, Servers } from "./Servers.ts"
@@ -100,10 +101,20 @@ export const followShard = Effect.fnUntraced(function*(
     return others[Math.floor(others.length * random.nextDoubleUnsafe())] ?? null
   }
 
-  let search = leaderOf(servers, clock, random, null, request.shard)
+  /** The first search lasts until the deadline. A later one is a single round, so that an outage causes little load. */
+  const search = (first: ServerId | null): Effect.Effect<Asked<Outcome>> => {
+    const { find } = leaderOf(servers, clock, random, first, request.shard)
+    if (!hasListed) return find(watchAt, deadline)
+    const roundIsOver = Effect.succeed({ type: "refused", reason: "no server serves the watch" } as const)
+    let attempts = 0
+    return find((server, leftMs) => attempts++ < servers.ids.length ? watchAt(server, leftMs) : roundIsOver, Infinity)
+  }
+
+  let first: ServerId | null = null
   let pauseMs = minPauseMs
   while (true) {
-    const { reply, trouble } = yield* search.find(watchAt, hasListed ? now(clock) + attemptTimeout : deadline)
+    const { reply, trouble }: Asked<Outcome> = yield* search(first)
+    first = null
     if (reply === undefined) {
       // A refusal says more than the silence of a server that is down.
       const [refusal] = refusals
@@ -112,7 +123,7 @@ export const followShard = Effect.fnUntraced(function*(
     else if (request.mode === "once") return "done"
     else {
       onDisconnect(`${reply.server}: ${reasonOf(reply.answer)}`)
-      search = leaderOf(servers, clock, random, successorOf(reply.server, reply.answer), request.shard)
+      first = successorOf(reply.server, reply.answer)
       if (reply.lastedMs >= stableMs) pauseMs = minPauseMs
     }
     yield* Effect.sleep(Math.ceil(pauseMs * (1 + random.nextDoubleUnsafe()) / 2))
