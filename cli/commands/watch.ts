@@ -37,7 +37,7 @@ const writeAll = Effect.fnUntraced(function*(pieces: Iterable<string>): Effect.f
 const onStatus = (status: WatchStatus): void =>
   console.error(status.connected ? "reconnected" : `disconnected, retrying: ${status.reason}`)
 
-const prefix = Argument.String("prefix").pipe(Argument.withDescription("prefix of the keys; \"\" matches every key"))
+const prefix = Argument.String("prefix").pipe(Argument.withDescription('prefix of the keys; "" matches every key'))
 const once = Flag.Boolean("once").pipe(
   Flag.withDescription("print the current keys and values, and exit"),
   Flag.withDefault(false)

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer"
 import type { WatchChange, WatchUpdate } from "../../src/client/PrefixView.ts"
 
-const escapes: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\"": "\\\"", "\\": "\\\\" }
+const escapes: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", '"': '\\"', "\\": "\\\\" }
 
 const escapeOf = (character: string, encoding: BufferEncoding): string =>
   escapes[character] ?? Buffer.from(character, encoding).toString("hex").replaceAll(/../g, "\\x$&")
@@ -42,7 +42,7 @@ const jsonOf = (change: WatchChange): string => {
 
 /** One line for the update, in pieces: a listing may be longer than any string. */
 export function* asJson({ changes, restored }: WatchUpdate): Generator<string> {
-  yield "{\"changes\":["
+  yield '{"changes":['
   for (const [n, change] of changes.entries()) yield n === 0 ? jsonOf(change) : `,${jsonOf(change)}`
   yield `],"restored":${restored}}\n`
 }
