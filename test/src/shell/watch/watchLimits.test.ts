@@ -1,0 +1,134 @@
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { describe, expect, it } from "vitest"
+import { watchMetrics } from "../../../../src/shell/watch/WatchMetrics.ts"
+import { sliceCost, watchShare, Worker } from "../../../../src/shell/watch/Worker.ts"
+import type { Task } from "../../../../src/shell/watch/Worker.ts"
+import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { many, settle, withWatches } from "./FakeReplica.ts"
+import { TestWatcher } from "./TestWatcher.ts"
+
+describe("the limits of watches", () => {
+  it("refuse a watch beyond the number, until another has closed", () =>
+    withWatches(function*(watch) {
+      const before = { ...watchMetrics }
+      const [first, , third] = [1, 2, 3].map(() => new TestWatcher(watch, ""))
+      expect(third!.ending).toEqual({
+        type: "notLeader",
+        leader: null,
+        reason: "the server has its limit of 2 watches"
+      })
+      expect(watchMetrics).toEqual({ ...before, open: before.open + 2, refused: before.refused + 1 })
+      first!.handle.close()
+      const fourth = new TestWatcher(watch, "")
+      yield* settle
+      expect([fourth.views, watchMetrics.open]).toEqual([[{}], before.open + 2])
+    }, { watches: 2 }))
+
+  it("refuse a long prefix", () =>
+    withWatches(function*(watch) {
+      const watchers = [1024, 1025].map((length) => new TestWatcher(watch, "k".repeat(length)))
+      yield* settle
+      expect(watchers.map(({ ending }) => ending))
+        .toEqual([undefined, { type: "refused", reason: "ERR prefix of more than 1024 bytes" }])
+    }))
+
+  it("give a slow watcher one merged view, and do not delay the others", () =>
+    withWatches(function*(watch, replica) {
+      const [slow, fast] = [new TestWatcher(watch, "", { room: 1 }), new TestWatcher(watch, "")]
+      for (const value of ["1", "2", "3"]) {
+        yield* settle
+        replica.write([["a", value]])
+      }
+      yield* settle
+      expect(fast.views).toHaveLength(4)
+      slow.resume()
+      yield* settle
+      expect(slow.views).toEqual([{}, { a: "3" }])
+    }))
+
+  it("end a watcher whose connection stays full, and keep one that reads now and then", () =>
+    withWatches(function*(watch) {
+      const before = watchMetrics.endedByLag
+      const [never, seldom] = [new TestWatcher(watch, "", { room: 1 }), new TestWatcher(watch, "", { room: 1 })]
+      yield* Effect.sleep(29_000)
+      expect(never.ending).toBeUndefined()
+      seldom.resume(1)
+      yield* Effect.sleep(4000)
+      expect([never.ending, seldom.ending, watchMetrics.endedByLag]).toEqual([{ type: "busy" }, undefined, before + 1])
+    }))
+
+  it("end the oldest watchers when all slow ones together keep too much", () =>
+    withWatches(function*(watch, replica) {
+      const watchers: Array<TestWatcher> = []
+      for (const value of ["1", "2", "3", "4"]) {
+        replica.write([["k", value.repeat(40_000)]])
+        watchers.push(new TestWatcher(watch, "k", { room: 1 }))
+        yield* settle
+      }
+      replica.write([["k", null]])
+      yield* Effect.sleep(1100)
+      expect(watchers.map(({ ending }) => ending?.type)).toEqual(["busy", "busy", undefined, undefined])
+    }, { lagBytes: 100_000 }))
+
+  it("count the old state of a full watcher whose own keys do not change", () =>
+    withWatches(function*(watch, replica) {
+      replica.write([...many("a", 3, "v".repeat(70_000)), ["b", "v".repeat(200_000)]])
+      const watcher = new TestWatcher(watch, "a", { room: 1 })
+      yield* Effect.sleep(2000)
+      expect([watcher.parts.length, watcher.ending]).toEqual([1, undefined])
+      replica.write([["b", null]])
+      yield* Effect.sleep(1100)
+      expect(watcher.ending).toEqual({ type: "busy" })
+    }, { lagBytes: 100_000 }))
+
+  it("split a listing into small parts, and let other work run between slices of the scan and of the delivery", () =>
+    withWatches(function*(watch, replica) {
+      replica.write(many("k", 10_000, "v".repeat(100)))
+      const turnsUntil = Effect.fnUntraced(function*(isDone: () => boolean) {
+        let turns = 0
+        for (; !isDone(); turns++) yield* Effect.yieldNow
+        return turns
+      })
+      const outside = new TestWatcher(watch, "other")
+      expect(yield* turnsUntil(() => outside.view !== undefined)).toBeGreaterThan(3)
+      const inside = new TestWatcher(watch, "k")
+      const crowd = Array.from({ length: 1000 }, () => new TestWatcher(watch, "other"))
+      yield* settle
+      expect(Object.keys(inside.view!)).toHaveLength(10_000)
+      expect(Math.max(...inside.parts.map(({ changes }) => changes.length * 100))).toBeLessThan(2 ** 16)
+      replica.write([["other", "1"]])
+      expect(yield* turnsUntil(() => crowd.every(({ views }) => views.length === 2))).toBeGreaterThan(3)
+    }))
+})
+
+describe("the share of watches", () => {
+  /** The time of rest in a job of 1,000 slices of a millisecond. */
+  const restMs = (writes: number): number =>
+    runVirtually(Effect.gen(function*() {
+      const clock = yield* Clock.Clock
+      let workedMs = 0
+      const monotonicTimeNanosUnsafe = () => clock.monotonicTimeNanosUnsafe() + BigInt(workedMs * 1e6)
+      const worker = new Worker({ ...clock, monotonicTimeNanosUnsafe })
+      worker.add(function*(): Task {
+        for (;;) {
+          workedMs++
+          yield sliceCost
+        }
+      }())
+      const startedAt = yield* nowMs
+      for (let slice = 0; slice < 1000; slice++) {
+        if (slice < writes) worker.noteWrite()
+        yield* worker.step
+      }
+      return (yield* nowMs) - startedAt
+    }))
+
+  it("is limited while writes go on", () => {
+    expect(1000 / (1000 + restMs(1000))).toBeCloseTo(watchShare, 1)
+  })
+
+  it("is not limited after a lone write", () => {
+    expect(restMs(1)).toBeLessThan(1)
+  })
+})
