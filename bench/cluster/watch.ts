@@ -45,9 +45,9 @@ const figureNames = [
 ] as const
 
 /** Those of `WatchResult`, and the CPU time of all servers for each write, from the first connection to the last event. */
-export type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
+type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
 
-export interface WatchRow extends Plan {
+interface WatchRow extends Plan {
   readonly etcd: WatchFigures
   readonly lockstep: WatchFigures
 }
@@ -67,7 +67,6 @@ const measure = async (program: string, cluster: Cluster, plan: Plan, seconds: n
     seconds
   })
   const serversCpuUs = 1000 * (cluster.cpuMs() - before) / result.all
-  if (result.ops === 0) throw new Error(`${cluster.kind.name}: no write began within the ${seconds} s that count`)
   return { ...result, perSecond: result.ops / result.seconds, serversCpuUs }
 }
 
@@ -92,7 +91,7 @@ const delays: ReadonlyArray<Column> = [
   ["p99, ms", "ackP99Ms", milliseconds]
 ]
 
-export const watchReport = (rows: ReadonlyArray<WatchRow>): string =>
+const report = (rows: ReadonlyArray<WatchRow>): string =>
   [
     table("one watcher, lone writes", rows.filter(({ lone }) => lone), [
       ...delays,
@@ -148,7 +147,7 @@ export const benchWatch = async ({ json, rounds, seconds, version }: WatchAsked)
   console.log(
     json
       ? JSON.stringify({ machine, rounds, seconds, rows })
-      : `${watchReport(rows)}\n${machine}; medians of ${rounds} × ${seconds} s`
+      : `${report(rows)}\n${machine}; medians of ${rounds} × ${seconds} s`
   )
   return true
 }

@@ -122,7 +122,8 @@ func watchMain(args []string) {
 	time.AfterFunc(*warm, func() { before <- cpu() })
 	inParallel(*clients, *clients, func(n int) {
 		random := rand.New(rand.NewSource(int64(n)))
-		for time.Since(from) < *length {
+		// Each client makes at least one write that counts, however slow the cluster is.
+		for len(workers[n].latencies) == 0 || time.Since(from) < *length {
 			key := n + *clients*random.Intn((watchedKeys-n-1) / *clients + 1)
 			value := fmt.Appendf(nil, "%0*d%0*x", versionDigits, len(writes[key])+1, valueBytes-versionDigits, random.Uint64())
 			start := time.Now()
