@@ -11,12 +11,13 @@ import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { shardOfAll } from "../../client/perShard.ts"
 import type { InternalReadMode, ReadMode } from "../../client/ReadMode.ts"
 import { knowsNoOperation } from "../../client/Servers.ts"
-import type { Values } from "../../client/Servers.ts"
+import type { Servers, Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { OptimisticCommands } from "./OptimisticCommands.ts"
 import type { RequestLimits } from "./requestLimits.ts"
 import { readStored } from "./storedValues.ts"
+import type { Subscriptions } from "./Subscriptions.ts"
 import type { View } from "./TransactionView.ts"
 import type { Role } from "../../wire/Authorization.ts"
 import type { Pushes } from "../../wire/Pushes.ts"
@@ -31,6 +32,8 @@ export interface Client {
   readonly since: number
   readonly role: Role
   readonly pushes: Pushes
+  /** Absent until its first subscription. */
+  subscriptions?: Subscriptions | undefined
   protocol: Protocol
   name: Bytes
   readonly library: { name: Bytes; version: Bytes }
@@ -75,6 +78,8 @@ export type Directory = ReadonlyMap<ServerId, string> & {
 export interface Surroundings {
   readonly gateway: Gateway["Service"]
   readonly front: Front["Service"]
+  /** The cluster, for watches of shards that this server does not host. Absent: there are no notifications. */
+  readonly servers?: Servers["Service"] | undefined
   /** Only for what it says of itself. */
   readonly replica: Pick<Replica["Service"], "status">
   readonly addresses: Directory

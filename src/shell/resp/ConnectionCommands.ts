@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import packageJson from "../../../package.json" with { type: "json" }
 import type { Status } from "../replica/Replica.ts"
 import { atFirst, type Client, type Command, type Later, ok, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { isInSubscribedMode } from "./NotificationCommands.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** Whose answers ours are like, for clients that ask what they can use. */
@@ -86,7 +87,7 @@ const client: Command["run"] = ([, subcommand, ...rest], self, server) => {
       self.unheard = wanted === "ON" ? 0 : wanted === "OFF" ? Infinity : Math.max(2, self.unheard)
       return ok
     }
-    // Nothing is evicted here, and nobody is told of changes.
+    // Nothing is evicted here, and there is no client-side caching.
     case "NO-EVICT":
     case "NO-TOUCH":
     case "TRACKING": {
@@ -152,8 +153,11 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
   PING: {
     arity: -1,
     summary: "PONG, or the word given.",
-    run: ([, word, ...others]) =>
-      others.length > 0 ? wrongNumber("ping") : word === undefined ? simple("PONG") : bulk(word)
+    run: ([, word, ...others], self) => {
+      if (others.length > 0) return wrongNumber("ping")
+      if (isInSubscribedMode(self)) return array([bulk("pong"), bulk(word ?? "")])
+      return word === undefined ? simple("PONG") : bulk(word)
+    }
   },
   ECHO: {
     arity: 2,
@@ -197,6 +201,7 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
     arity: 1,
     summary: "Makes the connection as it was at first.",
     run: (_, self) => {
+      self.pushes.endSources()
       Object.assign(self, atFirst)
       return simple("RESET")
     }

@@ -7,6 +7,7 @@ import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
 import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
 import * as net from "node:net"
@@ -28,7 +29,7 @@ import { usualPatience } from "../../client/Clerk.ts"
 import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { Front } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
-import { hasNoRoom } from "../../client/Servers.ts"
+import { hasNoRoom, Servers } from "../../client/Servers.ts"
 
 export interface RespServerOptions {
   /** Port 0: any that is free. */
@@ -99,6 +100,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   const server: Surroundings = {
     gateway,
     front,
+    servers: Option.getOrUndefined(yield* Effect.serviceOption(Servers)),
     replica,
     addresses,
     limits,

@@ -47,3 +47,18 @@ export const fits = (pattern: Bytes): (key: Bytes) => boolean => (key) => {
   while (pattern[token] === "*") token++
   return token >= pattern.length
 }
+
+/** Whether a text that begins with `head` may match the pattern. */
+export const mayBeginWith = (pattern: Bytes, head: Bytes): boolean => {
+  let token: number | undefined = 0
+  for (const byte of head) {
+    if (pattern[token] === "*") return true
+    token = afterToken(pattern, token, byte)
+    if (token === undefined) return false
+  }
+  return true
+}
+
+/** The text with which every match of the pattern begins. */
+export const literalPrefix = (pattern: Bytes): Bytes =>
+  /^(?:[^*?[\\]|\\.)*/s.exec(pattern)![0].replaceAll(/\\(.)/gs, "$1")

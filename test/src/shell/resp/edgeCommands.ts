@@ -152,6 +152,7 @@ const grammars: Readonly<Record<string, fc.Arbitrary<Words>>> = {
     )
   ),
   SCRIPT: sequence("LOAD", fc.oneof(fc.constant(releaseScript), value)),
+  CONFIG: sequence("SET", "notify-keyspace-events", fc.oneof(fc.constant("KEA"), value)),
   SELECT: sequence(fc.oneof(fc.constant("0"), number)),
   CLIENT: sequence("SETNAME", value)
 }
