@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import type * as Random from "effect/Random"
 import type { ServerId } from "../raft/Server.ts"
 import { now } from "../wire/Timer.ts"
-import { attemptTimeout, leaderOf } from "./Leader.ts"
+import { attemptTimeout, isLocked, leaderOf } from "./Leader.ts"
 import type { Asked } from "./Leader.ts"
 import type { ShardView } from "./PrefixView.ts"
 import { silent } from "./Servers.ts"
@@ -36,9 +36,11 @@ type Outcome =
   | { readonly type: "done" | "sharded" }
   | { readonly type: "ended"; readonly server: ServerId; readonly answer: Answer<never>; readonly lastedMs: number }
 
+const incomplete: Answer<never> = { type: "unreachable", reason: "the listing was not complete in time" }
+
 const reasonOf = (answer: Answer<never>): string => {
   if (answer.type === "elsewhere") return "the shard has moved"
-  if (answer.type === "busy") return "the server is busy"
+  if (answer.type === "busy") return answer.locked === true ? isLocked : "the watcher fell behind"
   return ("reason" in answer ? answer.reason : undefined) ?? "the server cannot reach a leader"
 }
 
@@ -82,7 +84,7 @@ export const followShard = Effect.fnUntraced(function*(
     const watch = servers.watch!(server, request, attemptTimeout * 2 ** silences, onPart)
     const timeout = Effect.flatMap(
       Effect.sleep(leftMs),
-      () => hasListed ? Effect.never : Effect.succeed(silent(leftMs))
+      () => hasListed ? Effect.never : Effect.succeed(parts.length === 0 ? silent(leftMs) : incomplete)
     )
     return Effect.map(hasListed ? watch : Effect.raceFirst(watch, timeout), (answer): Answer<Outcome> => {
       if (answer.type === "replied") return { type: "replied", reply: { type: "done" } }

@@ -155,7 +155,8 @@ test("the first listing fails once every server has refused, and otherwise at th
   const refused = run(() => [{ type: "refused", reason: "NOPERM" }], updates(1))
   expect([refused.result, refused.attempts.length]).toEqual([expect.stringMatching(/not done: s\d: NOPERM/), 3])
   expect(run(() => [lost], updates(1)).result).toMatch(/not done: s\d: connection lost/)
-  expect(run(() => [unfinished({})], updates(1)).result).toMatch(/not done: s\d: no answer within 10000 ms/)
+  expect(run(() => [], updates(1)).result).toMatch(/not done: s\d: no answer within 10000 ms/)
+  expect(run(() => [unfinished({})], updates(1)).result).toMatch(/not done: s\d: the listing was not complete in time/)
 })
 
 test("a watch that has listed outlasts a minute of refusals, at a few attempts a second", () => {
