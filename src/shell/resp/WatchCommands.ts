@@ -10,7 +10,7 @@ const watchesOf = new WeakMap<Client, ConnectionWatches>()
 const badId = error("ERR id is not a whole number")
 
 const errorOf = (answer: Answer<never>, server: Surroundings): Bytes => {
-  if (answer.type === "busy") return "BUSY the watch has fallen too far behind"
+  if (answer.type === "busy" && answer.locked !== true) return "BUSY the watch has fallen too far behind"
   // Any replica serves a watch, so watchers are not sent to the leader.
   if (answer.type === "notLeader") return `NOTLEADER ${answer.reason ?? "the server has no contact with a leader"}`
   const reply = told(answer, () => ok, server)
