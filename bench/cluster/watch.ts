@@ -11,7 +11,7 @@ import { progress, thisMachine } from "./commandLine.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
 import { runWatchLoad } from "./watchLoad.ts"
-import type { WatchLoad, WatchResult } from "./watchLoad.ts"
+import type { WatchLoad } from "./watchLoad.ts"
 
 interface Plan extends Pick<WatchLoad, "clients" | "lone" | "own" | "watchers"> {
   readonly row: string
@@ -44,7 +44,7 @@ const figureNames = [
   "delivered"
 ] as const
 
-/** Those of `WatchResult`, and the CPU time of all servers for each write, from the first connection to the last event. */
+/** Those of `WatchResult`, and the CPU time of all servers for each write. */
 type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
 
 interface WatchRow extends Plan {
@@ -58,14 +58,14 @@ const measure = async (program: string, cluster: Cluster, plan: Plan, seconds: n
   const first = await cluster.leader()
   const others = cluster.members.filter((member) => member !== first)
   const at = { leader: [first], follower: others, all: cluster.members }[plan.on ?? "all"]
-  const before = cluster.cpuMs()
-  const result: WatchResult = await runWatchLoad(program, {
+  let before = NaN
+  const result = await runWatchLoad(program, {
     ...plan,
     protocol: cluster.kind === etcd ? "etcd" : "sessions",
     server: address(first),
     at: at.map(address),
     seconds
-  })
+  }, () => before = cluster.cpuMs())
   const serversCpuUs = 1000 * (cluster.cpuMs() - before) / result.all
   return { ...result, perSecond: result.ops / result.seconds, serversCpuUs }
 }

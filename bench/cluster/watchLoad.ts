@@ -31,8 +31,15 @@ export interface WatchLoad {
   readonly patienceSeconds?: number
 }
 
-/** Rejects if a write fails, a watch ends, a version goes back, or a watcher misses a final value. */
-export const runWatchLoad = async (program: string, load: WatchLoad): Promise<WatchResult> => {
+/**
+ * Calls `onReady` when the writes begin. Rejects if a write fails, a watch ends, a version goes back, or a watcher
+ * misses a final value.
+ */
+export const runWatchLoad = async (
+  program: string,
+  load: WatchLoad,
+  onReady = (): void => {}
+): Promise<WatchResult> => {
   const { at, clients, lone = false, own = false, patienceSeconds = 60, seconds, warmSeconds = 0.5, watchers } = load
   const running = promisify(execFile)(program, [
     "watch",
@@ -48,8 +55,9 @@ export const runWatchLoad = async (program: string, load: WatchLoad): Promise<Wa
     `--patience=${patienceSeconds}s`
   ])
   endWithUs(running.child)
+  running.child.stdout!.once("data", onReady)
   const { stdout } = await running.catch((error: Error & { readonly stderr?: string }) => {
     throw new Error(`${load.protocol}: ${error.stderr?.split("\n")[0] || error.message}`)
   })
-  return JSON.parse(stdout) as WatchResult
+  return JSON.parse(stdout.slice(stdout.indexOf("\n"))) as WatchResult
 }

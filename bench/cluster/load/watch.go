@@ -7,6 +7,7 @@ package main
 //
 // The clients share one connection to --server. Watcher n has a connection of its own, to server n of --at modulo their
 // number. Each key has one writer, and a value starts with its version: the number of writes to that key so far.
+// Prints a line when all are connected, and a JSON document (see watchResult) at the end.
 
 import (
 	"encoding/json"
@@ -115,6 +116,7 @@ func watchMain(args []string) {
 		fail(1, err.Error())
 	}
 
+	fmt.Println("ready")
 	writes := make([][]write, watchedKeys)
 	workers := make([]worker, *clients)
 	from := time.Now().Add(*warm)
