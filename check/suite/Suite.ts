@@ -70,7 +70,7 @@ const planOf = (options: SuiteOptions, threads: Threads, { orPinned }: Pinning, 
     runtimeRow(3, scaled(options, 100, 200, 7_000), traces, options),
     runtimeRow(5, scaled(options, 50, 100, 3_000), traces, options),
     shardsRow(scaled(options, 40, 80, 2_000), traces, options),
-    orPinned(systemRow(scaled(options, 28, 56, 2_800), options)),
+    orPinned(systemRow(scaled(options, 30, 60, 3_000), options)),
     progressAloneRow(explored, options)
   ]
   // The rows in threads come first: those of TLC also need this thread, which is busy at the start.

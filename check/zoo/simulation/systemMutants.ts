@@ -1,5 +1,6 @@
 /** Bugs that the served code once had, and their kin, as textual mutants. The simulation must find each of them. */
 import type { Edit } from "../../zoo/mutants/Mutant.ts"
+import { watchMutants } from "../mutants/watch.ts"
 import type { Profile } from "../../runs/simulation/system/Plan.ts"
 
 export interface Mistake {
@@ -23,12 +24,27 @@ const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
 const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
+const prefixView = "src/client/PrefixView.ts"
+const backlog = "src/shell/watch/Backlog.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
 const wrongReply = ["Linearizability", "NeverEarly"]
 const late = ["NeverLate", "EventuallyGone"]
 
 const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
+
+const ofWatch = (title: string, properties: ReadonlyArray<string>, ...edits: ReadonlyArray<Edit>): Mistake => ({
+  title,
+  profile: "watch",
+  properties,
+  edits
+})
+
+/** A mutant of the rule, which the model rejects too. */
+const ofWatchRule = (id: string, ...properties: ReadonlyArray<string>): Mistake => {
+  const { edits, title } = watchMutants.find((mutant) => mutant.id === id)!
+  return ofWatch(title, properties, ...edits)
+}
 
 export const mistakes: Readonly<Record<string, Mistake>> = {
   "torn-locks": {
@@ -300,5 +316,47 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "contention",
     properties: ["NoFalseAlarm"],
     edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
-  }
+  },
+  "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
+  "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack"),
+  "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp"),
+  "no-probe": ofWatchRule("WA4", "ViewCatchesUp"),
+  "early-listing": {
+    ...ofWatch(
+      "a listing does not wait for the intents of a committed transaction",
+      wrongReply,
+      edit(backlog, "backlog.intents.push(id)", "void id")
+    ),
+    profile: "contention"
+  },
+  "shown-locks": ofWatch(
+    "a view has the reserved keys of the lock protocol",
+    ["ViewIsReal", "RepliesFit"],
+    edit("src/shell/watch/View.ts", "if (isReserved(key))", "if (false)")
+  ),
+  "torn-view": ofWatch(
+    "the library shows each part as a view",
+    ["ViewIsReal"],
+    edit("src/client/ShardWatch.ts", "if (!isLast) return", "if (!isLast && changes.length === 0) return")
+  ),
+  "quiet-restore": ofWatch(
+    "the library does not say restored",
+    ["ViewNeverBack"],
+    edit(prefixView, "this.#isRestored = true", "void 0")
+  ),
+  "repeated-listing": ofWatch(
+    "the library reports all keys as changes",
+    ["UpdatesFit"],
+    edit(prefixView, "Table.changes(this.#shown ?? Table.empty,", "Table.changes(Table.empty,")
+  ),
+  "no-resume": ofWatch(
+    "a server forgets a watcher whose connection was full",
+    ["ViewCatchesUp"],
+    edit("src/shell/watch/serveWatches.ts", "hub.resume(watcher)", "")
+  ),
+  "endless-silence": ofWatch(
+    "the library waits for ever for a server that was stopped",
+    ["ViewCatchesUp"],
+    edit("src/client/RemoteWatches.ts", "silentIntervals >= maxSilentIntervals", "false")
+  )
 }

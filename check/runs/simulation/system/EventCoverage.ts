@@ -66,7 +66,16 @@ export const gates: ReadonlyArray<string> = [
   "groupsRecreated",
   "recreatedGroupsJoined",
   "salvages.migration",
-  "salvages.failover"
+  "salvages.failover",
+  // Watchers: what their views have followed, and what has ended their watches.
+  ...["lists", "first", "current", "merged", "expiry", "intents", "locks", "migration", "snapshot", "reconnect"]
+    .concat("restored", "inParts")
+    .map((name) => `views.${name}`),
+  ...["partition", "pause", "stall"].map((name) => `watchersLeft.${name}`),
+  ...["set", "del", "expired", "current"].map((name) => `events.${name}`),
+  "watchEnds.elsewhere",
+  "watchEnds.unreachable",
+  "connectionsFull"
 ]
 
 /** Two runs of each profile: the fewest that have each kind of event in their plans. */

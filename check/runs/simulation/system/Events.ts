@@ -8,6 +8,7 @@ import type { Event } from "./Plan.ts"
 import { raceQuota } from "./QuotaRace.ts"
 import { salvageDisks } from "./Salvage.ts"
 import type { Stage } from "./Stage.ts"
+import { fallBehind, flood, strand } from "./WatchFaults.ts"
 import type { Workload } from "./Workload.ts"
 
 /** A restart may lose this much log time, beside the downtime. The server's own constant is under test. */
@@ -19,13 +20,18 @@ const lastWrite = (workload: Workload): ReadonlyArray<string> =>
   workload.newFamily("mixed", 1).keys.flatMap((key) => [key, workload.value(key)])
 
 const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.fn.Return<void> {
-  const { backups, clients, delays, probes, workload, world } = stage
+  const { backups, clients, delays, probes, watchers, workload, world } = stage
   const from = world.now
   /** A server that applies an entry late, or again, takes its log time from that entry. */
   const wasFault = (): void => delays.ofAll(from - checkpointPeriodMs, world.now + recoveryMs)
   switch (event.type) {
-    case "work":
-      return yield* clients.work(from + event.forMs, event.vanishPercent)
+    case "work": {
+      const end = from + event.forMs
+      const work = clients.work(end, event.vanishPercent)
+      return yield* watchers === undefined
+        ? work
+        : Effect.all([work, watchers.work(end)], { concurrency: 2, discard: true })
+    }
     case "workAlone":
       return yield* clients.workAlone()
     case "setTtls": {
@@ -102,6 +108,14 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
     case "stall":
       yield* stallDisk(stage, event.role)
       return wasFault()
+    case "strand":
+      for (const trouble of event.troubles) yield* strand(stage, trouble)
+      return wasFault()
+    case "fallBehind":
+      yield* fallBehind(stage)
+      return wasFault()
+    case "flood":
+      return yield* flood(stage)
     case "salvage":
       yield* salvageDisks(stage, event.during)
       return wasFault()

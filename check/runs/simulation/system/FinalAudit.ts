@@ -15,11 +15,12 @@ export const recoveryLimitMs = 10_000
 export const insist = Effect.fnUntraced(function*(
   { clients, world }: Stage,
   what: string,
-  request: (client: RedisClient) => Effect.Effect<Outcome>
+  request: (client: RedisClient) => Effect.Effect<Outcome>,
+  servers = world.ids
 ) {
   let outcome: Outcome | undefined
   for (const end = world.now + recoveryLimitMs; world.now < end; yield* Effect.sleep(100)) {
-    outcome = yield* clients.withRedis(request)
+    outcome = yield* clients.withRedis(request, servers)
     if (outcome?.type === "done") return
   }
   world.violate("Available", `${what} fails for ${recoveryLimitMs} ms without any fault: ${JSON.stringify(outcome)}`)

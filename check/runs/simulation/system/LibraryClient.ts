@@ -16,7 +16,7 @@ import { addressOf } from "./Server.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Task } from "./Workload.ts"
 
-const timeoutMs = 2000
+export const timeoutMs = 2000
 
 const pairsIn = (words: Words): ReadonlyArray<Said> =>
   words.flatMap((key, n) => n % 2 === 0 ? [[key, words[n + 1] || null] as const] : [])

@@ -8,6 +8,7 @@ import { calm } from "../replicas/Network.ts"
 import type { Conditions } from "../replicas/Network.ts"
 import type { Chance } from "../rules/Chance.ts"
 import type { Moment } from "./Salvage.ts"
+import type { Trouble } from "./WatchFaults.ts"
 
 /** `at`: milliseconds from the moment at which the cluster first serves all shards. */
 export type Event =
@@ -45,6 +46,12 @@ export type Event =
     | { readonly type: "recreate" }
     /** The fsyncs of a server in this role hang for many election timeouts. */
     | { readonly type: "stall"; readonly role: "leader" | "follower" }
+    /** One after the other, each of these befalls a server with watchers, until the watchers have left it. */
+    | { readonly type: "strand"; readonly troubles: ReadonlyArray<Trouble> }
+    /** A server with watchers is cut off briefly, and then installs a snapshot. */
+    | { readonly type: "fallBehind" }
+    /** A watcher stops reading, while more is written than its connection holds. */
+    | { readonly type: "flood" }
     /** All servers lose power. A backup is made from the disks of a majority of each log, and restored. */
     | { readonly type: "salvage"; readonly during: Moment }
     /** One client fills and frees the quota, while others change keys and keep their TTLs. */
@@ -69,6 +76,8 @@ export interface SystemPlan {
   readonly firstGroups?: ReadonlyArray<GroupId>
   /** Whether each log begins with one of its servers. */
   readonly startsAlone?: boolean
+  /** Whether clients watch and list prefixes. */
+  readonly hasWatchers: boolean
   readonly network: Conditions
   readonly maxStateBytes?: number
   readonly maxRaftStateBytes: number
@@ -311,7 +320,24 @@ const variations = {
       ...isSharded ? { isConverted: round % 3 === 0 } : { shards: 0 },
       events: [{ at: 0, type: "probeLimits", between }]
     }
-  }
+  },
+
+  /** Watchers live through a snapshot, migrations and a restore. Then their servers fail silently. */
+  watch: (chance, base, round) => ({
+    ...round % 3 === 2 ? { shards: 0 } : {},
+    hasWatchers: true,
+    events: [
+      work(0, 2200),
+      { at: 100, type: "fallBehind" },
+      backup(1000),
+      ...round % 3 === 2
+        ? []
+        : [{ at: 1000, type: "turn", group: 1 + chance.below(2) } as const, migration(chance, base)(1400)],
+      { at: 1700, type: "restore" },
+      { at: 2400, type: "flood" },
+      { at: 3000, type: "strand", troubles: round % 2 === 0 ? ["partition"] : ["stall", "pause"] }
+    ]
+  })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 
 export type Profile = keyof typeof variations
@@ -325,6 +351,8 @@ export const planOf = (profile: Profile, round: number, servers: number, chance:
     areDisjoint: chance.percent(30),
     shards: 2 + chance.below(3),
     isConverted: (profiles.indexOf(profile) + round + (round >> 2)) % 2 === 0,
+    // A listing settles keys, which the servers must also do unasked. The period is coprime to those of the variants.
+    hasWatchers: [1, 2, 3].includes(round % 5),
     network: chance.pick([calm, jittery]),
     maxRaftStateBytes: chance.pick([-1, 3000, 20_000]),
     pieceSize: chance.pick([100, 8000]),

@@ -23,7 +23,9 @@ import { reconfigure, settle } from "./Operator.ts"
 import { machinesOf } from "./Plan.ts"
 import type { SystemPlan } from "./Plan.ts"
 import type { Stage } from "./Stage.ts"
+import { Subscriber } from "./Subscriber.ts"
 import { SystemWorld } from "./SystemWorld.ts"
+import { Watchers } from "./Watchers.ts"
 import { Workload } from "./Workload.ts"
 
 export interface SystemRun {
@@ -52,7 +54,7 @@ const sharingOf = (plan: SystemPlan): Sharding | undefined => {
 
 const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, plan: SystemPlan) {
   const { events, firstGroups: groups = [1, 2], network } = plan
-  const { backups, delays, world } = stage
+  const { backups, delays, subscriber, watchers, world } = stage
   yield* Effect.forkChild(monitor.run)
   if (world.sharing !== undefined) yield* reconfigure(world, () => ({ type: "join", groups }), recoveryLimitMs)
   yield* settle(stage, recoveryLimitMs)
@@ -60,16 +62,23 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
   const start = world.now
   world.tell("all", "serve; the events' times count from here")
   world.network.conditions = network
+  const followers = [watchers, subscriber].filter((one) => one !== undefined)
+  for (const { run } of followers) yield* Effect.forkChild(run)
   yield* carryOutAll(stage, events)
   // Loss delays entries, and causes elections, at any time.
   if (network.lossPercent > 0) delays.ofAll(start, world.now + 1000)
   mend(world)
+  const awaitViews = (when: string): Effect.Effect<void> =>
+    Effect.forEach(followers, (one) => one.awaitCurrent(when), { discard: true })
   yield* readEverything(stage)
+  yield* awaitViews("after the last fault")
   if (backups.isUntried) {
     yield* carryOutAll(stage, [{ at: 0, type: "restore" }])
     yield* readEverything(stage)
+    yield* awaitViews("after the restore")
   }
   yield* deleteEverything(stage)
+  yield* awaitViews("after the last write")
   for (const { comparisons = 0, id, writesRefused } of [...world.logs.keys()].flatMap((log) => world.statusesOf(log))) {
     if (comparisons > 0) world.happens("digests.agreed")
     if (writesRefused !== undefined) world.violate("NoFalseAlarm", `${id} refuses writes: ${writesRefused}`)
@@ -88,6 +97,7 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
     pieceSize,
     isConverted,
     startsAlone: plan.startsAlone,
+    recordsStates: plan.hasWatchers,
     choices: new Choices(plan.tape),
     chance: chance.branch(),
     skews: wallClocks,
@@ -99,7 +109,13 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
   const workload = new Workload(chance.branch(), world.shards, maxStateBytes === undefined ? 0 : 60)
   const clients = new Clients(world, history, workload, chance.branch())
   const [backups, monitor] = [new Backups(world), new Monitor(world, delays)]
-  const stage: Stage = { world, clients, workload, backups, delays, probes: [] }
+  const followers = plan.hasWatchers
+    ? {
+      watchers: new Watchers(world, history, workload, chance.branch()),
+      subscriber: new Subscriber(world, chance.branch())
+    }
+    : {}
+  const stage: Stage = { world, clients, workload, backups, delays, probes: [], ...followers }
 
   const stopped = world.run(scenario(stage, monitor, plan), limitMs)
   backups.record(history, workload.families)
@@ -107,6 +123,7 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
   const timing = { drift, deadline: delays.deadline }
   const judgement = stopped === undefined ? judgeHistory(history.operations, timing, searchBytes) : undefined
   const found = stopped ?? judgeLocks(history.grants, world.restores, drift) ?? monitor.violation
+    ?? stage.watchers?.judge()
   const violation = judgement === undefined || (found !== undefined && isUndecided(judgement)) ? found : judgement
   counts["locksGranted"] = history.grants.length
   return {

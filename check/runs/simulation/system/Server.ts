@@ -12,8 +12,9 @@ import { limitsFor } from "../../../../src/kv/Limits.ts"
 import type { Limits } from "../../../../src/kv/Limits.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
-import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { Index, ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
+import type { GroupState } from "../../../../src/shards/Machine.ts"
 import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
 import type { Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
@@ -27,7 +28,7 @@ import { SharedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
 import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/operating/ShardedServer.ts"
 import { backupState } from "../../../../src/shell/replica/survivorState.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
-import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
+import type { Replicated, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import { RespServer } from "../../../../src/shell/resp/RespServer.ts"
 import { controllerName, GroupMembership } from "../../../../src/shell/GroupMembership.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/MigrationDriver.ts"
@@ -44,6 +45,7 @@ import { routeByGroup } from "../../../../src/shell/transport/GroupControl.ts"
 import { TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
+import type { ReplicaState } from "./AppliedStates.ts"
 
 /** The real limits, scaled down so that a request at a limit is cheap: a frame has 32 KiB. */
 export const limits: Limits = limitsFor({ key: 256, value: 4096 })
@@ -66,6 +68,8 @@ export interface Surroundings {
   readonly mail: Mail["Service"]
   /** Is told that the server starts this log from a snapshot. */
   readonly loaded: (log: string) => void
+  /** Is told the state after each entry that a replica applies, except for the controller's. */
+  readonly applied: (group: GroupId, index: Index, state: ReplicaState) => void
   /** Sees each reply to a request of a session, and passes it on. */
   readonly watch: (answer: Answer, shard?: Shard) => Answer
 }
@@ -115,6 +119,7 @@ export const startUnsharded = Effect.fnUntraced(function*(
       Effect.provideServiceEffect(Storage, openLog(surroundings, defaultGroup)),
       Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })
     )
+  replica.onApplied((index, state) => surroundings.applied(1, index, state))
   const watched = Replica.of({
     ...replica,
     ask: (request, patience) => Effect.map(replica.ask(request, patience), (answer) => watch(answer))
@@ -176,6 +181,8 @@ export const startSharded = Effect.fnUntraced(function*(
     },
     serve: (group, replica) => {
       replicas.set(group, replica)
+      const { onApplied } = replica as GroupReplica & Pick<RunningReplica<GroupState, never, unknown>, "onApplied">
+      onApplied((index, state) => surroundings.applied(group, index, state))
       return served.serve(group, replica)
     }
   }

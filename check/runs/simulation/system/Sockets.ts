@@ -20,6 +20,8 @@ export class Process extends Context.Service<Process, {
   readonly isAlive: () => boolean
   /** Runs a callback in the process; a paused process runs it when it resumes. */
   readonly run: (callback: () => void) => void
+  /** A connection to the process is full with so many unread bytes. Absent: it never fills. */
+  readonly windowBytes?: number
 }>()("lockstep/check/simulation/Process") {}
 
 type Owner = Process["Service"]
@@ -40,7 +42,9 @@ class Socket extends EventEmitter {
   readonly owner: Owner
   readonly remoteAddress = "simulated"
   readonly remotePort = 0
-  readonly writableLength = 0
+  /** Bytes that a peer with a window has not read yet. */
+  writableLength = 0
+  writableNeedDrain = false
   peer: Socket | undefined
   isClosed = false
   readonly #environment: Environment
@@ -68,8 +72,25 @@ class Socket extends EventEmitter {
     if (chance.percent(network.conditions.lossPercent / lossesPerReset)) {
       happens("connectionsLost")
       this.break()
-    } else this.#send((peer) => peer.emit("data", Buffer.from(bytes, "latin1")))
-    return true
+      return true
+    }
+    const windowBytes = this.peer?.owner.windowBytes
+    if (windowBytes !== undefined) this.writableLength += bytes.length
+    this.#send((peer) => {
+      peer.emit("data", Buffer.from(bytes, "latin1"))
+      if (windowBytes !== undefined) this.#wasRead(bytes.length)
+    })
+    if (this.writableLength < (windowBytes ?? Infinity)) return true
+    happens("connectionsFull")
+    this.writableNeedDrain = true
+    return false
+  }
+
+  #wasRead(bytes: number): void {
+    this.writableLength -= bytes
+    if (this.writableLength > 0 || !this.writableNeedDrain) return
+    this.writableNeedDrain = false
+    this.signal(() => this.isClosed || this.emit("drain"))
   }
 
   end(bytes = ""): void {
@@ -99,7 +120,7 @@ class Socket extends EventEmitter {
     for (const end of [this, this.peer!]) simulator.clock.after(chance.between(0, 30), () => end.#close())
   }
 
-  // Buffers never fill here.
+  // A server reads whatever arrives.
   pause(): void {}
   resume(): void {}
 

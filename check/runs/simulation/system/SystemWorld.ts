@@ -23,6 +23,7 @@ import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import { Port } from "../replicas/Port.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
+import { AppliedStates } from "./AppliedStates.ts"
 import { DigestWatch } from "./DigestWatch.ts"
 import { limits, startSharded, startUnsharded } from "./Server.ts"
 import type { LogReplica, Server, Surroundings } from "./Server.ts"
@@ -36,6 +37,8 @@ export interface SystemOptions extends MachinesOptions {
   readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
   readonly startsAlone?: boolean | undefined
+  /** Whether `applied` is filled. */
+  readonly recordsStates?: boolean
 }
 
 /** A shard that a group serves. A cluster without shards counts as shard 1 of group 1. */
@@ -60,8 +63,13 @@ export class SystemWorld extends Machines<Program> {
   readonly restores: Array<number> = []
   /** Whether the cluster has started with intents, or the operator has asked for them. */
   converts: boolean
+  /** Whether the cluster has started with the lock protocol. */
+  readonly hasUsedLocks: boolean
+  readonly applied = new AppliedStates()
   readonly #options: SystemOptions
   readonly #sessions = new Set<string>()
+  /** The number of installed snapshots, by log and server. */
+  readonly #installs = new Map<string, number>()
   readonly #digests = new DigestWatch({
     happens: (what) => this.happens(what),
     violate: (property, detail) => this.violate(property, detail)
@@ -78,6 +86,7 @@ export class SystemWorld extends Machines<Program> {
     this.sharing = sharing
     this.shards = sharing?.shards ?? 1
     this.converts = options.isConverted
+    this.hasUsedLocks = sharing !== undefined && !options.isConverted
     this.logs = sharing === undefined
       ? new Map([[defaultGroup, this.ids]])
       : new Map([...sharing.groups].map(([g, ids]) => [`${g}`, ids])).set(controllerName, sharing.controller)
@@ -115,6 +124,10 @@ export class SystemWorld extends Machines<Program> {
 
   leaderOf(log: string): ServerId | undefined {
     return this.statusesOf(log).find(({ role }) => role === "leader")?.id
+  }
+
+  installsOf(log: string, id: ServerId): number {
+    return this.#installs.get(`${log} ${id}`) ?? 0
   }
 
   /** The log of the group that serves the shard, or of group 1 while none does. */
@@ -170,6 +183,7 @@ export class SystemWorld extends Machines<Program> {
     this.tell("adm", `starts group ${group} again with empty disks`)
     for (const id of ids) this.giveDisk(id, new ForgetfulDisk())
     this.#groups.delete(group)
+    this.applied.forget(group)
     this.#digests.forget(`${group}`)
     for (const id of ids) this.start(id)
   }
@@ -184,7 +198,7 @@ export class SystemWorld extends Machines<Program> {
   }
 
   protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {
-    const { configuration, pieceSize, sharing } = this.#options
+    const { configuration, pieceSize, recordsStates, sharing } = this.#options
     const surroundings: Surroundings = {
       id,
       configuration,
@@ -193,6 +207,9 @@ export class SystemWorld extends Machines<Program> {
       loaded: (log) => {
         this.happens("snapshotsLoaded")
         this.#digests.loaded(log, id, "restart")
+      },
+      applied: (group, index, state) => {
+        if (recordsStates === true && !life.over) this.applied.add(this.restores.length, group, index, state, this.now)
       },
       peers: (log) => this.#peers(id, life, log),
       mail: this.#mail(id, life),
@@ -265,6 +282,7 @@ export class SystemWorld extends Machines<Program> {
       if (message.type === "InstallSnapshotResponse" && message.done) {
         this.happens("snapshotsInstalled")
         this.#digests.loaded(log, id, "install")
+        this.#installs.set(`${log} ${id}`, this.installsOf(log, id) + 1)
       }
       this.deliver(id, message.dest, ({ ports }) => {
         const decoded = decodeParcels(message, body)

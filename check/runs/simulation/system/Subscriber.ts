@@ -1,0 +1,125 @@
+/**
+ * A Redis client that follows the keys through keyspace notifications, as Traefik does: it subscribes, reads all keys,
+ * and reads a key again on each event. Its reads come from the replicas' states, so only the events are under test.
+ */
+import * as Effect from "effect/Effect"
+import type { Buffer } from "node:buffer"
+import * as net from "node:net"
+import * as Table from "../../../../src/kv/Table.ts"
+import { shardOf } from "../../../../src/shards/shardOf.ts"
+import { encodeCommand, ProtocolError, ReplyParser } from "../../../../src/wire/Resp.ts"
+import type { RespValue } from "../../../../src/wire/Resp.ts"
+import type { Chance } from "../rules/Chance.ts"
+import { addressOf, commandTimeoutMs } from "./Server.ts"
+import { Process } from "./Sockets.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+import { visibleIn } from "./ViewCheck.ts"
+import { catchUpLimitMs } from "./Watchers.ts"
+
+const channel = "__keyspace@0__:"
+const reconnectMs = 100
+
+/** The subscriber knows that the key exists, or knows nothing of it until its next event. */
+const exists = Symbol("exists")
+const unknown = Symbol("unknown")
+
+type Knowledge = Map<string, string | typeof exists | typeof unknown>
+
+/**
+ * Only the workload's values `v1`, `v2` and so on never repeat. A key that returns to any other value may have no
+ * event, because writes are merged.
+ */
+const fits = (known: string | symbol | undefined, value: string | undefined): boolean =>
+  known === unknown || known === value || (known !== undefined && value !== undefined && !value.startsWith("v"))
+
+const wordsOf = (value: RespValue): ReadonlyArray<string> =>
+  "items" in value ? value.items.map((item) => item.type === "bulk" ? item.value : "") : []
+
+export class Subscriber {
+  readonly #world: SystemWorld
+  readonly #chance: Chance
+  /** Absent: the client has no confirmed subscription. */
+  #known: Knowledge | undefined
+
+  constructor(world: SystemWorld, chance: Chance) {
+    this.#world = world
+    this.#chance = chance
+  }
+
+  /** Subscribes at any server, and again whenever the connection closes. */
+  readonly run: Effect.Effect<never> = Effect.suspend(() => this.#subscribe()).pipe(
+    Effect.andThen(Effect.sleep(reconnectMs)),
+    Effect.forever,
+    Effect.provideService(Process, { address: "subscriber", isAlive: () => true, run: (callback) => callback() })
+  )
+
+  /** NoEventIsMissed: the client gets a subscription, and the events tell it of every change. */
+  readonly awaitCurrent = Effect.fnUntraced({ self: this }, function*(when: string) {
+    const world = this.#world
+    let problem = ""
+    for (const end = world.now + catchUpLimitMs; world.now < end; yield* Effect.sleep(25)) {
+      const [known, values] = [this.#known, this.#readAll()]
+      problem = "has no subscription"
+      if (known === undefined || values === undefined) continue
+      const stale = [...known.keys(), ...values.keys()].find((key) => !fits(known.get(key), values.get(key)))
+      if (stale === undefined) return world.happens("events.current")
+      problem = `has no event for the last change of ${stale}`
+    }
+    world.violate("NoEventIsMissed", `the subscriber ${problem}, ${catchUpLimitMs} ms ${when}`)
+  })
+
+  /** `undefined`: a shard is in flight. */
+  #readAll(): Map<string, string> | undefined {
+    const { served, shards } = this.#world
+    if (served.size < shards) return undefined
+    return new Map([...served.values()].flatMap(({ content }) => visibleIn(content, "")))
+  }
+
+  #hear(known: Knowledge, key: string, event: string): void {
+    const world = this.#world
+    world.happens(`events.${event}`)
+    if (key.startsWith("\0")) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
+    if (event !== "set") return void known.delete(key)
+    const content = world.served.get(shardOf(key, world.shards))?.content
+    known.set(key, content === undefined ? unknown : Table.get(content.kv.data, key) ?? exists)
+  }
+
+  #subscribe(): Effect.Effect<void> {
+    return Effect.callback<void>((resume) => {
+      const before = this.#readAll()
+      if (before === undefined) return resume(Effect.void)
+      const parser = new ReplyParser()
+      const socket = net.connect(addressOf(this.#chance.pick(this.#world.ids)))
+      let known: Knowledge | undefined
+      const close = (): void => {
+        if (this.#known === known) this.#known = undefined
+        clearTimeout(timer)
+        socket.destroy()
+        resume(Effect.void)
+      }
+      const timer = setTimeout(close, 2 * commandTimeoutMs)
+      // The subscription begins at some moment between the command and its confirmation.
+      const confirm = (): void => {
+        const after = this.#readAll()
+        if (after === undefined) return close()
+        clearTimeout(timer)
+        const keys = [...before.keys(), ...after.keys()]
+        known = this.#known = new Map(
+          keys.map((key) => [key, before.get(key) === after.get(key) ? after.get(key)! : unknown])
+        )
+      }
+      socket.on("connect", () => socket.write(encodeCommand(["PSUBSCRIBE", `${channel}*`]), "latin1"))
+      socket.on("error", close).on("close", close)
+      socket.on("data", (chunk: Buffer) => {
+        parser.push(chunk)
+        for (let reply = parser.next(); reply !== undefined; reply = parser.next()) {
+          const [kind, , name, event] = reply instanceof ProtocolError ? [] : wordsOf(reply)
+          if (kind === "psubscribe") confirm()
+          else if (kind === "pmessage" && known !== undefined) this.#hear(known, name!.slice(channel.length), event!)
+          else return close()
+        }
+      })
+      return Effect.sync(close)
+    })
+  }
+}
