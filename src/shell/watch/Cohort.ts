@@ -4,7 +4,7 @@
  */
 import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
-import type { Comparison } from "./Comparison.ts"
+import type { Comparison, Progress } from "./Comparison.ts"
 import { PrefixIndex } from "./PrefixIndex.ts"
 import { changeOf } from "./View.ts"
 import type { View } from "./View.ts"
@@ -13,22 +13,11 @@ import type { Watcher } from "./Watcher.ts"
 import { inSteps } from "./Worker.ts"
 import type { Task } from "./Worker.ts"
 
-/** A point on the way between two views. */
-export interface Position {
-  readonly from: View
-  readonly to: View
-  readonly rest: Comparison
-}
-
-export const startOf = (from: View, to: View): Position => ({ from, to, rest: { from: from.data, to: to.data } })
-
 /** The bytes that count as one unit of cost, so that a part has at most 64 KiB and one more change. */
 const bytesPerUnit = 16
 
 export class Cohort {
   readonly watchers = new PrefixIndex<Watcher>()
-  /** Whether the watchers were slow, and have not finished a view since. */
-  isLate = false
   /** The prefixes that need a last part. */
   readonly #unfinished = new Set<string>()
 
@@ -42,8 +31,19 @@ export class Cohort {
     this.watchers.delete(watcher.prefix, watcher)
   }
 
+  /** Moves the watchers of the smaller cohort into the larger one, which it returns. */
+  merge(other: Cohort): Cohort {
+    if (other.watchers.size > this.watchers.size) return other.merge(this)
+    for (const watcher of other.watchers) this.add(watcher)
+    return this
+  }
+
   /** The changes of the next step for each prefix. The last step has an entry for each prefix that needs one. */
-  compare({ from, rest, to }: Position): ReturnType<typeof advance> & { changes: Map<string, Array<KeyChange>> } {
+  compare(
+    { from, to }: { readonly from: View; readonly to: View },
+    rest: Comparison,
+    maxPairs: number
+  ): Progress & { readonly changes: ReadonlyMap<string, ReadonlyArray<KeyChange>> } {
     const changes = new Map<string, Array<KeyChange>>()
     const step = advance(rest, (key, before, after) => {
       const prefixes = this.watchers.prefixesOf(key)
@@ -54,7 +54,7 @@ export class Cohort {
           if (changes.get(prefix)?.push(change) === undefined) changes.set(prefix, [change])
       }
       return this.watchers.lookups + prefixes.length + (key.length + (after?.length ?? 0)) / bytesPerUnit
-    })
+    }, maxPairs)
     if (step.rest === undefined) {
       for (const prefix of this.#unfinished) if (!changes.has(prefix)) changes.set(prefix, [])
       this.#unfinished.clear()

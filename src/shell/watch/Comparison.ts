@@ -44,17 +44,22 @@ const visitPair = ({ from, to }: Comparison, visit: Visitor): number | undefined
   return "key" in to && to.key === from.key ? visit(to.key, from.value, to.value) : undefined
 }
 
-/** Does one step of a task. `rest` is `undefined` once the comparison is complete. */
-export const advance = (
-  comparison: Comparison,
-  visit: Visitor
-): { readonly rest: Comparison | undefined; readonly cost: number } => {
+export interface Progress {
+  /** `undefined` once the comparison is complete. */
+  readonly rest: Comparison | undefined
+  /** The number of pairs that were compared. The order of the pairs depends on the two tables only. */
+  readonly pairs: number
+  readonly cost: number
+}
+
+/** Does one step of a task. */
+export const advance = (comparison: Comparison, visit: Visitor, maxPairs: number = Infinity): Progress => {
   let rest: Comparison | undefined = comparison
-  let cost = 0
-  while (rest !== undefined && cost < sliceCost) {
+  let [pairs, cost] = [0, 0]
+  for (; rest !== undefined && cost < sliceCost && pairs < maxPairs; pairs++) {
     const visited = visitPair(rest, visit)
     cost += 1 + (visited ?? 0)
     rest = visited === undefined ? expand(rest) : rest.next
   }
-  return { rest, cost }
+  return { rest, pairs, cost }
 }

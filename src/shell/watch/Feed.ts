@@ -4,9 +4,9 @@ import { Continue, Open } from "../../shards/Watch.ts"
 import type { Sighting } from "../../shards/Watch.ts"
 import { isSettled } from "./Backlog.ts"
 import type { Backlog } from "./Backlog.ts"
-import { Cohort, startOf } from "./Cohort.ts"
-import type { Position } from "./Cohort.ts"
-import type { Comparison } from "./Comparison.ts"
+import { Cohort } from "./Cohort.ts"
+import { Leg } from "./Leg.ts"
+import type { LegEvents, Position } from "./Leg.ts"
 import { emptyView, viewOf } from "./View.ts"
 import type { View } from "./View.ts"
 import { sendCost } from "./Watcher.ts"
@@ -23,19 +23,23 @@ export interface Opening {
   readonly backlog: Backlog
 }
 
+/** The listings of one shard that run at once. */
+const maxListings = 4
+
 export class Feed {
   /** All watchers. Each is also opening, stalled, or in a cohort, once its backlog is known. */
   readonly watchers = new Set<Watcher>()
   readonly #opening = new Map<Watcher, Opening>()
-  /** The watchers that have missed a step. They hold no queue, only the position before that step. */
-  readonly #stalled = new Map<Watcher, Position>()
+  /** The watchers that have missed a step. They hold no queue, only their view or their position. */
+  readonly #stalled = new Map<Watcher, Position | View>()
   /** The cohorts that have a complete view. */
   readonly #resting = new Map<View, Cohort>()
-  /** The cohorts that go on in the middle of a view in the next round. */
-  readonly #resumed = new Map<Comparison, readonly [Cohort, Position]>()
-  readonly #running = new Map<Cohort, Position>()
-  /** The cohort of the latest listing. Watchers that open while it runs share the next one. */
-  #listing: Cohort | undefined
+  /** The legs that run, and those of them that begin to run in the next round. */
+  readonly #legs = new Set<Leg>()
+  readonly #due = new Set<Leg>()
+  /** The listings that have not stopped yet. Watchers that open meanwhile wait for a keepalive, and share the next. */
+  readonly #listings = new Set<Leg>()
+  #hasWaited = false
   /** The number of cohorts that send their last parts. Rounds wait for them, so that cohorts meet at one view. */
   #finishing = 0
   #seen: Sighting<Store>
@@ -43,6 +47,18 @@ export class Feed {
   #isBeating = false
   readonly #worker: Worker
   readonly #requestRound: () => void
+  readonly #events: LegEvents = {
+    onStall: (watcher, position, isOnlyStep) => {
+      watcher.moveTo(this.#stalled)
+      this.#stalled.set(watcher, isOnlyStep && !watcher.isMidView ? position.leg.from : position)
+    },
+    onLastStep: () => void this.#finishing++,
+    onArrival: (cohort, view) => {
+      this.#finishing--
+      this.#rest(cohort, view)
+      this.#requestRound()
+    }
+  }
 
   constructor(first: Sighting<Store>, worker: Worker, requestRound: () => void) {
     this.#seen = first
@@ -75,84 +91,69 @@ export class Feed {
   /** Starts every cohort that has something to send, and returns the cost. */
   round(): number {
     if (this.#finishing > 0) return 1
-    const cost = 1 + this.#resting.size + this.#resumed.size + this.#opening.size
+    const cost = 1 + this.#resting.size + this.#due.size + this.#opening.size
     for (const [view, cohort] of this.#resting) {
       if (view === this.#view) continue
       this.#resting.delete(view)
-      this.#start(cohort, startOf(view, this.#view))
+      this.#depart(cohort, view)
     }
-    for (const [cohort, position] of this.#resumed.values()) this.#start(cohort, position)
-    this.#resumed.clear()
     if (this.#opening.size > 0) this.#startFirstViews()
+    for (const leg of this.#due) this.#worker.add(this.#run(leg))
+    this.#due.clear()
     return cost
   }
 
   #startFirstViews(): void {
-    const mayList = this.#listing === undefined || !this.#running.has(this.#listing)
+    const mayList = this.#listings.size < (this.#hasWaited ? maxListings : 1)
     const [listing, marking] = [new Cohort(), new Cohort()]
     for (const [watcher, { backlog, lists, read }] of this.#opening) {
       if (lists && !mayList || Open(read, this.#seen) !== "show" || !isSettled(backlog, this.#seen.content!)) continue
       ;(lists ? listing : marking).add(watcher)
     }
-    if (mayList) this.#listing = listing
-    this.#start(listing, startOf(emptyView, this.#view))
-    this.#start(marking, startOf(this.#view, this.#view))
+    this.#hasWaited = false
+    if (listing.watchers.size > 0) this.#listings.add(this.#depart(listing, emptyView))
+    if (marking.watchers.size > 0) this.#depart(marking, this.#view)
   }
 
-  #start(cohort: Cohort, position: Position): void {
-    if (cohort.watchers.size === 0) return
-    this.#running.set(cohort, position)
-    this.#worker.add(this.#run(cohort, position))
+  #depart(cohort: Cohort, from: View): Leg {
+    const leg = new Leg(from, this.#view)
+    this.#enter(cohort, leg.start)
+    return leg
   }
 
-  *#run(cohort: Cohort, start: Position): Task {
-    const { from, to } = start
-    for (let next: Comparison | undefined = start.rest; next !== undefined && cohort.watchers.size > 0;) {
-      const position: Position = { from, to, rest: next }
-      const { changes, cost, rest } = cohort.compare(position)
-      const isLast = rest === undefined
-      if (isLast) this.#finishing++
-      yield cost
-      yield* cohort.send(changes, { isLast, epoch: to.epoch }, (watcher) => this.#stall(watcher, position))
-      if (isLast) this.#finishing--
-      next = rest
-    }
-    this.#running.delete(cohort)
-    cohort.isLate = false
-    if (cohort.watchers.size > 0) this.#rest(cohort, to)
+  #enter(cohort: Cohort, position: Position): void {
+    position.leg.enter(cohort, position)
+    if (!this.#legs.has(position.leg)) this.#due.add(position.leg)
+    this.#legs.add(position.leg)
+  }
+
+  *#run(leg: Leg): Task {
+    yield* leg.run(this.#events)
+    this.#legs.delete(leg)
+    this.#listings.delete(leg)
     this.#requestRound()
   }
 
   #rest(cohort: Cohort, view: View): void {
-    const other = this.#resting.get(view) ?? new Cohort()
-    const [small, large] = other.watchers.size < cohort.watchers.size ? [other, cohort] : [cohort, other]
-    for (const watcher of small.watchers) large.add(watcher)
-    this.#resting.set(view, large)
-  }
-
-  /** A watcher that has been sent nothing of the next view needs only its last one. */
-  #stall(watcher: Watcher, position: Position): void {
-    watcher.moveTo(this.#stalled)
-    this.#stalled.set(watcher, watcher.isMidView ? position : startOf(position.from, position.from))
+    if (cohort.watchers.size > 0) this.#resting.set(view, this.#resting.get(view)?.merge(cohort) ?? cohort)
   }
 
   /** Goes on with a watcher whose connection has room again. */
   resume(watcher: Watcher): void {
-    const position = this.#stalled.get(watcher)
-    if (position === undefined) return
-    const cohort = this.#resumed.get(position.rest)?.[0] ?? new Cohort()
-    cohort.isLate = true
+    const stop = this.#stalled.get(watcher)
+    if (stop === undefined) return
+    const cohort = new Cohort()
     cohort.add(watcher)
-    if (watcher.isMidView) this.#resumed.set(position.rest, [cohort, position])
-    else this.#rest(cohort, position.from)
+    if ("leg" in stop) this.#enter(cohort, stop)
+    else this.#rest(cohort, stop)
     this.#requestRound()
   }
 
-  /** The watchers that keep old states because they are slow, each with its position. */
-  *slow(): Generator<readonly [Watcher, Position]> {
-    yield* this.#stalled
-    for (const [cohort, position] of this.#running)
-      if (cohort.isLate) { for (const watcher of cohort.watchers) yield [watcher, position] }
+  /** The states that watchers keep, oldest first for each group of watchers. */
+  *kept(): Generator<readonly [views: ReadonlyArray<View>, watchers: Iterable<Watcher>]> {
+    const viewsOf = ({ from, to }: Leg): ReadonlyArray<View> => from === emptyView ? [to] : [from, to]
+    for (const leg of this.#legs) yield [viewsOf(leg), leg.watchers()]
+    for (const [watcher, stop] of this.#stalled) yield ["leg" in stop ? viewsOf(stop.leg) : [stop], [watcher]]
   }
 
   /** The keys whose locks delay first views. */
@@ -160,8 +161,11 @@ export class Feed {
     return [...new Set([...this.#opening.values()].flatMap(({ backlog }) => backlog.locks.map(({ key }) => key)))]
   }
 
-  /** Sends each watcher an empty part, and ends those that have waited, or have been full, since before `tooEarly`. */
-  *keepAlive(time: number, tooEarly: number): Task {
+  /** Sends each watcher an empty part, and ends those that have waited, or have been full, for more than `lagMs`. */
+  *keepAlive(time: number, lagMs: number): Task {
+    const tooEarly = time - lagMs
+    this.#hasWaited = this.#opening.size > 0
+    if (this.#hasWaited) this.#requestRound()
     if (this.#isBeating) return
     this.#isBeating = true
     const { epoch } = this.#view

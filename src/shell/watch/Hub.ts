@@ -41,14 +41,14 @@ export class Hub<State> {
   #latest: Seen<State> | undefined
   #isRoundDue = false
   #isProbing = false
-  /** When the latest successful probe began, and the answer to a later one. */
-  #confirmedAt: number
+  /** The time since the latest successful probe. It is counted in ticks, so a pause of the process ends no watch. */
+  #silenceMs = 0
+  /** The answer to the latest probe, if that has failed. */
   #refusal = noAnswer
 
   constructor(replica: WatchedReplica<State>, options: HubOptions) {
     this.#replica = replica
     this.#options = options
-    this.#confirmedAt = options.now()
     this.#unsubscribe = replica.subscribe((applied) => {
       options.worker.noteWrite()
       this.#observe(applied)
@@ -80,25 +80,29 @@ export class Hub<State> {
 
   /** Begins a probe if one is due, or ends all watches if none has succeeded for too long. */
   tick(): void {
-    const { limits, now, worker } = this.#options
-    const time = now()
-    const silence = time - this.#confirmedAt
-    if (!Survives(silence, limits.patienceMs)) worker.add(endAll([...this.#watchers.keys()], () => this.#refusal))
-    else if (!this.#isProbing && silence > keepaliveMs - tickMs) this.#probe(time)
+    const { limits, worker } = this.#options
+    const refusal = this.#refusal
+    this.#silenceMs += tickMs
+    if (!Survives(this.#silenceMs, limits.patienceMs)) {
+      worker.add(endAll([...this.#watchers.keys()], () => refusal))
+      // A watcher that joins meanwhile has its own opening read.
+      this.#silenceMs = 0
+      this.#isProbing = false
+    } else if (!this.#isProbing && this.#silenceMs >= keepaliveMs - tickMs) this.#probe()
   }
 
-  #probe(time: number): void {
-    const { limits, onLocked, worker } = this.#options
+  #probe(): void {
+    const { limits, now, onLocked, worker } = this.#options
     this.#isProbing = true
     this.#replica.readThen(ProbeRead, (state, index) => ({ state, index }), (answer) => {
       this.#isProbing = false
       this.#refusal = answer.type === "replied" ? noAnswer : answer
       if (answer.type !== "replied") return
-      this.#confirmedAt = time
+      this.#silenceMs = 0
       this.#observe(answer.reply)
       for (const feed of this.feeds.values()) {
         onLocked?.(feed.lockedKeys())
-        worker.add(feed.keepAlive(time, time - limits.lagMs))
+        worker.add(feed.keepAlive(now(), limits.lagMs))
       }
     })
   }

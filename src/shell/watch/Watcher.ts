@@ -8,15 +8,15 @@ export interface Home {
   readonly delete: (watcher: Watcher) => unknown
 }
 
-/** The cost of a `send`, in the units of a `Task`. */
-export const sendCost = 32
+/** The cost of a `send` and of its write to a socket, in the units of a `Task`. */
+export const sendCost = 128
 
 export class Watcher {
   readonly prefix: string
   /** Whether the client waits for the last part of a view, or for its first view. */
   isMidView = true
-  /** Whether the connection takes no part until it resumes. */
-  isFull = false
+  /** While the connection is full: the changes of the latest part, which the connection may still hold. */
+  held: ViewPart["changes"] | undefined
   /** When a keepalive first found the connection full. */
   fullSince: number | undefined
   isClosed = false
@@ -30,6 +30,10 @@ export class Watcher {
     this.#onClose = onClose
   }
 
+  get isFull(): boolean {
+    return this.held !== undefined
+  }
+
   /** Leaves the previous home. The watcher leaves the new one when it closes. */
   moveTo(home: Home | undefined): void {
     this.#home?.delete(this)
@@ -38,7 +42,7 @@ export class Watcher {
 
   send(part: ViewPart): void {
     this.isMidView = !part.isLast
-    this.isFull = !this.#sink.send(part)
+    if (!this.#sink.send(part)) this.held = part.changes
   }
 
   close(): void {

@@ -46,7 +46,7 @@ export class Worker {
     this.#hasTasks.await,
     Effect.suspend(() => {
       const startedAt = now(this.#clock)
-      this.#slice()
+      this.#chargeWrites(() => this.#slice())
       const restMs = this.#restAfter(startedAt, now(this.#clock))
       return restMs >= 1 ? Effect.sleep(restMs) : Effect.yieldNow
     })
@@ -61,6 +61,14 @@ export class Worker {
       cost += 1 + (step.value ?? 0)
       if (step.done !== true) this.#next.push(task)
     }
+  }
+
+  /** Connections write in microtasks after the slice. That can take longer than the slice, and counts too. */
+  #chargeWrites(slice: () => void): void {
+    let startedAt = 0
+    queueMicrotask(() => startedAt = now(this.#clock))
+    slice()
+    queueMicrotask(() => this.#paidAt += (now(this.#clock) - startedAt) / watchShare)
   }
 
   #restAfter(startedAt: number, time: number): number {

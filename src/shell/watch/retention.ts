@@ -1,8 +1,8 @@
-/** Bounds the memory that the old states of slow watchers take. */
+/** Bounds the memory that slow watchers keep: old states, and the parts that wait in their connections. */
+import type { KeyChange } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison } from "./Comparison.ts"
 import type { Feed } from "./Feed.ts"
-import { emptyView } from "./View.ts"
 import type { View } from "./View.ts"
 import { sendCost } from "./Watcher.ts"
 import type { Watcher } from "./Watcher.ts"
@@ -10,7 +10,14 @@ import { inSteps } from "./Worker.ts"
 import type { Task } from "./Worker.ts"
 
 /** The estimated memory of an entry, with its expiry and its branches, apart from its key and its value. */
-export const entryBytes = 300
+const entryBytes = 300
+/** The memory of a change in a part. Its key and its value belong to a state. */
+const changeBytes = 80
+
+const endForLag = (watcher: Watcher): number => {
+  watcher.endForLag()
+  return sendCost
+}
 
 /** The memory of `older` that `newer` does not share. The count ends soon after `limit`. */
 function* unsharedBytes(older: View, newer: View, limit: number): Task<number> {
@@ -39,26 +46,41 @@ function* oldestAffordable(latest: View, views: ReadonlySet<View>, limit: number
   return newer.index
 }
 
-/** The oldest state that each slow watcher of the feed keeps, and all states that they keep. */
-const keptBy = (feed: Feed): { readonly oldest: Map<Watcher, View>; readonly views: Set<View> } => {
-  const [oldest, views] = [new Map<Watcher, View>(), new Set<View>()]
-  for (const [watcher, { from, to }] of feed.slow()) {
-    const first = from === emptyView ? to : from
-    oldest.set(watcher, first)
-    views.add(first).add(to)
-  }
-  return { oldest, views }
+/** Ends the watchers of the feed that are furthest behind, until the rest keep at most `limit` bytes of old states. */
+function* limitStates(feed: Feed, limit: number): Task {
+  const views = new Set<View>()
+  yield* inSteps(feed.kept(), ([kept]) => {
+    for (const view of kept) views.add(view)
+    return 2
+  })
+  const bound = yield* oldestAffordable(feed.view, views, limit)
+  // A watcher may have caught up meanwhile.
+  const behind: Array<Watcher> = []
+  yield* inSteps(feed.kept(), ([[oldest], watchers]) => {
+    if (oldest!.index < bound) { for (const watcher of watchers) behind.push(watcher) }
+    return 2
+  })
+  yield* inSteps(behind, endForLag)
 }
 
-/** Ends the watchers that are furthest behind, until the rest keep at most `limit` bytes. Feeds get equal shares. */
-export function* endLaggards(feeds: ReadonlyArray<Feed>, limit: number): Task {
-  const withSlow = feeds.filter((feed) => feed.slow().next().done !== true)
-  for (const feed of withSlow) {
-    const bound = yield* oldestAffordable(feed.view, keptBy(feed).views, limit / withSlow.length)
-    // A watcher may have caught up meanwhile.
-    yield* inSteps(keptBy(feed).oldest, ([watcher, { index }]) => {
-      if (index < bound) watcher.endForLag()
-      return sendCost
-    })
-  }
+/** Ends the latest watchers whose full connections may hold a part, until the parts take at most `limit` bytes. */
+function* limitParts(watchers: Iterable<Watcher>, limit: number): Task<number> {
+  const counted = new Set<ReadonlyArray<KeyChange>>()
+  let bytes = 0
+  yield* inSteps(watchers, (watcher) => {
+    const { held } = watcher
+    if (held === undefined || counted.has(held)) return 1
+    if (bytes + changeBytes * held.length > limit) return endForLag(watcher)
+    counted.add(held)
+    bytes += changeBytes * held.length
+    return 1
+  })
+  return bytes
+}
+
+/** Ends watchers until the rest keep at most `limit` bytes. Parts get up to half, and feeds share the rest equally. */
+export function* endLaggards(watchers: Iterable<Watcher>, feeds: ReadonlyArray<Feed>, limit: number): Task {
+  const room = limit - (yield* limitParts(watchers, limit / 2))
+  const keeping = feeds.filter((feed) => feed.kept().next().done !== true)
+  for (const feed of keeping) yield* limitStates(feed, room / keeping.length)
 }

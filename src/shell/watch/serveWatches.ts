@@ -48,7 +48,7 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
   let measureAt = 0
 
   function* measure(): Task {
-    yield* endLaggards([...hubs.values()].flatMap(({ feeds }) => [...feeds.values()]), limits.lagBytes)
+    yield* endLaggards(watchers, [...hubs.values()].flatMap(({ feeds }) => [...feeds.values()]), limits.lagBytes)
     measureAt = now(clock) + keepaliveMs - tickMs
   }
 
@@ -99,8 +99,7 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
     hub.open(watcher, shard, lists)
     return {
       resume: () => {
-        watcher.isFull = false
-        watcher.fullSince = undefined
+        watcher.held = watcher.fullSince = undefined
         hub.resume(watcher)
       },
       close: () => watcher.close()

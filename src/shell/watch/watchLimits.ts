@@ -7,7 +7,7 @@ export interface WatchLimits {
   readonly prefixBytes: number
   /** How long a watcher's connection may stay full, and how long its first view may wait for transactions. */
   readonly lagMs: number
-  /** The memory that the old states of all slow watchers of a server may take, by estimate. */
+  /** The memory that all slow watchers of a server may keep, by estimate. */
   readonly lagBytes: number
   /** How long a replica keeps its watches without a successful probe. An ordinary election is shorter. */
   readonly patienceMs: number

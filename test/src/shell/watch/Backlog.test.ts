@@ -23,7 +23,7 @@ describe("the first view of a watch", () => {
       const atRead = prepared(prepared(converted, "first", "a"), "outside", "b")
       replica.apply(atRead)
       const watcher = new TestWatcher(watch, "a")
-      yield* Effect.sleep(1100)
+      yield* Effect.sleep(1000)
       expect(watcher.parts).toEqual([{ changes: [], isLast: false, epoch: 0 }])
       replica.apply(prepared(Commit(atRead, "first"), "second", "a"))
       yield* settle

@@ -1,3 +1,4 @@
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import { describe, expect, it } from "vitest"
@@ -134,10 +135,10 @@ describe("the end of a watch", () => {
     withWatches(function*(watch, replica) {
       const watchers = ["a", "b", "c"].map((prefix) => new TestWatcher(watch, prefix))
       yield* Effect.sleep(3100)
-      expect([replica.reads, watchers[0]!.parts.length]).toEqual([3 + 3, 1 + 3])
+      expect([replica.reads, watchers[0]!.parts.length]).toEqual([3 + 4, 1 + 4])
       replica.refusal = noLeader
       yield* Effect.sleep(2000)
-      expect(watchers[0]!.parts.length).toBe(1 + 3)
+      expect(watchers[0]!.parts.length).toBe(1 + 4)
       replica.refusal = undefined
       yield* Effect.sleep(5000)
       expect(watchers.map(({ ending }) => ending)).toEqual([undefined, undefined, undefined])
@@ -153,6 +154,39 @@ describe("the end of a watch", () => {
         expect(watcher.ending).toEqual(ending)
       })
   )
+
+  it("does not come with a pause of the process", () =>
+    runVirtually(Effect.gen(function*() {
+      const clock = yield* Clock.Clock
+      let pausedNanos = 0n
+      const paused: Clock.Clock = {
+        ...clock,
+        sleep: clock.sleep.bind(clock),
+        monotonicTimeNanosUnsafe: () => clock.monotonicTimeNanosUnsafe() + pausedNanos
+      }
+      const watcher = new TestWatcher(
+        yield* Effect.provideService(serveFake(new FakeReplica()), Clock.Clock, paused),
+        ""
+      )
+      yield* settle
+      pausedNanos = 10_000_000_000n
+      yield* Effect.sleep(1000)
+      expect([watcher.parts.length, watcher.ending]).toEqual([2, undefined])
+    })))
+
+  it("spares a watch that opens while failed probes end the others", () =>
+    withWatches(function*(watch, replica) {
+      let reopened: TestWatcher | undefined
+      const end = (): void => {
+        replica.refusal = undefined
+        reopened = new TestWatcher(watch, "")
+      }
+      watch({ prefix: "", lists: true }, { send: () => true, end })
+      const other = new TestWatcher(watch, "")
+      replica.refusal = "silent"
+      yield* Effect.sleep(10_000)
+      expect([other.ending?.type, reopened?.views, reopened?.ending]).toEqual(["notLeader", [{}], undefined])
+    }))
 
   it("leaves no subscription and no probe", () =>
     withWatches(function*(watch, replica) {

@@ -4,7 +4,8 @@ import { describe, expect, it } from "vitest"
 import { watchMetrics } from "../../../../src/shell/watch/WatchMetrics.ts"
 import { sliceCost, watchShare, Worker } from "../../../../src/shell/watch/Worker.ts"
 import type { Task } from "../../../../src/shell/watch/Worker.ts"
-import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { nowMs } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { runSmall } from "../resp/SmallServer.ts"
 import { many, settle, withWatches } from "./FakeReplica.ts"
 import { TestWatcher } from "./TestWatcher.ts"
 
@@ -82,6 +83,31 @@ describe("the limits of watches", () => {
       expect(watcher.ending).toEqual({ type: "busy" })
     }, { lagBytes: 100_000 }))
 
+  it("count the parts that wait in full connections, each once", () =>
+    withWatches(function*(watch, replica) {
+      replica.write(many("k", 100, "v"))
+      const together = Array.from({ length: 10 }, () => new TestWatcher(watch, "k", { room: 1 }))
+      const apart: Array<TestWatcher> = []
+      while (apart.length < 3) {
+        yield* settle
+        apart.push(new TestWatcher(watch, "k", { room: 1 }))
+      }
+      yield* Effect.sleep(1100)
+      expect(together.filter(({ ending }) => ending !== undefined)).toEqual([])
+      expect(apart.map(({ ending }) => ending?.type)).toEqual([undefined, "busy", "busy"])
+    }, { lagBytes: 40_000 }))
+
+  it("let watchers that stopped at different points of a listing share the rest", () =>
+    withWatches(function*(watch, replica) {
+      replica.write(many("k", 40, "v".repeat(20_000)))
+      const watchers = [1, 3, 5].map((room) => new TestWatcher(watch, "k", { room }))
+      yield* settle
+      for (const watcher of watchers) watcher.resume()
+      yield* settle
+      expect(watchers.map(({ changes, views }) => [changes.length, views.length])).toEqual([[40, 1], [40, 1], [40, 1]])
+      expect(new Set(watchers.map(({ parts }) => parts.at(-1))).size).toBe(1)
+    }))
+
   it("split a listing into small parts, and let other work run between slices of the scan and of the delivery", () =>
     withWatches(function*(watch, replica) {
       replica.write(many("k", 10_000, "v".repeat(100)))
@@ -103,23 +129,24 @@ describe("the limits of watches", () => {
 })
 
 describe("the share of watches", () => {
-  /** The time of rest in a job of 1,000 slices of a millisecond. */
+  /** The time of rest in a job of 1,000 slices. Each takes a millisecond, half of it in a microtask. */
   const restMs = (writes: number): number =>
-    runVirtually(Effect.gen(function*() {
+    runSmall(Effect.gen(function*() {
       const clock = yield* Clock.Clock
       let workedMs = 0
       const monotonicTimeNanosUnsafe = () => clock.monotonicTimeNanosUnsafe() + BigInt(workedMs * 1e6)
       const worker = new Worker({ ...clock, monotonicTimeNanosUnsafe })
       worker.add(function*(): Task {
         for (;;) {
-          workedMs++
+          workedMs += 0.5
+          queueMicrotask(() => workedMs += 0.5)
           yield sliceCost
         }
       }())
       const startedAt = yield* nowMs
       for (let slice = 0; slice < 1000; slice++) {
         if (slice < writes) worker.noteWrite()
-        yield* worker.step
+        yield* Effect.andThen(worker.step, Effect.yieldNow)
       }
       return (yield* nowMs) - startedAt
     }))
@@ -129,6 +156,6 @@ describe("the share of watches", () => {
   })
 
   it("is not limited after a lone write", () => {
-    expect(restMs(1)).toBeLessThan(1)
+    expect(restMs(1)).toBeLessThan(5)
   })
 })

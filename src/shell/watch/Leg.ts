@@ -1,0 +1,82 @@
+/**
+ * The way from one view to the next. One cohort travels it at a time. Watchers that were slow wait where they stopped,
+ * and join the cohort when it passes, so that they do not each repeat the rest of a long comparison.
+ */
+import { Cohort } from "./Cohort.ts"
+import type { Comparison } from "./Comparison.ts"
+import type { View } from "./View.ts"
+import type { Watcher } from "./Watcher.ts"
+import type { Task } from "./Worker.ts"
+
+/** A point on a leg. `done`: the number of pairs that were compared before it. */
+export interface Position {
+  readonly leg: Leg
+  readonly rest: Comparison
+  readonly done: number
+}
+
+export interface LegEvents {
+  /** A watcher with a full connection has missed the step that begins at this position. */
+  readonly onStall: (watcher: Watcher, position: Position, isOnlyStep: boolean) => void
+  /** A cohort begins to send its last parts. `onArrival` follows. */
+  readonly onLastStep: () => void
+  readonly onArrival: (cohort: Cohort, view: View) => void
+}
+
+export class Leg {
+  readonly from: View
+  readonly to: View
+  /** By `done`. */
+  readonly #waiting = new Map<number, { readonly cohort: Cohort; readonly position: Position }>()
+  #travelling: Cohort | undefined
+
+  constructor(from: View, to: View) {
+    this.from = from
+    this.to = to
+  }
+
+  get start(): Position {
+    return { leg: this, rest: { from: this.from.data, to: this.to.data }, done: 0 }
+  }
+
+  /** Lets the cohort go on from the position, in the current or the next `run`. */
+  enter(cohort: Cohort, position: Position): void {
+    const other = this.#waiting.get(position.done)?.cohort
+    this.#waiting.set(position.done, { cohort: other?.merge(cohort) ?? cohort, position })
+  }
+
+  *watchers(): Generator<Watcher> {
+    yield* this.#travelling?.watchers ?? []
+    for (const { cohort } of this.#waiting.values()) yield* cohort.watchers
+  }
+
+  /** Runs until every watcher has arrived or is stalled. */
+  *run(events: LegEvents): Task {
+    while (this.#waiting.size > 0) yield* this.#travel(this.#waiting.get(this.#nextStop(-1))!.position, events)
+    this.#travelling = undefined
+  }
+
+  #nextStop(after: number): number {
+    let stop = Infinity
+    for (const done of this.#waiting.keys()) if (done > after && done < stop) stop = done
+    return stop
+  }
+
+  *#travel(start: Position, { onArrival, onLastStep, onStall }: LegEvents): Task {
+    let cohort = new Cohort()
+    for (let position = start;;) {
+      const { done } = position
+      cohort = this.#travelling = this.#waiting.get(done)?.cohort.merge(cohort) ?? cohort
+      this.#waiting.delete(done)
+      if (cohort.watchers.size === 0) return
+      const { changes, cost, pairs, rest } = cohort.compare(this, position.rest, this.#nextStop(done) - done)
+      const isLast = rest === undefined
+      if (isLast) onLastStep()
+      yield cost + this.#waiting.size / 8
+      const onFull = (watcher: Watcher): void => onStall(watcher, position, done === 0 && isLast)
+      yield* cohort.send(changes, { isLast, epoch: this.to.epoch }, onFull)
+      if (isLast) return onArrival(cohort, this.to)
+      position = { leg: this, rest, done: done + pairs }
+    }
+  }
+}
