@@ -1,8 +1,9 @@
 /** `get`, `put`, `append`, `cas` and `delete` for those who know their flags, at once; see quickly.ts. */
 import * as Effect from "effect/Effect"
 import { isReadMode } from "../src/client/ReadMode.ts"
+import { isTtl } from "../src/client/withTtl.ts"
 import type { KeyOperation, Swap } from "../src/kv/Map.ts"
-import { ask, defaultTimeout, operationIn, print, putUnder } from "./common/asking.ts"
+import { ask, defaultTimeout, operationIn, print, putOf } from "./common/asking.ts"
 import type { AskingFlags } from "./common/asking.ts"
 import { exitCodes, ourMistake } from "./common/exitCodes.ts"
 
@@ -23,7 +24,8 @@ const all = {
   read: { type: "string" },
   raw: { type: "boolean" },
   lock: { type: "string" },
-  token: { type: "string" }
+  token: { type: "string" },
+  ttl: { type: "string" }
 } as const
 
 /** What to ask, or `undefined` where there is anything to explain: a mistake, or `--help`. */
@@ -33,14 +35,17 @@ export const asked = (
 ): { readonly operation: KeyOperation | Swap; readonly flags: AskingFlags } | undefined => {
   try {
     const { positionals, values } = parseArgs({ args: [...args], options: all, allowPositionals: true })
-    const { absent, cluster, json = false, lock, raw, read, servers, timeout, token } = values
+    const { absent, cluster, json = false, lock, raw, read, servers, timeout, token, ttl } = values
     if ((absent !== undefined && op !== "cas") || (read !== undefined && (op !== "get" || !isReadMode(read)))) return undefined
     if (raw !== undefined && op !== "get") return undefined
     const operation = operationIn(op, positionals, absent === true)
     if (operation === undefined || (timeout !== undefined && !/^\d+(\.\d+)?$/.test(timeout))) return undefined
     const isGuarded = lock !== undefined && token !== undefined && /^\d{1,15}$/.test(token) && operation.op === "put"
     if (!isGuarded && (lock !== undefined || token !== undefined)) return undefined
-    return { operation: isGuarded ? putUnder(lock, Number(token), operation.key, operation.value) : operation, flags: { cluster, json, raw, read, servers, timeout: Number(timeout ?? defaultTimeout) } }
+    const ttlMs = ttl === undefined ? undefined : 1000 * Number(ttl)
+    if (ttl !== undefined && !(op === "put" && /^\d+(\.\d+)?$/.test(ttl) && isTtl(ttlMs))) return undefined
+    const guard = isGuarded ? { lock, token: Number(token) } : undefined
+    return { operation: operation.op === "put" ? putOf(operation.key, operation.value, guard, ttlMs) : operation, flags: { cluster, json, raw, read, servers, timeout: Number(timeout ?? defaultTimeout) } }
   } catch {
     return undefined
   }

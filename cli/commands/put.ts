@@ -3,8 +3,8 @@ import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { isTtl, putWithTtl, withTtl } from "../../src/client/withTtl.ts"
-import { putUnder } from "../common/asking.ts"
+import { isTtl } from "../../src/client/withTtl.ts"
+import { putOf } from "../common/asking.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
 import { badInput } from "../common/Ending.ts"
 
@@ -27,9 +27,9 @@ const ttl = Flag.Finite("ttl").pipe(
 
 export const put = Command.make("put", { key, value, ttl, lock, token, ...flags }, ({ key, lock, token, ttl, value, ...given }) => {
   if (Option.isSome(lock) !== Option.isSome(token)) return badInput("put: --lock and --token go together")
-  const guarded = Option.isSome(lock) && Option.isSome(token) ? putUnder(lock.value, token.value, key, value) : undefined
-  if (Option.isNone(ttl)) return askAndTell(guarded ?? { op: "put", key, value }, given)
-  const ms = 1000 * ttl.value
-  if (!isTtl(ms)) return badInput(`--ttl ${ttl.value}: ${ms > 0 ? "too long" : "expected more than 0"}`)
-  return askAndTell(guarded === undefined ? putWithTtl(key, value, ms) : withTtl(guarded, key, ms), given)
+  if (Option.isSome(ttl) && !isTtl(1000 * ttl.value)) {
+    return badInput(`--ttl ${ttl.value}: ${ttl.value > 0 ? "too long" : "expected more than 0"}`)
+  }
+  const guard = Option.getOrUndefined(Option.all({ lock, token }))
+  return askAndTell(putOf(key, value, guard, Option.isSome(ttl) ? 1000 * ttl.value : undefined), given)
 })

@@ -15,6 +15,7 @@ import type { ClerkError } from "../../src/client/Clerk.ts"
 import { layer, layerBytes } from "../../src/client/RemoteServers.ts"
 import type { RemoteOptions } from "../../src/client/RemoteServers.ts"
 import type { ReadMode } from "../../src/client/ReadMode.ts"
+import { putWithTtl } from "../../src/client/withTtl.ts"
 import type { EndingName } from "./exitCodes.ts"
 import { defaultClusterFile, noCluster } from "./localCluster.ts"
 
@@ -120,9 +121,17 @@ export const ask = Effect.fnUntraced(function*(operation: KeyOperation | Swap, f
   return { output, ending: refused === undefined ? undefined : "violated", message: refused ?? "" }
 })
 
-/** The put, unless somebody else has taken the lock since it had this token. */
-export const putUnder = (lock: string, token: number, key: string, value: string): Swap =>
-  Guarded(lock, token, { op: "swap", from: [], to: [[key, value]] })
+/** The put. With a guard, it is refused if another client has taken the lock since it had this token. */
+export const putOf = (
+  key: string,
+  value: string,
+  guard: { readonly lock: string; readonly token: number } | undefined,
+  ttlMs: number | undefined
+): KeyOperation | Swap => {
+  const swap: Swap | undefined = ttlMs === undefined ? undefined : putWithTtl(key, value, ttlMs)
+  if (guard === undefined) return swap ?? { op: "put", key, value }
+  return Guarded(guard.lock, guard.token, swap ?? { op: "swap", from: [], to: [[key, value]] })
+}
 
 /** The operation in a command's words; `undefined`: they are too few or too many. */
 export const operationIn = (op: KeyOperation["op"], words: ReadonlyArray<string>, absent: boolean): KeyOperation | undefined => {

@@ -83,6 +83,9 @@ describe("lockstep get, put, append, cas, delete", () => {
     }
     for (const args of [["k", "a"], ["k", "a", "b", "--absent"], ["k", "a", "b", "c"]]) expect(asked("cas", args)).toBeUndefined()
     expect(asked("get", ["k", "--read", "stale"])).toMatchObject({ flags: { read: "stale" } })
+    expect(asked("put", ["k", "v", "--ttl", "1.5", "--lock", "l", "--token", "7"])?.operation)
+      .toEqual({ op: "swap", from: [["l:token", "7"]], to: [["k", "v"]], lives: [["k", 1500]] })
+    expect(asked("append", ["k", "v", "--ttl", "1"])).toBeUndefined()
     expect(asked("delete", ["k", "--read", "stale"])).toBeUndefined()
   })
 
@@ -124,7 +127,7 @@ describe("lockstep get, put, append, cas, delete", () => {
   test.each(["get", "put", "append", "cas", "delete"] as const)("%s --help explains the flags that the quick way takes", async (name) => {
     const { stdout } = await lockstep(name, "--help")
     const flags = stdout.slice(stdout.indexOf("\nFLAGS"), stdout.indexOf("\nGLOBAL FLAGS")).matchAll(/^ *--([\w-]+)/gm)
-    const quick = ["servers", "cluster", "timeout", "json", ...name === "cas" ? ["absent"] : name === "get" ? ["read", "raw"] : name === "put" ? ["lock", "token"] : []]
+    const quick = ["servers", "cluster", "timeout", "json", ...name === "cas" ? ["absent"] : name === "get" ? ["read", "raw"] : name === "put" ? ["lock", "token", "ttl"] : []]
     expect(Array.from(flags, ([, flag]) => flag).sort()).toEqual(quick.sort())
   })
 })
