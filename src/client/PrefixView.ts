@@ -36,6 +36,11 @@ export class PrefixView {
   #shown: Table.Table<string, string> | undefined
   #isRestored = false
 
+  /** Whether a shard's epoch has changed since the last `take`. */
+  get isRestored(): boolean {
+    return this.#isRestored
+  }
+
   apply(shard: Shard | undefined, { changes, epoch, isListing }: ShardView): void {
     const known = this.#shards.get(shard) ?? { keys: new Set<string>(), epoch }
     this.#shards.set(shard, known)

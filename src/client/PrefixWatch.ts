@@ -108,7 +108,9 @@ const openWatch = Effect.fnUntraced(function*(
 
   const next: NextUpdate = Effect.suspend(() => {
     if (failure !== undefined) return Effect.failCause(failure)
-    const update = hasListed ? view.take() : undefined
+    // After a restore, the shards that have not listed again show a cluster that is gone.
+    const isReady = hasListed && !(view.isRestored && missing.size > 0)
+    const update = isReady ? view.take() : undefined
     if (update !== undefined) return Effect.succeed(update)
     changed.closeUnsafe()
     return Effect.flatMap(changed.await, () => next)

@@ -114,6 +114,13 @@ test("another epoch is reported once, even without changes", () => {
   expect(run(script, updates(3)).result).toEqual(["a=1 -> a", " -> a restored", "a=2 -> a"])
 })
 
+test("the restore of several shards is one update, which mixes no old shard with a restored one", () => {
+  const script: Script = ({ shard }, n) =>
+    n < 2 ? [view({ [shard!]: "new" }), 5, lost] : [shard! * 100, view({ [shard!]: "old" }, 7)]
+  const { result } = run(script, updates(2), { sharding: { shards: 2, hashTags: false } })
+  expect(result).toEqual(["1=new,2=new -> 1,2", "1=old,2=old -> 1,2 restored"])
+})
+
 test("a slow consumer gets merged changes", () => {
   const script = [view({ a: "1" }), 5, view({ a: "2", b: "1" }), 5, view({ a: "3", b: null })]
   const { result } = run(
