@@ -45,7 +45,7 @@ const startServer = async (options: Partial<RespServerOptions> = {}, front: Part
   return { source, port, stop: close, clients: () => Effect.runSync(clients) }
 }
 
-/** A server that answers HELLO and the first LOCKSTEP.SERVERS, and sends `script` for the first watch of each connection. */
+/** A server that answers HELLO and the first LOCKSTEP.SERVERS. It sends `script` for the first watch. */
 const scripted = async (script: string) => {
   const sockets: Array<net.Socket> = []
   const server = net.createServer((socket) => {
