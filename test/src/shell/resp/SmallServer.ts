@@ -128,7 +128,8 @@ export const startSmallServer = Effect.fnUntraced(function*(
   const turns = new OptimisticCommands({ gateway, ...timing })
   // The server has seen every known script, with its fingerprint as its digest.
   const scripts = new Map([...acts.keys()].map((fingerprint) => [fingerprint, fingerprint]))
-  const surroundings = { ...testServer(gateway), ...timing, front, turns, scripts, limits: smallLimits }
+  const servers = Context.get(services, Servers)
+  const surroundings = { ...testServer(gateway), ...timing, front, servers, turns, scripts, limits: smallLimits }
   const connect = Effect.gen(function*() {
     const [parser, replies] = [new ReplyParser(), yield* Queue.unbounded<RespValue>()]
     const write = (bytes: string): boolean => {
@@ -151,7 +152,7 @@ export const startSmallServer = Effect.fnUntraced(function*(
         return Queue.take(replies)
       })) satisfies Send
   })
-  return { ...started as Applied, servers: Context.get(services, Servers), connect }
+  return { ...started as Applied, servers, connect }
 })
 
 /** Runs the effect with the small limits on virtual time. Conversations go on in microtasks, which become fibers here. */

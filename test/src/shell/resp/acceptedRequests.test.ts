@@ -157,8 +157,8 @@ const run = Effect.fnUntraced(function*(topology: Topology, batches: ReadonlyArr
   return accepted
 })
 
-/** These reply with an error outside a transaction, or at a server without watches. */
-const neverAccepted = new Set(["SUBSCRIBE", "PSUBSCRIBE", "EXEC", "DISCARD"])
+/** These reply with an error outside a transaction, or always. */
+const neverAccepted = new Set(["EXEC", "DISCARD"])
 
 test.each([...table])("%s", (name, command) => {
   const use = usesOf(name, command)

@@ -153,6 +153,8 @@ const grammars: Readonly<Record<string, fc.Arbitrary<Words>>> = {
   ),
   SCRIPT: sequence("LOAD", fc.oneof(fc.constant(releaseScript), value)),
   CONFIG: sequence("SET", "notify-keyspace-events", fc.oneof(fc.constant("KEA"), value)),
+  SUBSCRIBE: sequence(key.map((name) => `__keyspace@0__:${name}`)),
+  PSUBSCRIBE: sequence(key.map((name) => `__keyspace@0__:${name}*`)),
   SELECT: sequence(fc.oneof(fc.constant("0"), number)),
   CLIENT: sequence("SETNAME", value)
 }

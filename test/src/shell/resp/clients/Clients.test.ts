@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { ServedCluster } from "../../../../support/ServedCluster.ts"
 import { compile, librariesOf, lockLibraries, redisClients } from "./install.ts"
 import type { RedisClient } from "./install.ts"
+import { connect, eventually, expectHeard, record, undisturbed } from "./subscribers.ts"
 
 const root = join(import.meta.dirname, "../../../../..")
 
@@ -100,4 +101,38 @@ test("who takes a lock while no majority answers isn't told that somebody else h
   for (const lines of await Promise.all(said))
     expect(lines).toEqual(["a lock taken while no majority answers: ok", "end"])
   expect(said.length).toBeGreaterThan(0)
+})
+
+test("a follower notifies ioredis of set, del and expired, in RESP2 and RESP3", async () => {
+  const leader = await patient.leader()
+  const follower = patient.ids.find((id) => id !== leader)!
+  const writer = connect(patient, leader)
+  expect(await writer.config("SET", "notify-keyspace-events", "KEA")).toBe("OK")
+  await undisturbed(async () => {
+    const [byKey, byEvent] = [connect(patient, follower), connect(patient, follower, 3)]
+    await writer.flushdb()
+    await writer.set("app/old", "1")
+    expect(await byKey.psubscribe("__keyspace@0__:app/*")).toBe(1)
+    expect(await byEvent.subscribe("__keyevent@0__:del", "__keyevent@0__:expired")).toBe(2)
+    const [keys, events] = [record(byKey), record(byEvent)]
+
+    await writer.mset("app/old", "1", "app/count", "1", "other", "1")
+    await expectHeard(keys, "set app/count")
+    await writer.incr("app/count")
+    await expectHeard(keys, "set app/count")
+    await writer.pexpire("app/count", 50)
+    await expectHeard(keys, "expired app/count")
+    await expectHeard(events, "expired app/count")
+    await writer.flushdb()
+    await expectHeard(keys, "del app/old")
+    await expectHeard(events, "del app/old", "del other")
+  })
+})
+
+test("a server without a quorum disconnects its subscribers", async () => {
+  const subscriber = connect(usual, "s1")
+  await subscriber.subscribe("__keyspace@0__:unchanged")
+  const heard = record(subscriber)
+  await Promise.all(usual.processes.slice(1).map((server) => server.kill()))
+  await eventually(() => expect(heard[0]).toBe("closed"))
 })
