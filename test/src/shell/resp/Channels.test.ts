@@ -18,6 +18,10 @@ test.each(
     .toEqual(Array(shards).fill(prefix))
 })
 
+test("braces select no shard in a cluster without hash tags", () => {
+  expect(rangesOf({ kind: "pattern", name: `${keyspace}{a}/*` }, { shards: 4 })).toHaveLength(4)
+})
+
 test("a key that is longer than the longest prefix is watched in its own shard", () => {
   const key = `${"k".repeat(1024)}a`
   expect(rangesOf({ kind: "channel", name: keyspace + key }, { shards: 1000 }))
