@@ -318,8 +318,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
   },
   "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
-  "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack"),
-  "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp"),
+  "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack", "NoEventIsMissed"),
+  "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp", "NoEventIsMissed"),
   "no-probe": ofWatchRule("WA4", "ViewCatchesUp"),
   "early-listing": {
     ...ofWatch(
@@ -358,5 +358,10 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     "the library waits for ever for a server that was stopped",
     ["ViewCatchesUp"],
     edit("src/client/RemoteWatches.ts", "silentIntervals >= maxSilentIntervals", "false")
+  ),
+  "silent-gap": ofWatch(
+    "a subscriber's connection stays open when its watch ends",
+    ["NoEventIsMissed"],
+    edit("src/shell/resp/Subscriptions.ts", "end: () => this.#connection.pushes.close()", "end: () => {}")
   )
 }

@@ -322,20 +322,19 @@ const variations = {
     }
   },
 
-  /** Watchers live through a snapshot, migrations and a restore. Then their servers fail silently. */
-  watch: (chance, base, round) => ({
+  /** Watchers live through a snapshot, a restore and migrations. Then their servers fail silently. */
+  watch: (chance, _, round) => ({
     ...round % 3 === 2 ? { shards: 0 } : {},
     hasWatchers: true,
     events: [
-      work(0, 2200),
-      { at: 100, type: "fallBehind" },
-      backup(1000),
-      ...round % 3 === 2
-        ? []
-        : [{ at: 1000, type: "turn", group: 1 + chance.below(2) } as const, migration(chance, base)(1400)],
-      { at: 1700, type: "restore" },
-      { at: 2400, type: "flood" },
-      { at: 3000, type: "strand", troubles: round % 2 === 0 ? ["partition"] : ["stall", "pause"] }
+      work(0, 1200),
+      backup(100),
+      { at: 200, type: "fallBehind" },
+      { at: 1400, type: "restore" },
+      work(1900, 800),
+      ...round % 3 === 2 ? [] : [{ at: 2100, type: "turn", group: 1 + chance.below(2) } as const],
+      { at: 2700, type: "flood" },
+      { at: 3200, type: "strand", troubles: round % 2 === 0 ? ["partition"] : ["stall", "pause"] }
     ]
   })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>

@@ -1,24 +1,24 @@
 /** Faults that concern watchers, and close none of their connections. */
 import * as Effect from "effect/Effect"
+import type { ServerId } from "../../../../src/raft/Server.ts"
 import { insist } from "./FinalAudit.ts"
 import { limits } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import { catchUpLimitMs } from "./Watchers.ts"
-import type { OpenWatch } from "./Watchers.ts"
 
 /** The server reaches no other server, or its process is stopped, or its fsyncs hang. */
 export type Trouble = "partition" | "pause" | "stall"
 
 /** Shorter than the time after which a watch gives its server up. */
-const behindMs = 600
+const behindMs = 800
 
 /** So many values of the maximum size fill a server's buffer for a connection, and need more than one part. */
 const floodKeys = 20
 
-/** An open watch in a group that survives the loss of a server, if one turns up. */
-const findWatch = Effect.fnUntraced(function*({ watchers, world }: Stage, fits: (open: OpenWatch) => boolean) {
-  const found = (): OpenWatch | undefined =>
-    watchers?.open.find((open) => world.isUp(open.server) && world.logs.get(open.log)!.length >= 3 && fits(open))
+/** The server of an open watch, in a group that survives its loss, if one turns up. */
+const findServer = Effect.fnUntraced(function*({ watchers, world }: Stage) {
+  const found = (): ServerId | undefined =>
+    watchers?.open.find(({ log, server }) => world.isUp(server) && world.logs.get(log)!.length >= 3)?.server
   const end = world.now + catchUpLimitMs / 10
   yield* world.until(() => found() !== undefined || world.now > end)
   return found()
@@ -27,7 +27,7 @@ const findWatch = Effect.fnUntraced(function*({ watchers, world }: Stage, fits: 
 /** ViewCatchesUp: the watchers see a write in each shard, although the trouble lasts until they have. */
 export const strand = Effect.fnUntraced(function*(stage: Stage, trouble: Trouble) {
   const { watchers, workload, world } = stage
-  const id = (yield* findWatch(stage, () => true))?.server
+  const id = yield* findServer(stage)
   if (id === undefined) return
   if (trouble === "partition") world.disconnect(id)
   else if (trouble === "pause") world.pause(id)
@@ -52,16 +52,15 @@ export const strand = Effect.fnUntraced(function*(stage: Stage, trouble: Trouble
 /** A server with watchers misses entries that the others discard, and catches up from a snapshot. */
 export const fallBehind = Effect.fnUntraced(function*(stage: Stage) {
   const { world } = stage
-  const open = (yield* findWatch(stage, ({ log, server }) => world.leaderOf(log) !== server))
-    ?? (yield* findWatch(stage, () => true))
-  if (open === undefined) return
-  world.disconnect(open.server)
+  const behind = yield* findServer(stage)
+  if (behind === undefined) return
+  world.disconnect(behind)
   yield* Effect.sleep(behindMs)
   for (const id of world.ids) {
-    const snapshot = id === open.server ? undefined : world.program(id)?.snapshot
+    const snapshot = id === behind ? undefined : world.program(id)?.snapshot
     if (snapshot !== undefined) yield* Effect.timeoutOption(world.within(id, snapshot), 100)
   }
-  world.connect(open.server)
+  world.connect(behind)
 })
 
 /** Large writes overtake a watcher that does not read, so the server must merge them and send them in parts. */

@@ -39,7 +39,7 @@ interface Program {
 type Call = Watched & { readonly views: Array<View> }
 
 /** A watch of one shard at one server, from its first view on. */
-export interface OpenWatch {
+interface OpenWatch {
   readonly number: number
   readonly server: ServerId
   readonly log: string
@@ -55,6 +55,8 @@ export class Watchers {
   readonly #lasting = new Set<Call>()
   readonly #open = new Set<OpenWatch>()
   #started = 0
+  /** The calls of `awaitCurrent` that are under way. No watcher stops reading anew meanwhile. */
+  #awaiting = 0
 
   constructor(world: SystemWorld, history: History, workload: Workload, chance: Chance) {
     this.#world = world
@@ -71,14 +73,12 @@ export class Watchers {
   /** Three watchers for the whole run: a quick one, a slow consumer, and one that often stops reading its sockets. */
   readonly run: Effect.Effect<void> = Effect.suspend(() => {
     const chance = this.#chance
-    const sometimes = (effect: () => Effect.Effect<void>): Effect.Effect<never> =>
-      Effect.forever(Effect.suspend(() => Effect.delay(effect(), chance.between(200, 1500))))
     return Effect.all([
       this.#process((program) => this.#follow(program, "k", 0)),
       this.#process((program) => this.#follow(program, chance.pick(["", "k1", "lock"]), 300)),
       this.#process((program) =>
         Effect.andThen(
-          Effect.forkScoped(sometimes(() => program.withoutReading(Effect.sleep(chance.pick([100, 400, 400, 4000]))))),
+          Effect.forkScoped(this.#readAtTimes(program)),
           this.#follow(program, chance.pick(["", "k"]), 0)
         )
       )
@@ -102,25 +102,28 @@ export class Watchers {
   overwhelm(prefix: string, writes: Effect.Effect<void>): Effect.Effect<void> {
     return this.#process(Effect.fnUntraced({ self: this }, function*(program) {
       yield* Effect.forkScoped(this.#follow(program, prefix, 0), { startImmediately: true })
-      yield* this.awaitCurrent("after a new watch has begun")
+      yield* this.awaitCurrent("after a new watch has begun", prefix)
       yield* program.withoutReading(writes)
-      yield* this.awaitCurrent("after a watcher has begun to read again")
+      yield* this.awaitCurrent("after a watcher has begun to read again", prefix)
     }))
   }
 
-  /** ViewCatchesUp: the view of each running watcher becomes the current state. `when` is for the message. */
-  readonly awaitCurrent = Effect.fnUntraced({ self: this }, function*(when: string) {
+  /** ViewCatchesUp: each watcher, or each of the prefix `only`, gets the current state. `when` is for the message. */
+  readonly awaitCurrent = Effect.fnUntraced({ self: this }, function*(when: string, only?: string) {
     const world = this.#world
     const isCurrent = ({ prefix, views }: Call): boolean => {
       const served = [...world.served.values()]
       return served.length === world.shards && views.length > 0
         && textOf([...views.at(-1)!.entries]) === textOf(served.flatMap(({ content }) => visibleIn(content, prefix)))
     }
-    let behind = [...this.#lasting]
+    let behind = [...this.#lasting].filter(({ prefix }) => prefix === (only ?? prefix))
+    this.#awaiting++
     for (const end = world.now + catchUpLimitMs; world.now < end; yield* Effect.sleep(25)) {
       behind = behind.filter((call) => this.#lasting.has(call) && !isCurrent(call))
-      if (behind.length === 0) return world.happens("views.current")
+      if (behind.length === 0) break
     }
+    this.#awaiting--
+    if (behind.length === 0) return world.happens("views.current")
     const [{ name, views }] = behind as [Call]
     const last = views.length === 0 ? "no view" : `the view of ${views.at(-1)!.at.toFixed(0)}`
     world.violate("ViewCatchesUp", `${name} still has ${last}, ${catchUpLimitMs} ms ${when}`)
@@ -139,13 +142,21 @@ export class Watchers {
     return this.#calls.at(-1)!
   }
 
+  /** The longest pause is one that the library takes for the silence of its servers. */
+  readonly #readAtTimes = Effect.fnUntraced({ self: this }, function*({ withoutReading }: Program) {
+    for (;;) {
+      yield* Effect.sleep(this.#chance.between(200, 1500))
+      if (this.#awaiting === 0) yield* withoutReading(Effect.sleep(this.#chance.pick([100, 400, 400, 4000])))
+    }
+  })
+
   /** Watches for ever, and takes up to `slowMs` for each view. Only the first listing may fail. */
   readonly #follow = Effect.fnUntraced({ self: this }, function*(program: Program, prefix: string, slowMs: number) {
     const world = this.#world
+    const call = this.#call("watch", program, prefix)
+    this.#lasting.add(call)
+    yield* Effect.addFinalizer(() => Effect.sync(() => this.#lasting.delete(call)))
     for (;;) {
-      const call = this.#call("watch", program, prefix)
-      this.#lasting.add(call)
-      yield* Effect.addFinalizer(() => Effect.sync(() => this.#lasting.delete(call)))
       const ending = yield* Effect.result(Stream.runForEach(program.clerk.watch(prefix), (update) => {
         const { changes, entries, restored } = update
         call.views.push({ at: world.now, changes, entries, restored })
@@ -154,7 +165,6 @@ export class Watchers {
       }))
       const why = ending._tag === "Failure" ? ending.failure.message : "no error"
       if (call.views.length > 0) world.violate("ViewCatchesUp", `${call.name} ends with ${why}`)
-      this.#lasting.delete(call)
       yield* Effect.sleep(100)
     }
   })
