@@ -2,9 +2,10 @@
  * Watchers that have been sent the same of a shard. They share one comparison of two states, whatever their prefixes,
  * and those with the same prefix share each part. A listing is a comparison with the empty state.
  */
-import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
+import type { ViewPart } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
-import type { Comparison, Progress } from "./Comparison.ts"
+import type { Comparison, Progress, Visitor } from "./Comparison.ts"
+import { Draft } from "./Draft.ts"
 import { PrefixIndex } from "./PrefixIndex.ts"
 import { changeOf } from "./View.ts"
 import type { View } from "./View.ts"
@@ -13,7 +14,7 @@ import type { Watcher } from "./Watcher.ts"
 import { inSteps } from "./Worker.ts"
 import type { Task } from "./Worker.ts"
 
-/** The bytes that count as one unit of cost, so that a part has at most 64 KiB and one more change. */
+/** The bytes that count as one unit of cost, so that a slice adds at most 64 KiB and one more change to a part. */
 const bytesPerUnit = 16
 
 export class Cohort {
@@ -38,49 +39,47 @@ export class Cohort {
     return this
   }
 
-  /** The changes of the next step for each prefix. The last step has an entry for each prefix that needs one. */
-  compare(
+  /** Compares until the draft is ready. The last draft has a part for each prefix that needs one. */
+  *compare(
     { from, to }: { readonly from: View; readonly to: View },
-    rest: Comparison,
+    start: Comparison,
     maxPairs: number
-  ): Progress & { readonly changes: ReadonlyMap<string, ReadonlyArray<KeyChange>> } {
-    const changes = new Map<string, Array<KeyChange>>()
-    const step = advance(rest, (key, before, after) => {
+  ): Task<Omit<Progress, "cost"> & { readonly draft: Draft }> {
+    const draft = new Draft()
+    const visit: Visitor = (key, before, after) => {
       const prefixes = this.watchers.prefixesOf(key)
       if (prefixes.length === 0) return this.watchers.lookups
       const change = changeOf(from, to, key, before, after)
-      if (change !== undefined) {
-        for (const prefix of prefixes)
-          if (changes.get(prefix)?.push(change) === undefined) changes.set(prefix, [change])
-      }
+      if (change !== undefined) { for (const prefix of prefixes) draft.add(prefix, change) }
       return this.watchers.lookups + prefixes.length + (key.length + (after?.length ?? 0)) / bytesPerUnit
-    }, maxPairs)
-    if (step.rest === undefined) {
-      for (const prefix of this.#unfinished) if (!changes.has(prefix)) changes.set(prefix, [])
+    }
+    let rest: Comparison | undefined = start
+    let pairs = 0
+    while (rest !== undefined && pairs < maxPairs && !draft.isReady && this.watchers.size > 0) {
+      const step: Progress = advance(rest, visit, maxPairs - pairs)
+      rest = step.rest
+      pairs += step.pairs
+      yield step.cost
+    }
+    if (rest === undefined) {
+      for (const prefix of this.#unfinished) draft.include(prefix)
       this.#unfinished.clear()
-    } else for (const prefix of changes.keys()) this.#unfinished.add(prefix)
-    return { ...step, changes }
+    } else for (const prefix of draft.parts.keys()) this.#unfinished.add(prefix)
+    return { draft, pairs, rest }
   }
 
-  /** Sends each prefix its changes. A watcher whose connection is full misses the step, and goes to `onFull`. */
-  send(
-    changes: ReadonlyMap<string, ReadonlyArray<KeyChange>>,
-    common: Omit<ViewPart, "changes">,
-    onFull: (watcher: Watcher) => void
-  ): Task {
-    return inSteps(this.#deliveries(changes, common), ([watcher, part]) => {
+  /** Sends each prefix its part. A watcher whose connection is full misses the part, and goes to `onFull`. */
+  send(draft: Draft, common: Omit<ViewPart, "changes">, onFull: (watcher: Watcher) => void): Task {
+    return inSteps(this.#deliveries(draft, common), ([watcher, part]) => {
       if (watcher.isFull) onFull(watcher)
       else watcher.send(part)
-      return sendCost + part.changes.length / 16
+      return sendCost + part.changes.length
     })
   }
 
-  *#deliveries(
-    changes: ReadonlyMap<string, ReadonlyArray<KeyChange>>,
-    { epoch, isLast }: Omit<ViewPart, "changes">
-  ): Generator<readonly [Watcher, ViewPart]> {
-    for (const [prefix, ofPrefix] of changes) {
-      const part = { changes: ofPrefix, isLast, epoch }
+  *#deliveries(draft: Draft, { epoch, isLast }: Omit<ViewPart, "changes">): Generator<readonly [Watcher, ViewPart]> {
+    for (const [prefix, { changes }] of draft.parts) {
+      const part = { changes, isLast, epoch }
       for (const watcher of this.watchers.get(prefix) ?? []) yield [watcher, part]
     }
   }

@@ -30,7 +30,7 @@ export class Feed {
   /** All watchers. Each is also opening, stalled, or in a cohort, once its backlog is known. */
   readonly watchers = new Set<Watcher>()
   readonly #opening = new Map<Watcher, Opening>()
-  /** The watchers that have missed a step. They hold no queue, only their view or their position. */
+  /** The watchers that have missed a part. They hold no queue, only their view or their position. */
   readonly #stalled = new Map<Watcher, Position | View>()
   /** The cohorts that have a complete view. */
   readonly #resting = new Map<View, Cohort>()
@@ -48,11 +48,11 @@ export class Feed {
   readonly #worker: Worker
   readonly #requestRound: () => void
   readonly #events: LegEvents = {
-    onStall: (watcher, position, isOnlyStep) => {
+    onStall: (watcher, position, isOnlyPart) => {
       watcher.moveTo(this.#stalled)
-      this.#stalled.set(watcher, isOnlyStep && !watcher.isMidView ? position.leg.from : position)
+      this.#stalled.set(watcher, isOnlyPart && !watcher.isMidView ? position.leg.from : position)
     },
-    onLastStep: () => void this.#finishing++,
+    onLastParts: () => void this.#finishing++,
     onArrival: (cohort, view) => {
       this.#finishing--
       this.#rest(cohort, view)

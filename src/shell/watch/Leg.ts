@@ -16,10 +16,10 @@ export interface Position {
 }
 
 export interface LegEvents {
-  /** A watcher with a full connection has missed the step that begins at this position. */
-  readonly onStall: (watcher: Watcher, position: Position, isOnlyStep: boolean) => void
+  /** A watcher with a full connection has missed the part that begins at this position. */
+  readonly onStall: (watcher: Watcher, position: Position, isOnlyPart: boolean) => void
   /** A cohort begins to send its last parts. `onArrival` follows. */
-  readonly onLastStep: () => void
+  readonly onLastParts: () => void
   readonly onArrival: (cohort: Cohort, view: View) => void
 }
 
@@ -62,21 +62,21 @@ export class Leg {
     return stop
   }
 
-  *#travel(start: Position, { onArrival, onLastStep, onStall }: LegEvents): Task {
+  *#travel(start: Position, { onArrival, onLastParts, onStall }: LegEvents): Task {
     let cohort = new Cohort()
     for (let position = start;;) {
       const { done } = position
       cohort = this.#travelling = this.#waiting.get(done)?.cohort.merge(cohort) ?? cohort
       this.#waiting.delete(done)
       if (cohort.watchers.size === 0) return
-      const { changes, cost, pairs, rest } = cohort.compare(this, position.rest, this.#nextStop(done) - done)
+      const { draft, pairs, rest } = yield* cohort.compare(this, position.rest, this.#nextStop(done) - done)
       const isLast = rest === undefined
-      if (isLast) onLastStep()
-      yield cost + this.#waiting.size / 8
+      if (isLast) onLastParts()
       const onFull = (watcher: Watcher): void => onStall(watcher, position, done === 0 && isLast)
-      yield* cohort.send(changes, { isLast, epoch: this.to.epoch }, onFull)
+      yield* cohort.send(draft, { isLast, epoch: this.to.epoch }, onFull)
       if (isLast) return onArrival(cohort, this.to)
       position = { leg: this, rest, done: done + pairs }
+      yield this.#waiting.size / 8
     }
   }
 }

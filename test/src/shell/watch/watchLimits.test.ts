@@ -118,11 +118,14 @@ describe("the limits of watches", () => {
       })
       const outside = new TestWatcher(watch, "other")
       expect(yield* turnsUntil(() => outside.view !== undefined)).toBeGreaterThan(3)
+      const sparse = new TestWatcher(watch, "k123")
+      yield* settle
       const inside = new TestWatcher(watch, "k")
       const crowd = Array.from({ length: 1000 }, () => new TestWatcher(watch, "other"))
       yield* settle
       expect(Object.keys(inside.view!)).toHaveLength(10_000)
-      expect(Math.max(...inside.parts.map(({ changes }) => changes.length * 100))).toBeLessThan(2 ** 16)
+      expect(Math.max(...inside.parts.map(({ changes }) => changes.length * 100))).toBeLessThan(80 * 1024)
+      expect(sparse.parts).toHaveLength(1)
       replica.write([["other", "1"]])
       expect(yield* turnsUntil(() => crowd.every(({ views }) => views.length === 2))).toBeGreaterThan(3)
     }))
