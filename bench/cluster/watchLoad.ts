@@ -26,7 +26,6 @@ export interface WatchLoad {
   /** A write waits until the one before has reached its watchers. */
   readonly lone?: boolean
   readonly seconds: number
-  readonly warmSeconds?: number
   /** The time in which the watchers must catch up. */
   readonly patienceSeconds?: number
 }
@@ -40,7 +39,7 @@ export const runWatchLoad = async (
   load: WatchLoad,
   onReady = (): void => {}
 ): Promise<WatchResult> => {
-  const { at, clients, lone = false, own = false, patienceSeconds = 60, seconds, warmSeconds = 0.5, watchers } = load
+  const { at, clients, lone = false, own = false, patienceSeconds = 60, seconds, watchers } = load
   const running = promisify(execFile)(program, [
     "watch",
     load.protocol,
@@ -50,7 +49,6 @@ export const runWatchLoad = async (
     `--watchers=${watchers}`,
     `--own=${own}`,
     `--lone=${lone}`,
-    `--warm=${warmSeconds}s`,
     `--time=${seconds}s`,
     `--patience=${patienceSeconds}s`
   ])

@@ -78,6 +78,10 @@ func main() {
 		watchMain(os.Args[2:])
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "writers" {
+		writersMain()
+		return
+	}
 	if len(os.Args) < 2 || protocols[os.Args[1]] == nil {
 		fail(2, "expected etcd, resp, sessions or watch")
 	}

@@ -3,7 +3,7 @@ package main
 // Writes while watchers follow the keys.
 //
 //	load watch etcd|sessions --server HOST:PORT --clients N [--watchers N --at HOST:PORT,...] [--own] [--lone]
-//		[--warm DURATION] [--time DURATION] [--patience DURATION]
+//		[--time DURATION] [--patience DURATION]
 //
 // The clients share one connection to --server. Watcher n has a connection of its own, to server n of --at modulo their
 // number. Each key has one writer, and a value starts with its version: the number of writes to that key so far.
@@ -13,7 +13,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"math/rand"
 	"os"
 	"slices"
 	"strings"
@@ -51,8 +50,6 @@ type watchResult struct {
 	Delivered  float64 `json:"delivered"` // events, as a share of one for each write and each of its watchers
 }
 
-type write struct{ start, acknowledged time.Time }
-
 type change struct {
 	key     int
 	version int32
@@ -87,8 +84,7 @@ func watchMain(args []string) {
 	at := flags.String("at", "", "HOST:PORT,... that serve the watchers")
 	own := flags.Bool("own", false, "each watcher follows the prefix of one key, and not that of all keys")
 	lone := flags.Bool("lone", false, "a write waits until the one before has reached its watchers")
-	warm := flags.Duration("warm", time.Second/2, "before anything counts")
-	length := flags.Duration("time", 2*time.Second, "in which writes that begin count")
+	length := flags.Duration("time", 2*time.Second, "in which writes begin")
 	patience := flags.Duration("patience", time.Minute, "in which the watchers must catch up")
 	flags.Parse(args[1:])
 	if *clients < 1 || *clients > watchedKeys || *count < 0 || (*own && *count > watchedKeys) {
@@ -97,13 +93,13 @@ func watchMain(args []string) {
 
 	// Each run has a prefix of its own, so every watch begins with no keys.
 	prefix := fmt.Sprintf("%x/", began.UnixMicro())
-	keyOf := func(n int) string { return fmt.Sprintf("%s%0*d", prefix, keyDigits, n) }
+	load := writers{args[0], *server, prefix, *clients, *length}
 	servers := strings.Split(*at, ",")
 	watchers := make([]*watcher, *count)
 	inParallel(*count, 50, func(n int) {
 		w, watched := newWatcher(0, watchedKeys, n%timedEvery == 0), prefix
 		if *own {
-			w, watched = newWatcher(n, 1, true), keyOf(n)
+			w, watched = newWatcher(n, 1, true), load.key(n)
 		}
 		watchers[n] = w
 		ended := func(err error) { fail(1, fmt.Sprintf("the watch of %s has ended: %v", watched, err)) }
@@ -111,38 +107,21 @@ func watchMain(args []string) {
 			ended(err)
 		}
 	})
-	connected, err := protocols[args[0]]([]string{*server}, *clients, 1, "")
-	if err != nil {
-		fail(1, err.Error())
-	}
-
 	fmt.Println("ready")
-	writes := make([][]write, watchedKeys)
-	workers := make([]worker, *clients)
-	from := time.Now().Add(*warm)
-	before := make(chan time.Duration, 1)
-	time.AfterFunc(*warm, func() { before <- cpu() })
-	inParallel(*clients, *clients, func(n int) {
-		random := rand.New(rand.NewSource(int64(n)))
-		// Each client makes at least one write that counts, however slow the cluster is.
-		for len(workers[n].latencies) == 0 || time.Since(from) < *length {
-			key := n + *clients*random.Intn((watchedKeys-n-1) / *clients + 1)
-			value := fmt.Appendf(nil, "%0*d%0*x", versionDigits, len(writes[key])+1, valueBytes-versionDigits, random.Uint64())
-			start := time.Now()
-			if err := connected[n].put(keyOf(key), value); err != nil {
-				fail(1, "a write failed: "+err.Error())
-			}
-			end := time.Now()
-			writes[key] = append(writes[key], write{start, end})
-			workers[n].record(start, end, from)
-			if *lone {
-				awaitWatchers(watchers, writes, key, key+1, *patience)
-				time.Sleep(lonePause)
-			}
-		}
-	})
-	awaitWatchers(watchers, writes, 0, watchedKeys, *patience)
-	json.NewEncoder(os.Stdout).Encode(watchSummary(summary(workers, from, cpu()-<-before), watchers, writes, from))
+	before := cpu()
+	var done written
+	if *lone {
+		done = load.run(func(writes [][]write, key int) {
+			awaitWatchers(watchers, writes, key, key+1, *patience)
+			time.Sleep(lonePause)
+		})
+		done.Result.CpuUs = 0 // counted below
+	} else {
+		done = load.runApart()
+	}
+	awaitWatchers(watchers, done.Writes, 0, watchedKeys, *patience)
+	done.Result.CpuUs += float64((cpu() - before).Microseconds()) / float64(done.Result.Ops)
+	json.NewEncoder(os.Stdout).Encode(watchSummary(done, watchers))
 }
 
 // inParallel does the work for 0 to count-1, in so many goroutines.
@@ -221,8 +200,8 @@ func awaitWatchers(watchers []*watcher, writes [][]write, from, to int, patience
 	}
 }
 
-func watchSummary(writers result, watchers []*watcher, writes [][]write, from time.Time) watchResult {
-	r := watchResult{result: writers}
+func watchSummary(done written, watchers []*watcher) watchResult {
+	r, writes := watchResult{result: done.Result}, done.Writes
 	var sinceAck, sinceStart []time.Duration
 	var events, expected int
 	var last time.Duration
@@ -238,10 +217,8 @@ func watchSummary(writers result, watchers []*watcher, writes [][]write, from ti
 				for int(seen[0].version) <= earlier {
 					seen = seen[1:]
 				}
-				if !one.start.Before(from) {
-					sinceAck = append(sinceAck, seen[0].at.Sub(one.acknowledged))
-					sinceStart = append(sinceStart, seen[0].at.Sub(one.start))
-				}
+				sinceAck = append(sinceAck, seen[0].at.Sub(one.Acknowledged))
+				sinceStart = append(sinceStart, seen[0].at.Sub(one.Start))
 			}
 		}
 		w.lock.Unlock()
@@ -253,7 +230,7 @@ func watchSummary(writers result, watchers []*watcher, writes [][]write, from ti
 	slices.Sort(sinceStart)
 	r.AckP50Ms, r.AckP99Ms = percentile(sinceAck, 50), percentile(sinceAck, 99)
 	r.StartP50Ms, r.StartP99Ms = percentile(sinceStart, 50), percentile(sinceStart, 99)
-	r.CatchUpMs = max(0, ms(last-from.Sub(began))-1000*r.Seconds)
+	r.CatchUpMs = max(0, ms(last-done.From.Sub(began))-1000*r.Seconds)
 	r.Delivered = float64(events) / float64(expected)
 	return r
 }

@@ -52,7 +52,7 @@ describe.skipIf(!hasGo)(`the load of the watch benchmark${hasGo ? "" : " (not ru
     await once(listener, "listening")
     const server = `127.0.0.1:${(listener.address() as AddressInfo).port}`
     const defaults = { protocol: "sessions", server, at: [server], clients: 2, watchers: 3, seconds: 0.2 } as const
-    const result = await runWatchLoad(program, { ...defaults, warmSeconds: 0, ...load })
+    const result = await runWatchLoad(program, { ...defaults, ...load })
     return { ...result, prefixes: new Set(watchers.map(({ prefix }) => prefix)).size }
   }
 
