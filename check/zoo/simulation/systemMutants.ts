@@ -320,7 +320,9 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
   "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack", "NoEventIsMissed"),
   "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp", "NoEventIsMissed"),
-  "no-probe": ofWatchRule("WA4", "ViewCatchesUp"),
+  // The library also leaves a server that sends no keepalives, so only a subscriber notices this one.
+  "ignored-probe": ofWatchRule("WA4", "NoEventIsMissed"),
+  "local-probe": ofWatchRule("WA5", "ViewCatchesUp"),
   "early-listing": {
     ...ofWatch(
       "a listing does not wait for the intents of a committed transaction",
@@ -344,10 +346,10 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ["ViewNeverBack"],
     edit(prefixView, "this.#isRestored = true", "void 0")
   ),
-  "repeated-listing": ofWatch(
-    "the library reports all keys as changes",
+  "lost-changes": ofWatch(
+    "an update reports only one of its changes",
     ["UpdatesFit"],
-    edit(prefixView, "Table.changes(this.#shown ?? Table.empty,", "Table.changes(Table.empty,")
+    edit(prefixView, "changes, restored }", "changes: isFirst ? changes : changes.slice(-1), restored }")
   ),
   "no-resume": ofWatch(
     "a server forgets a watcher whose connection was full",

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import type { Buffer } from "node:buffer"
 import * as net from "node:net"
 import * as Table from "../../../../src/kv/Table.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { encodeCommand, ProtocolError, ReplyParser } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
@@ -36,17 +37,20 @@ const wordsOf = (value: RespValue): ReadonlyArray<string> =>
   "items" in value ? value.items.map((item) => item.type === "bulk" ? item.value : "") : []
 
 export class Subscriber {
+  /** The servers from which the client picks its next one. */
+  servers: ReadonlyArray<ServerId>
   readonly #world: SystemWorld
   readonly #chance: Chance
   /** Absent: the client has no confirmed subscription. */
   #known: Knowledge | undefined
 
   constructor(world: SystemWorld, chance: Chance) {
+    this.servers = world.ids
     this.#world = world
     this.#chance = chance
   }
 
-  /** Subscribes at any server, and again whenever the connection closes. */
+  /** Subscribes, and does so again whenever the connection closes. */
   readonly run: Effect.Effect<never> = Effect.suspend(() => this.#subscribe()).pipe(
     Effect.andThen(Effect.sleep(reconnectMs)),
     Effect.forever,
@@ -89,7 +93,7 @@ export class Subscriber {
       const before = this.#readAll()
       if (before === undefined) return resume(Effect.void)
       const parser = new ReplyParser()
-      const socket = net.connect(addressOf(this.#chance.pick(this.#world.ids)))
+      const socket = net.connect(addressOf(this.#chance.pick(this.servers)))
       let known: Knowledge | undefined
       const close = (): void => {
         if (this.#known === known) this.#known = undefined

@@ -1,9 +1,11 @@
 /** Faults that concern watchers, and close none of their connections. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { insist } from "./FinalAudit.ts"
 import { limits } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
+import { Subscriber } from "./Subscriber.ts"
 import { catchUpLimitMs } from "./Watchers.ts"
 
 /** The server reaches no other server, or its process is stopped, or its fsyncs hang. */
@@ -24,25 +26,34 @@ const findServer = Effect.fnUntraced(function*({ watchers, world }: Stage) {
   return found()
 })
 
-/** ViewCatchesUp: the watchers see a write in each shard, although the trouble lasts until they have. */
+/** The watchers and a subscriber must see a write in each shard, although the trouble lasts until they have. */
 export const strand = Effect.fnUntraced(function*(stage: Stage, trouble: Trouble) {
   const { watchers, workload, world } = stage
   const id = yield* findServer(stage)
   if (id === undefined) return
+  const others = world.ids.filter((other) => other !== id)
+  const subscriber = new Subscriber(world, world.chance.branch())
+  subscriber.servers = [id]
+  const subscribed = yield* Effect.forkChild(subscriber.run)
+  yield* subscriber.awaitCurrent(`after it has connected to ${id}`)
+  subscriber.servers = others
   if (trouble === "partition") world.disconnect(id)
   else if (trouble === "pause") world.pause(id)
   else {
     world.tell(id, "its fsyncs hang")
     world.stalled.add(id)
   }
-  const others = world.ids.filter((other) => other !== id)
   const write = (key: string): Effect.Effect<void> =>
     insist(stage, `SET ${key}`, (client) => client.perform({ commands: [["SET", key, workload.value(key)]] }), others)
   // The followers of a stalled leader may still commit the first write.
   for (let n = 0; n < 2; n++) {
     yield* Effect.forEach(workload.newFamily("mixed", world.shards).keys, write, { concurrency: "unbounded" })
   }
-  yield* watchers!.awaitCurrent(`after a write during a ${trouble} of ${id}`)
+  const when = `after a write during a ${trouble} of ${id}`
+  yield* watchers!.awaitCurrent(when)
+  // A Redis client cannot tell a stopped server from an idle one.
+  if (trouble !== "pause") yield* subscriber.awaitCurrent(when)
+  yield* Fiber.interrupt(subscribed)
   world.happens(`watchersLeft.${trouble}`)
   world.connect(id)
   world.resume(id)

@@ -19,7 +19,8 @@ describe("A known bug", () => {
     "endless-lease",
     "dropped-ttl",
     "digest-too-early",
-    "oversized-entry"
+    "oversized-entry",
+    "quiet-restore"
   ]
 
   it.each(searched)("is found, and replays: %s", { timeout: 600_000 }, (name) => {
