@@ -6,9 +6,9 @@ import { expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
-const put = (ttl: Duration.Input | undefined) => {
+const put = (ttl: Duration.Input | undefined, value = "v") => {
   const servers = new ScriptedServers()
-  const exit = onVirtualTime(servers, Effect.flatMap(makeClerk(), (clerk) => clerk.put("k", "v", { ttl })))
+  const exit = onVirtualTime(servers, Effect.flatMap(makeClerk(), (clerk) => clerk.put("k", value, { ttl })))
   const sent = servers.attempts.flatMap(({ request }) => request.type === "command" ? [request.operation] : [])
   return { sent, error: Exit.isFailure(exit) ? String(exit.cause) : undefined }
 }
@@ -26,4 +26,8 @@ test("a put without a TTL stays a put", () => {
 
 test.for([0, -1, NaN, Infinity])("the TTL %d is refused", (ttl) => {
   expect(put(ttl)).toEqual({ sent: [], error: expect.stringContaining("expected milliseconds") })
+})
+
+test("a null value is refused, because its swap would write nothing and the put would succeed", () => {
+  expect(put(1_000, null as never)).toEqual({ sent: [], error: expect.stringContaining("expected a string") })
 })
