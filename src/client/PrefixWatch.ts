@@ -51,8 +51,10 @@ const openWatch = Effect.fnUntraced(function*(
 
   const view = new PrefixView()
   const changed = Latch.makeUnsafe(false)
-  /** The shards whose listing is outstanding, at first and after a disconnect. */
-  let missing = new Set<Shard | undefined>()
+  /** The shards whose first listing is outstanding. */
+  let unlisted = new Set<Shard | undefined>()
+  /** The shards that have lost their server since a listing, each with the reason. */
+  const disconnected = new Map<Shard | undefined, string>()
   let hasListed = false
   let isConnected = true
   let failure: Cause.Cause<Unavailable> | undefined
@@ -62,7 +64,9 @@ const openWatch = Effect.fnUntraced(function*(
     changed.openUnsafe()
   }
 
-  const report = (status: WatchStatus): void => {
+  const reportStatus = (): void => {
+    const [reason] = disconnected.values()
+    const status: WatchStatus = reason === undefined ? { connected: true } : { connected: false, reason }
     if (!hasListed || status.connected === isConnected) return
     isConnected = status.connected
     try {
@@ -76,23 +80,22 @@ const openWatch = Effect.fnUntraced(function*(
     followShard(context, { prefix, shard, mode }, deadline, {
       onView: (shardView) => {
         view.apply(shard, shardView)
-        missing.delete(shard)
-        if (missing.size === 0) {
-          hasListed = true
-          report({ connected: true })
-        }
+        unlisted.delete(shard)
+        disconnected.delete(shard)
+        hasListed ||= unlisted.size === 0
+        reportStatus()
         changed.openUnsafe()
       },
       onDisconnect: (reason) => {
-        if (hasListed) missing.add(shard)
-        report({ connected: false, reason })
+        disconnected.set(shard, reason)
+        reportStatus()
       }
     })
 
   const followAll = (deadline: number): Effect.Effect<void, string> =>
     Effect.suspend(() => {
       const shards = shardsOf(context.servers, prefix)
-      missing = new Set(shards)
+      unlisted = new Set(shards)
       const all = Effect.forEach(shards, (shard) => follow(shard, deadline), { concurrency: "unbounded" })
       return Effect.flatMap(all, ([outcome]) => {
         if (outcome !== "sharded") return Effect.void
@@ -109,7 +112,7 @@ const openWatch = Effect.fnUntraced(function*(
   const next: NextUpdate = Effect.suspend(() => {
     if (failure !== undefined) return Effect.failCause(failure)
     // After a restore, the shards that have not listed again show a cluster that is gone.
-    const isReady = hasListed && !(view.isRestored && missing.size > 0)
+    const isReady = hasListed && !(view.isRestored && disconnected.size > 0)
     const update = isReady ? view.take() : undefined
     if (update !== undefined) return Effect.succeed(update)
     changed.closeUnsafe()

@@ -109,6 +109,14 @@ test("a reconnect goes to another server, discards an unfinished view, and repor
   }])
 })
 
+test("a shard that is lost before the last shard has listed is reported", () => {
+  const statuses: Array<WatchStatus> = []
+  const script = inTurn([view({ a: "1" }), 5, lost], [50, view({ b: "1" })], [500, view({ a: "2" })])
+  const { result } = run(script, updates(2, "", statuses), { sharding: { shards: 2, hashTags: false } })
+  expect(result).toEqual(["a=1,b=1 -> a,b", "a=2 -> a,b"])
+  expect(statuses.map(({ connected }) => connected)).toEqual([false, true])
+})
+
 test("another epoch is reported once, even without changes", () => {
   const script = inTurn([view({ a: "1" }, 3), 5, lost], [view({ a: "1" }, 7), 5, view({ a: "2" }, 7)])
   expect(run(script, updates(3)).result).toEqual(["a=1 -> a", " -> a restored", "a=2 -> a"])
