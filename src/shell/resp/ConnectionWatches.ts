@@ -41,9 +41,7 @@ export class ConnectionWatches {
     })
     watch.handle = source(request, {
       send: (part) => this.#send(watch, part),
-      end: (answer) => {
-        if (this.close(id)) this.#client.pushes.send(encodeEnd(id, this.#errorOf(answer), this.#client.protocol))
-      }
+      end: (answer) => this.#end(id, answer)
     })
     if (!this.has(id)) watch.handle.close()
   }
@@ -60,6 +58,15 @@ export class ConnectionWatches {
       this.#unregister = undefined
     }
     return true
+  }
+
+  /** A connection that is still full when its last watch has fallen behind is closed, which frees its buffers. */
+  #end(id: number, answer: Answer<never>): void {
+    if (!this.close(id)) return
+    const { protocol, pushes } = this.#client
+    const hasLagged = answer.type === "busy" && answer.locked !== true
+    if (hasLagged && pushes.isFull && this.#open.size === 0) pushes.close()
+    else pushes.send(encodeEnd(id, this.#errorOf(answer), protocol))
   }
 
   /** Returns whether the watch may send another part at once. */

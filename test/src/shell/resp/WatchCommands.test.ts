@@ -152,6 +152,20 @@ describe("a connection that is not read", () => {
     expect(source.open).toEqual([source.all[0]])
   })
 
+  test.each([false, true])("is closed when its last watch ends for lag, unless it is read (%s)", async (takes) => {
+    const { source, terminal } = setUp()
+    terminal.takes = takes
+    await terminal.hear("LOCKSTEP.WATCH 1 a\r\nLOCKSTEP.WATCH 2 b\r\n")
+    for (const { sink } of source.all) {
+      sink.send(large)
+      await terminal.hear("")
+      expect(terminal.ended).toBe(false)
+      sink.end({ type: "busy" })
+      await terminal.hear("")
+    }
+    expect(terminal.ended).toBe(!takes)
+  })
+
   test("can be closed by a source of pushes", async () => {
     const { client, source, terminal } = setUp()
     terminal.takes = false
