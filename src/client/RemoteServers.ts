@@ -1,6 +1,7 @@
 /**
  * Servers over the network: requests as commands of the session extension, LOCKSTEP.OPEN, LOCKSTEP.DO, LOCKSTEP.READ and
- * LOCKSTEP.TXN, on one connection to each server, made when it is needed. Watches have a second one. Where only addresses are known, an address is the server's name.
+ * LOCKSTEP.TXN, on one connection to each server, made when it is needed. Watches have a second one. Where only
+ * addresses are known, an address is the server's name.
  */
 import { Buffer, isUtf8 } from "node:buffer"
 import * as Clock from "effect/Clock"
@@ -57,7 +58,7 @@ interface Text {
   readonly toBytes: (text: string) => Bytes
   readonly fromBytes: (bytes: Bytes) => string
   readonly shardOf: typeof shardOf
-  /** Leaves out the keys that no text names. */
+  /** Leaves out the keys that this encoding cannot decode. */
   readonly changesFromBytes: (changes: ViewPart["changes"]) => ViewPart["changes"]
 }
 
@@ -271,7 +272,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
       })
     }
   }
-  // A server knows a library's connection by that question, so watches must not take the turn of requests.
+  // A server recognizes a library's connection by this question, so watches and requests each have their own interval.
   const [listWithRequest, listWithWatch] = [makeListing(), makeListing()]
 
   const put = <R>(connection: RespConnection, command: ReadonlyArray<Bytes>, heard: (said: RespValue) => Answer<R>, milliseconds: number) =>

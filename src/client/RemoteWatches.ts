@@ -1,16 +1,24 @@
 /** The watches that a client has on one connection. The connection is closed when its server falls silent. */
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
 import { ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
 import { silent } from "./Servers.ts"
 import type { Answer, RemoteWatch } from "./Servers.ts"
+import { Turns } from "./Turns.ts"
 import { keepaliveMs } from "./WatchEvents.ts"
 import type { ViewPart } from "./WatchEvents.ts"
 import { decodePush } from "./watchPushes.ts"
 
 /** The keepalive intervals without a byte after which a server counts as unreachable. */
 const maxSilentIntervals = 3
+
+/**
+ * The watches of one connection that may wait for their first part. A prefix can take 10,000 watches. Sent at once,
+ * they would time out in the server's queue, and their retries would exceed the connection's limit on commands.
+ */
+export const maxOpening = 256
 
 const options = { watch: [], once: ["ONCE"], changes: ["NOLIST"] } as const
 
@@ -20,13 +28,15 @@ interface OpenWatch {
   readonly mode: RemoteWatch["mode"]
   readonly onPart: (part: ViewPart) => void
   readonly end: (result: Effect.Effect<Answer<void>>) => void
-  hasPart: boolean
+  /** Opens with the first part. */
+  readonly hasPart: Latch.Latch
 }
 
 export class RemoteWatches {
   readonly #connection: RespConnection
   readonly #answerOf: (error: Bytes) => Answer<never>
   readonly #open = new Map<number, OpenWatch>()
+  readonly #opening = new Turns(maxOpening)
   #lastId = 0
   #unanswered = 0
 
@@ -48,7 +58,7 @@ export class RemoteWatches {
     let [received, silentIntervals] = [0, 0]
     // Intervals are counted, so a pause of this process is not mistaken for silence.
     const check = (): void => {
-      const expectsBytes = this.#unanswered > 0 || this.#open.values().some(({ hasPart }) => hasPart)
+      const expectsBytes = this.#unanswered > 0 || this.#open.values().some(({ hasPart }) => hasPart.isOpen())
       silentIntervals = expectsBytes && connection.received() === received ? silentIntervals + 1 : 0
       received = connection.received()
       if (silentIntervals >= maxSilentIntervals) connection.close(`silent for ${silentIntervals * keepaliveMs} ms`)
@@ -68,19 +78,27 @@ export class RemoteWatches {
   ): Effect.Effect<Answer<void>> {
     return Effect.suspend(() => {
       const id = ++this.#lastId
-      const ended = Effect.callback<Answer<void>>((end) => {
-        this.#open.set(id, { mode, onPart, end, hasPart: false })
+      const hasPart = Latch.makeUnsafe(false)
+      let isSent = false
+      const ended = Effect.callback<Answer<void>>((end) => void this.#open.set(id, { mode, onPart, end, hasPart }))
+      const send = Effect.sync(() => {
+        isSent = true
         const words = ["LOCKSTEP.WATCH", `${id}`, prefix, ...shard === undefined ? [] : [`${shard}`], ...options[mode]]
         this.#send(words, (error) => this.#end(id, this.#answerOf(error)))
       })
       // A message that is still arriving may be the first part, or may hold it up.
-      const overdue: Effect.Effect<Answer<void>> = Effect.suspend(() => {
-        if (this.#open.get(id)?.hasPart !== false) return Effect.never
-        return this.#connection.isReceiving() ? Effect.delay(overdue, keepaliveMs) : Effect.succeed(silent(patience))
-      })
-      return Effect.raceFirst(ended, Effect.delay(overdue, patience)).pipe(
-        Effect.ensuring(Effect.sync(() => this.#open.delete(id) && this.#send(["LOCKSTEP.UNWATCH", `${id}`], () => {})))
+      const overdue: Effect.Effect<void> = Effect.suspend(() =>
+        this.#connection.isReceiving() ? Effect.delay(overdue, keepaliveMs) : Effect.void
       )
+      const opening = Effect.andThen(send, Effect.raceFirst(hasPart.await, Effect.delay(overdue, patience)))
+      const timedOut = Effect.flatMap(
+        this.#opening.run(opening),
+        () => hasPart.isOpen() ? Effect.never : Effect.succeed(silent(patience))
+      )
+      const unwatch = Effect.sync(() => {
+        if (this.#open.delete(id) && isSent) this.#send(["LOCKSTEP.UNWATCH", `${id}`], () => {})
+      })
+      return Effect.ensuring(Effect.raceFirst(ended, timedOut), unwatch)
     })
   }
 
@@ -100,7 +118,7 @@ export class RemoteWatches {
     // The push has crossed LOCKSTEP.UNWATCH.
     if (watch === undefined) return
     if ("error" in push) return this.#end(push.id, this.#answerOf(push.error))
-    watch.hasPart = true
+    watch.hasPart.openUnsafe()
     try {
       watch.onPart(push.part)
     } catch (defect) {

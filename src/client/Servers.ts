@@ -87,7 +87,7 @@ export class Servers extends Context.Service<Servers, {
    * Watches at the server until the watch ends or is interrupted. The result says why it ended; `replied`: the listing
    * of `once` is complete. The result is `unreachable` if the server is silent for `patience` milliseconds before the
    * first part, which may be a keepalive, or for 3 to 4 seconds later on. A sharded cluster refuses a watch without a
-   * shard; `sharding` and `shardOf` are known from then on.
+   * shard; `sharding` and `shardOf` are known from then on. A watch may wait for its turn before `patience` starts.
    */
   readonly watch?: (
     server: ServerId,

@@ -12,6 +12,7 @@ import { afterEach, describe, expect, test } from "vitest"
 import { until } from "../../../check/tools/support/until.ts"
 import { Frontend } from "../../../src/client/Frontend.ts"
 import * as RemoteServers from "../../../src/client/RemoteServers.ts"
+import { maxOpening } from "../../../src/client/RemoteWatches.ts"
 import { isOlder, type RemoteWatch, Servers } from "../../../src/client/Servers.ts"
 import { keepaliveMs, type ViewPart } from "../../../src/client/WatchEvents.ts"
 import { defaultLimits } from "../../../src/kv/Limits.ts"
@@ -143,6 +144,30 @@ describe("Servers.watch", () => {
     expect(await ended()).toEqual({ type: "unreachable", reason: `no answer within ${patience} ms` })
     await until("no watch", () => source.open.length === 0)
     expect(clients()).toBe(1)
+  })
+
+  test("opens a bounded number of watches at once, and starts the patience of each when it is sent", async () => {
+    const { port, source } = await startServer()
+    const { pass, watch } = await startClient(port)
+    const watches = Array.from({ length: maxOpening + 3 }, () => watch())
+    await until("the first watches", () => source.all.length >= maxOpening)
+    watches.at(-1)!.fiber.interruptUnsafe()
+    await pass(patience - 1)
+    expect(source.all).toHaveLength(maxOpening)
+    source.all[0]!.sink.send(view([]))
+    await until("the turn after a first part", () => source.all.length === maxOpening + 1)
+    await pass(1)
+    await until("the turn after a timeout", () => source.all.length === maxOpening + 2 && source.open.length === 3)
+  })
+
+  test("ends the watches that wait for their turn when the connection is lost", async () => {
+    const { port, source, stop } = await startServer()
+    const { watch } = await startClient(port)
+    const watches = Array.from({ length: 4 * maxOpening }, () => watch())
+    await until("the first watches", () => source.all.length >= maxOpening)
+    await stop()
+    const answers = await Promise.all(watches.map(({ ended }) => ended()))
+    expect(new Set(answers.map(({ type }) => type))).toEqual(new Set(["unreachable"]))
   })
 
   const keepalive = ">4\r\n$4\r\nview\r\n:1\r\n:0\r\n*0\r\n"

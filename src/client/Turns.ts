@@ -1,0 +1,37 @@
+/** Lets a bounded number of effects run at once, in order. Each release of Effect's `Semaphore` visits all waiters. */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+
+export class Turns {
+  readonly #limit: number
+  readonly #waiting = new Set<Latch.Latch>()
+  #running = 0
+
+  constructor(limit: number) {
+    this.#limit = limit
+  }
+
+  run<A>(effect: Effect.Effect<A>): Effect.Effect<A> {
+    return Effect.acquireUseRelease(
+      Effect.sync(() => this.#join()),
+      (turn) => Effect.andThen(turn.await, effect),
+      (turn) => this.#leave(turn)
+    )
+  }
+
+  #join(): Latch.Latch {
+    const turn = Latch.makeUnsafe(this.#running < this.#limit)
+    if (turn.isOpen()) this.#running++
+    else this.#waiting.add(turn)
+    return turn
+  }
+
+  /** The next effect starts in a later task, so a chain of effects that end at once does not deepen the stack. */
+  #leave(turn: Latch.Latch): Effect.Effect<unknown> {
+    if (this.#waiting.delete(turn)) return Effect.void
+    const [next] = this.#waiting
+    if (next === undefined) this.#running--
+    else this.#waiting.delete(next)
+    return next?.open ?? Effect.void
+  }
+}
