@@ -1,7 +1,9 @@
 /** Requests for each command of the command table, on the keys that the loads compete for. */
 import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
 import { createHash } from "node:crypto"
-import type { Clerk, ClerkError } from "../../../../src/client/Clerk.ts"
+import type { ClerkError } from "../../../../src/client/Clerk.ts"
+import type { WatchingClerk } from "../../../../src/client/WatchingClerk.ts"
 import type { Words } from "../system/Model.ts"
 import { a, b, c } from "./Cluster.ts"
 import { transaction } from "./Loads.ts"
@@ -9,6 +11,7 @@ import { transaction } from "./Loads.ts"
 type Pipeline = ReadonlyArray<Words>
 
 const release = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
+const quietChannel = "__keyspace@0__:quiet"
 const year2100 = 4_102_444_800
 
 /** The commands of each group take the same arguments. */
@@ -32,6 +35,7 @@ const groups: ReadonlyArray<readonly [names: string, ...words: Words]> = [
   ["SCAN", "0", "COUNT", "1000"],
   ["SELECT", "0"],
   ["CLIENT", "ID"],
+  ["CONFIG", "GET", "notify-keyspace-events"],
   ["EVAL", release, "1", a, "1"],
   ["SCRIPT", "LOAD", release],
   ["EVALSHA", createHash("sha1").update(release).digest("hex"), "1", a, "1"],
@@ -45,6 +49,9 @@ const groups: ReadonlyArray<readonly [names: string, ...words: Words]> = [
 /** In the order in which one connection can send them. The reply to a pipeline's last command is checked. */
 export const probes: ReadonlyArray<Pipeline> = [
   ...groups.flatMap(([names, ...words]) => names.split(" ").map((name) => [[name, ...words]])),
+  // No load writes this key, so no message comes between the replies.
+  [["SUBSCRIBE", quietChannel], ["UNSUBSCRIBE", quietChannel]],
+  [["PSUBSCRIBE", quietChannel], ["PUNSUBSCRIBE", quietChannel]],
   [["WATCH", a, b, c]],
   [["MULTI"], ["DISCARD"]],
   transaction(["GET", a], ["PTTL", b], ["EXISTS", c]),
@@ -56,12 +63,14 @@ export const probes: ReadonlyArray<Pipeline> = [
 /** These remove the keys of the load, so they run last. */
 export const flushProbes: ReadonlyArray<Pipeline> = [[["FLUSHDB"]], [["FLUSHALL"]]]
 
-/** The session commands, by a call of the client library that sends them. */
-export const libraryProbes: Readonly<Record<string, (clerk: Clerk) => Effect.Effect<unknown, ClerkError>>> = {
+/** The commands of sessions and watches, by a call of the client library that sends them. */
+export const libraryProbes: Readonly<Record<string, (clerk: WatchingClerk) => Effect.Effect<unknown, ClerkError>>> = {
   "LOCKSTEP.OPEN": (clerk) => clerk.put(a, "1"),
   "LOCKSTEP.DO": (clerk) => Effect.andThen(clerk.append(a, "1"), clerk.cas(b, "1", "2")),
   "LOCKSTEP.READ": (clerk) => Effect.andThen(clerk.get(a), clerk.get(b, { read: "follower" })),
-  "LOCKSTEP.TXN": (clerk) => clerk.swap([], [[a, "1"], [b, "2"], [c, "3"]])
+  "LOCKSTEP.TXN": (clerk) => clerk.swap([], [[a, "1"], [b, "2"], [c, "3"]]),
+  "LOCKSTEP.WATCH": (clerk) => clerk.list(""),
+  "LOCKSTEP.UNWATCH": (clerk) => Stream.runDrain(Stream.take(clerk.watch(a), 1))
 }
 
 /** The names of the command table that no probe sends. */

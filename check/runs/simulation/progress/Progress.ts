@@ -5,8 +5,8 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
-import { makeClerk } from "../../../../src/client/Clerk.ts"
 import * as RemoteServers from "../../../../src/client/RemoteServers.ts"
+import { makeWatchingClerk } from "../../../../src/client/WatchingClerk.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Words } from "../system/Model.ts"
 import { addressOf, commandTimeoutMs } from "../system/Server.ts"
@@ -104,7 +104,7 @@ const flushAt = (judge: Judge, server: ServerId) =>
 const probeLibrary = Effect.fnUntraced(function*(judge: Judge) {
   const servers = new Map(judge.world.ids.map((id) => [id, addressOf(id)]))
   const clerk = yield* Effect.provideContext(
-    makeClerk({ patience: boundMs }),
+    makeWatchingClerk({ patience: boundMs }),
     yield* Layer.build(RemoteServers.layer({ servers }))
   )
   for (let round = 0; round < 5; round++) {
