@@ -26,7 +26,7 @@ interface Log {
   readonly states: Map<Index, { readonly at: number; readonly state: ReplicaState }>
 }
 
-const contentOf = (state: ReplicaState, group: GroupId, shard: Shard): Content | undefined => {
+export const contentOf = (state: ReplicaState, group: GroupId, shard: Shard): Content | undefined => {
   if (!("config" in state)) return { opened: 0, kv: state }
   return serves(state, group, shard) ? Table.get(state.shards, shard) : undefined
 }

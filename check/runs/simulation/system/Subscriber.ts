@@ -74,9 +74,9 @@ export class Subscriber {
 
   /** `undefined`: a shard is in flight. */
   #readAll(): Map<string, string> | undefined {
-    const { served, shards } = this.#world
-    if (served.size < shards) return undefined
-    return new Map([...served.values()].flatMap(({ content }) => visibleIn(content, "")))
+    const contents = Array.from({ length: this.#world.shards }, (_, n) => this.#world.newest(n + 1))
+    if (contents.includes(undefined)) return undefined
+    return new Map(contents.flatMap((content) => visibleIn(content!, "")))
   }
 
   #hear(known: Knowledge, key: string, event: string): void {
@@ -84,7 +84,7 @@ export class Subscriber {
     world.happens(`events.${event}`)
     if (key.startsWith("\0")) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
     if (event !== "set") return void known.delete(key)
-    const content = world.served.get(shardOf(key, world.shards))?.content
+    const content = world.newest(shardOf(key, world.shards))
     known.set(key, content === undefined ? unknown : Table.get(content.kv.data, key) ?? exists)
   }
 

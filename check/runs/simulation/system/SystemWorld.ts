@@ -23,7 +23,8 @@ import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import { Port } from "../replicas/Port.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
-import { AppliedStates } from "./AppliedStates.ts"
+import { AppliedStates, contentOf } from "./AppliedStates.ts"
+import type { ReplicaState } from "./AppliedStates.ts"
 import { DigestWatch } from "./DigestWatch.ts"
 import { limits, startSharded, startUnsharded } from "./Server.ts"
 import type { LogReplica, Server, Surroundings } from "./Server.ts"
@@ -37,7 +38,7 @@ export interface SystemOptions extends MachinesOptions {
   readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
   readonly startsAlone?: boolean | undefined
-  /** Whether `applied` is filled. */
+  /** Whether `applied` and `newest` have the states. */
   readonly recordsStates?: boolean
 }
 
@@ -70,6 +71,8 @@ export class SystemWorld extends Machines<Program> {
   readonly #sessions = new Set<string>()
   /** The number of installed snapshots, by log and server. */
   readonly #installs = new Map<string, number>()
+  /** What each server has last applied in its latest life, by group. */
+  readonly #lastApplied = new Map<ServerId, Map<GroupId, { readonly index: number; readonly state: ReplicaState }>>()
   readonly #digests = new DigestWatch({
     happens: (what) => this.happens(what),
     violate: (property, detail) => this.violate(property, detail)
@@ -166,6 +169,14 @@ export class SystemWorld extends Machines<Program> {
     ))
   }
 
+  /** The latest state of the shard in any server's memory. `served` may be earlier, for it waits for the disks. */
+  newest(shard: Shard): Content | undefined {
+    const all = this.ids.flatMap((id) => this.isUp(id) ? [...this.#lastApplied.get(id) ?? []] : [])
+    return [...Map.groupBy(all, ([group]) => group)]
+      .map(([group, some]) => contentOf(some.toSorted(([, a], [, b]) => b.index - a.index)[0]![1].state, group, shard))
+      .find((content) => content !== undefined)
+  }
+
   /** All servers lose power; their data is about to be replaced. */
   discardCluster(): void {
     for (const id of this.ids) this.crash(id)
@@ -199,6 +210,7 @@ export class SystemWorld extends Machines<Program> {
 
   protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {
     const { configuration, pieceSize, recordsStates, sharing } = this.#options
+    this.#lastApplied.set(id, new Map())
     const surroundings: Surroundings = {
       id,
       configuration,
@@ -209,7 +221,9 @@ export class SystemWorld extends Machines<Program> {
         this.#digests.loaded(log, id, "restart")
       },
       applied: (group, index, state) => {
-        if (recordsStates === true && !life.over) this.applied.add(this.restores.length, group, index, state, this.now)
+        if (recordsStates !== true || life.over) return
+        this.applied.add(this.restores.length, group, index, state, this.now)
+        this.#lastApplied.get(id)!.set(group, { index, state })
       },
       peers: (log) => this.#peers(id, life, log),
       mail: this.#mail(id, life),
