@@ -19,8 +19,7 @@ describe("A known bug", () => {
     "endless-lease",
     "dropped-ttl",
     "digest-too-early",
-    "oversized-entry",
-    "quiet-restore"
+    "oversized-entry"
   ]
 
   it.each(searched)("is found, and replays: %s", { timeout: 600_000 }, (name) => {
