@@ -74,6 +74,8 @@ describe.each([["a new cluster", true], ["an unconverted cluster", false]])("%s"
   test("DBSIZE does not count expired keys", async () => {
     const before = await ask(["DBSIZE"])
     for (const key of pair("brief")) expect(await ask(["SET", key, "v", "PX", "50"])).toBe(ok)
+    // A follower counts a TTL from when it applies the write, which this read forces.
+    await ask(["DBSIZE"])
     await sleep(100)
     expect(await ask(["DBSIZE"])).toBe(before)
   })
