@@ -145,7 +145,11 @@ export class ObservedStore extends Observed {
     if (this.#early.length === 0) return
     const early = this.#early
     this.#early = []
-    for (const [id, looked] of early) this.looked(id, looked)
+    for (const [id, looked] of early) {
+      // The entry was on the server's disk at the read. That disk may have been lost since.
+      if (this.history.stateAt(looked.index) === undefined) this.#early.push([id, looked])
+      else this.looked(id, looked)
+    }
   }
 
   protected override checkInFull(): void {
