@@ -6,7 +6,7 @@ import { Ints } from "../../explorer/Tables.ts"
 import { grouped } from "../../pages/text.ts"
 import { Stopped } from "../finding/Budget.ts"
 import { labelText, stepOf } from "../finding/index.ts"
-import type { Counts, Finding, Step } from "../finding/index.ts"
+import type { Counts, Finding, Step, Witness } from "../finding/index.ts"
 import { Thrown } from "../twin/index.ts"
 import type { Check, Protocol, Twin } from "../twin/index.ts"
 import { ProtocolError } from "../values/index.ts"
@@ -33,6 +33,8 @@ export class Search<S extends object> {
   private readonly invariants: ReadonlyArray<Check>
   private readonly stepProperties: ReadonlyArray<Check>
   private goals: ReadonlyArray<Check>
+  /** For each goal that was reached, the first node in which it is true. */
+  private readonly reachedAt = new Map<string, number>()
   private readonly within: Check | undefined
   /** Per node: the node from which it was first reached, or -1. */
   private readonly parents = new Ints()
@@ -82,6 +84,11 @@ export class Search<S extends object> {
   /** The names in `sometimes` that no state has satisfied. */
   get unreached(): ReadonlyArray<string> {
     return this.goals.map(({ name }) => name)
+  }
+
+  /** A shortest behaviour for each name in `sometimes` that a state has satisfied. */
+  witnesses(): ReadonlyArray<Witness> {
+    return Array.from(this.reachedAt, ([property, node]) => ({ property, behaviour: this.behaviourTo(node) }))
   }
 
   isOutside(node: number): boolean {
@@ -151,7 +158,11 @@ export class Search<S extends object> {
       if (this.test(check, node)) continue
       throw this.violation(`invariant ${check.name} is false`, this.behaviourTo(node), { property: check.name })
     }
-    for (const goal of this.goals) if (this.test(goal, node)) this.goals = this.goals.filter((other) => other !== goal)
+    for (const goal of this.goals) {
+      if (!this.test(goal, node)) continue
+      this.goals = this.goals.filter((other) => other !== goal)
+      this.reachedAt.set(goal.name, node)
+    }
     if (this.within === undefined) return
     const outside = Number(!this.test(this.within, node))
     this.outside.push(outside)

@@ -65,7 +65,9 @@ const findingOf = async <S extends object>(
     const { beyond } = search
     if (beyond > 0) notes.push(`the steps from ${amount(beyond, "state")} outside \`within\` were not explored`)
   }
-  return { ...finding, notes }
+  const isCutShort = finding.limit === "signal" || finding.limit === "memoryMb"
+  const witnesses = finding.behaviour !== undefined || isCutShort ? [] : search.witnesses()
+  return { ...finding, ...(witnesses.length === 0 ? {} : { witnesses }), notes }
 }
 
 /** A violated invariant or step property comes with a shortest behaviour. Bad input rejects with a ProtocolError. */

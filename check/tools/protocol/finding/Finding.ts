@@ -16,6 +16,12 @@ export interface Step<State extends object = object> {
   readonly state: State
 }
 
+/** A behaviour that ends in a state in which a predicate of `sometimes` is true. */
+export interface Witness {
+  readonly property: string
+  readonly behaviour: ReadonlyArray<Step>
+}
+
 export interface Finding {
   readonly verdict: Verdict
   /** One line: what holds, what is violated, or why the check is undecided. */
@@ -32,6 +38,8 @@ export interface Finding {
   readonly firstIndex?: 0 | 1
   /** What is wrong at the end of the behaviour, line by line. */
   readonly detail?: ReadonlyArray<string>
+  /** For each predicate of `sometimes` that was reached, unless the finding has a counterexample. */
+  readonly witnesses?: ReadonlyArray<Witness>
   /** What was not checked, and assumptions such as symmetry. */
   readonly notes?: ReadonlyArray<string>
 }

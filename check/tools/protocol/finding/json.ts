@@ -1,7 +1,11 @@
 /** A finding as JSON that loses nothing. docs/reference/commands.md describes the document. */
-import type { Counts, Finding, LimitName, Verdict } from "./Finding.ts"
+import type { Counts, Finding, LimitName, Step, Verdict } from "./Finding.ts"
 
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
+
+type BehaviourJson = ReadonlyArray<
+  { readonly action: string; readonly args: ReadonlyArray<Json>; readonly state: Json }
+>
 
 /** Every field is always present. */
 export interface FindingJson {
@@ -10,11 +14,10 @@ export interface FindingJson {
   readonly counts: Counts
   readonly property: string | null
   readonly limit: LimitName | null
-  readonly behaviour: ReadonlyArray<
-    { readonly action: string; readonly args: ReadonlyArray<Json>; readonly state: Json }
-  >
+  readonly behaviour: BehaviourJson
   readonly loop: number | null
   readonly detail: ReadonlyArray<string>
+  readonly witnesses: ReadonlyArray<{ readonly property: string; readonly behaviour: BehaviourJson }>
   readonly notes: ReadonlyArray<string>
 }
 
@@ -30,17 +33,21 @@ const encoded = (value: unknown): Json => {
   return fields.some(([key]) => key.startsWith("#")) ? { "#object": fields } : Object.fromEntries(fields)
 }
 
+const behaviourJson = (behaviour: ReadonlyArray<Step>): BehaviourJson =>
+  behaviour.map(({ action, args, state }) => ({ action, args: args.map(encoded), state: encoded(state) }))
+
 export const jsonOf = (finding: Finding): FindingJson => {
-  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  const { behaviour = [], counts, detail = [], notes = [], title, verdict, witnesses = [] } = finding
   return {
     verdict,
     title,
     counts,
     property: finding.property ?? null,
     limit: finding.limit ?? null,
-    behaviour: behaviour.map(({ action, args, state }) => ({ action, args: args.map(encoded), state: encoded(state) })),
+    behaviour: behaviourJson(behaviour),
     loop: finding.loop ?? null,
     detail,
+    witnesses: witnesses.map(({ behaviour, property }) => ({ property, behaviour: behaviourJson(behaviour) })),
     notes
   }
 }

@@ -8,7 +8,7 @@ import { amount, printable } from "../../pages/text.ts"
 import { show } from "../values/index.ts"
 import type { Finding, Step } from "./Finding.ts"
 import { indented } from "./indented.ts"
-import { callText, changesAt, changeText, countsText, loopText } from "./text.ts"
+import { callText, changesAt, changeText, countsText, loopText, witnessLines } from "./text.ts"
 
 /** In characters: the widest row of variables, and the longest line of a value. */
 const widestRow = 150
@@ -93,7 +93,8 @@ ${rows.join("\n")}
 }
 
 export const pageOf = (finding: Finding): string => {
-  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  const { behaviour = [], counts, detail = [], notes = [], title, verdict, witnesses = [] } = finding
+  const lines = [...detail, ...witnesses.flatMap(witnessLines)]
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -106,7 +107,7 @@ export const pageOf = (finding: Finding): string => {
 <body class="${safe(verdict)}">
 <h1><span>${safe(verdict)}</span> ${safe(title)}</h1>
 <p>${safe(countsText(counts))}</p>
-${detail.length === 0 ? "" : `<pre>${safe(detail.join("\n"))}</pre>`}
+${lines.length === 0 ? "" : `<pre>${safe(lines.join("\n"))}</pre>`}
 ${notes.map((note) => `<p>Note: ${safe(note)}</p>`).join("\n")}
 ${behaviour.length === 0 ? "" : tableOf(finding, behaviour)}
 </body>

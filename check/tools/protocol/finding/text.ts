@@ -1,12 +1,14 @@
 /** A finding as plain text, and the phrases that the tools and the page share. */
-import { grouped, printable } from "../../pages/text.ts"
+import { amount, grouped, printable } from "../../pages/text.ts"
 import { changes, show } from "../values/index.ts"
 import type { Change } from "../values/index.ts"
 import { stepOf } from "./Finding.ts"
-import type { Counts, Finding, Step } from "./Finding.ts"
+import type { Counts, Finding, Step, Witness } from "./Finding.ts"
 
 /** The text shows the initial state and so many of the last steps. The page, JSON and ITF have every step. */
 const shownSteps = 50
+/** So many characters of a witness's last state are shown. */
+const shownState = 200
 
 export const callText = ({ action, args }: Pick<Step, "action" | "args">): string =>
   args.length === 0 ? action : `${action}(${args.map((arg) => show(arg)).join(", ")})`
@@ -59,9 +61,19 @@ const behaviourLines = (finding: Finding): ReadonlyArray<string> => {
   })
 }
 
+/** Two lines, so that the verdict stays in view: the steps, and the state that they reach. */
+export const witnessLines = ({ behaviour, property }: Witness): ReadonlyArray<string> => {
+  const steps = behaviour.slice(1)
+  const calls = [...steps.length > shownSteps ? ["…"] : [], ...steps.slice(-shownSteps).map(callText)]
+  const when = steps.length === 0 ? "in an initial state" : `after ${amount(steps.length, "step")}: ${calls.join(", ")}`
+  const state = wholeState(behaviour.at(-1)!.state).join(", ")
+  const shown = state.length > shownState ? `${state.slice(0, shownState).toWellFormed()} …` : state
+  return [`witness: ${property} is true ${when}`, `      ${shown}`]
+}
+
 /** The verdict, then each step with what it changes, then what is wrong. */
 export const textOf = (finding: Finding): string => {
-  const { counts, detail = [], notes = [], title, verdict } = finding
+  const { counts, detail = [], notes = [], title, verdict, witnesses = [] } = finding
   const counted = countsText(counts)
   const loop = loopText(finding)
   return [
@@ -69,6 +81,7 @@ export const textOf = (finding: Finding): string => {
     ...behaviourLines(finding),
     ...(loop === undefined ? [] : [`    ${loop}`]),
     ...detail.flatMap((line) => line.split("\n")),
+    ...witnesses.flatMap(witnessLines),
     ...notes.map((note) => `note: ${note}`)
   ].map(printable).join("\n")
 }

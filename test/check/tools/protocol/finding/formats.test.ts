@@ -91,6 +91,7 @@ describe("JSON", () => {
       limit: null,
       behaviour: [],
       loop: null,
+      witnesses: [],
       detail: [],
       notes: []
     })
