@@ -45,6 +45,26 @@ export const findingFlags = {
   json
 }
 
+export const walkFlags = {
+  walks: optional(Flag.Int("walks"), "take this many random walks in your own file, instead of visiting every state"),
+  seed: optional(Flag.Int("seed"), "random seed of --walks; the same seed gives the same walks (default 1)"),
+  maxDepth: optional(
+    Flag.Int("max-depth"),
+    "maximum number of steps from an initial state (default: 100 for --walks, otherwise none)"
+  )
+}
+
+/** The library's options for `walkFlags`. */
+export const walkOptions = Effect.fnUntraced(function*(flags: Command.Command.Config.Infer<typeof walkFlags>) {
+  const [walks, seed, maxDepth] = [flags.walks, flags.seed, flags.maxDepth].map(Option.getOrUndefined)
+  for (const [flag, value] of Object.entries({ walks, "max-depth": maxDepth })) {
+    if (value !== undefined && value < 1) return yield* badInput(`--${flag} ${value}: expected at least 1`)
+  }
+  if (seed !== undefined && walks === undefined) return yield* badInput("--seed applies only to --walks")
+  if (seed !== undefined && seed !== seed >>> 0) return yield* badInput(`--seed ${seed}: expected 0 to 4294967295`)
+  return { walks, seed, maxDepth }
+})
+
 export type FindingFlags = Command.Command.Config.Infer<typeof findingFlags>
 
 /** No name of a model has a dot or a slash. */

@@ -12,7 +12,18 @@ export type { Comparison, EqualOptions } from "./equal/index.ts"
 export { executions, explore } from "./explore/index.ts"
 export type { Execution, ExecutionOptions, ExploreOptions } from "./explore/index.ts"
 export { holds, itfTrace, jsonOf, pageOf, textOf } from "./finding/index.ts"
-export type { Counts, Finding, FindingJson, Json, LimitName, Limits, Step, Verdict, Witness } from "./finding/index.ts"
+export type {
+  Counts,
+  Finding,
+  FindingJson,
+  Json,
+  LimitName,
+  Limits,
+  Method,
+  Step,
+  Verdict,
+  Witness
+} from "./finding/index.ts"
 export { follow } from "./follow/index.ts"
 export type { FollowOptions, Line, Log } from "./follow/index.ts"
 export type { Seen } from "./seen/index.ts"

@@ -6,8 +6,8 @@ export type Verdict = "holds" | "violated" | "undecided"
 /** What a tool has counted, by a plural noun: `{ states: 16, edges: 96 }`. */
 export type Counts = Readonly<Record<string, number>>
 
-/** The option of `Limits` that ended a search. */
-export type LimitName = "signal" | "timeoutMs" | "memoryMb" | "maxStates"
+/** The option that ended a search. */
+export type LimitName = "signal" | "timeoutMs" | "memoryMb" | "maxStates" | "maxDepth"
 
 /** An action with its arguments, and the state after it. The first step of a behaviour is `Init`. */
 export interface Step<State extends object = object> {
@@ -22,11 +22,23 @@ export interface Witness {
   readonly behaviour: ReadonlyArray<Step>
 }
 
+/** How the states were searched. */
+export interface Method {
+  readonly kind: "exhaustive" | "fingerprints" | "walks"
+  /** The largest number of steps from an initial state. */
+  readonly maxDepth?: number
+  /** The seed of the walks. */
+  readonly seed?: number
+  /** An estimate of the probability that two states had one fingerprint, so that one of them was not explored. */
+  readonly collisionChance?: number
+}
+
 export interface Finding {
   readonly verdict: Verdict
   /** One line: what holds, what is violated, or why the check is undecided. */
   readonly title: string
   readonly counts: Counts
+  readonly method?: Method
   /** The name of the violated property. */
   readonly property?: string
   /** The limit at which the check ended undecided. */

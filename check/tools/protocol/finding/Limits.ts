@@ -91,7 +91,7 @@ export class Watch {
     const { signal } = this.#limits
     let release = (): void => {}
     return new Promise<{ readonly value: T } | { readonly stopped: Finding }>((resolve, reject) => {
-      const stopAt = (limit: LimitName) => () => resolve({ stopped: this.#undecided(limit, counts()) })
+      const stopAt = (limit: keyof Limits & LimitName) => () => resolve({ stopped: this.#undecided(limit, counts()) })
       const onAbort = stopAt("signal")
       const leftMs = Math.max(0, this.#deadline - performance.now())
       const timer = leftMs > longestDelayMs ? undefined : setTimeout(stopAt("timeoutMs"), leftMs)
@@ -105,7 +105,7 @@ export class Watch {
     }).finally(() => release())
   }
 
-  #undecided(limit: LimitName, counts: Counts): Finding {
+  #undecided(limit: keyof Limits & LimitName, counts: Counts): Finding {
     const { maxStates = Infinity, memoryMb = defaultMemoryMb, timeoutMs = Infinity } = this.#limits
     const titles = {
       signal: "interrupted",

@@ -1,6 +1,6 @@
 /** Findings, their formats, and the limits of a search. */
 export { stepOf } from "./Finding.ts"
-export type { Counts, Finding, LimitName, Step, Verdict, Witness } from "./Finding.ts"
+export type { Counts, Finding, LimitName, Method, Step, Verdict, Witness } from "./Finding.ts"
 export { holds } from "./holds.ts"
 export { itfTrace } from "./itf.ts"
 export { jsonOf } from "./json.ts"

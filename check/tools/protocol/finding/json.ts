@@ -1,5 +1,5 @@
 /** A finding as JSON that loses nothing. docs/reference/commands.md describes the document. */
-import type { Counts, Finding, LimitName, Step, Verdict } from "./Finding.ts"
+import type { Counts, Finding, LimitName, Method, Step, Verdict } from "./Finding.ts"
 
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
 
@@ -12,6 +12,7 @@ export interface FindingJson {
   readonly verdict: Verdict
   readonly title: string
   readonly counts: Counts
+  readonly method: Method | null
   readonly property: string | null
   readonly limit: LimitName | null
   readonly behaviour: BehaviourJson
@@ -42,6 +43,7 @@ export const jsonOf = (finding: Finding): FindingJson => {
     verdict,
     title,
     counts,
+    method: finding.method ?? null,
     property: finding.property ?? null,
     limit: finding.limit ?? null,
     behaviour: behaviourJson(behaviour),

@@ -6,10 +6,15 @@ import type { Finding } from "./Finding.ts"
 
 const { boolean, count, listener, path, positive, signal, string, strings } = kinds
 const limits = { timeoutMs: positive, memoryMb: positive, maxStates: positive, signal, onProgress: listener }
+const seed = {
+  expected: "an integer from 0 to 4294967295",
+  fits: (value: unknown): boolean => typeof value === "number" && value === value >>> 0
+}
+const ofWalks = { walks: count, seed, maxDepth: count }
 const ofModule = { config: path, library: strings, nil: string, jar: string, java: strings, resident: boolean, signal }
 
 export const optionsOf = {
-  explore: { deadlock: boolean, ...limits },
+  explore: { deadlock: boolean, fingerprints: boolean, ...ofWalks, ...limits },
   executions: { length: count },
   tla: { ...ofModule, onPrint: listener },
   tlc: { ...ofModule, workers: count, brief: boolean, ...limits },

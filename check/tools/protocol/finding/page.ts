@@ -8,7 +8,7 @@ import { amount, printable } from "../../pages/text.ts"
 import { show } from "../values/index.ts"
 import type { Finding, Step } from "./Finding.ts"
 import { indented } from "./indented.ts"
-import { callText, changesAt, changeText, countsText, loopText, witnessLines } from "./text.ts"
+import { callText, changesAt, changeText, countsText, loopText, methodLines, witnessLines } from "./text.ts"
 
 /** In characters: the widest row of variables, and the longest line of a value. */
 const widestRow = 150
@@ -94,7 +94,7 @@ ${rows.join("\n")}
 
 export const pageOf = (finding: Finding): string => {
   const { behaviour = [], counts, detail = [], notes = [], title, verdict, witnesses = [] } = finding
-  const lines = [...detail, ...witnesses.flatMap(witnessLines)]
+  const lines = [...methodLines(finding), ...detail, ...witnesses.flatMap(witnessLines)]
   return `<!doctype html>
 <html lang="en">
 <head>

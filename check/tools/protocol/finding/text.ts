@@ -44,6 +44,19 @@ export const loopText = ({ behaviour = [], loop }: Finding): string | undefined 
     : `the behaviour returns to state ${loop}, and repeats forever`
 }
 
+/** The line on how the states were searched. An exhaustive search without a depth limit has none. */
+export const methodLines = ({ method }: Finding): ReadonlyArray<string> => {
+  if (method === undefined) return []
+  const { collisionChance, kind, maxDepth, seed } = method
+  const parts = [
+    ...maxDepth === undefined ? [] : [`at most ${amount(maxDepth, "step")} deep`],
+    ...seed === undefined ? [] : [`seed ${seed}`],
+    ...collisionChance === undefined ? [] : [`chance of a collision about ${collisionChance.toExponential(0)}`]
+  ]
+  if (kind === "exhaustive" && parts.length === 0) return []
+  return [`search: ${[kind === "walks" ? "random walks" : kind, ...parts].join(", ")}`]
+}
+
 /** What the step at `index` changes. */
 export const changesAt = ({ behaviour = [], firstIndex }: Finding, index: number): ReadonlyArray<Change> =>
   changes(behaviour[index - 1]!.state, behaviour[index]!.state, "", firstIndex)
@@ -78,6 +91,7 @@ export const textOf = (finding: Finding): string => {
   const loop = loopText(finding)
   return [
     `${verdict}: ${title}${counted === "" ? "" : ` (${counted})`}`,
+    ...methodLines(finding),
     ...behaviourLines(finding),
     ...(loop === undefined ? [] : [`    ${loop}`]),
     ...detail.flatMap((line) => line.split("\n")),

@@ -90,6 +90,7 @@ describe("JSON", () => {
       property: null,
       limit: null,
       behaviour: [],
+      method: null,
       loop: null,
       witnesses: [],
       detail: [],
