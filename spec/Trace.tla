@@ -14,11 +14,12 @@
 (*   Indexes    nextIndex, matchIndex and others: [id -> number]            *)
 (*   Servers    see server(n)                                               *)
 (*   Messages   see message(n)                                              *)
-(*   Steps      <<before, action, argument, after, sends, timer>>: Servers, *)
-(*              Messages; the argument is what is consumed, clients' values,*)
-(*              <<index, PieceRuns>> of a snapshot taken, the round of a    *)
-(*              heartbeat, the configuration after a change, who is to lead,*)
-(*              or 0                                                        *)
+(*   Steps      <<before, action, argument, after, sends, timer,            *)
+(*              uncounted>>: Servers, Messages; the argument is what is     *)
+(*              consumed, clients' values, <<index, PieceRuns>> of a        *)
+(*              snapshot taken, the round of a heartbeat, the configuration *)
+(*              after a change, who is to lead, the index that a leader has *)
+(*              saved, the number of entries that a restart loses, or 0     *)
 (*   Lines      <<Steps, sender, position in its sends>>; the sender is a   *)
 (*              line of the same trace, or 0                                *)
 (*   Traces     <<first, count, start>>: count lines, the first of them     *)
@@ -26,7 +27,7 @@
 (*              from another has <<first, count, start, earlier>>: so many  *)
 (*              of its first lines only say what was sent before it         *)
 (* They are definitions, not constants: TLC evaluates those only once.      *)
-EXTENDS Raft, TLC, Tables
+EXTENDS Unsaved, TLC, Tables
 
 CONSTANT CheckOnce   \* whether a step is checked once, or at each of its lines, so that TLC names the line where it fails
 
@@ -67,11 +68,11 @@ server(n) ==
 \* Tables.tla defines messageOfRow, from the fields in check/models/raft/MessageFields.ts.
 message(n) == messageOfRow(Messages[n], entryRun, pieceRun)
 
-(* The actions of World.tla, of one server. *)
+(* The actions of World.tla, of one server, and those of a leader that sends while it saves (Unsaved.tla). *)
 
 localActions == {"TimeoutAction", "ClientRequestAction", "HeartbeatTimeoutAction", "ApplyAction", "RestartAction",
                  "SnapshotAction", "ChangeAction", "FinishChangeAction", "TransferAction", "ReadAction",
-                 "LeaderContactLostAction", "CheckQuorumAction"}
+                 "LeaderContactLostAction", "CheckQuorumAction", "CountSavedAction"}
 
 \* What a receiving action receives.
 received == [ReceivePreVoteRequest          |-> "PreVoteRequest",
@@ -88,13 +89,20 @@ receiveActions == DOMAIN received
 \* What s does with a message of this type that is addressed to it.
 receive(s, m, type) == IF m.type = type /\ m.dest = s.id THEN Handle(s, m) ELSE None
 
+\* The last entry that s must have on disk. Only a leader may lack later ones: it appended them itself, and has not counted
+\* them. A step-down and a snapshot take effect only when all earlier steps are saved.
+mustKeep(s) == IF s.role = "leader" THEN Max({s.matchIndex[s.id], s.log.lastIncludedIndex}) ELSE lastIndex(s.log)
+
+\* s without its last entries: this many, as far as a crash may lose them.
+afterLosing(s, lost) == [s EXCEPT !.log = replaceAfter(@, Max({lastIndex(@) - lost, mustKeep(s)}), <<>>)]
+
 \* The steps that the specification takes from s; the argument is the message received, clients' values, or nothing.
 stepsOf(s, action, argument) ==
   CASE action = "TimeoutAction"                -> Timeout(s)
     [] action = "ClientRequestAction"          -> ClientRequest(s, argument)
     [] action = "HeartbeatTimeoutAction"       -> HeartbeatTimeout(s, argument)
     [] action = "ApplyAction"                  -> Apply(s)
-    [] action = "RestartAction"                -> Restart(s)
+    [] action = "RestartAction"                -> Restart(afterLosing(s, argument))
     [] action = "SnapshotAction"               -> TakeSnapshot(s, argument[1], pieceRun(argument[2]))
     [] action = "ChangeAction"                 ->
          LET to == Configurations[argument] IN ChangeMembers(s, to.voters[Len(to.voters)], to.learners)
@@ -103,16 +111,21 @@ stepsOf(s, action, argument) ==
     [] action = "ReadAction"                   -> IF ReadIndex(s) = {} THEN None ELSE Step(s, {}, FALSE)
     [] action = "LeaderContactLostAction"      -> LeaderContactLost(s)
     [] action = "CheckQuorumAction"            -> CheckQuorum(s)
+    [] action = "CountSavedAction"             -> CountSaved(s, argument, s.currentTerm)
     [] action \in receiveActions               -> receive(s, argument, received[action])
 
 \* What r, a row of Steps, hands to its rule.
 argumentOf(r) == IF r[2] \in receiveActions THEN message(r[3]) ELSE r[3]
 
+\* The steps that the specification takes from s, with the action, the argument and the mark `uncounted` of r.
+stepsLike(s, r) ==
+  LET steps == stepsOf(s, r[2], argumentOf(r)) IN IF r[7] THEN UNION {Uncounted(s, step) : step \in steps} ELSE steps
+
 \* r is a step of the specification: the whole next state, exactly these messages, each once, and the timer.
 IsStep(r) ==
   LET sends == {message(r[5][k]) : k \in DOMAIN r[5]}
   IN /\ Cardinality(sends) = Len(r[5])
-     /\ stepsOf(server(r[1]), r[2], argumentOf(r)) = Step(server(r[4]), sends, r[6])
+     /\ stepsLike(server(r[1]), r) = Step(server(r[4]), sends, r[6])
 
 \* Evaluated once, and looked up by every line.
 Legal == {n \in DOMAIN Steps : IsStep(Steps[n])}
@@ -121,6 +134,8 @@ Legal == {n \in DOMAIN Steps : IsStep(Steps[n])}
 argumentsFor(s, action) ==
   CASE action = "SnapshotAction"         -> {<<s.lastApplied, CHOOSE n \in DOMAIN PieceRuns : TRUE>>}
     [] action = "HeartbeatTimeoutAction" -> {0}
+    [] action = "RestartAction"          -> {0}
+    [] action = "CountSavedAction"       -> {lastIndex(s.log)}
     [] action = "ChangeAction"           -> DOMAIN Configurations
     [] action = "TransferAction"         -> s.members
     [] OTHER                             -> {<<"">>}
@@ -155,7 +170,7 @@ Explain(n) ==
                                      wasSent   |-> WasSent(n),
                                      enabled   |-> {a \in localActions :
                                                      \E argument \in argumentsFor(s, a) : stepsOf(s, a, argument) # None},
-                                     steps     |-> stepsOf(s, r[2], argumentOf(r))]>>)
+                                     steps     |-> stepsLike(s, r)]>>)
 
 \* Whether another slice has shown how its nodes get to where they start.
 goesOn == Len(Traces[trace]) = 4

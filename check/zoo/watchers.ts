@@ -4,7 +4,7 @@ import type { Watcher } from "./mutants/Mutant.ts"
 
 const trace = "spec/Trace.tla"
 const matcher = "check/tools/protocol/equal/Matcher.ts"
-const isStep = "/\\ stepsOf(server(r[1]), r[2], argumentOf(r)) = Step(server(r[4]), sends, r[6])"
+const isStep = "/\\ stepsLike(server(r[1]), r) = Step(server(r[4]), sends, r[6])"
 
 export const watchers: ReadonlyArray<Watcher> = [
   {
@@ -39,7 +39,7 @@ export const watchers: ReadonlyArray<Watcher> = [
     edits: [{
       file: trace,
       from: isStep,
-      to: `/\\ \\E step \\in stepsOf(server(r[1]), r[2], argumentOf(r)) :
+      to: `/\\ \\E step \\in stepsLike(server(r[1]), r) :
           /\\ [step.server EXCEPT !.log = lastIndex(@)] = [server(r[4]) EXCEPT !.log = lastIndex(@)]
           /\\ step.sends = sends
           /\\ step.resetElectionTimer = r[6]`

@@ -61,6 +61,8 @@ export interface Taken {
   readonly step: Step
   /** Position in `Cluster.sent` of the first message sent; the others follow it, as far as they were sent. */
   readonly firstSent: number
+  /** Present if `Uncounted` has changed the step: the leader does not count itself for the new entries yet. */
+  readonly uncounted?: true
 }
 
 /** A step in memory, whose record isn't durable yet. */

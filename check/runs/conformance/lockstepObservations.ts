@@ -13,7 +13,8 @@ export const lookOf = (s: Server, restart = false, file = "", line = 0): Observa
   vote: s.votedFor ?? undefined,
   leader: s.role === "leader",
   last: [lastIndex(s.log), lastTerm(s.log)],
-  saved: lastIndex(s.log),
+  // A leader that sends while it saves has counted itself only for the entries on its disk.
+  saved: s.role === "leader" ? Math.max(s.matchIndex[s.id]!, s.log.lastIncludedIndex) : lastIndex(s.log),
   commit: s.commitIndex,
   restart,
   members: InForce(s).voters,

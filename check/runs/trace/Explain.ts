@@ -1,5 +1,6 @@
 /** What a rejected line should have been, field by field, in the specification's words. */
 import type { Message } from "../../../src/raft/Message.ts"
+import { lastIndex } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import { toTla } from "../../models/table/Encode.ts"
 import { isFunction, isModelValue, isSet, parseValue, tlaSet, toTla as show } from "../../tools/tlc/Value.ts"
@@ -42,7 +43,7 @@ export const explain = (trace: Trace, step: TraceStep, printed: Value): Rejectio
     ...wasSent ? [] : provenance(step),
     ...expected === undefined
       ? [{ field: "action", expected: "no such step", found: step.action }]
-      : stepDifferences(expected, step)
+      : [...lostEntries(expected, step), ...stepDifferences(expected, step)]
   ])
 }
 
@@ -75,6 +76,19 @@ const provenance = ({ consumed }: TraceStep): ReadonlyArray<Difference> => {
   if (sent === undefined) return [{ field: label, expected: nothing, found: show(messageValue(message)) }]
   const found = differences(messageValue(sent), messageValue(message), label)
   return found.length > 0 ? found : [{ field: label, expected: "a step of this trace, above", found: "another" }]
+}
+
+/** The reason why a restart may not lose the entries that it loses. */
+const lostEntries = (expected: TlaRecord, { action, after, before }: TraceStep): ReadonlyArray<Difference> => {
+  const { entries, lastIncludedIndex } = (expected["server"] as TlaRecord)["log"] as TlaRecord
+  const kept = (lastIncludedIndex as number) + (entries as ReadonlyArray<Value>).length
+  if (action !== "RestartAction" || lastIndex(after.log) >= kept) return []
+  const reason = before.role !== "leader"
+    ? `${before.id} was a ${before.role}, and only a leader may lose entries`
+    : kept === before.matchIndex[before.id]
+    ? `${before.id} had counted itself for them`
+    : `the snapshot of ${before.id} covers them`
+  return [{ field: "log", expected: `the entries up to ${kept} (${reason})`, found: `the entries up to ${lastIndex(after.log)}` }]
 }
 
 const stepDifferences = (expected: TlaRecord, step: TraceStep): ReadonlyArray<Difference> => {

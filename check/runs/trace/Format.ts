@@ -1,5 +1,5 @@
 /**
- * The trace format, version 4: what one line of a trace file holds. docs/reference/traces.md defines its fields.
+ * The trace format, version 5: what one line of a trace file holds. docs/reference/traces.md defines its fields.
  */
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
@@ -128,8 +128,8 @@ const Name = { node: Id, number: Positive, position: Positive }
 /** The first line of a trace. */
 export const Header = Schema.Struct({
   format: Schema.Literal("lockstep-trace"),
-  /** 3: one in which no members changed. */
-  version: Schema.Literals([3, 4]),
+  /** 3: one in which no members changed. 4: one in which every leader saves before it sends. */
+  version: Schema.Literals([3, 4, 5]),
   /** The first configuration. Others wait to be added. */
   servers: IdSet.check(Schema.isMinLength(1)),
   settings: SettingsSchema,
@@ -138,11 +138,15 @@ export const Header = Schema.Struct({
 })
 export type Header = typeof Header.Type
 
+/** The text of a header with the current version, which allows all that the older ones do. The length stays the same. */
+export const withCurrentVersion = (header: string): string => header.replace(/(?<="version"\s*:\s*)[34]\b/, "5")
+
 /** Every other line of a trace: one step. */
 export const Line = Schema.Struct({
   node: Id,
   number: Positive,
-  action: Schema.Literals(worldActions),
+  action: Schema.Literals([...worldActions, "CountSavedAction"]),
+  uncounted: Schema.optionalKey(Schema.Literal(true)),
   values: Schema.optionalKey(Schema.Array(Schema.String).check(Schema.isMinLength(1))),
   consumed: Schema.optionalKey(Schema.Struct({ ...Name, message: MessageSchema })),
   sends: Schema.Array(MessageSchema),
@@ -174,8 +178,10 @@ export interface TraceStep {
   readonly line: number
   readonly node: ServerId
   readonly number: number
-  /** The world's action in spec/World.tla. */
+  /** The world's action in spec/World.tla, or `CountSavedAction`. */
   readonly action: Line["action"]
+  /** Present if a leader appends entries and does not count itself for them yet (`Uncounted`). */
+  readonly uncounted?: true
   /** What clients asked for, in a ClientRequestAction. */
   readonly values: ReadonlyArray<string> | undefined
   /** What is consumed, in the action of a message: which step sent it, at which position (from 1), and what arrived. */

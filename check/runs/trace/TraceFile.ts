@@ -13,7 +13,7 @@ import * as fs from "node:fs"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { Observer } from "../../../src/shell/replica/Observer.ts"
 import type { TakenStep } from "../../../src/shell/replica/Observer.ts"
-import { Header, Line } from "./Format.ts"
+import { Header, Line, withCurrentVersion } from "./Format.ts"
 import { lineOf } from "./TraceWriter.ts"
 
 /** The file can't go on with what the server's disk holds, or can't be read or written. */
@@ -123,6 +123,8 @@ const open = (descriptor: number, file: string, header: Header): Found => {
   for (const field of ["servers", "settings"] as const) {
     if (JSON.stringify(old[field]) !== JSON.stringify(header[field])) refuse(`a trace of other ${field}`)
   }
+  // The new lines may be ones that an older version does not allow.
+  if (old.version < header.version) fs.writeSync(descriptor, withCurrentVersion(bytes.toString("utf8", 0, begin)), 0)
   const lines = function*() {
     for (let to = end; to > begin;) {
       const from = bytes.lastIndexOf(10, to - 2) + 1
@@ -135,8 +137,7 @@ const open = (descriptor: number, file: string, header: Header): Found => {
 
 /**
  * The number of the last step that happened, of the lines from the last to the first. The disk knows of those up to
- * `durable`. Later ones that left the disk as it was may have happened, and sent something; from the first one that changed
- * what is saved, none did, for nothing leaves before what came before it is durable.
+ * `durable`. Later ones may have happened, and sent something, up to the first one that had to wait for the disk.
  */
 const lastThatCounts = (
   lines: Iterable<Line>,
@@ -160,8 +161,23 @@ const lastThatCounts = (
     later.push(line)
   }
   if (known !== durable) refuse(`${server}'s disk knows of ${durable} steps, this trace of ${known}`)
-  const never = later.findLast(changedDisk)
+  const never = firstToWait(later.toReversed())
   return never === undefined ? later[0]?.number ?? durable : never.number - 1
+}
+
+/**
+ * The first of these unsaved steps whose messages, and those of all later steps, had to wait for the disk. A leader's
+ * uncounted entries need not wait, but its step-down waits for them.
+ */
+const firstToWait = (unsaved: ReadonlyArray<Line>): Line | undefined => {
+  let hasUnsavedEntries = false
+  for (const line of unsaved) {
+    const { role = "leader" } = line.state ?? line.change ?? {}
+    if (line.action === "RestartAction") hasUnsavedEntries = false
+    else if (line.uncounted) hasUnsavedEntries = true
+    else if (changedDisk(line) || (hasUnsavedEntries && role !== "leader")) return line
+  }
+  return undefined
 }
 
 /** Actions whose whole state is one that changes what is saved, as far as the line can tell. */

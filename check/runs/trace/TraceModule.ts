@@ -4,7 +4,7 @@
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Configuration, Entry, Server, ServerId, Settings } from "../../../src/raft/Server.ts"
-import { configurationIn, configurationOf, InForce } from "../../../src/raft/Server.ts"
+import { configurationIn, configurationOf, InForce, lastIndex } from "../../../src/raft/Server.ts"
 import { entriesOf } from "../../models/raft/Log.ts"
 import { settingsText, toTla } from "../../models/table/Encode.ts"
 import { firstState } from "./Difference.ts"
@@ -62,7 +62,7 @@ export const valueText = (value: string): string =>
 const row = (cells: ReadonlyArray<string | number>): string => `<<${cells.join(",")}>>`
 
 /** What spec/Trace.tla compares with the rules: a step or, without `after`, that there is none. */
-export interface Claim extends Pick<TraceStep, "action" | "before" | "sends" | "resetElectionTimer"> {
+export interface Claim extends Pick<TraceStep, "action" | "before" | "sends" | "resetElectionTimer" | "uncounted"> {
   readonly values: ReadonlyArray<string> | undefined
   readonly consumed: Pick<NonNullable<TraceStep["consumed"]>, "message"> | undefined
   readonly after: Server | undefined
@@ -128,6 +128,8 @@ export const valueTables = () => {
     if (action === "HeartbeatTimeoutAction") return after?.round ?? 0
     if (action === "ChangeAction") return configurations.number(InForce(after ?? before))
     if (action === "TransferAction") return toTla(sends[0]?.dest ?? "")
+    if (action === "CountSavedAction") return after?.matchIndex[before.id] ?? 0
+    if (action === "RestartAction") return Math.max(0, lastIndex(before.log) - lastIndex((after ?? before).log))
     if (action !== "SnapshotAction") return 0
     return after === undefined
       ? row([before.lastApplied, pieceRuns.number([])])
@@ -140,7 +142,8 @@ export const valueTables = () => {
       argument(step),
       step.after === undefined ? 0 : servers.number(step.after),
       row(step.sends.map((m) => messages.number(m))),
-      toTla(step.resetElectionTimer)
+      toTla(step.resetElectionTimer),
+      toTla(step.uncounted === true)
     ])
   )
   // A no-op's is always asked for.

@@ -11,6 +11,9 @@ const strict = { onExcessProperty: "error" } as const
 const decodeHeader = Schema.decodeUnknownResult(Header, strict)
 const decodeLine = Schema.decodeUnknownResult(Line, strict)
 
+/** The actions in which a server that leads already may append entries. */
+const appending: ReadonlyArray<string> = ["ClientRequestAction", "ChangeAction", "FinishChangeAction"]
+
 /** A step as it is built up. */
 interface Draft extends TraceStep {
   /** The line of the restart that has undone it. */
@@ -65,7 +68,7 @@ const read = (text: string, file: string): Trace => {
 
   for (let line = 2; line <= texts.length; line++) {
     const found = decode(line, "a step", decodeLine)
-    const { action, node, number, resetElectionTimer, sends, values } = found
+    const { action, node, number, resetElectionTimer, sends, uncounted, values } = found
     const wrong = (reason: string): never => fail(line, reason)
     if (!known.has(node)) wrong(`unknown node ${node} (there are ${[...known].join(", ")})`)
     const history = histories.get(node) ?? []
@@ -79,11 +82,15 @@ const read = (text: string, file: string): Trace => {
     if ((action === "ClientRequestAction") !== (values !== undefined)) {
       wrong(values === undefined ? "a ClientRequestAction has values" : `a ${action} has no values`)
     }
+    if (uncounted && !appending.includes(action)) wrong(`a ${action} is never uncounted`)
+    if (header.version < 5 && (uncounted || action === "CountSavedAction")) {
+      wrong(`${uncounted ? "an uncounted step" : "a CountSavedAction"} needs version 5, and the header has version ${header.version}`)
+    }
     const before = history.at(-1)?.after ?? firstState(header, node)
     const after = stateAfter(before, found, known, wrong)
     for (const id of after.members) known.add(id)
     const consumed = consumption(found, histories, wrong)
-    const draft: Draft = { line, node, number, action, values, consumed, before, after, sends, resetElectionTimer }
+    const draft: Draft = { line, node, number, action, values, consumed, before, after, sends, resetElectionTimer, ...uncounted && { uncounted } }
     history.push(draft)
     drafts.push(draft)
   }

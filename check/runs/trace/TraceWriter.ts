@@ -15,19 +15,20 @@ export const headerOf = (
   settings: Settings,
   seed: number | null,
   tools: Readonly<Record<string, string>>
-): Header => ({ format: "lockstep-trace", version: 4, servers, settings, seed, tools })
+): Header => ({ format: "lockstep-trace", version: 5, servers, settings, seed, tools })
 
 /** The line of one step. `consumed`: by its name; `whole`: whether it has the whole state, as some must. */
 export const lineOf = (
   node: ServerId,
   number: number,
-  { action, before, step }: Pick<Taken, "action" | "before" | "step">,
+  { action, before, step, uncounted }: Pick<Taken, "action" | "before" | "step" | "uncounted">,
   consumed: Line["consumed"],
   whole: boolean
 ): Line => ({
   node,
   number,
   action,
+  ...(uncounted ? { uncounted } : {}),
   ...(action === "ClientRequestAction" ? { values: requested(before, step.server) } : {}),
   ...(consumed === undefined ? {} : { consumed }),
   sends: step.sends,

@@ -4,7 +4,7 @@ import * as Schema from "effect/Schema"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { whose } from "../../tools/linearizability/files/formats/wrongCommandHint.ts"
 import { checkJson, mismatchText } from "../../tools/support/checkJson.ts"
-import { TraceError } from "./Format.ts"
+import { TraceError, withCurrentVersion } from "./Format.ts"
 
 const step = { node: Schema.String, number: Schema.Number }
 /** The fields of a line that decide its place. */
@@ -48,7 +48,7 @@ export const mergeTraces = (
       parsed.push({ text, line: line.success })
     }
     headers.push(...texts.slice(0, 1))
-    if (headers.at(-1) !== headers[0]) {
+    if (new Set(headers.map(withCurrentVersion)).size > 1) {
       return Result.fail(new TraceError({ file, line: 1, reason: `not the header of ${traces[0]!.file}` }))
     }
     const node = parsed[0]?.line.node
@@ -61,7 +61,8 @@ export const mergeTraces = (
     parts.set(node, { file, lines: parsed, places, done: 0 })
   }
 
-  const merged = headers.slice(0, 1)
+  // The headers differ at most in their versions, and the highest version allows the lines of all.
+  const merged = headers.toSorted().slice(-1)
   /** Whether what the line consumes was sent by a line that is merged already. */
   const ready = ({ consumed }: Line): boolean => {
     if (consumed === undefined) return true

@@ -4,12 +4,14 @@
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { Apply } from "../../../src/raft/Commit.ts"
 import { figure2 } from "../../../src/raft/Server.ts"
 import type { Settings } from "../../../src/raft/Server.ts"
 import { Cluster, serverIds } from "../../models/cluster/Cluster.ts"
 import type { Taken } from "../../models/cluster/Cluster.ts"
 import { runCommand } from "../../models/story/Script.ts"
 import type { Header, Line } from "./Format.ts"
+import { ScriptedRun } from "./ScriptedRun.ts"
 import { headerOf, linesOf, traceText } from "./TraceWriter.ts"
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package.json"), "utf8")) as {
@@ -94,6 +96,16 @@ const lost = (): Story => {
   const start = story(before).lines.length
   const gone = story([...before, ...undone]).lines.slice(start)
   return { header, lines: [...lines.slice(0, start), ...gone, ...lines.slice(start)] }
+}
+
+/** s1 sends x and y while it saves them. Its followers commit y, which its crash loses; the next leader gives y back. */
+const lostTail = (): Story => {
+  const run = new ScriptedRun(plain).elect("s1", "s2")
+  run.proposeUnsaved("s1", "x").exchange("s1", "s2").countSaved("s1", 2).exchange("s1", "s3")
+  run.proposeUnsaved("s1", "y").exchange("s1", "s2").exchange("s1", "s3")
+  for (let n = 0; n < 3; n++) run.take("s1", "ApplyAction", Apply)
+  run.restart("s1", 1).elect("s2", "s1").exchange("s2", "s1")
+  return { header: headerOf(run.ids, plain, null, { lockstep: version }), lines: run.lines }
 }
 
 /** The first chunk is lost once and arrives twice, then s3 restarts in the middle: it gets the snapshot from its start. */
@@ -187,6 +199,7 @@ export const samples: ReadonlyMap<string, string> = new Map(
     conflict: story(conflict),
     crash: story(crash),
     "lost-suffix": lost(),
+    "lost-tail": lostTail(),
     snapshot: story(snapshot, chunked),
     window: story(window, chunked),
     "pre-vote": story(preVote, both),

@@ -15,6 +15,8 @@ export interface TakenStep {
   readonly step: Step
   /** The message that it consumed. */
   readonly consumed?: Parcel
+  /** Present if `Uncounted` has changed the step: the leader does not count itself for the new entries yet. */
+  readonly uncounted?: true
 }
 
 export interface Watching {

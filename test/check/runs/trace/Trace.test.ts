@@ -67,6 +67,11 @@ describe("what is written is read", () => {
     expect(read(old)).toMatchObject({ steps: (read(samples.get("snapshot.ndjson")!) as Trace).steps })
   })
 
+  test("one of version 4 is read", () => {
+    const old = readFileSync(join(import.meta.dirname, "version-4.ndjson"), "utf8")
+    expect(read(old)).toMatchObject({ header: { version: 4 }, steps: (read(samples.get("members.ndjson")!) as Trace).steps })
+  })
+
   test("an entry that says no configuration, though it should, is refused", () => {
     const text = samples.get("members.ndjson")!
     const line = text.slice(0, text.indexOf("ChangeAction")).split("\n").length
@@ -105,7 +110,7 @@ describe("what is no trace is refused, with file, line and reason", () => {
     ["an empty file", "", "t.ndjson:1: empty: expected the header of a trace"],
     ["W02: a trace without steps", `${good.split("\n")[0]!}\n`, "t.ndjson:1: no steps after the header"],
     ["another format", replaced(1, (h) => ({ ...h, format: "etcd" })), /^t\.ndjson:1: not the header of a trace: Expected "lockstep-trace".* at \["format"\]/],
-    ["a later version", replaced(1, (h) => ({ ...h, version: 5 })), /^t\.ndjson:1: not the header of a trace: Expected 3.* at \["version"\]/],
+    ["a later version", replaced(1, (h) => ({ ...h, version: 6 })), /^t\.ndjson:1: not the header of a trace: Expected 3.* at \["version"\]/],
     [
       "settings that leave one out",
       replaced(1, ({ settings: { preVote: _, ...settings }, ...h }) => ({ ...h, settings })),
@@ -148,6 +153,17 @@ describe("what is no trace is refused, with file, line and reason", () => {
     ],
     ["a line twice", good.replace(/^(.*TimeoutAction.*\n)/m, "$1$1"), "t.ndjson:3: s1's step 1 is there already"],
     ["a request without values", replaced(propose, ({ values: _, ...l }) => l), `t.ndjson:${propose}: a ClientRequestAction has values`],
+    ["an uncounted timeout", replaced(2, (l) => ({ ...l, uncounted: true })), "t.ndjson:2: a TimeoutAction is never uncounted"],
+    [
+      "an uncounted step in version 4",
+      samples.get("lost-tail.ndjson")!.replace('"version":5', '"version":4'),
+      "t.ndjson:9: an uncounted step needs version 5, and the header has version 4"
+    ],
+    [
+      "a CountSavedAction in version 4",
+      replaced(2, (l) => ({ ...l, action: "CountSavedAction" })).replace('"version":5', '"version":4'),
+      "t.ndjson:2: a CountSavedAction needs version 5, and the header has version 4"
+    ],
     ["values elsewhere", replaced(2, (l) => ({ ...l, values: ["x"] })), "t.ndjson:2: a TimeoutAction has no values"],
     ["neither state nor change", replaced(2, ({ change: _, ...l }) => l), "t.ndjson:2: expected either a state or a change"],
     [

@@ -6,6 +6,7 @@ import * as os from "node:os"
 import * as path from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { decode } from "../../../../src/kv/Encoding.ts"
+import { Timeout } from "../../../../src/raft/Election.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { Observer } from "../../../../src/shell/replica/Observer.ts"
 import type { TakenStep } from "../../../../src/shell/replica/Observer.ts"
@@ -14,8 +15,10 @@ import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import type { Taken } from "../../../../check/models/cluster/Cluster.ts"
 import { runCommand } from "../../../../check/models/story/Script.ts"
 import { mergeTraces } from "../../../../check/runs/trace/merge.ts"
+import { compacted, elected, settings, steppedDown, textOf } from "./lostTails.ts"
 import { firstWrong } from "./rules.ts"
 import { chunked, plain, samples } from "../../../../check/runs/trace/samples.ts"
+import type { ScriptedRun } from "../../../../check/runs/trace/ScriptedRun.ts"
 import { layerTraceFile } from "../../../../check/runs/trace/TraceFile.ts"
 import { readTrace } from "../../../../check/runs/trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../../../check/runs/trace/TraceWriter.ts"
@@ -171,6 +174,58 @@ describe("a trace file goes on after a crash from the last step that happened", 
     await live(file, 0, steps)
     write(file)
     expect(await live(file, durable)).toContain(`${file}: ${message}`)
+  })
+})
+
+describe("the trace file of a leader that sends while it saves", () => {
+  const of = { ...header, settings }
+  /** The step in which s1 became the leader and appended its no-op. */
+  const election = 2
+
+  /** The actions of s1 that a restart undoes, if its disk knows of step `durable`. */
+  const undone = async (run: ScriptedRun, durable: number): Promise<ReadonlyArray<string>> => {
+    const file = path.join(newFolder(), "s1.ndjson")
+    const lines = run.lines.filter(({ node }) => node === "s1")
+    fs.writeFileSync(file, traceText(of, lines))
+    const last = await live(file, durable, [], of)
+    expect(last).toBeTypeOf("number")
+    return lines.slice(last as number).map(({ action }) => action)
+  }
+
+  test("keeps the unsaved appends and the steps after them, whose messages may have left", async () => {
+    expect(await undone(elected().proposeUnsaved("s1", "x").exchange("s1", "s2").proposeUnsaved("s1", "y"), election)).toEqual([])
+  })
+
+  test("undoes an unsaved snapshot", async () => {
+    expect(await undone(compacted().proposeUnsaved("s1", "y"), election)).toEqual(["SnapshotAction", "ClientRequestAction"])
+  })
+
+  test("undoes a step-down only if the entries before it are unsaved", async () => {
+    const append = steppedDown().lines.find(({ uncounted }) => uncounted)!.number
+    expect(await undone(steppedDown(), election)).toEqual(["CheckQuorumAction"])
+    expect(await undone(steppedDown(), append)).toEqual([])
+  })
+
+  test("keeps the restart that lost a tail, if a second crash finds the same disk", async () => {
+    const run = elected().proposeUnsaved("s1", "x").restart("s1", 1).restart("s1", 0).take("s1", "TimeoutAction", Timeout)
+    expect(await undone(run, election)).toEqual(["TimeoutAction"])
+  })
+
+  test("gets the current version if an older program began it", async () => {
+    const file = path.join(newFolder(), "s1.ndjson")
+    const lines = elected().lines.filter(({ node }) => node === "s1")
+    fs.writeFileSync(file, traceText({ ...of, version: 4 }, lines))
+    await live(file, election, [], of)
+    expect(fs.readFileSync(file, "utf8")).toBe(traceText(of, lines))
+  })
+
+  test("merges with the files of servers that write version 4", () => {
+    const run = elected().proposeUnsaved("s1", "x").exchange("s1", "s2").restart("s1", 1)
+    const files = (["s2", "s1", "s3"] as const).map((id) => ({
+      file: id,
+      text: traceText({ ...of, version: id === "s1" ? 5 : 4 }, run.lines.filter(({ node }) => node === id))
+    }))
+    expect(Result.getOrThrow(mergeTraces(files)).split("\n").toSorted()).toEqual(textOf(run).split("\n").toSorted())
   })
 })
 

@@ -4,6 +4,7 @@ import { altered, read, without } from "../../../../check/runs/trace/alter.ts"
 import type { Json } from "../../../../check/runs/trace/alter.ts"
 import { plain, samples, story } from "../../../../check/runs/trace/samples.ts"
 import { traceText } from "../../../../check/runs/trace/TraceWriter.ts"
+import { acceptedTails, rejectedTails } from "./lostTails.ts"
 const { header, lines } = story([
   "elect s1 by s2",
   "propose s1 x",
@@ -94,7 +95,8 @@ const batch = nthIn(inUnits, "HeartbeatTimeoutAction", "s1")
 export const accepted: ReadonlyArray<readonly [claim: string, trace: Trace]> = [
   ["an unaltered trace is accepted, all its lines", read(good, "t.ndjson")],
   ["a trace with values of any characters is accepted", read(inUnits, "t.ndjson")],
-  ...[...samples].map(([name, text]) => [`the sample ${name} is accepted`, read(text, name)] as const)
+  ...[...samples].map(([name, text]) => [`the sample ${name} is accepted`, read(text, name)] as const),
+  ...acceptedTails
 ]
 export const rejected: ReadonlyArray<readonly [claim: string, trace: Trace, line: number, found: string]> = [
   [
@@ -434,5 +436,6 @@ export const rejected: ReadonlyArray<readonly [claim: string, trace: Trace, line
     read(without(good, apply), "t.ndjson"),
     last - 1,
     "lastApplied: expected 1, found 2"
-  ]
+  ],
+  ...rejectedTails
 ]

@@ -7,9 +7,10 @@ import type { Step } from "../../../../src/raft/Message.ts"
 import { Handle, Restart } from "../../../../src/raft/Raft.ts"
 import { ReadIndex } from "../../../../src/raft/Read.ts"
 import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../../../src/raft/Replication.ts"
-import { InForce } from "../../../../src/raft/Server.ts"
+import { InForce, lastIndex, replaceAfter } from "../../../../src/raft/Server.ts"
 import { TakeSnapshot } from "../../../../src/raft/Snapshot.ts"
 import { TransferLeadership } from "../../../../src/raft/Transfer.ts"
+import { CountSaved, Uncounted } from "../../../../src/raft/Unsaved.ts"
 import type { Trace, TraceStep } from "../../../../check/runs/trace/Format.ts"
 /** Where the TypeScript rules first disagree with the trace: an oracle independent of TLC. */
 export const firstWrong = ({ steps }: Trace): number | undefined => steps.find((step) => !isStep(step))?.line
@@ -19,7 +20,8 @@ const isStep = (step: TraceStep): boolean => {
   if (consumed !== undefined && !isDeepStrictEqual(consumed.sender.sends[consumed.position - 1], consumed.message)) {
     return false
   }
-  const rule = ruleOf(step)
+  const counted = ruleOf(step)
+  const rule = counted !== undefined && step.uncounted ? Uncounted(step.before, counted) : counted
   const sorted = (messages: ReadonlyArray<{ readonly dest: string }>) =>
     messages.toSorted((a, b) => a.dest < b.dest ? -1 : 1)
   return rule !== undefined && isDeepStrictEqual(rule.server, after) && rule.resetElectionTimer === resetElectionTimer
@@ -36,8 +38,14 @@ const ruleOf = ({ action, after, before, consumed, sends, values }: TraceStep): 
       return HeartbeatTimeout(before, after.round)
     case "ApplyAction":
       return Apply(before)
-    case "RestartAction":
-      return Restart(before)
+    case "RestartAction": {
+      const kept = lastIndex(after.log)
+      const losesTail = before.role === "leader" && kept < lastIndex(before.log)
+        && kept >= before.matchIndex[before.id]! && kept >= before.log.lastIncludedIndex
+      return Restart(losesTail ? { ...before, log: replaceAfter(before.log, kept, []) } : before)
+    }
+    case "CountSavedAction":
+      return CountSaved(before, after.matchIndex[before.id] ?? 0, before.currentTerm)
     case "SnapshotAction":
       return TakeSnapshot(before, after.log.lastIncludedIndex, after.snapshot.data)
     case "ChangeAction": {
