@@ -15,7 +15,7 @@ import { scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
-import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor } from "../protocols/flags.ts"
+import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkFlags, walkOptions } from "../protocols/flags.ts"
 import { defaultMemoryMb } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
@@ -29,16 +29,22 @@ const deadlock = Flag.Boolean("deadlock").pipe(
   Flag.withDefault(false)
 )
 
+const fingerprints = Flag.Boolean("fingerprints").pipe(
+  Flag.withDescription("keep only a 64-bit hash of each state of your protocol: far less memory, more time"),
+  Flag.withDefault(false)
+)
+
 const model = modelOr("a .ts or .js file whose default export is your protocol")
 
-export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, ...findingFlags }, (flags) =>
+export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, ...walkFlags, ...findingFlags }, (flags) =>
   Effect.gen(function*() {
     if (isFile(flags.model)) {
       yield* onlyFor(builtInModel, { ...flags.bounds, workers: flags.workers, liveness: flags.liveness })
-      return yield* checkFiles({ tool: "explore", file: flags.model, options: { deadlock: flags.deadlock } }, flags)
+      const options = { deadlock: flags.deadlock, fingerprints: flags.fingerprints, ...yield* walkOptions(flags) }
+      return yield* checkFiles({ tool: "explore", file: flags.model, options }, flags)
     }
-    const { deadlock, itf, maxStates, timeout } = flags
-    yield* onlyFor("a .ts or .js file", { deadlock, itf, maxStates, timeout })
+    const { deadlock, fingerprints, itf, maxDepth, maxStates, seed, timeout, walks } = flags
+    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, itf, maxDepth, maxStates, seed, timeout, walks })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     const threads = Option.getOrElse(flags.workers, () => 1)

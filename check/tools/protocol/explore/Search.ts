@@ -5,8 +5,10 @@
 import { Ints } from "../../explorer/Tables.ts"
 import { grouped } from "../../pages/text.ts"
 import { Stopped } from "../finding/Budget.ts"
-import { labelText, stepOf } from "../finding/index.ts"
-import type { Counts, Finding, Step, Witness } from "../finding/index.ts"
+import { stepOf } from "../finding/index.ts"
+import type { Counts, Step, Witness } from "../finding/index.ts"
+import { nothingWithin, violations } from "../large/violations.ts"
+import type { Violation } from "../large/violations.ts"
 import { Thrown } from "../twin/index.ts"
 import type { Check, Protocol, Twin } from "../twin/index.ts"
 import { ProtocolError } from "../values/index.ts"
@@ -29,6 +31,14 @@ export class Search<S extends object> {
   readonly notes: Array<string> = []
   /** The number of nodes outside `within`. */
   beyond = 0
+  /** The number of steps to the node that is being expanded. Every state within so many steps has been checked. */
+  depth = -1
+  /** Whether the depth limit has kept a state from being explored. */
+  isCutOff = false
+  private readonly maxDepth: number
+  /** The nodes at `depth` are `levelStart` … `levelEnd - 1`. */
+  private levelStart = 0
+  private levelEnd = 0
   private readonly deadlock: boolean
   private readonly invariants: ReadonlyArray<Check>
   private readonly stepProperties: ReadonlyArray<Check>
@@ -44,10 +54,11 @@ export class Search<S extends object> {
   private from = -1
   private generated = 0
 
-  constructor(protocol: Protocol<S>, twin: Twin<S>, deadlock: boolean) {
+  constructor(protocol: Protocol<S>, twin: Twin<S>, deadlock: boolean, maxDepth = Infinity) {
     this.protocol = protocol
     this.twin = twin
     this.deadlock = deadlock
+    this.maxDepth = maxDepth
     const kinds = { always: "invariant", everyStep: "step", sometimes: "state" } as const
     const checks = (key: keyof typeof kinds): ReadonlyArray<Check> =>
       Object.entries(protocol[key] ?? {}).map(([name, holds]) => twin.check(name, holds, kinds[key]))
@@ -91,7 +102,12 @@ export class Search<S extends object> {
     return Array.from(this.reachedAt, ([property, node]) => ({ property, behaviour: this.behaviourTo(node) }))
   }
 
-  isOutside(node: number): boolean {
+  /** Whether the node may have steps that the search has not followed. */
+  isOpen(node: number): boolean {
+    return this.isOutside(node) || (this.isCutOff && node >= this.levelStart)
+  }
+
+  private isOutside(node: number): boolean {
     return this.within !== undefined && this.outside.items[node] === 1
   }
 
@@ -100,35 +116,43 @@ export class Search<S extends object> {
     this.generated = this.twin.init.length
     if (this.states === 0) {
       this.twin.confirm([], true)
-      throw new ProtocolError("within is false in every initial state: nothing is explored")
+      throw nothingWithin()
     }
     this.edges?.first.push(0)
   }
 
-  /** Takes the steps of the next node. Throws a `Stopped`. */
-  expand(): void {
+  /** Expands up to `count` nodes, while there are at most `maxStates` states. Throws a `Stopped`. */
+  advance(count: number, maxStates: number): void {
+    for (let k = 0; k < count && !this.isComplete && this.states <= maxStates; k++) this.expand()
+  }
+
+  private expand(): void {
     const node = ++this.from
+    if (node === this.levelEnd) {
+      this.depth++
+      this.levelStart = node
+      this.levelEnd = this.nodes
+    }
     if (!this.isOutside(node)) {
       const before = this.generated
       try {
         this.twin.next(this.stateOf(node), this.take)
       } catch (error) {
         if (!(error instanceof Thrown)) throw error
-        throw this.violation(`${labelText(error.label)} throws`, this.behaviourTo(node), { detail: [error.message] })
+        throw this.violation(violations.inAction(error), this.behaviourTo(node))
       }
       if (this.deadlock && this.generated === before) {
-        throw this.violation("deadlock: no action is enabled", this.behaviourTo(node), { property: "deadlock" })
+        throw this.violation(violations.deadlock(), this.behaviourTo(node))
       }
     }
-    this.symmetry?.audit(node, !this.isOutside(node))
+    this.symmetry?.audit(node, !this.isOpen(node))
     this.edges?.first.push(this.edges.to.length)
   }
 
   private readonly take = (label: number, to: number): void => {
     this.generated++
     const from = this.stateOf(this.from)
-    if (to === from) return
-    this.reach(to)
+    if (to === from || !this.reach(to)) return
     for (let k = 0; k < this.stepProperties.length; k++) this.checkStep(this.stepProperties[k]!, label, from, to)
     this.edges?.to.push(to)
     this.edges?.labels.push(label)
@@ -143,20 +167,23 @@ export class Search<S extends object> {
       thrown = error
     }
     const behaviour = [...this.behaviourTo(this.from, [to]), stepOf(label, this.twin.state(to))]
-    if (thrown === undefined) throw this.violation(`step property ${name} is false`, behaviour, { property: name })
-    throw this.violation(`${name} throws`, behaviour, { property: name, detail: [thrown.message] })
+    throw this.violation(thrown === undefined ? violations.step(name) : violations.inPredicate(name, thrown), behaviour)
   }
 
-  private reach(state: number): void {
+  /** False if the state is beyond the depth limit. */
+  private reach(state: number): boolean {
     const node = this.symmetry === undefined ? state : this.symmetry.nodeOf(state)
-    if (node === this.parents.length) this.discover(node)
+    if (node < this.parents.length) return true
+    if (this.depth === this.maxDepth) this.isCutOff = true
+    else this.discover(node)
+    return !this.isCutOff
   }
 
   private discover(node: number): void {
     this.parents.push(this.from)
     for (const check of this.invariants) {
       if (this.test(check, node)) continue
-      throw this.violation(`invariant ${check.name} is false`, this.behaviourTo(node), { property: check.name })
+      throw this.violation(violations.invariant(check.name), this.behaviourTo(node))
     }
     for (const goal of this.goals) {
       if (!this.test(goal, node)) continue
@@ -175,7 +202,7 @@ export class Search<S extends object> {
       return holds(this.stateOf(node))
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
-      throw this.violation(`${name} throws`, this.behaviourTo(node), { property: name, detail: [error.message] })
+      throw this.violation(violations.inPredicate(name, error), this.behaviourTo(node))
     }
   }
 
@@ -183,8 +210,8 @@ export class Search<S extends object> {
     return this.symmetry === undefined ? node : this.symmetry.stateOf(node)
   }
 
-  private violation(title: string, behaviour: ReadonlyArray<Step>, more: Partial<Finding>): Stopped {
-    return new Stopped({ verdict: "violated", title, counts: this.counts, behaviour, ...more })
+  private violation(violation: Violation, behaviour: ReadonlyArray<Step>): Stopped {
+    return new Stopped({ verdict: "violated", ...violation, counts: this.counts, behaviour })
   }
 
   /**

@@ -2,8 +2,10 @@
 import * as fc from "fast-check"
 import { checkOptions, labelText, stepOf, textOf } from "../finding/index.ts"
 import type { Step } from "../finding/index.ts"
+import { atRandom, following, omissions, targetOf } from "../large/moves.ts"
+import type { Choices, Chooser, Move, Plan } from "../large/moves.ts"
 import { Plain, Thrown } from "../twin/index.ts"
-import type { PlainState, PlainStep, Protocol } from "../twin/index.ts"
+import type { PlainState, Protocol } from "../twin/index.ts"
 
 /** The initial state, as the step `Init`, and then each step with the state after it. */
 export type Execution<S extends object> = ReadonlyArray<Step<S>>
@@ -12,22 +14,6 @@ export interface ExecutionOptions {
   /** The largest number of steps (default 100). An execution is shorter if no step changes its last state. */
   readonly length?: number | undefined
 }
-
-/** A step's label, and the index of one of the label's outcomes. */
-type Move = readonly [label: number, outcome: number]
-
-type Choices<S> = ReadonlyMap<number, ReadonlyArray<PlainStep<S>>>
-
-/** Returns the next move, which is enabled, or undefined at the end. */
-type Chooser<S> = (choices: () => Choices<S>, taken: number) => Move | undefined
-
-interface Plan {
-  readonly start: number
-  readonly moves: ReadonlyArray<Move>
-}
-
-/** Each execution favours some actions and neglects others: equal odds seldom reach deep states. */
-const weights = [1, 10, 100]
 
 /** The steps call the user's functions on plain objects, so an execution is one that a program in Node could take. */
 class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
@@ -43,16 +29,7 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
   generate(random: fc.Random): fc.Value<Execution<S>> {
     const { callers, init } = this.plain
     const below = (count: number): number => random.nextInt(0, count - 1)
-    const weightOf = new Map(callers.map(({ name }) => [name, weights[below(weights.length)]!]))
-    return this.walk(below(init.length), (choices, taken) => {
-      if (taken === this.length) return undefined
-      const steps = [...choices()]
-        .map(([label, targets]) => ({ label, targets, weight: weightOf.get(stepOf(label, {}).action)! }))
-      if (steps.length === 0) return undefined
-      let lot = below(steps.reduce((sum, { weight }) => sum + weight, 0))
-      const { label, targets } = steps.find(({ weight }) => (lot -= weight) < 0)!
-      return [label, below(targets.length)]
-    })
+    return this.walk(below(init.length), atRandom(callers, this.length, below))
   }
 
   canShrinkWithoutContext(_value: unknown): _value is Execution<S> {
@@ -63,13 +40,8 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
     return new fc.Stream(this.shorter(context as Plan))
   }
 
-  /** The plan without a run of steps: long runs first, and then every single step and every pair of neighbours. */
   private *shorter({ moves, start }: Plan): Generator<fc.Value<Execution<S>>> {
-    const without = (at: number, size: number) => this.run({ start, moves: moves.toSpliced(at, size) })
-    for (let size = moves.length; size > 2; size >>= 1) {
-      for (let at = moves.length - size; at >= 0; at -= size) yield without(at, size)
-    }
-    for (const size of [1, 2]) for (let at = moves.length - size; at >= 0; at--) yield without(at, size)
+    for (const [at, size] of omissions(moves.length)) yield this.walk(start, following(moves.toSpliced(at, size)))
   }
 
   /** The outcomes of each label, without steps that change nothing. `moves` lead to the state. */
@@ -86,15 +58,6 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
     }
   }
 
-  /** Follows a plan, and skips the moves that are no longer enabled. */
-  private run({ moves, start }: Plan): fc.Value<Execution<S>> {
-    let next = 0
-    return this.walk(start, (choices) => {
-      while (next < moves.length && !choices().has(moves[next]![0])) next++
-      return moves[next++]
-    })
-  }
-
   private walk(start: number, choose: Chooser<S>): fc.Value<Execution<S>> {
     const { plain, plain: { states } } = this
     let state = plain.init[start]!
@@ -106,8 +69,7 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
         const choices = (): Choices<S> => known ??= this.choicesIn(state, moves)
         const move = choose(choices, moves.length)
         if (move === undefined) return
-        const outcomes = choices().get(move[0])!
-        state = outcomes[move[1] % outcomes.length]!
+        state = targetOf(choices(), move)
         moves.push(move)
         execution.push(stepOf(move[0], states.frozen(state.row)))
       }

@@ -1,4 +1,4 @@
-/** Checks of a protocol's TypeScript alone: the exhaustive search, and random executions for fast-check. */
+/** Checks of a protocol's TypeScript alone: `explore`, and random executions for fast-check. */
 export { executions } from "./executions.ts"
 export type { Execution, ExecutionOptions } from "./executions.ts"
 export { explore } from "./explore.ts"

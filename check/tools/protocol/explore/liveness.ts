@@ -1,8 +1,9 @@
 /** Checks `leadsTo` on the finished state graph. `P ~> Q` is false if a fair behaviour avoids Q forever after P. */
-import { labelText, stepOf } from "../finding/index.ts"
+import { stepOf } from "../finding/index.ts"
 import type { Finding, Step, Watch } from "../finding/index.ts"
-import { withoutChance } from "../twin/chance.ts"
-import { numberOf, ProtocolError, show } from "../values/index.ts"
+import { nothingIsFair, processName } from "../large/fairness.ts"
+import { violations } from "../large/violations.ts"
+import type { Violation } from "../large/violations.ts"
 import { FairCycles } from "./FairCycles.ts"
 import type { ProcessOf } from "./FairCycles.ts"
 import type { Edges, Search } from "./Search.ts"
@@ -25,17 +26,9 @@ const processesOf = <S extends object>({ nodes, notes, protocol, twin }: Search<
     const byName = new Map<string, number>()
     const byLabel = new Map<number, number>()
     for (const [label, call] of used) {
-      let process: unknown
-      try {
-        process = twin.plain.guarded(() => withoutChance(() => protocol[key]?.(...call))) ?? false
-        numberOf(process, -1, "the result")
-      } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error)
-        throw new ProtocolError(`${key} fails for ${labelText(label)}: ${reason}`)
-      }
-      const name = process === true ? labelText(label) : `process ${show(process)}`
-      if (process !== false && !byName.has(name)) byName.set(name, count++)
-      byLabel.set(label, process === false ? -1 : byName.get(name)!)
+      const name = processName(protocol, twin.plain, key, label, call)
+      if (name !== undefined && !byName.has(name)) byName.set(name, count++)
+      byLabel.set(label, name === undefined ? -1 : byName.get(name)!)
     }
     const names = [...byName.keys()]
     const more = names.length > namedProcesses ? ` and ${names.length - namedProcesses} more` : ""
@@ -47,7 +40,7 @@ const processesOf = <S extends object>({ nodes, notes, protocol, twin }: Search<
     return (label) => byLabel.get(label)!
   }
   const processOf = [numbered("fair", "weak"), numbered("stronglyFair", "strong")] as const
-  notes.push(...(count > 0 ? assumed : ["no step is fair, so a behaviour may stop in any state (see `fair`)"]))
+  notes.push(...(count > 0 ? assumed : [nothingIsFair]))
   return processOf
 }
 
@@ -80,10 +73,11 @@ const waitingFrom = (starts: Array<number>, ends: Uint8Array, { first, to }: Edg
 /** The behaviour to the node in which the waiting begins, on to `node`, and once around the cycle. */
 const lasso = <S extends object>(
   search: Search<S>,
+  name: string,
   { foundBy, foundFrom }: Waiting,
   node: number,
   cycle: ReadonlyArray<number>
-): Pick<Finding, "behaviour" | "detail" | "loop"> => {
+): Violation & Pick<Finding, "behaviour"> => {
   const { labels, to } = search.edges!
   const stepBy = (edge: number): Step => stepOf(labels.items[edge]!, search.twin.state(to.items[edge]!))
   const way: Array<number> = []
@@ -93,9 +87,9 @@ const lasso = <S extends object>(
   const before = search.behaviourTo(start, [...way.reverse(), ...cycle, ...cycle].map((edge) => to.items[edge]!))
   const stem = [...before, ...way.map(stepBy)]
   return {
+    ...violations.liveness(name, before.length - 1),
     behaviour: [...stem, ...cycle.map(stepBy)],
-    loop: cycle.length === 0 ? stem.length - 1 : stem.length,
-    detail: [`the first predicate is true in state ${before.length - 1}, and the second is false from there on`]
+    loop: cycle.length === 0 ? stem.length - 1 : stem.length
   }
 }
 
@@ -110,18 +104,19 @@ export const checkLiveness = async <S extends object>(
   for (const [name, pair] of Object.entries(search.protocol.leadsTo!)) {
     const [trigger, goal] = [twin.check(name, pair[0]), twin.check(name, pair[1])]
     const starts: Array<number> = []
-    // Outside `within`, the goal may still come.
+    // Outside `within`, and beyond the depth limit, the goal may still come.
     const ends = new Uint8Array(nodes)
     let triggered = false
     for (let node = 0; node < nodes; node++) {
       const stopped = node % 32 === 0 && watch.isDue() && await watch.check(counts)
       if (stopped) return stopped
-      ends[node] = Number(search.isOutside(node) || search.test(goal, node))
-      if (search.isOutside(node) || !search.test(trigger, node)) continue
+      ends[node] = Number(search.isOpen(node) || search.test(goal, node))
+      if (search.isOpen(node) || !search.test(trigger, node)) continue
       triggered = true
       if (ends[node] === 0) starts.push(node)
     }
-    if (!triggered) notes.push(`${name} holds vacuously: its first predicate is true in no explored state`)
+    if (!triggered && !search.isCutOff)
+      notes.push(`${name} holds vacuously: its first predicate is true in no explored state`)
     const waiting = waitingFrom(starts, ends, edges)
     const cycles = new FairCycles(edges, processOf, waiting.part)
     do {
@@ -130,8 +125,7 @@ export const checkLiveness = async <S extends object>(
     } while (cycles.refine())
     const node = waiting.order.find((candidate) => cycles.alive[candidate] === 1)
     if (node === undefined) continue
-    const title = `liveness property ${name} is false`
-    return { verdict: "violated", title, property: name, counts, ...lasso(search, waiting, node, cycles.cycleAt(node)) }
+    return { verdict: "violated", counts, ...lasso(search, name, waiting, node, cycles.cycleAt(node)) }
   }
   if (search.beyond > 0) notes.push("leadsTo was not checked on behaviours that leave `within`")
   return undefined

@@ -121,19 +121,30 @@ export class Plain<S extends object> {
     const added = Object.keys(object).find((name) => !this.states.places.has(name))
     if (added !== undefined) throw changedInPlace(added)
     variables.forEach((name, place) => {
-      const value = object[name as keyof S]
-      let path = name
+      let path: string | undefined = name
       try {
-        if (numberOf(value, row[place]) === row[place]) return
-        path = changes(valueOf(row[place]!), value, name, 0)[0]!.path
-      } catch {
-        // The variable no longer holds a value, so it has changed.
+        path = this.changedPath(name, object[name as keyof S], row, place)
+      } catch (error) {
+        // Otherwise the variable no longer holds a value, so it has changed.
+        if (isOutOfMemory(error)) throw error
       }
-      throw changedInPlace(path)
+      if (path !== undefined) throw changedInPlace(path)
     })
   }
 
-  private stepsOf(action: number, from: PlainState<S>): ReadonlyArray<PlainStep<S>> {
+  /** Where a variable's value differs from the one in the row, if it does. */
+  protected changedPath(name: string, value: unknown, row: Int32Array, place: number): string | undefined {
+    return numberOf(value, row[place]) === row[place]
+      ? undefined
+      : changes(valueOf(row[place]!), value, name, 0)[0]!.path
+  }
+
+  protected setVariable(name: string, value: unknown, row: Int32Array, place: number): void {
+    row[place] = numberOf(value, row[place], name)
+  }
+
+  /** The steps of one action. The guards must be installed. */
+  stepsOf(action: number, from: PlainState<S>): ReadonlyArray<PlainStep<S>> {
     const caller = this.callers[action]!
     const name = `action ${caller.name}`
     const objects = [from.object]
@@ -180,7 +191,7 @@ export class Plain<S extends object> {
     for (const name of Object.keys(change)) {
       const place = this.states.places.get(name)
       if (place === undefined) throw this.states.unknown(name)
-      row[place] = numberOf(change[name], row[place], name)
+      this.setVariable(name, change[name], row, place)
     }
     return row
   }

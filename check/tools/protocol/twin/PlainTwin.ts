@@ -21,6 +21,13 @@ interface Expansion<S> {
 /** Two paths lead to equal states, in which a function has different results. */
 export class DependsOnPath extends ProtocolError {}
 
+export const dependsOnPath = (name: string, path?: string): DependsOnPath =>
+  new DependsOnPath(
+    `${name} has different results in equal states${path === undefined ? "" : `, for example after ${path}`}: `
+      + "it depends on the identity of records, on the order or the duplicates in a collection, or on something "
+      + "outside the state; compare fields, sort, or pass records through same()"
+  )
+
 /** The first steps with so many labels add their states to the sample of the replay. */
 const notableLabels = 500
 
@@ -34,11 +41,7 @@ export class PlainTwin<S extends object> extends Twin<S> {
   override recheck(): void {}
 
   override differs(name: string, path?: string): Error {
-    return new DependsOnPath(
-      `${name} has different results in equal states${path === undefined ? "" : `, for example after ${path}`}: `
-        + "it depends on the identity of records, on the order or the duplicates in a collection, or on something "
-        + "outside the state; compare fields, sort, or pass records through same()"
-    )
+    return dependsOnPath(name, path)
   }
 
   protected override expand(state: number, take: Take, paths: Paths | undefined): number {

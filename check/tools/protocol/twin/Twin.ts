@@ -86,11 +86,6 @@ export class Twin<S extends object> implements Machine<S> {
     this.expand(from, take, undefined)
   }
 
-  /** The actions that had no step in any state so far. */
-  neverEnabled(): ReadonlyArray<string> {
-    return this.callers.filter(({ wasEnabled }) => !wasEnabled).map(({ name }) => name)
-  }
-
   /** A predicate of the user. Like an action, it has a memo, and is audited and replayed. */
   check(name: string, holds: (state: S, after: S) => boolean, kind: Kind = "state"): Check {
     const evaluate = (state: S, after: S): number => Number(truthOf(holds(state, after)))
@@ -197,7 +192,7 @@ export class Twin<S extends object> implements Machine<S> {
   }
 }
 
-const truthOf = (result: unknown): boolean => {
+export const truthOf = (result: unknown): boolean => {
   if (typeof result === "boolean") return result
   throw new ProtocolError(`the result is ${describeResult(result)}: return true or false`)
 }

@@ -2,6 +2,7 @@
 import { withNotes } from "../finding/index.ts"
 import type { Finding, Watch } from "../finding/index.ts"
 import { NeedsPlainObjects } from "./Machine.ts"
+import type { Plain } from "./Plain.ts"
 import { DependsOnPath, PlainTwin } from "./PlainTwin.ts"
 import type { Protocol } from "./Protocol.ts"
 import { Replay } from "./Replay.ts"
@@ -11,7 +12,8 @@ import { Twin } from "./Twin.ts"
 const namesOf = <S extends object>(callers: Twin<S>["callers"]): string => callers.map(({ name }) => name).join(", ")
 
 /** Adds what the calls of the actions have shown. */
-const concluded = <S extends object>({ callers, plain }: Twin<S>, finding: Finding): Finding => {
+export const concluded = <S extends object>(plain: Plain<S>, finding: Finding): Finding => {
+  const { callers } = plain
   if (finding.verdict === "undecided" || finding.behaviour !== undefined) return withNotes(finding, plain.notes)
   const silent = callers.filter(({ returnedUndefined }) => returnedUndefined)
   const noted = withNotes(finding, [
@@ -27,10 +29,10 @@ const concluded = <S extends object>({ callers, plain }: Twin<S>, finding: Findi
 
 const replayed = async <S extends object>(twin: Twin<S>, watch: Watch, finding: Finding): Promise<Finding> => {
   // The search has confirmed a behaviour. Every other verdict is about the whole graph.
-  if (finding.verdict === "undecided" || finding.behaviour !== undefined) return concluded(twin, finding)
+  if (finding.verdict === "undecided" || finding.behaviour !== undefined) return concluded(twin.plain, finding)
   const replay = new Replay(twin).all()
   for (let progress = replay.next();; progress = replay.next()) {
-    if (progress.done) return concluded(twin, withNotes(finding, progress.value))
+    if (progress.done) return concluded(twin.plain, withNotes(finding, progress.value))
     const stopped = watch.isDue() && await watch.check(finding.counts)
     if (stopped) return stopped
   }
@@ -70,6 +72,6 @@ export const withTwin = async <S extends object>(
     if (!(error instanceof DependsOnPath && maySplit)) throw error
     const twin = new ShapedTwin(protocol, error, plain.stepCount)
     const note = `equal states are counted apart where Node can distinguish them, because ${error.message}`
-    return concluded(twin, withNotes(await search(twin), [note]))
+    return concluded(twin.plain, withNotes(await search(twin), [note]))
   }
 }

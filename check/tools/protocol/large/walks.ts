@@ -1,0 +1,74 @@
+/** Random walks: they can find a violation in a graph of any size, and can never show that there is none. */
+import { amount } from "../../pages/text.ts"
+import { Random } from "../../support/Random.ts"
+import { within } from "../finding/Budget.ts"
+import type { Finding, Watch } from "../finding/index.ts"
+import { isOutOfMemory } from "../twin/index.ts"
+import type { Protocol } from "../twin/index.ts"
+import type { Checks } from "./Checks.ts"
+import { nothingIsFair } from "./fairness.ts"
+import { atRandom } from "./moves.ts"
+import { shrink } from "./shrink.ts"
+import { Walker } from "./Walker.ts"
+import type { Walk } from "./Walker.ts"
+
+export interface WalkSettings {
+  readonly walks: number
+  readonly seed: number
+  readonly maxDepth: number
+}
+
+/** The seed of the next walk. The sequence has every 32-bit integer once. */
+const seedAfter = (seed: number): number => Math.imul(seed, 1_664_525) + 1_013_904_223 >>> 0
+
+const counterexample = async <S extends object>(
+  checks: Checks<S>,
+  walker: Walker<S>,
+  found: Walk<S>,
+  seed: number
+): Promise<Finding> => {
+  const counts = { ...walker.counts }
+  const { isFinished, walk: { path, violation } } = await shrink(walker, found)
+  const notes = [
+    `the walk had ${amount(found.moves.length, "step")} before shrinking; one walk with the seed ${seed} repeats it`,
+    ...isFinished ? [] : ["a limit ended the shrinking"]
+  ]
+  return { verdict: "violated", ...violation!, counts, behaviour: checks.plain.behaviourOf(path), notes }
+}
+
+export const takeWalks = async <S extends object>(
+  protocol: Protocol<S>,
+  checks: Checks<S>,
+  watch: Watch,
+  settings: WalkSettings
+): Promise<Finding> => {
+  const { callers, starts } = checks.plain
+  const walker = new Walker(protocol, checks, watch)
+  let atLimit = 0
+  const search = async (): Promise<Finding> => {
+    for (let seed = settings.seed; walker.counts.walks < settings.walks; seed = seedAfter(seed)) {
+      const random = new Random(seed)
+      const below = (count: number): number => random.below(count)
+      walker.counts.walks++
+      const walk = await walker.walk(below(starts.length), atRandom(callers, settings.maxDepth, below))
+      if (walk.violation !== undefined) return counterexample(checks, walker, walk, seed)
+      if (walk.moves.length === settings.maxDepth) atLimit++
+    }
+    return { verdict: "undecided", title: "no violation found by random walks", counts: walker.counts }
+  }
+  const finding = await within(search()).catch((error: unknown) => {
+    if (!isOutOfMemory(error)) throw error
+    return watch.outOfMemory(error, walker.counts)
+  })
+  if (finding.behaviour !== undefined) {
+    const isUnfair = finding.loop !== undefined && (protocol.fair ?? protocol.stronglyFair) === undefined
+    return isUnfair ? { ...finding, notes: [nothingIsFair, ...finding.notes!] } : finding
+  }
+  const idle = callers.filter(({ wasEnabled }) => !wasEnabled).map(({ name }) => name)
+  const notes = [
+    ...atLimit === 0 ? [] : [`${amount(atLimit, "walk")} reached the depth limit`],
+    ...checks.unreached.length === 0 ? [] : [`true in no state of a walk: ${checks.unreached.join(", ")}`],
+    ...idle.length === 0 ? [] : [`enabled in no walk: ${idle.join(", ")}`]
+  ]
+  return { ...finding, ...walker.witnesses.length === 0 ? {} : { witnesses: walker.witnesses }, notes }
+}

@@ -1,0 +1,51 @@
+// Goal: fingerprints are equal exactly where values are, and the tables give back what they were given.
+import fc from "fast-check"
+import { expect, test } from "vitest"
+import { hash, hashVariable } from "../../../../../check/tools/protocol/large/fingerprint.ts"
+import { FingerprintSet } from "../../../../../check/tools/protocol/large/FingerprintSet.ts"
+import { Tree } from "../../../../../check/tools/protocol/large/Tree.ts"
+import { numberOf, same } from "../../../../../check/tools/protocol/values/index.ts"
+
+const hashOf = (value: unknown): string => {
+  hashVariable(value, "x")
+  return hash.join()
+}
+
+test("values have one hash exactly if they have one number", () => {
+  const { value } = fc.letrec((tie) => {
+    const parts = fc.array(tie("value"), { maxLength: 3 })
+    const atom = fc.constantFrom(0, -0, 1, 2, 0.5, 2 ** 32, 1n, "", "1", "a", "b", true, false, null)
+    const pairs = fc.array(fc.tuple(fc.constantFrom("a", "b", "0", 0), tie("value")), { maxLength: 2 })
+    const composites = [
+      parts,
+      parts.map((of) => new Set(of)),
+      pairs.map(Object.fromEntries),
+      pairs.map((of) => new Map(of))
+    ]
+    return { value: fc.oneof({ maxDepth: 3 }, atom, ...composites) }
+  })
+  const values = fc.sample(value, { numRuns: 3000, seed: 1 }).flatMap((one) => [one, same(one)])
+  const distinct = (keyOf: (value: unknown) => unknown): number => new Set(values.map(keyOf)).size
+  const numbers = distinct((one) => numberOf(one))
+  expect([distinct(hashOf), distinct((one) => `${numberOf(one)} ${hashOf(one)}`)]).toEqual([numbers, numbers])
+})
+
+test("a value that a state cannot hold is refused by name", () => {
+  expect(() => hashOf({ a: [undefined] })).toThrow("x.a[0] is undefined")
+  expect(() => hashOf(new Map([[[1], 1], [[1], 2]]))).toThrow("twice")
+})
+
+test("the set has what was added, also the fingerprint 0", () => {
+  const set = new FingerprintSet()
+  const prints = Array.from({ length: 20_000 }, (_, k) => [Math.imul(k, 0x9e3779b1), Math.imul(k, 0x85ebca6b)] as const)
+  expect(set.has(0, 0)).toBe(false)
+  for (const [high, low] of prints.filter((_, k) => k % 2 === 0)) set.add(high, low)
+  expect(prints.every(([high, low], k) => set.has(high, low) === (k % 2 === 0))).toBe(true)
+})
+
+test("the tree keeps parents and moves of any size", () => {
+  const tree = new Tree()
+  const edges = Array.from({ length: 30_000 }, (_, k) => ({ parent: (k >> 2) ** 3 - 1, move: k * k % 20_011 }))
+  for (const { move, parent } of edges) tree.add(parent, move)
+  expect(JSON.stringify(edges.map((_, node) => tree.edgeTo(node)))).toBe(JSON.stringify(edges))
+})
