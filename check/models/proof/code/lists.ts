@@ -15,6 +15,7 @@ import {
   filter,
   image,
   isEither,
+  isRecord,
   isSequence,
   isSet,
   isTerm,
@@ -34,11 +35,13 @@ import {
   Choice,
   either,
   hasSort,
+  keyAt,
   loaded,
   maybe,
   None,
   pathTo,
   read,
+  someRecord,
   toBoolean,
   toTerm,
   toValue,
@@ -164,7 +167,9 @@ const callbackAt = (node: AnyNode, context: Context): (element: Value) => Datum 
   const callback = read(node, context)
   if (!(callback instanceof Callable) || callback.parameters > 1) refuse(node, "a callback may have one parameter")
   return (element) => {
-    const term = isTerm(element) ? element : refuse(node, "the elements of the list are too complex")
+    const term = isTerm(element) ? element : isRecord(element)
+      ? someRecord
+      : refuse(node, "the elements of the list are too complex")
     return callback.call([() => element], [...pathTo(node, context), term], node)
   }
 }
@@ -172,7 +177,7 @@ const callbackAt = (node: AnyNode, context: Context): (element: Value) => Datum 
 /** Any number of the set that fits: no order is assumed. */
 const find = (fitting: Sets, node: AnyNode, context: Context): Datum => {
   const none = condition(isEmpty(fitting))
-  const key = [...pathTo(node, context), fitting.all((x) => symbol("of", [toTerm(x, "Int", node, "a number")], "Bool"))]
+  const key = [...keyAt(node, context), fitting.all((x) => symbol("of", [toTerm(x, "Int", node, "a number")], "Bool"))]
   const areNumbers = condition(fitting.all((x) => withoutNaN(x as Term)[1]))
   const found = some("find", "Int", key, (x) => or(none, fitting.has(x)))
   return either(none, None, maybe(found, or(areNumbers, some("isNumber", "Bool", key))))

@@ -20,7 +20,7 @@ import {
   narrowed,
   None,
   Optional,
-  pathTo,
+  keyAt,
   read,
   toBoolean,
   toNumber,
@@ -32,7 +32,7 @@ const primitives = ["Int", "Bool", "Word", "Id"]
 
 /** Whether a datum that is no choice is `undefined`. */
 const isUndefined = (datum: Datum, node: AnyNode, context: Context): Term => {
-  if (datum instanceof Maybe) return and(not(datum.defined), some("notNaN", "Bool", pathTo(node, context)))
+  if (datum instanceof Maybe) return and(not(datum.defined), some("notNaN", "Bool", keyAt(node, context)))
   if (datum !== None && !(datum instanceof Callable || datum instanceof Count)) toValue(datum, node)
   return datum === None ? TRUE : FALSE
 }
@@ -53,7 +53,7 @@ const isSame = (left: Datum, right: Datum, node: AnyNode, context: Context): Ter
   const [a, b] = [toValue(left, node), toValue(right, node)]
   if ((isTerm(a) && primitives.includes(a.sort)) || isNull(b)) return equal(a, b)
   // Equal objects need not be the same object, and equal configurations may have different places.
-  return and(some("same", "Bool", pathTo(node, context)), isRecord(a) ? TRUE : equal(a, b))
+  return and(some("same", "Bool", keyAt(node, context)), isRecord(a) ? TRUE : equal(a, b))
 }
 
 /** `left === right`. */

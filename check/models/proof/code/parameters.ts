@@ -20,6 +20,7 @@ const mayBeAbsent = (parameter: AnyNode, text: string): boolean =>
 const plainTypes = [
   "Server",
   "Message",
+  "Step",
   "Read",
   "ReadRound",
   "KV",

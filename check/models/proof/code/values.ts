@@ -2,7 +2,7 @@
  * What an expression of TypeScript evaluates to: a value of the specification, or one of a few things that the
  * specification lacks. Each of those may be used only in the ways in which its meaning is known.
  */
-import { and, eq, FALSE, ite, not, number, TRUE, word } from "../logic/index.ts"
+import { and, eq, FALSE, ite, not, number, symbol, TRUE, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { condition, isEither, isFunction, isNil, isRecord, isTerm, merge, setOf } from "../symbolic/index.ts"
 import type { Evaluator, Fun, Sets, Value } from "../symbolic/index.ts"
@@ -139,6 +139,15 @@ export const withLocal = (context: Context, name: string, value: Lazy): Context 
 })
 
 export const pathTo = (node: AnyNode, { path, reader }: Context): Path => [...path, number(reader.site(node))]
+
+/** In a path, this stands for an element of a list that is a record, which no term identifies. */
+export const someRecord: Term = symbol("a.record", [], "Word")
+
+/** The key of an unknown result at this place. One key for all records of a list would give them the same result. */
+export const keyAt = (node: AnyNode, context: Context): Path =>
+  context.path.includes(someRecord)
+    ? refuse(node, "the result is unknown, and the elements of the list are too complex for that")
+    : pathTo(node, context)
 
 export const assuming = (fact: Term, context: Context): Context => ({
   ...context,

@@ -5,7 +5,7 @@ import type { Scope, Value } from "../symbolic/index.ts"
 import { Modules, parseExpression } from "../tla/index.ts"
 import { constantsOf } from "./constants.ts"
 import { Hints } from "./Hints.ts"
-import { safetyModules, textsOf } from "./modules.ts"
+import { proofModules, textsOf } from "./modules.ts"
 import type { Facts, Obligation, Source, Sources } from "./Obligation.ts"
 import { split } from "./split.ts"
 import { anyState } from "./unknowns.ts"
@@ -58,7 +58,7 @@ export class Theory {
    * `given` supplies further constants, and replaces definitions.
    */
   constructor(request: Request, root: string, given: Scope = {}) {
-    const texts = textsOf(request.sources, root, [...safetyModules, "Reads", root])
+    const texts = textsOf(request.sources, root, [...proofModules, root])
     const hintFiles = Object.keys(texts).filter((path) => path.startsWith("spec/proof/"))
       .map((path) => path.replace(/\.tla$/, ".hints"))
     this.request = request

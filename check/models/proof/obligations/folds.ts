@@ -2,13 +2,14 @@
 import { number, plus, symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asTerm, extreme, field, sequence, setOf } from "../symbolic/index.ts"
-import type { Operator, Value } from "../symbolic/index.ts"
+import type { Operator, Scope, Value } from "../symbolic/index.ts"
 import { operandsOf, refuse } from "../tla/index.ts"
 import { withFacts } from "./facts.ts"
 import { definitionIn, namesOf } from "./modules.ts"
 import { worldActions } from "./next.ts"
 import type { Facts, Obligation } from "./Obligation.ts"
 import { rulesOfNext } from "./rules.ts"
+import type { Rule } from "./rules.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { anyGhost, anyMessage, anyServer, anyState, constant } from "./unknowns.ts"
@@ -32,6 +33,28 @@ const anyPieces = (name: string, x: Term): Value => {
 const recursive = (name: string, first: Value): Operator => (x, index) =>
   x() === first ? anyPieces(name, asTerm(index(), "Int")) : refuse(`${name} has an unexpected first argument`)
 
+export const foldConstants: Scope = {
+  Image: (l) => anyPieces("Image", asTerm(l(), "Log")),
+  MachineAt: recursive("MachineAt", s),
+  CommittedMachine: recursive("CommittedMachine", committed)
+}
+
+/** Each step of the rule keeps the invariant. `more` has further assumptions. */
+export const keepsImages = (theory: Theory, facts: Facts, rule: Rule, more: readonly string[] = []): Obligation[] =>
+  theory.claim(`fold rule ${rule.action}`, {
+    facts,
+    source: theory.request.source,
+    values: { ...values, ...rule.values },
+    given: [
+      "StartsEmpty(G)",
+      "HasImages(s, G)",
+      ...rule.type === undefined ? [] : ["ChunkIsPiece(m, G)"],
+      ...rule.operator === "TakeSnapshot" ? ["AppliedIsCommitted(s, l, G)", "IsOwnImage(s, l, index, data)"] : [],
+      ...more
+    ],
+    goal: "\\A step \\in steps : KeepsImages(step, G)"
+  })
+
 /** The invariant holds at the start, and each step keeps it. */
 function* invariance(theory: Theory, axioms: Facts): Generator<Obligation> {
   yield* theory.claim("fold start", {
@@ -46,20 +69,7 @@ function* invariance(theory: Theory, axioms: Facts): Generator<Obligation> {
     given: ["Is(s, A)", "HasAll(G, A)", "l = A.log[s.id]"],
     goal: "AppliedIsCommitted(s, l, G)"
   })
-  for (const rule of rulesOfNext(theory)) {
-    yield* theory.claim(`fold rule ${rule.action}`, {
-      facts: axioms,
-      source: theory.request.source,
-      values: { ...values, ...rule.values },
-      given: [
-        "StartsEmpty(G)",
-        "HasImages(s, G)",
-        ...rule.type === undefined ? [] : ["ChunkIsPiece(m, G)"],
-        ...rule.operator === "TakeSnapshot" ? ["AppliedIsCommitted(s, l, G)", "IsOwnImage(s, l, index, data)"] : []
-      ],
-      goal: "\\A step \\in steps : KeepsImages(step, G)"
-    })
-  }
+  for (const rule of rulesOfNext(theory)) yield* keepsImages(theory, axioms, rule)
   yield* theory.claim("fold log grows", {
     facts: axioms,
     values: { ...values, before: anyState("before") },
@@ -131,11 +141,7 @@ function* machineOfWorld(theory: Theory, facts: Facts): Generator<Obligation> {
 }
 
 export function* foldObligations(request: Request): Generator<Obligation> {
-  const theory = new Theory(request, "Folds", {
-    Image: (l) => anyPieces("Image", asTerm(l(), "Log")),
-    MachineAt: recursive("MachineAt", s),
-    CommittedMachine: recursive("CommittedMachine", committed)
-  })
+  const theory = new Theory(request, "Folds", foldConstants)
   const { indexes, order } = namesOf(theory.modules)
   const axioms = withFacts(theory, new Map(), [...order, ...indexes])
   yield* invariance(theory, axioms)

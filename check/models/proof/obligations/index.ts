@@ -7,6 +7,7 @@ import { worldActions } from "./next.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
 import { readObligations, readOperators } from "./reads.ts"
 import { sessionObligations } from "./sessions.ts"
+import { tailObligations, tailOperators } from "./tails.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { worldObligations } from "./world.ts"
@@ -21,11 +22,13 @@ export type { Rule } from "./rules.ts"
 export { Theory } from "./Theory.ts"
 export { anyMessage, anyServer } from "./unknowns.ts"
 
-/** The functions that the obligations read from src/raft: the rules of `Next`, and those that confirm a read. */
+/** The functions that the obligations read from src/raft: the rules of `Next`, of reads and of Unsaved.tla. */
 export const operatorsFromCode = (
   sources: Sources
 ): ReadonlyArray<string> => [
-  ...new Set([...worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? []), ...readOperators])
+  ...new Set(worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? [])),
+  ...readOperators,
+  ...tailOperators
 ]
 
 function* safety(request: Request): Generator<Obligation> {
@@ -39,6 +42,7 @@ const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
   safety,
   readObligations,
   foldObligations,
+  tailObligations,
   sessionObligations
 ]
 

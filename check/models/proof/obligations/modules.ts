@@ -6,6 +6,9 @@ import type { Sources } from "./Obligation.ts"
 /** The modules in spec/proof that prove Raft's safety. */
 export const safetyModules: readonly string[] = ["Logs", "Abstract", "Link", "Safety"]
 
+/** All modules in spec/proof that another one extends. */
+export const proofModules: readonly string[] = [...safetyModules, "Reads", "Served", "Folds"]
+
 const standardModules = new Set(["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"])
 
 /** The texts, by path, of a module in spec/proof and of all that it extends. `own` lists the modules in spec/proof. */

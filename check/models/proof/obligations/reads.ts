@@ -2,23 +2,21 @@
  * The obligations of spec/proof/Reads.tla: a read by ReadIndex that is stale when it begins is never confirmed. Those
  * of Served.tla follow them, with the same facts.
  */
-import { rulesOf } from "../code/index.ts"
-import { symbol } from "../logic/index.ts"
-import type { Term } from "../logic/index.ts"
-import { asTerm, field, image, once, record, setWhere } from "../symbolic/index.ts"
-import type { Sets, Value } from "../symbolic/index.ts"
+import { field, record } from "../symbolic/index.ts"
+import type { Value } from "../symbolic/index.ts"
 import { Modules, refuse } from "../tla/index.ts"
 import { abstractActions } from "./abstract.ts"
 import { lemmas } from "./facts.ts"
 import { safetyFacts } from "./link.ts"
 import { definitionIn, listed } from "./modules.ts"
 import { worldActions } from "./next.ts"
-import type { Obligation } from "./Obligation.ts"
-import { rulesOfNext } from "./rules.ts"
+import type { Facts, Obligation } from "./Obligation.ts"
+import { operatorsIn, rulesOfNext } from "./rules.ts"
+import type { Rule } from "./rules.ts"
 import { servedObligations } from "./served.ts"
 import { Theory } from "./Theory.ts"
 import type { Request, Values } from "./Theory.ts"
-import { anyGhost, anyIds, anyRead, anyServer, anyTables, constant } from "./unknowns.ts"
+import { anyGhost, anyIds, anyRead, anyRecord, anyRecords, anyServer, anyTables, constant } from "./unknowns.ts"
 
 /** The obligations are derived from these two definitions by hand, like those of frame.ts. */
 const expected = new Modules({
@@ -44,35 +42,31 @@ const checkReadAction = (modules: Modules): void => {
   }
 }
 
-/** An arbitrary record with fields of these sorts, as a function of `args`. */
-const anyRecord = (name: string, sorts: Readonly<Record<string, string>>, ...args: Term[]): Value =>
-  record(
-    Object.fromEntries(Object.entries(sorts).map(([key, sort]) => [key, () => symbol(`${name}.${key}`, args, sort)]))
-  )
+const H = anyTables("H", { begun: "Id Int Int", seen: "Id Id Int Int" })
 
-/** An arbitrary set of such records. */
-const anyRecords = (name: string, sorts: Readonly<Record<string, string>>): Sets =>
-  image(setWhere("Int", (k) => symbol(name, [k], "Bool"), { infinite: true }), (k) => anyRecord(name, sorts, asTerm(k)))
+/** The explanation of an arbitrary step from s to r. */
+export const anyExplanation = (theory: Theory, s: Value, r: Value): Value => {
+  const sends = anyRecords("sends", { type: "Word", voteGranted: "Bool", success: "Bool", done: "Bool" })
+  const step = record({ server: () => r, sends: () => sends })
+  return theory.value("Explanation(A, s, c, b, step)", { s, step, c: constant("j", "Id"), b: constant("b", "Log") })
+}
 
 /** Arbitrary values for the parameters of the obligations, by name. */
 const valuesIn = (theory: Theory): Values => {
   const [s, r] = [anyServer("s"), anyServer("r")]
-  const sends = anyRecords("sends", { type: "Word", voteGranted: "Bool", success: "Bool", done: "Bool" })
-  const step = record({ server: () => r, sends: () => sends })
-  const [c, b] = [constant("j", "Id"), constant("b", "Log")]
   const ghost = anyGhost("g")
   return {
     s,
     r,
     i: constant("j", "Id"),
     m: anyRecord("m", { type: "Word", source: "Id", dest: "Id", term: "Int", round: "Int" }),
-    x: () => theory.value("Explanation(A, s, c, b, step)", { s, step, c, b }),
+    x: () => anyExplanation(theory, s, r),
     g: record({
       committed: () => field(ghost, "committed"),
       reads: () => anyRecords("stale", { leader: "Id", term: "Int", index: "Int", round: "Int" })
     }),
     G: constant("G", "Log"),
-    H: anyTables("H", { begun: "Id Int Int", seen: "Id Id Int Int" }),
+    H,
     read: anyRead("read"),
     vouchers: anyIds("vouchers")
   }
@@ -104,18 +98,25 @@ const statements: Readonly<Record<string, boolean>> = {
   OvertakenLacksQuorum: false
 }
 
+/** Each step of the rule keeps the invariant of the rounds. `more` has further assumptions. */
+export const keepsRounds = (theory: Theory, facts: Facts, rule: Rule, more: readonly string[] = []): Obligation[] => {
+  const ofServer = ["TermAndRole(s, A)", "SeenWasBegun(H)", "CountsRounds(s, H)"]
+  const ofMessage = rule.type === undefined ? [] : ["m.dest = s.id", "Means(m, b, A)", "NamesRound(m, H)"]
+  return theory.claim(`reads rule ${rule.action}`, {
+    facts,
+    values: { H, ...rule.values },
+    given: [...ofServer, ...ofMessage, ...more],
+    goal: "\\A step \\in steps : KeepsRounds(H, s, step)",
+    source: theory.request.source
+  })
+}
+
 export function* readObligations(request: Request): Generator<Obligation> {
-  const { source, sources } = request
+  const { source } = request
   const theory = new Theory(request, "Served")
   const { evaluator, modules } = theory
   checkReadAction(modules)
-  if (source === "code") {
-    const code = once(() => rulesOf(sources)(evaluator))
-    for (const name of readOperators) {
-      const missing = (): never => refuse(`the proof reads no rule ${name} from src/raft`, modules.placeOf(name))
-      evaluator.given[name] = (...args) => (code()[name] ?? missing())(...args)
-    }
-  }
+  Object.assign(evaluator.given, operatorsIn(theory, readOperators))
   const facts = yield* lemmas(theory, "reads lemma", listed(modules, "ReadLemmas"), safetyFacts(theory))
   const values = valuesIn(theory)
 
@@ -127,16 +128,6 @@ export function* readObligations(request: Request): Generator<Obligation> {
     const goal = "OthersLeaveCommits(s, v, A, B)"
     yield* theory.claim(`reads action ${name}`, { facts, values: { ...values, B, v: v! }, given: [may], goal })
   }
-  const ofServer = ["TermAndRole(s, A)", "SeenWasBegun(H)", "CountsRounds(s, H)"]
-  const ofMessage = ["m.dest = s.id", "Means(m, b, A)", "NamesRound(m, H)"]
-  for (const rule of rulesOfNext(theory)) {
-    yield* theory.claim(`reads rule ${rule.action}`, {
-      facts,
-      values: { H: values["H"]!, ...rule.values },
-      given: rule.type === undefined ? ofServer : [...ofServer, ...ofMessage],
-      goal: "\\A step \\in steps : KeepsRounds(H, s, step)",
-      source
-    })
-  }
+  for (const rule of rulesOfNext(theory)) yield* keepsRounds(theory, facts, rule)
   yield* servedObligations(theory, facts, values)
 }

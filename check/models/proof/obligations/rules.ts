@@ -1,7 +1,7 @@
 /** The rules of `Next`, applied to an arbitrary server with arbitrary arguments, and read from either source. */
 import { rulesOf } from "../code/index.ts"
 import { once } from "../symbolic/index.ts"
-import type { Value } from "../symbolic/index.ts"
+import type { Operator, Scope, Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { worldActions } from "./next.ts"
 import type { Call } from "./next.ts"
@@ -45,6 +45,14 @@ export const argumentsFor = ({ node, operator, params, type }: Call): Record<str
     name === "m" ? anyMessage(type!) : anyArguments.get(name)
       ?? refuse(`the proof knows no type for the parameter ${name} of ${operator}; see spec/proof/README.md`, node)
   ]))
+
+/** With the source "code", the functions of src/raft that replace these operators. */
+export const operatorsIn = ({ evaluator, modules, request }: Theory, names: readonly string[]): Scope => {
+  const code = once(() => rulesOf(request.sources)(evaluator))
+  const operatorOf = (name: string): Operator => (...args) =>
+    (code()[name] ?? refuse(`the proof reads no rule ${name} from src/raft`, modules.placeOf(name)))(...args)
+  return request.source === "spec" ? {} : Object.fromEntries(names.map((name) => [name, operatorOf(name)]))
+}
 
 export const rulesOfNext = ({ evaluator, modules, request }: Theory): Rule[] => {
   const code = once(() => rulesOf(request.sources)(evaluator))

@@ -1,7 +1,7 @@
 /** Arbitrary servers, messages, ghosts and abstract states. Only the types of their fields are assumed. */
 import { forall, implies, le, minus, number, plus, some, symbol, TRUE, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { asTerm, field, record, sequence, setWhere } from "../symbolic/index.ts"
+import { asTerm, field, image, record, sequence, setWhere } from "../symbolic/index.ts"
 import type { Fun, Rec, Sets, Value } from "../symbolic/index.ts"
 
 export const constant = (name: string, sort: string): Term => symbol(name, [], sort)
@@ -34,6 +34,16 @@ export const anySequence = (name: string, element: (k: Term) => Value, base: Ter
 const anyEntries = (name: string, base: Term): Fun => anySequence(name, (k) => symbol(name, [k], "Entry"), base)
 
 export const anyWords = (name: string): Fun => anySequence(name, (k) => symbol(name, [k], "Word"))
+
+/** An arbitrary record with fields of these sorts, as a function of `args`. */
+export const anyRecord = (name: string, sorts: Readonly<Record<string, string>>, ...args: Term[]): Value =>
+  record(
+    Object.fromEntries(Object.entries(sorts).map(([key, sort]) => [key, () => symbol(`${name}.${key}`, args, sort)]))
+  )
+
+/** An arbitrary set of such records. */
+export const anyRecords = (name: string, sorts: Readonly<Record<string, string>>): Sets =>
+  image(setWhere("Int", (k) => symbol(name, [k], "Bool"), { infinite: true }), (k) => anyRecord(name, sorts, asTerm(k)))
 
 /** A server of spec/Server.tla. */
 export const anyServer = (s: string): Value =>
