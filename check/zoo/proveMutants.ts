@@ -32,6 +32,7 @@ const likelyTopics: Readonly<Record<string, RegExp>> = {
   Commit: /^rule .*AppendEntriesResponse/,
   Snapshot: /^rule .*Snapshot/,
   Membership: /^rule .*Change/,
+  Unsaved: /^tail /,
   Read: /^reads [A-Z]/,
   Vouch: /^served /,
   ReadRound: /^served /

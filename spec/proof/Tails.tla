@@ -55,9 +55,9 @@ THEOREM TailsInit /\ [][TailsNext]_<<vars, served, onDisk>> =>
 (* In these steps, only a leader is ahead of its disk. A real server also takes other steps in memory: it steps     *)
 (* down, votes, or accepts entries, while an earlier save is running. MaySendUnsaved is false after such a step, so *)
 (* its messages wait until the disk has it. A crash before then removes steps that nothing has observed. Delete     *)
-(* them from the execution: the server is back at its last step as a leader, where CrashAction applies, or at the   *)
-(* state on its disk, where RestartAction applies. This argument is not machine-checked; Saving.tla has the waiting *)
-(* messages, and is model-checked.                                                                                  *)
+(* them from the execution. The server is then a leader in the term of its disk's last entry, where CrashAction     *)
+(* applies, or in the state that its disk has, where RestartAction applies. This argument is not machine-checked.   *)
+(* Saving.tla has the waiting messages, and is model-checked.                                                       *)
 
 -----------------------------------------------------------------------------
 (* The invariant. *)

@@ -65,6 +65,8 @@ const theorems: Readonly<Record<string, string>> = {
     + "assumes.",
   fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
     + "image of the applied log.",
+  tail: "These theorems also hold if leaders send entries while they save them, and a crash loses those entries, as "
+    + "spec/proof/Tails.tla describes.",
   sessions:
     "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "
     + "backup, and with Table.ts trusted)."

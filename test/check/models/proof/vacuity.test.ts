@@ -46,6 +46,8 @@ describe.skipIf(solver === undefined)("on three servers (needs z3-solver)", () =
     Votes: "c # v /\\ B.voted[v, 1, c] /\\ ~ A.voted[v, 1, c]",
     Wins: "B.leader[v, 1] /\\ ~ A.leader[v, 1]",
     Writes: "B.log[v] # A.log[v]",
+    Saves: "B.acked[v, 1, e] /\\ ~ A.acked[v, 1, e]",
+    Loses: "B.log[v] # A.log[v] /\\ A.known[A.log[v], 1]",
     Accepts: "B.log[v] # A.log[v]",
     Commits: "B.known[e, 1] /\\ ~ A.known[e, 1]",
     Learns: "A.commit[v] \\prec B.commit[v]"

@@ -25,10 +25,8 @@ export interface Execution {
 const folder = new URL("../../../../../traces", import.meta.url)
 
 export const traces = (): Array<Execution> =>
-  readdirSync(folder).filter((file) => file.endsWith(".ndjson")).flatMap((name) => {
+  readdirSync(folder).filter((file) => file.endsWith(".ndjson")).map((name) => {
     const { header, steps } = Result.getOrThrow(readTrace(source(`traces/${name}`), name))
-    // These tests follow servers that save each step before they send.
-    if (steps.some(({ uncounted }) => uncounted)) return []
     return {
       name,
       ids: [...new Set([...header.servers, ...steps.map(({ node }) => node)])],

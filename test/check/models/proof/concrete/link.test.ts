@@ -9,6 +9,7 @@ import { worldActions } from "../../../../../check/models/raft/Actions.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
+import { CountSaved, lastIndex } from "../../../../../src/raft/index.ts"
 import type { Execution } from "./executions.ts"
 
 // Node loads these itself: Vitest turns each use of an import into a getter call, which doubles the evaluator's time.
@@ -18,7 +19,7 @@ const { Observer, proofModules } = require("./Observer.ts")
 
 const scale = process.env.LOCKSTEP_SWEEP ? 10 : 1
 
-const abstractActions = ["Follows", "Campaigns", "Votes", "Wins", "Writes", "Accepts", "Commits", "Learns"]
+const abstractActions = ["Follows", "Campaigns", "Votes", "Wins", "Writes", "Saves", "Accepts", "Commits", "Learns"]
 
 const checkState = (observer): void => {
   for (const name of ["Invariant", "Consequences", "IndexLemmas"]) observer.check(name, observer.A)
@@ -32,7 +33,7 @@ const reading = (edits) => {
 it("each step of traces/ is explained, and keeps the invariant and its consequences, none of them vacuously", () => {
   const observer = new Observer()
   for (const trace of traces()) observer.follow(trace, () => checkState(observer))
-  expect(abstractActions.filter((name) => !observer.counts[name])).toEqual([])
+  expect([...abstractActions, "Loses"].filter((name) => !observer.counts[name])).toEqual([])
   expect(observer.counts.steps).toBeGreaterThan(200)
   expect(observer.evaluator.unmetPremises()).toEqual([])
 })
@@ -69,6 +70,16 @@ it("a wrong part of the invariant is false in a real state", () => {
   const observer = new Observer(proofModules(reading([edit])))
   expect(() => traces().forEach((trace) => observer.follow(trace, () => checkState(observer))))
     .toThrow("Invariant, AckedIsKept")
+})
+
+it("a crash is not explained if the leader has counted itself for the entries that it loses", () => {
+  const { steps, ...trace } = traces().find(({ name }) => name === "lost-tail.ndjson")
+  const crash = steps.findIndex(({ action }) => action === "RestartAction")
+  const { before } = steps[crash]
+  const step = CountSaved(before, lastIndex(before.log), before.currentTerm)
+  const counting = [{ action: "CountSavedAction", before, step }, { ...steps[crash], before: step.server }]
+  expect(() => new Observer().follow({ ...trace, steps: [...steps.slice(0, crash), ...counting] }))
+    .toThrow(/RestartAction of s1: false: .*MayLose, KeepsAcked/)
 })
 
 /** The execution up to the first message that the mutant handles differently, with the mutant's step. */

@@ -1,4 +1,4 @@
-/** Six bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
+/** Bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { findState } from "../../../../../check/models/proof/counterexample/findState.ts"
@@ -41,6 +41,17 @@ const bugs = [
     from: "IF e \\preceq @ THEN @ ELSE e",
     to: "e",
     breaks: "action Accepts keeps AckedIsKept",
+    shows: ({ history, values }) =>
+      expect([values.e, history]).toEqual([
+        "[]",
+        expect.arrayContaining([`in term 1, ${values.v} acknowledged [t1 a]`])
+      ])
+  },
+  {
+    title: "a crash loses an entry that the server has acknowledged",
+    from: " /\\ KeepsAcked(A, v, e)",
+    to: "",
+    breaks: "action Loses keeps AckedIsKept",
     shows: ({ history, values }) =>
       expect([values.e, history]).toEqual([
         "[]",

@@ -76,8 +76,8 @@ test.each([
   ["lacks the guard MayVote", Link, "/\\ votes => MayVote(A2, v, c, b)", "/\\ TRUE"],
   ["lacks the guard MayWin", Link, "/\\ wins => MayWin(A3,", "/\\ wins => MayWin(A,"],
   ["not the result of an action", Link, "THEN Follows(A, v, t)", "THEN [A EXCEPT !.term[v] = t]"],
-  ["only the server s.id", Link, "Learns(A7, v, e)", "Learns(A7, c, e)"],
-  ["a skipped action must keep", Link, "holders) ELSE A6", "holders) ELSE Start"],
+  ["only the server s.id", Link, "Learns(A9, v, e)", "Learns(A9, c, e)"],
+  ["a skipped action must keep", Link, "holders) ELSE A8", "holders) ELSE Start"],
   ["a fact before KnownAgree", "spec/proof/Abstract.hints", "KnownIsLed(t, a)", "KnownAgree(t, u, a, b)"],
   ["must range over Nat or Logs", "spec/proof/Abstract.hints", "induction LeadersAreComplete", "induction TermsRise"],
   ["a hint has the form", "spec/proof/Abstract.hints", "witness Wins", "assume Wins"]
@@ -119,7 +119,8 @@ test("each fact that is not an axiom has its obligation, and each slice is used 
   )
   expect(unproved).toEqual([...listed(modules, "OrderAxioms"), ...listed(modules, "IndexAxioms")])
 
-  const hints = new Hints(Object.fromEntries(own.map((module) => [module, read(`spec/proof/${module}.hints`)])))
+  const hinted = [...own, "Tails"]
+  const hints = new Hints(Object.fromEntries(hinted.map((module) => [module, read(`spec/proof/${module}.hints`)])))
   const used = new Set(names.flatMap((name) => hints.slicesFor(name)))
   expect(hints.all.filter((hint) => hint.kind === "slice" && !used.has(hint))).toEqual([])
   const named = hints.all.flatMap((hint) =>
