@@ -1,6 +1,6 @@
 /**
- * Benchmark of `explore` and `equal` beside TLC, on two-phase commit. The figures are CPU times, with child processes.
- * Run `node bench/protocol.ts [managers]`.
+ * Benchmark of `explore` and `equal` beside TLC, on four models. The figures are CPU times, with child processes.
+ * Run `node bench/protocol.ts [--quick] [--json]`.
  */
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
@@ -9,14 +9,29 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { parseArgs } from "node:util"
 import { projectJar } from "../check/models/compare/TlcModel.ts"
 import type { Finding } from "../check/tools/protocol/index.ts"
 import { grouped } from "../check/tools/support/figures.ts"
-import { managers } from "./protocol/twin.ts"
+import { modelsOf } from "./protocol/models.ts"
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url))
-const module = "Commit.tla"
 const smallTwin = pathOf("../examples/protocols/two-phase-commit/twin.ts")
+
+export interface ProtocolFigures {
+  readonly model: string
+  readonly shape: string
+  readonly states: number
+  /** TLC with one worker. */
+  readonly tlcSeconds: number
+  /** The call of `explore`, without startup. */
+  readonly callSeconds: number
+  /** The command `lockstep explore`. */
+  readonly commandSeconds: number
+  readonly bytesPerState: number
+  /** The command `lockstep equal`, which is measured on two-phase commit only. */
+  readonly equalSeconds?: number
+}
 
 interface Run {
   readonly states: number
@@ -31,7 +46,7 @@ const timed = (cwd: string, ...command: ReadonlyArray<string>): { stdout: string
   return { stdout: lines.slice(0, -2).join("\n"), seconds: parts[0]! + parts[1]! }
 }
 
-const byTlc = (directory: string, jar: string): Run => {
+const byTlc = (directory: string, jar: string, module: string): Run => {
   const { seconds, stdout } = timed(directory, "java", "-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", module)
   return { states: Number(/^\d+ states generated, (\d+) distinct states found/m.exec(stdout)?.[1]), seconds }
 }
@@ -42,48 +57,75 @@ const byLockstep = (directory: string, ...args: ReadonlyArray<string>): Run => {
 }
 
 /** The call of `explore` alone, in a new process. */
-const byLibrary = (size: number): Run =>
-  JSON.parse(execFileSync(process.execPath, [pathOf("protocol/explore.ts"), String(size)], { encoding: "utf8" })) as Run
+const byLibrary = (module: string, quick: boolean): Run & { readonly bytesPerState: number } => {
+  const args = [pathOf("protocol/explore.ts"), module, ...quick ? ["--quick"] : []]
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" })) as ReturnType<typeof byLibrary>
+}
 
-const writeModel = (directory: string, size: number): void => {
-  copyFileSync(pathOf(`protocol/${module}`), join(directory, module))
-  writeFileSync(
-    join(directory, "Commit.cfg"),
-    `INIT Init\nNEXT Next\nCONSTANT Manager = {${managers(size).join(", ")}}\nINVARIANT Consistent\n`
-  )
+const writeModel = (directory: string, module: string, config: string, quick: boolean): void => {
+  copyFileSync(pathOf(`protocol/${module}.tla`), join(directory, `${module}.tla`))
+  writeFileSync(join(directory, `${module}.cfg`), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}\n`)
   writeFileSync(
     join(directory, "twin.mjs"),
-    `import { twoPhase } from ${JSON.stringify(new URL("protocol/twin.ts", import.meta.url).href)}\n`
-      + `export default twoPhase(${size})\n`
+    `import { modelsOf } from ${JSON.stringify(new URL("protocol/models.ts", import.meta.url).href)}\n`
+      + `export default modelsOf(${quick}).${module}.twin\n`
   )
 }
 
-export const protocols = async (size = 7): Promise<string> => {
-  if (!Number.isInteger(size) || size < 1) throw new Error("the number of managers must be a positive integer")
+/** Throws if Lockstep and TLC count different numbers of states. */
+export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<ProtocolFigures>> => {
   const jar = await Effect.runPromise(Effect.provide(projectJar, NodeServices.layer))
   const directory = mkdtempSync(join(tmpdir(), "lockstep-bench-"))
   try {
-    writeModel(directory, size)
-    const tlc = byTlc(directory, jar)
-    const line = (name: string, { seconds, states }: Run): string => {
-      if (states !== tlc.states) throw new Error(`${name} finds ${states} states, and TLC ${tlc.states}`)
-      const ratio = seconds < tlc.seconds
-        ? `${(tlc.seconds / seconds).toFixed(1)}× less than TLC`
-        : `${(seconds / tlc.seconds).toFixed(1)}× TLC's`
-      return `  ${name.padEnd(28)}${seconds.toFixed(2)} s: ${ratio}`
-    }
     // The first command fills Node's compile cache.
-    timed(directory, process.execPath, pathOf("../cli/main.ts"), "explore", smallTwin)
-    return [
-      `Two-phase commit, ${size} managers: ${grouped(tlc.states)} states; CPU time`,
-      `  ${"TLC, 1 worker".padEnd(28)}${tlc.seconds.toFixed(2)} s`,
-      line("explore(), without startup", byLibrary(size)),
-      line("lockstep explore", byLockstep(directory, "explore", "twin.mjs")),
-      line("lockstep equal", byLockstep(directory, "equal", module, "twin.mjs"))
-    ].join("\n")
+    if (!quick) timed(directory, process.execPath, pathOf("../cli/main.ts"), "explore", smallTwin)
+    return Object.entries(modelsOf(quick)).map(([module, { config, shape, title }]) => {
+      console.error(`measuring ${title}`)
+      writeModel(directory, module, config, quick)
+      const tlc = byTlc(directory, jar, module)
+      const secondsOf = ({ seconds, states }: Run): number => {
+        if (states !== tlc.states) throw new Error(`${title}: Lockstep finds ${states} states, and TLC ${tlc.states}`)
+        return seconds
+      }
+      const call = byLibrary(module, quick)
+      return {
+        model: title,
+        shape,
+        states: tlc.states,
+        tlcSeconds: tlc.seconds,
+        callSeconds: secondsOf(call),
+        commandSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs")),
+        bytesPerState: call.bytesPerState,
+        ...module === "Commit" && { equalSeconds: secondsOf(byLockstep(directory, "equal", "Commit.tla", "twin.mjs")) }
+      }
+    })
   } finally {
     rmSync(directory, { recursive: true })
   }
 }
 
-if (import.meta.main) console.log(await protocols(process.argv[2] === undefined ? undefined : Number(process.argv[2])))
+const textOf = (figures: ProtocolFigures): string => {
+  const { bytesPerState, callSeconds, commandSeconds, equalSeconds, model, shape, states, tlcSeconds } = figures
+  const line = (name: string, seconds: number): string => {
+    const ratio = seconds < tlcSeconds
+      ? `${(tlcSeconds / seconds).toFixed(1)}× less than TLC`
+      : `${(seconds / tlcSeconds).toFixed(1)}× TLC's`
+    return `  ${name.padEnd(28)}${seconds.toFixed(2)} s: ${ratio}`
+  }
+  return [
+    `${model} (${shape}): ${grouped(states)} states, ${grouped(bytesPerState)} bytes each; CPU time`,
+    `  ${"TLC, 1 worker".padEnd(28)}${tlcSeconds.toFixed(2)} s`,
+    line("explore(), without startup", callSeconds),
+    line("lockstep explore", commandSeconds),
+    ...equalSeconds === undefined ? [] : [line("lockstep equal", equalSeconds)]
+  ].join("\n")
+}
+
+export const protocols = async (quick = false): Promise<string> =>
+  (await measureProtocols(quick)).map(textOf).join("\n")
+
+if (import.meta.main) {
+  const { json, quick = false } =
+    parseArgs({ options: { json: { type: "boolean" }, quick: { type: "boolean" } } }).values
+  console.log(json ? JSON.stringify(await measureProtocols(quick)) : await protocols(quick))
+}

@@ -1,16 +1,17 @@
 /**
- * Calls `explore` once, and prints the number of states, the CPU time of the call, and the peak memory as JSON.
- * Run `node bench/protocol/explore.ts MANAGERS [--symmetry]`.
+ * Calls `explore` once, and prints as JSON the number of states, the CPU time of the call, and the peak memory that the
+ * call has added for each state. Run `node bench/protocol/explore.ts MODULE [--quick]`.
  */
 import { explore, holds } from "../../check/tools/protocol/index.ts"
-import { managers, twoPhase } from "./twin.ts"
+import { modelsOf } from "./models.ts"
 
-const size = Number(process.argv[2])
-if (!Number.isInteger(size) || size < 1) throw new Error("the number of managers must be a positive integer")
-const protocol = { ...twoPhase(size), ...process.argv.includes("--symmetry") ? { symmetry: [managers(size)] } : {} }
-const before = process.cpuUsage()
-const finding = await explore(protocol)
+const models = modelsOf(process.argv.includes("--quick"))
+const model = models[process.argv[2] ?? ""]
+if (model === undefined) throw new Error(`the module must be one of ${Object.keys(models).join(", ")}`)
+const [before, bytesBefore] = [process.cpuUsage(), process.memoryUsage.rss()]
+const finding = await explore(model.twin)
 const { system, user } = process.cpuUsage(before)
 await holds(finding)
-const megabytes = Math.round(process.resourceUsage().maxRSS * 1024 / 1e6)
-console.log(JSON.stringify({ states: finding.counts["states"], seconds: (system + user) / 1e6, megabytes }))
+const states = finding.counts["states"]!
+const bytesPerState = Math.ceil((process.resourceUsage().maxRSS * 1024 - bytesBefore) / states)
+console.log(JSON.stringify({ states, seconds: (system + user) / 1e6, bytesPerState }))
