@@ -25,6 +25,8 @@ const checkState = (observer): void => {
   for (const name of ["Invariant", "Consequences", "IndexLemmas"]) observer.check(name, observer.A)
 }
 
+const lostTail = (): Execution => traces().find(({ name }) => name === "lost-tail.ndjson")
+
 const reading = (edits) => {
   const texts = mutate("of this test", edits, source)
   return (path: string) => texts.get(path) ?? source(path)
@@ -62,6 +64,8 @@ it("30,000 random steps of 5 to 7 servers are explained, with each rule and each
   ]
   expect(required.filter((name) => !observer.counts[name])).toEqual([])
   expect(observer.counts.steps).toBeGreaterThanOrEqual(30_000)
+  // The fuzzer's servers save each step at once, so only this trace meets the premises about Loses.
+  observer.follow(lostTail())
   expect(observer.evaluator.unmetPremises()).toEqual([])
 })
 
@@ -73,7 +77,7 @@ it("a wrong part of the invariant is false in a real state", () => {
 })
 
 it("a crash is not explained if the leader has counted itself for the entries that it loses", () => {
-  const { steps, ...trace } = traces().find(({ name }) => name === "lost-tail.ndjson")
+  const { steps, ...trace } = lostTail()
   const crash = steps.findIndex(({ action }) => action === "RestartAction")
   const { before } = steps[crash]
   const step = CountSaved(before, lastIndex(before.log), before.currentTerm)

@@ -64,7 +64,7 @@ describe("the text of a run", () => {
 
   it("names an expression that has no value", async () => {
     const { falsehood } = await explainRules(sourcesOf("R04", "code"), "code")
-    expect(falsehood.formula).toBe("Cut(A6.log[v], r.commitIndex)")
+    expect(falsehood.formula).toBe("Cut(A8.log[v], r.commitIndex)")
     expect(falsehood.values.at(-1)).toMatch(/has no value: a log of length \d+ is cut at \d+/)
   })
 })
