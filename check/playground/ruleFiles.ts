@@ -13,6 +13,7 @@ const namesByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "Server",
     "Snapshot",
     "Transfer",
+    "Unsaved",
     "Vouch",
     "World"
   ],

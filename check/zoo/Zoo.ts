@@ -30,7 +30,7 @@ import type { Cell, Column, Matrix, MutantRow, WatcherRow } from "./Matrix.ts"
 import { emptyHeartbeats, inCheck, mutants as allMutants } from "./mutants/mutants.ts"
 import { mutate, MutantError } from "./mutants/Mutant.ts"
 import type { Edit, Mutant, Watcher } from "./mutants/Mutant.ts"
-import { alone, clocks, saving } from "./mutants/places.ts"
+import { alone, clocks, saving, unsaved } from "./mutants/places.ts"
 import { makeMutant, source, specReferences } from "./mutants/Workshop.ts"
 import type { ProofRow } from "./ProofColumn.ts"
 import { proveMutants } from "./proveMutants.ts"
@@ -316,8 +316,8 @@ class Zoo {
     // Explorer and graph know nothing but the rules, of Raft or of the map.
     const rules = edits.some(({ file }) => file.startsWith("src/raft/") || file === clocks || file === saving) || (aboutKV(mutant) && mutant.spec !== undefined)
     const core = mutant === control || rules
-    // No random execution lets a server go on alone.
-    const fuzz = !edits.some(({ file }) => file === alone)
+    // No random execution lets a server go on alone, or send while it saves.
+    const fuzz = !edits.some(({ file }) => file === alone || file === unsaved)
     const possible = { scenarios: given === undefined, disk: shell, explorer: core, graph: core, fuzz, runtime: shell }
     return localColumns.filter((column) => possible[column] && (mutant !== control || this.#asked.has(column)))
   }

@@ -60,7 +60,7 @@ const core = (definitions: ReadonlyArray<Definition>, except: ReadonlyArray<stri
     .sort()
 
 describe("Operators and exported functions correspond one to one", () => {
-  for (const module of ["Server", "Message", "Commit", "Election", "Replication", "Snapshot", "Membership", "Alone", "Transfer", "Read", "Vouch", "ReadRound", "Raft"]) {
+  for (const module of ["Server", "Message", "Commit", "Election", "Replication", "Snapshot", "Membership", "Alone", "Transfer", "Read", "Vouch", "ReadRound", "Raft", "Unsaved"]) {
     it(`spec/${module}.tla and src/raft/${module}.ts`, () => {
       const spec = core(operators(read(`spec/${module}.tla`)), onlySpec[module] ?? [])
       expect(spec.length).toBeGreaterThan(1)

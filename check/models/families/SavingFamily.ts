@@ -3,15 +3,37 @@ import { mail } from "../raft/Clocks.ts"
 import { SavingActions, SavingInit, savingProperties, savingSometimes } from "../raft/Saving.ts"
 import type { SavingWorld } from "../raft/Saving.ts"
 import { stateLine } from "../story/Notation.ts"
+import { toTla } from "../table/Encode.ts"
+import { edgeLabel } from "../table/Module.ts"
+import type { Module } from "../table/Module.ts"
+import { replayed } from "../table/replayRoot.ts"
 import type { SavingSpec } from "../table/Table.ts"
 import { budget, restarts } from "./Bound.ts"
 import { decodeWorld } from "./Decode.ts"
 import { fieldsOf } from "./Family.ts"
-import type { Family, Variables } from "./Family.ts"
+import type { Family, Outline, Variables } from "./Family.ts"
 import { extensionModule, messageLine, raftRoot } from "./RaftExtension.ts"
 import { leftOf, worldBounds } from "./RaftModel.ts"
 
 const extension = { extends: "Saving", init: "SavingInit", vars: "svars", variables: ["disk", "held", "vouches"] }
+
+const savingModule = (spec: SavingSpec, init: SavingWorld, outline: Outline): Module => {
+  const root = { actors: Object.values(init.servers), messages: init.messages, left: leftOf(spec), ghost: init.ghost }
+  const byServer = (value: (id: string) => string): string =>
+    `[${root.actors.map(({ id }) => `${id} |-> ${value(id)}`).join(", ")}]`
+  const disk = byServer((id) => toTla(init.disk[id]!))
+  const held = byServer((id) => `{${init.held[id]!.map(toTla).join(", ")}}`)
+  const vouches = `{${init.vouches.map(toTla).join(", ")}}`
+  const module = extensionModule(spec, root, outline, {
+    ...extension,
+    definitions: `MCSavingRoot == [disk |-> ${disk}, held |-> ${held}, vouches |-> ${vouches}]\n`
+  })
+  const constants = [
+    `  SendWhileSaving = ${spec.sendWhileSaving === true ? "TRUE" : "FALSE"}`,
+    "  SavingRoot <- MCSavingRoot"
+  ]
+  return { ...module, cfg: module.cfg.replace("VIEW MCView", `${constants.join("\n")}\nVIEW MCView`) }
+}
 
 const decode = ({ settings }: SavingSpec, variables: Variables): SavingWorld => {
   const { actors, ghost, messages } = decodeWorld(variables, settings)
@@ -45,18 +67,26 @@ export const saving: Family<SavingSpec, SavingWorld> = {
     reads: budget("reads", "leadership confirmations (ReadIndex)")
   },
   define: (spec) => {
-    const root = raftRoot(spec)
-    const bounds = worldBounds(spec)
+    const firstLabel = spec.root.findIndex((command) => /^[A-Z]/.test(command))
+    const commands = firstLabel < 0 ? spec.root : spec.root.slice(0, firstLabel)
+    const root = raftRoot({ ...spec, root: commands })
+    const bounds = { ...worldBounds(spec), sendWhileSaving: spec.sendWhileSaving === true }
+    const moves = root.actors.flatMap(({ id }) =>
+      SavingActions.map((action) => ({ ...action, by: id, next: (w: SavingWorld) => action.outcomes(bounds, w, id) }))
+    )
+    const init = replayed(
+      { name: spec.name, root: spec.root.slice(commands.length) },
+      moves.map(({ by, name, next }) => ({ label: edgeLabel(name, by), outcomes: next })),
+      SavingInit(root.actors, root.messages, root.ghost)
+    )
     return {
       actor: "servers",
-      init: SavingInit(root.actors, root.messages, root.ghost),
+      init,
       left: leftOf(spec),
-      moves: root.actors.flatMap(({ id }) =>
-        SavingActions.map((action) => ({ ...action, by: id, next: (w) => action.outcomes(bounds, w, id) }))
-      ),
+      moves,
       properties: savingProperties,
       sometimes: savingSometimes,
-      module: (outline) => extensionModule(spec, root, outline, extension),
+      module: (outline) => savingModule(spec, init, outline),
       decode: (variables) => decode(spec, variables),
       lines
     }

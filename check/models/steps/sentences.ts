@@ -25,8 +25,12 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
   saving: {
     Campaigns: "The election timer of % expires",
     Appends: "% appends a client's command",
+    ChangesMembers: "% begins a membership change",
+    FinishesChange: "% leaves the joint configuration",
     Receives: "% receives a message",
     Saves: "% completes an fsync, and sends the messages that waited for it",
+    SavesPart: "% completes an fsync that lacks its newest entries",
+    CountsSaved: "% counts itself for the entries on its disk",
     Crashes: "% crashes, and restarts from its disk",
     VouchesFor: "% confirms a leader"
   },

@@ -112,8 +112,13 @@ export const ClocksSpec = Schema.Struct({
 })
 export type ClocksSpec = typeof ClocksSpec.Type
 
-/** A model of spec/Saving.tla. */
-export const SavingSpec = Schema.Struct({ ...world, layer: Schema.Literal("saving") })
+/** A model of spec/Saving.tla. `root` may end with labels of edges (`replayed`), which can leave state unsaved. */
+export const SavingSpec = Schema.Struct({
+  ...world,
+  layer: Schema.Literal("saving"),
+  /** Whether a leader sends entries while it saves them. Absent: it saves first. */
+  sendWhileSaving: Schema.optionalKey(Schema.Boolean)
+})
 export type SavingSpec = typeof SavingSpec.Type
 
 /** A model of spec/ServedReads.tla. `readers`: the servers at which clients read. */

@@ -50,6 +50,7 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "lease",
     "one-of-two",
     "save-then-send",
+    "send-while-saving",
     "served-read-rounds",
     "apply"
   ],

@@ -21,10 +21,12 @@ import { GoOnAlone } from "../../../src/raft/Alone.ts"
 import { Campaign } from "../../../src/raft/Election.ts"
 import { completed } from "../../../src/raft/Machine.ts"
 import { ChangeMembers } from "../../../src/raft/Membership.ts"
+import { InstallSnapshot } from "../../../src/raft/Message.ts"
 import { HoldsLease } from "../../../src/raft/Read.ts"
 import { BeginRound } from "../../../src/raft/ReadRound.ts"
-import { Replicate } from "../../../src/raft/Replication.ts"
+import { HeartbeatTimeout, Replicate } from "../../../src/raft/Replication.ts"
 import { Configuration, figure2, InitServer, Meet } from "../../../src/raft/Server.ts"
+import { CountSaved, MaySendUnsaved, Uncounted } from "../../../src/raft/Unsaved.ts"
 import { Ticket, Vouches } from "../../../src/raft/Vouch.ts"
 import { Actions, BeginRead, InitGhost, Remember } from "../../../src/raft/World.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -137,6 +139,13 @@ for (const [term, round] of [[2, 1], [1, 2], [1, 1], [1, 1]] as const) ghost = B
 for (const applyAlone of [false, true]) {
   for (const { steps } of Actions) steps({ maxTerm: 1, values: [], together: 1, applyAlone }, leader)
 }
+// The models in which a leader sends while it saves take longer than all others here.
+const appended = ChangeMembers(leader, ["s1"], ["s2"])!
+// A new member may be sent a snapshot instead of entries.
+const uncounted = Uncounted(leader, { ...appended, sends: [...appended.sends, InstallSnapshot(placed, "s2")] }).server
+Uncounted(leader, HeartbeatTimeout(leader)!)
+for (const index of [2, 3]) CountSaved(uncounted, index, 1)
+MaySendUnsaved(uncounted, 1)
 // Only served replicas vouch for a leader, and look at the greatest token of a lock.
 Vouches(leader, 1)
 // The small models of reads begin with a leader that has committed an entry.

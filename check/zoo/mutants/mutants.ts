@@ -18,6 +18,7 @@ import { snapshotMutants } from "./snapshot.ts"
 import { storageMutants } from "./storage.ts"
 import { timeMutants } from "./time.ts"
 import { transactionsMutants } from "./transactions.ts"
+import { unsavedMutants } from "./unsaved.ts"
 import { versionsMutants } from "./versions.ts"
 import { watchMutants } from "./watch.ts"
 
@@ -29,6 +30,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...replicationMutants,
   ...commandMutants,
   ...commitMutants,
+  ...unsavedMutants,
   ...snapshotMutants,
   ...storageMutants,
   ...membershipMutants,
@@ -56,7 +58,7 @@ export const inMinutes: ReadonlyArray<string> = ["E07", "C01", "K01", "X10", "W0
 export const inCheck: ReadonlyArray<string> = [
   ...["E03", "E07", "E17", "E18", "E25", "E27"],
   ...["R02", "R03", "R04", "R11", "R15", "R18", "F01", "F02", "F03"],
-  ...["C01", "C02", "C03"],
+  ...["C01", "C02", "C03", "C05"],
   ...["S02", "S04", "S08", "S09", "S14", "S15", "P09", "IS3"],
   ...["M03", "M17", "M20", "S05b", "Q01", "Q01b", "Q14", "Q15", "Q18"],
   ...["P01", "P05"],

@@ -186,7 +186,7 @@ export const readMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 3.8",
     title: "all messages, not only leadership confirmations, are sent before the state is persisted",
     edits: [{ file: saving, from: "held.length === 0 && same(Found(s), found)", to: "true" }],
-    spec: [{ file: specSaving, from: "isSaved == held[i] = {} /\\ Found(s) = disk[i]", to: "isSaved == TRUE" }],
+    spec: [{ file: specSaving, from: "isSaved == held[i] = {} /\\ Memo1(Found, s) = disk[i]", to: "isSaved == TRUE" }],
     expected: [{ model: "save-then-send", name: "CommittedIsSaved" }]
   },
   {

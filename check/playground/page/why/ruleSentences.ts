@@ -122,6 +122,11 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     HandleTimeoutNowRequest: "A voter that the leader of its term has chosen starts an election without waiting for "
       + "its timer."
   },
+  Unsaved: {
+    Uncounted: "A leader does not count itself for entries that it has yet to save, so appending them commits nothing.",
+    CountSaved: "After a save, the leader counts itself for the entries on its disk, which may commit them.",
+    MaySendUnsaved: "A leader's messages need not wait for its disk once the disk has the first entry of its term."
+  },
   Vouch: {
     Vouches: "A server confirms a leader if it is still in that leader's term.",
     ConfirmedBy: "A read is confirmed once a majority has confirmed the leader, or has answered a later heartbeat.",
