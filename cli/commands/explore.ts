@@ -12,6 +12,7 @@ import { badInput, honouringInterrupts, interrupted, undecided, violated } from 
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
 import { scenarioOfViolations, shown, summary } from "../common/models.ts"
+import { memoryAdvice } from "../common/watchMemory.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
@@ -53,11 +54,11 @@ export const explore = Command.make("explore", { model, bounds, workers, livenes
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
     const broken = brokenOpening(spec, modelOf)
     if (broken !== undefined) return yield* badInput(`model ${spec.name}: with these rules, ${broken.reason}`)
-    if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags)
+    if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags, memory)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
       const options: Options = {
         signal,
-        memory: memory * 2 ** 20,
+        processMemory: memory * 2 ** 20,
         onProgress: ({ generated, level, queue, states, statesPerSecond }) =>
           progress(
             `${spec.name}: level ${level}, ${grouped(states)} states, ${grouped(generated)} generated, `
@@ -88,6 +89,7 @@ export const explore = Command.make("explore", { model, bounds, workers, livenes
       ...(complete ? [] : [
         `stopped (${found.stopped}): ${amount(found.levels, "level")} complete, ${amount(found.queue, "state")} not expanded`
       ]),
+      ...(found.stopped === "memory" ? [memoryAdvice(memory)] : []),
       ...violations.map((v) => shown(spec, v))
     ]
     yield* result(flags.json, {

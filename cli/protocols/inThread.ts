@@ -5,6 +5,8 @@
 import { Worker } from "node:worker_threads"
 import { grouped } from "../../check/tools/pages/text.ts"
 import type { Counts, LimitName } from "../../check/tools/protocol/finding/index.ts"
+import { waysOn } from "../../check/tools/protocol/finding/waysOn.ts"
+import { watchMemory } from "../common/watchMemory.ts"
 import { defaultMemoryMb, readsStdin, subjectOf } from "./Task.ts"
 import type { Message, Outcome, Task, TaskLimits } from "./Task.ts"
 
@@ -36,7 +38,12 @@ export const inThread = (
   let outcome: Outcome | undefined
   let counts: Counts = {}
   const stopped = (limit: LimitName, title: string): void => {
-    outcome ??= { kind: "finding", finding: { verdict: "undecided", title, counts, limit } }
+    const detail = limit === "memoryMb" && task.tool === "explore" ? [waysOn(task.options, true)] : []
+    outcome ??= { kind: "finding", finding: { verdict: "undecided", title, counts, limit, detail } }
+  }
+  const outOfMemory = (): void => {
+    stopped("memoryMb", `stopped at the memory limit of ${grouped(memoryMb)} MiB`)
+    void worker.terminate()
   }
   const failed = (reason: string): Outcome => outcome ??= { kind: "badInput", message: `${subjectOf(task)}: ${reason}` }
   const timers: Array<NodeJS.Timeout> = []
@@ -55,13 +62,15 @@ export const inThread = (
 
   signal.addEventListener("abort", interrupt)
   terminateAfter(timeoutMs + graceMs, "timeoutMs", `stopped at the time limit of ${timeoutMs / 1000} s`)
+  if (task.tool !== "tlc") timers.push(watchMemory(memoryMb, outOfMemory))
   worker.on("message", (message: Message) => {
     if (message.kind === "progress") onProgress(counts = message.counts)
+    else if (message.kind === "outOfMemory") outOfMemory()
     else outcome ??= message
   })
   worker.on("error", (error: NodeJS.ErrnoException | undefined) => {
     if (error?.code !== "ERR_WORKER_OUT_OF_MEMORY") failed(`an error was not caught: ${String(error)}`)
-    else stopped("memoryMb", `stopped at the memory limit of ${grouped(memoryMb)} MiB`)
+    else outOfMemory()
   })
   return new Promise((resolve) => {
     worker.on("exit", () => {

@@ -4,6 +4,8 @@
  */
 import module from "node:module"
 import { parentPort, workerData } from "node:worker_threads"
+import { boundMemory, wasTableRefused } from "../../check/tools/support/memory.ts"
+import { defaultMemoryMb } from "./Task.ts"
 import type { Message, Task, TaskLimits } from "./Task.ts"
 
 module.enableCompileCache()
@@ -25,12 +27,14 @@ port.once("message", () => interruption.abort())
 port.unref()
 
 const { perform } = await import("./perform.ts")
-send(
-  await perform(task, {
-    ...limits,
-    signal: interruption.signal,
-    onProgress: (counts) => send({ kind: "progress", counts })
-  })
-)
+// The limit of `tlc` is that of Java's heap.
+if (task.tool !== "tlc") boundMemory((limits.memoryMb ?? defaultMemoryMb) * 2 ** 20)
+const outcome = await perform(task, {
+  ...limits,
+  signal: interruption.signal,
+  onProgress: (counts) => send({ kind: "progress", counts })
+})
+const saysSo = outcome.kind === "finding" && outcome.finding.limit === "memoryMb"
+send(wasTableRefused() && !saysSo ? { kind: "outOfMemory" } : outcome)
 // The user's code may have left a server or a timer running.
 process.exit()

@@ -1,4 +1,5 @@
 /** Explores all reachable worlds of a model, breadth first, in one thread. */
+import { hasMemoryFor } from "../support/memory.ts"
 import { Graph } from "./Graph.ts"
 import { Locals } from "./Locals.ts"
 import type { Model } from "./Model.ts"
@@ -27,7 +28,7 @@ export const nextTask = (): Promise<void> => new Promise((done) => (globalThis.s
  */
 export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options = {}): Promise<Exploration<A, M, G>> => {
   validate(model, options)
-  const { memory = Infinity, onProgress, progressInterval = 1000, signal } = options
+  const { memory = Infinity, onProgress, processMemory = Infinity, progressInterval = 1000, signal } = options
   const began = performance.now()
   const locals = new Locals(model)
   const worlds = new Worlds(emptyTables(locals.width, ints))
@@ -40,9 +41,11 @@ export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options =
 
   /** Notes the bytes taken, or stops the search when they are too many. */
   const fits = (bytes: number): boolean => {
-    if (bytes > memory) stopped = "memory"
-    else peakBytes = Math.max(peakBytes, bytes)
-    return bytes <= memory
+    // The search's own tables grow without asking, so room is kept for them.
+    const hasRoom = bytes <= memory && hasMemoryFor(bytes - worlds.bytes, processMemory)
+    if (hasRoom) peakBytes = Math.max(peakBytes, bytes)
+    else stopped = "memory"
+    return hasRoom
   }
   const flush = (): void => {
     // While tables grow, they exist at their old and at twice that size.
@@ -86,7 +89,8 @@ export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options =
     if (expanded === end) levels++
   }
   if (checks.findings.size > 0) stopped ??= "violation"
-  fits(worlds.bytes + search.bytes)
+  if (worlds.bytes + search.bytes > memory) stopped = "memory"
+  else peakBytes = Math.max(peakBytes, worlds.bytes + search.bytes)
   const result = conclude(model, [search.report(checks.messagesMet)], {
     distinct: worlds.count,
     expanded,

@@ -5,6 +5,7 @@
  */
 import { Worker } from "node:worker_threads"
 import { kinds, wrongValue } from "../support/fields.ts"
+import { hasMemoryFor } from "../support/memory.ts"
 import { ledgerBuffers, type LedgerBuffers } from "./Ledger.ts"
 import { modelFrom, type ModelRef } from "./ModelRef.ts"
 import { conclude, type Options, type Result } from "./Result.ts"
@@ -61,7 +62,7 @@ export const exploreInParallel = async (
   threads: number,
   options: Options = {}
 ): Promise<Result<unknown, unknown, unknown>> => {
-  const { memory = Infinity, onProgress, signal } = options
+  const { memory = Infinity, onProgress, processMemory = Infinity, signal } = options
   const began = performance.now()
   const model = await modelFrom(ref)
   validate(model, options)
@@ -87,6 +88,8 @@ export const exploreInParallel = async (
 
   let stopped = (signal?.aborted === true ? "aborted" : undefined) as Result<unknown, unknown, unknown>["stopped"]
   let peakBytes = 0
+  /** Bytes of the threads' own tables. They grow without asking, so room is kept for them. */
+  let ownBytes = 0
   let levels = 0
   const expanded = (): number => Math.min(Atomics.load(control, cursor), Atomics.load(control, levelEnd))
   const abort = (): void => {
@@ -104,6 +107,11 @@ export const exploreInParallel = async (
       statesPerSecond: Math.round(states / (performance.now() - began) * 1000)
     })
   }, 1000)
+  const watchdog = setInterval(() => {
+    if (hasMemoryFor(ownBytes, processMemory)) return
+    stopped ??= "memory"
+    Atomics.store(control, stop, 1)
+  }, 20)
   try {
     const messages = new Set<number>()
     let unfinished = 0
@@ -116,7 +124,8 @@ export const exploreInParallel = async (
       const bytes = rests.reduce((sum, rest) => sum + rest.bytes, worlds.bytes + ledger.log.byteLength)
       // While tables grow, they exist at their old and at twice that size.
       const peak = unfinished > 0 ? bytes + 2 * worlds.bytes : bytes
-      if (peak > memory) stopped ??= "memory"
+      ownBytes = bytes - worlds.bytes - ledger.log.byteLength
+      if (peak > memory || !hasMemoryFor(ownBytes + peak - bytes, processMemory)) stopped ??= "memory"
       else peakBytes = Math.max(peakBytes, peak)
       if (stopped !== undefined) break
       if (unfinished > 0) {
@@ -141,6 +150,7 @@ export const exploreInParallel = async (
     })
   } finally {
     clearInterval(timer)
+    clearInterval(watchdog)
     signal?.removeEventListener("abort", abort)
     await Promise.all(team.map((worker) => worker.terminate()))
   }

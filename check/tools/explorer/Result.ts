@@ -7,6 +7,8 @@ export interface Options {
   readonly signal?: AbortSignal
   /** Bytes that the explorer's tables may take; it stops before they take more. */
   readonly memory?: number
+  /** Bytes of resident memory that the whole process may take. Only Node can measure them. */
+  readonly processMemory?: number
   /** Called about once a second. */
   readonly onProgress?: (progress: Progress) => void
   /** Milliseconds between two calls of `onProgress` by `explore`, instead of a second. */

@@ -1,4 +1,5 @@
 /** Hash tables and lists of integers in typed arrays, for the explorer's inner loop. */
+import { newInts } from "../support/memory.ts"
 
 /** An array of integers that grows by doubling; `items` is replaced when it does. */
 export class Ints {
@@ -7,7 +8,7 @@ export class Ints {
 
   push(value: number): void {
     if (this.length === this.items.length) {
-      const grown = new Int32Array(2 * this.length)
+      const grown = newInts(2 * this.length)
       grown.set(this.items)
       this.items = grown
     }
@@ -65,7 +66,7 @@ export class PairMap {
 
   private grow(): void {
     const old = this.slots
-    this.slots = new Int32Array(2 * old.length)
+    this.slots = newInts(2 * old.length)
     this.mask = 2 * this.mask + 1
     for (let at = 0; at < old.length; at += 4) {
       if (old[at] !== 0) this.put(old[at]! - 1, old[at + 1]!, old[at + 2]!)

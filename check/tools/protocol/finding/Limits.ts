@@ -10,7 +10,7 @@
 import { setImmediate } from "node:timers/promises"
 import { getHeapStatistics } from "node:v8"
 import { amount, grouped } from "../../pages/text.ts"
-import { hasMemoryFor, MemoryBoundReached } from "../../support/memory.ts"
+import { hasMemoryFor, TableRefused } from "../../support/memory.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import type { Counts, Finding, LimitName } from "./Finding.ts"
 
@@ -31,8 +31,6 @@ const yieldEveryMs = 25
 const reportEveryMs = 250
 /** Node ends a process whose heap is full, and a table that grows needs room for its copy. */
 const usableHeap = 0.7
-/** A process with a bound keeps this room for what it takes between two looks, and for its result. */
-const spareBytes = 16 * 2 ** 20
 /** The longest delay that a timer accepts. */
 const longestDelayMs = 2 ** 31 - 1
 
@@ -80,7 +78,7 @@ export class Watch {
     if (performance.now() >= this.#deadline) return this.#undecided("timeoutMs", counts)
     if (Math.max(this.#states, counts.states ?? 0) > this.#maxStates) return this.#undecided("maxStates", counts)
     const { external_memory: buffers, heap_size_limit: heapLimit, used_heap_size: heap } = getHeapStatistics()
-    if (heap + buffers > memoryMb * 2 ** 20 || !hasMemoryFor(spareBytes)) return this.#undecided("memoryMb", counts)
+    if (heap + buffers > memoryMb * 2 ** 20 || !hasMemoryFor(0)) return this.#undecided("memoryMb", counts)
     if (heap <= usableHeap * heapLimit) return undefined
     const title = `stopped at Node's heap limit of ${grouped(heapLimit / 2 ** 20)} MiB (--max-old-space-size raises it)`
     return { ...this.#undecided("memoryMb", counts), title }
@@ -89,7 +87,7 @@ export class Watch {
   /** The undecided finding for a table that could not grow. */
   outOfMemory(error: RangeError, counts: Counts): Finding {
     const finding = this.#undecided("memoryMb", counts)
-    return error instanceof MemoryBoundReached ? finding : { ...finding, title: `out of memory: ${error.message}` }
+    return error instanceof TableRefused ? finding : { ...finding, title: `out of memory: ${error.message}` }
   }
 
   /**

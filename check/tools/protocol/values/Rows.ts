@@ -1,9 +1,10 @@
 /** Lists of integers, numbered in the order of their first appearance. Whole lists are compared, never just hashes. */
+import { newInts } from "../../support/memory.ts"
 
 export const doubled = (old: Int32Array): Int32Array<ArrayBuffer> => {
   // Positions must fit in 31 bits.
   if (old.length >= 2 ** 30) throw new RangeError("table's maximum size exceeded")
-  const grown = new Int32Array(2 * old.length)
+  const grown = newInts(2 * old.length)
   grown.set(old)
   return grown
 }
@@ -85,7 +86,7 @@ export class Rows {
 
   private rehash(): void {
     const old = this.slots
-    const slots = this.slots = new Int32Array(2 * old.length)
+    const slots = this.slots = newInts(2 * old.length)
     const mask = slots.length - 2
     for (let k = 0; k < old.length; k += 2) {
       if (old[k + 1] === 0) continue
