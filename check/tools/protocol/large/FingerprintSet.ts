@@ -1,37 +1,40 @@
 /**
- * A set of 64-bit fingerprints in 9 to 12 bytes each. It consists of many small hash tables that grow by a quarter, so
- * only a small part of it ever exists twice.
+ * A set of 64-bit fingerprints in 9 to 11 bytes each. It consists of many hash tables that grow by a fifth, so only a
+ * small part of it ever exists twice. The tables consist of pages, which are used again instead of becoming garbage.
  */
-import { newInts } from "../../support/memory.ts"
+const tableBits = 6
+/** A slot has two words, and the fingerprint 0, 0 marks an empty one. */
+const pageBits = 12
+const pageWords = 2 ** pageBits
+const fullestLoad = 0.87
+const growth = 1.2
 
-const tableBits = 8
-const firstSlots = 16
-const fullestLoad = 0.85
-const growth = 1.25
+type Table = ReadonlyArray<Int32Array>
 
-/** The position of the fingerprint in a table, or of the empty slot for it. A slot has two words; 0, 0 is empty. */
-const positionIn = (table: Int32Array, high: number, low: number): number => {
-  let at = 2 * Math.floor((low >>> 0) / 2 ** 33 * table.length)
-  while ((table[at] !== high || table[at + 1] !== low) && !isEmpty(table, at)) at = at + 2 === table.length ? 0 : at + 2
-  return at
-}
-
-const isEmpty = (table: Int32Array, at: number): boolean => (table[at]! | table[at + 1]!) === 0
-
-const grown = (old: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> => {
-  const table = newInts(2 * Math.ceil(old.length / 2 * growth))
-  for (let from = 0; from < old.length; from += 2) {
-    if (isEmpty(old, from)) continue
-    const at = positionIn(table, old[from]!, old[from + 1]!)
-    table[at] = old[from]!
-    table[at + 1] = old[from + 1]!
+/** Whether the table has the fingerprint. If it has not, `inserts` adds it. */
+const probe = (table: Table, high: number, low: number, inserts: boolean): boolean => {
+  const words = table.length * pageWords
+  for (let word = 2 * Math.floor((low >>> 0) / 2 ** 33 * words);; word = word + 2 === words ? 0 : word + 2) {
+    const page = table[word >>> pageBits]!
+    const at = word & pageWords - 1
+    if ((page[at]! | page[at + 1]!) !== 0) {
+      if (page[at] === high && page[at + 1] === low) return true
+      continue
+    }
+    if (!inserts) return false
+    page[at] = high
+    page[at + 1] = low
+    return false
   }
-  return table
 }
+
+/** The fingerprint 0, 0 counts as 1, 0. */
+const storedHigh = (high: number, low: number): number => high || Number(low === 0)
 
 export class FingerprintSet {
   size = 0
-  private readonly tables = Array.from({ length: 2 ** tableBits }, () => new Int32Array(2 * firstSlots))
+  private readonly sparePages: Array<Int32Array> = []
+  private readonly tables: Array<Table> = Array.from({ length: 2 ** tableBits }, () => this.newTable(1))
   private readonly sizes = new Int32Array(2 ** tableBits)
 
   /** The probability that two of so many random fingerprints are equal. */
@@ -40,21 +43,30 @@ export class FingerprintSet {
   }
 
   has(high: number, low: number): boolean {
-    const table = this.tables[high >>> 32 - tableBits]!
-    return !isEmpty(table, positionIn(table, high || Number(low === 0), low))
+    return probe(this.tables[high >>> 32 - tableBits]!, storedHigh(high, low), low, false)
   }
 
   /** Adds a fingerprint that the set lacks. */
   add(high: number, low: number): void {
+    const { sizes, tables } = this
     const index = high >>> 32 - tableBits
-    if (2 * ++this.sizes[index]! > fullestLoad * this.tables[index]!.length) {
-      this.tables[index] = grown(this.tables[index]!)
-    }
-    const table = this.tables[index]!
-    const stored = high || Number(low === 0)
-    const at = positionIn(table, stored, low)
-    table[at] = stored
-    table[at + 1] = low
+    if (2 * ++sizes[index]! > fullestLoad * tables[index]!.length * pageWords) tables[index] = this.grown(tables[index]!)
+    probe(tables[index]!, storedHigh(high, low), low, true)
     this.size++
+  }
+
+  private newTable(pages: number): Table {
+    return Array.from({ length: pages }, () => this.sparePages.pop()?.fill(0) ?? new Int32Array(pageWords))
+  }
+
+  private grown(old: Table): Table {
+    const table = this.newTable(Math.max(old.length + 1, Math.floor(old.length * growth)))
+    for (const page of old) {
+      for (let at = 0; at < pageWords; at += 2) {
+        if ((page[at]! | page[at + 1]!) !== 0) probe(table, page[at]!, page[at + 1]!, true)
+      }
+      this.sparePages.push(page)
+    }
+    return table
   }
 }

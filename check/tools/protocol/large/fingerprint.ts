@@ -16,6 +16,8 @@ const invalid = new ProtocolError("the value cannot be part of a state")
 /** The hashes of recent atoms and results of `same`, which cannot change. */
 const cacheSize = 10_000
 const cachePlaces = new Map<unknown, number>()
+/** Bound before the guards replace `Map.prototype.get` with a slower method. */
+const placeInCache = cachePlaces.get.bind(cachePlaces)
 const cache = new Int32Array(2 * cacheSize)
 
 /** The hashes of the elements and keys of the collections that are being hashed, innermost last. */
@@ -108,7 +110,7 @@ const hashValue = (value: unknown): void => {
   if (typeof value === "number" && (value | 0) === value) return scramble(value, integer)
   const isObject = typeof value === "object" && value !== null
   if (isObject && !isNumbered(value)) return hashComposite(value)
-  const known = cachePlaces.get(value)
+  const known = placeInCache(value)
   if (known !== undefined) {
     hash[0] = cache[known]!
     hash[1] = cache[known + 1]!

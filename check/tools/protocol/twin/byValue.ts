@@ -3,6 +3,7 @@
  * runs a function on plain objects in either way, and reports whether the two can differ.
  */
 import { isComposite, show } from "../values/index.ts"
+import { isNumbered } from "../values/numbers.ts"
 import { objectsIn } from "../values/objects.ts"
 import { compositeNumber } from "./lookups.ts"
 
@@ -26,10 +27,12 @@ const keyFor = (collection: Collection, key: unknown, method: string): unknown =
   // The functions below make lookups themselves.
   current = undefined
   try {
-    if (collection.has(key) || !(call.objects ??= objectsIn(call.states)).has(collection)) return key
+    const isInState = (): boolean => (call.objects ??= objectsIn(call.states)).has(collection)
+    // A result of `same` has its number at hand, so the search for an equal key is the cheaper test.
+    if (collection.has(key) || (!isNumbered(key) && !isInState())) return key
     const wanted = compositeNumber(key)
     const equal = wanted < 0 ? undefined : [...collection.keys()].find((other) => compositeNumber(other) === wanted)
-    if (equal === undefined) return key
+    if (equal === undefined || !isInState()) return key
     call.miss ??= `${method}(${show(key)})`
     return call.byValue ? equal : key
   } finally {
