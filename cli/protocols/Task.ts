@@ -49,7 +49,9 @@ export type Outcome =
   /** A bug in Lockstep. */
   | { readonly kind: "defect"; readonly error: unknown }
 
-export type Message = Outcome | { readonly kind: "progress"; readonly counts: Counts } | { readonly kind: "outOfMemory" }
+export type Message = Outcome | { readonly kind: "progress"; readonly counts: Counts } | {
+  readonly kind: "outOfMemory"
+}
 
 export const readsStdin = (task: Task): boolean => task.tool === "follow" && task.file === "-"
 

@@ -43,6 +43,10 @@ const files = {
   "endless.mjs": "export default { init: [{ n: 0 }], actions: { Add: (s) => ({ n: s.n + 1 }) } }",
   "loops.mjs": twinWith(`always: { Never: () => { console.log("looping"); for (;;); } }`),
   "hoards.mjs": twinWith("always: { Never: () => { for (const all = [];;) all.push(new Array(1e5).fill(0)) } }"),
+  "wide.mjs": `export default {
+    init: [{ n: 0, text: "" }],
+    actions: { Add: (s) => ({ n: s.n + 1, text: Buffer.alloc(4000, s.n + ",").toString() }) }
+  }`,
   "exits.mjs": twinWith("always: { Never: () => process.exit(0) }"),
   "syntax.ts": "const a = 1\nconst b: = 2",
   "syntax.mjs": "const a = 1\nconst = 2",
@@ -98,10 +102,23 @@ describe("explore", () => {
   it.for([
     ["endless.mjs --max-states 100", "maxStates"],
     ["loops.mjs --timeout 0.1", "timeoutMs"],
-    ["hoards.mjs --memory 64", "memoryMb"]
+    ["hoards.mjs --memory 300", "memoryMb"],
+    ["holds.mjs --max-depth 2 --fingerprints", "maxDepth"],
+    ["holds.mjs --walks 2 --seed 7", null]
   ])("%s is undecided", ([line, limit]) => {
     const { status, stdout } = lockstep(`explore ${line} --json`)
     expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 3, verdict: "undecided", limit })
+  })
+
+  it("keeps the whole process within --memory, and names the ways on", () => {
+    const report = "process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))"
+    const env = { ...process.env, NODE_OPTIONS: `--import "data:text/javascript,${report}"` }
+    const { status, stderr, stdout } = lockstep("explore wide.mjs --memory 300", { env })
+    expect([status, stdout]).toEqual([
+      3,
+      expect.stringMatching(/memory limit of 300 MiB.*to go on, use --fingerprints/s)
+    ])
+    expect(Number(/peak (\d+)\s*$/.exec(stderr)![1]) / 1024).toBeLessThan(330)
   })
 
   it("prints an undecided result on Ctrl-C while the twin loops forever", async () => {

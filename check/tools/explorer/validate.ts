@@ -3,7 +3,13 @@ import { didYouMean, kinds, misspeltField, tagOf, wrongField } from "../support/
 import type { Model } from "./Model.ts"
 
 const { boolean, listener, nonNegative, object, signal, string } = kinds
-const optionKinds = { signal, memory: nonNegative, processMemory: nonNegative, onProgress: listener, progressInterval: nonNegative }
+const optionKinds = {
+  signal,
+  memory: nonNegative,
+  processMemory: nonNegative,
+  onProgress: listener,
+  progressInterval: nonNegative
+}
 const readings: ReadonlyArray<string> = ["step", "message", "actors", "world"]
 
 export const refuse = (problem: string | undefined): void => {

@@ -50,7 +50,8 @@ export class FingerprintSet {
   add(high: number, low: number): void {
     const { sizes, tables } = this
     const index = high >>> 32 - tableBits
-    if (2 * ++sizes[index]! > fullestLoad * tables[index]!.length * pageWords) tables[index] = this.grown(tables[index]!)
+    if (2 * ++sizes[index]! > fullestLoad * tables[index]!.length * pageWords)
+      tables[index] = this.grown(tables[index]!)
     probe(tables[index]!, storedHigh(high, low), low, true)
     this.size++
   }

@@ -37,7 +37,10 @@ test("a value that a state cannot hold is refused by name", () => {
 
 test("the set has what was added while it grows, also the fingerprint 0", () => {
   const set = new FingerprintSet()
-  const prints = Array.from({ length: 40_000 }, (_, k) => [Math.imul(k, 0x9e3779b1) >>> 5, Math.imul(k, 0x85ebca6b)] as const)
+  const prints = Array.from(
+    { length: 40_000 },
+    (_, k) => [Math.imul(k, 0x9e3779b1) >>> 5, Math.imul(k, 0x85ebca6b)] as const
+  )
   expect(set.has(0, 0)).toBe(false)
   for (const [high, low] of prints.filter((_, k) => k % 2 === 0)) set.add(high, low)
   expect(prints.every(([high, low], k) => set.has(high, low) === (k % 2 === 0))).toBe(true)
