@@ -1,4 +1,4 @@
-/** `lockstep tlc`: checks a model or a user's module with TLC. A model can also be distributed, or saved as files. */
+/** `lockstep tlc`: checks a model or a user's module with TLC, on one machine or distributed, or saves a model as files. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
@@ -14,11 +14,13 @@ import { saveModel } from "../../check/models/compare/ExportModel.ts"
 import { serveModel } from "../../check/models/compare/DistributedModel.ts"
 import type { ModelSpec } from "../../check/models/table/Table.ts"
 import { projectJar, tlcModel } from "../../check/models/compare/TlcModel.ts"
+import { conflictIn } from "../../check/tools/protocol/check/method.ts"
 import { joinServer } from "../../check/tools/tlc/distributed/Join.ts"
-import { usualPort } from "../../check/tools/tlc/distributed/Main.ts"
-import type { DistributedResult, News } from "../../check/tools/tlc/distributed/Serve.ts"
+import { serverAddress, usualPort } from "../../check/tools/tlc/distributed/Main.ts"
+import { newsLines } from "../../check/tools/tlc/distributed/Serve.ts"
+import type { DistributedResult } from "../../check/tools/tlc/distributed/Serve.ts"
 import type { Progress } from "../../check/tools/tlc/Report.ts"
-import { addressOf, textOf } from "../../src/wire/Address.ts"
+import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
@@ -27,7 +29,7 @@ import { scenarioOfWorlds } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
-import { builtInModel, checkFiles, findingFlags, isFile, modelOr, moduleFlags, moduleOf, onlyFor } from "../protocols/flags.ts"
+import { builtInModel, checkFiles, findingFlags, flagOf, isFile, modelOr, moduleFlags, moduleOf, onlyFor, walkFlags, walkOptions } from "../protocols/flags.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
@@ -81,7 +83,7 @@ const lastStep = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Tell
 }
 
 const addressIn = (flag: string, text: string) => {
-  const address = addressOf(text) ?? addressOf(`${text}:${usualPort}`)
+  const address = serverAddress(text)
   return address === undefined ? Effect.fail(badInput(`--${flag} ${text}: expected HOST or HOST:PORT`)) : Effect.succeed(address)
 }
 
@@ -105,36 +107,27 @@ const saveFiles = Effect.fnUntraced(function*({ spec }: Bounded, dir: string, as
   yield* result(asJson, { model: spec.name, dir, module }, `${written}\nto run it in that directory, with TLC's jar: ${command}`)
 })
 
-/** What a server of the distributed mode says of its workers. */
-const newsFor = (spec: ModelSpec, address: Address) => {
-  let workers = 0
-  return (news: News) => {
-    if (news !== "ready") workers += news === "joined" ? 1 : -1
-    console.error(
-      news === "ready"
-        ? `${spec.name}: waiting for workers: lockstep tlc --join ${textOf(address)}`
-        : `${spec.name}: a worker's thread has ${news === "joined" ? "joined" : "gone"}, ${workers} now`
-    )
-  }
-}
-
 const model = modelOr("your TLA+ module").pipe(Argument.optional)
 
 export const tlc = Command.make(
   "tlc",
-  { model, bounds, workers, save, distributed, listen, join: joined, ...moduleFlags, ...findingFlags },
+  { model, bounds, workers, save, distributed, listen, join: joined, ...walkFlags, ...moduleFlags, ...findingFlags },
   (flags) =>
     Effect.gen(function*() {
       const threads = Option.getOrUndefined(flags.workers)
       if (threads !== undefined && threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
       if (Option.isSome(flags.model) && isFile(flags.model.value)) {
-        const { distributed, join, listen, save } = flags
-        yield* onlyFor(builtInModel, { ...flags.bounds, distributed, join, listen, save })
+        if (Option.isSome(flags.join)) return yield* badInput("--join takes no model: the server supplies it")
+        yield* onlyFor(builtInModel, { ...flags.bounds, save: flags.save })
+        const [listen, maxStates] = [Option.getOrUndefined(flags.listen), Option.getOrUndefined(flags.maxStates)]
+        const options = { workers: threads ?? 1, distributed: flags.distributed, listen, ...yield* walkOptions(flags) }
+        const conflict = conflictIn({ ...options, maxStates }, flagOf)
+        if (conflict !== undefined) return yield* badInput(conflict)
         const spec = moduleOf(flags.model.value, flags)
-        return yield* checkFiles({ tool: "tlc", spec, options: { workers: threads ?? 1 } }, flags)
+        return yield* checkFiles({ tool: "tlc", spec, options }, flags)
       }
-      const { config, itf, library, maxStates, memory, nil, timeout } = flags
-      yield* onlyFor("a .tla file", { config, itf, library, maxStates, memory, nil, timeout })
+      const { config, itf, library, maxDepth, maxStates, memory, nil, seed, timeout, walks } = flags
+      yield* onlyFor("a .tla file", { config, itf, library, maxStates, memory, nil, timeout, walks, seed, maxDepth })
       if (Option.isSome(flags.join)) {
         if (Option.isSome(flags.model)) return yield* badInput("--join takes no model: the server supplies it")
         return yield* work(yield* addressIn("join", flags.join.value), threads ?? availableParallelism(), flags.json)
@@ -146,6 +139,7 @@ export const tlc = Command.make(
       if (Option.isSome(flags.listen) && !flags.distributed) return yield* badInput("--listen goes with --distributed")
       if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, each worker sets its own number of threads")
       const address = yield* addressIn("listen", Option.getOrElse(flags.listen, () => "127.0.0.1"))
+      const lineOf = newsLines(spec.name, address)
       const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
         const options = {
           stop: aborted(signal),
@@ -157,7 +151,7 @@ export const tlc = Command.make(
             )
         }
         return flags.distributed
-          ? serveModel(spec, address, { ...options, onNews: newsFor(spec, address) })
+          ? serveModel(spec, address, { ...options, onNews: (news) => console.error(lineOf(news)) })
           : tlcModel(spec, { ...options, workers: threads ?? 1 })
       })
       progress("")

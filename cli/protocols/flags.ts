@@ -82,11 +82,14 @@ type FlagValue = Option.Option<unknown> | ReadonlyArray<unknown> | boolean
 const isGiven = (value: FlagValue): boolean =>
   typeof value === "boolean" ? value : Option.isOption(value) ? Option.isSome(value) : value.length > 0
 
+/** The flag for an option of the library: `--max-depth` for `maxDepth`. */
+export const flagOf = (option: string): string =>
+  `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+
 /** Refuses those of `flags` that were given: they apply only to another form of the command. */
 export const onlyFor = (form: string, flags: Readonly<Record<string, FlagValue>>) => {
   const name = Object.keys(flags).find((key) => isGiven(flags[key]!))
-  const flag = name?.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
-  return flag === undefined ? Effect.void : Effect.fail(badInput(`--${flag} applies only to ${form}`))
+  return name === undefined ? Effect.void : Effect.fail(badInput(`${flagOf(name)} applies only to ${form}`))
 }
 
 export const builtInModel = "a model of `lockstep models`, not to a file"

@@ -15,6 +15,9 @@ export interface Progress {
   readonly queue: number
 }
 
+/** The number of distinct states of a simulation, which does not count them. */
+export const uncounted = -1
+
 /** How often an action was taken, by the definition's name, with `-coverage`. */
 export interface ActionCoverage {
   readonly action: string
@@ -77,7 +80,7 @@ const Code = {
   Deadlock: 2114, Temporal: 2116, Back: 2122, Statistics: 2199, Initial: 2189, Depth: 2194, Progress: 2200,
   State: 2217, Stuttering: 2218, SanyEnd: 2219, SanyStart: 2220, CoverageStart: 2201, Coverage: 2772,
   CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147, Incomplete: 2109,
-  Success: 2193, Liveness: 2212
+  Success: 2193, Liveness: 2212, Simulation: 2188, InitialProgress: 2269, SimulationProgress: 2209, Finished: 2186
 } as const
 
 /** Codes of a machine that had not enough: memory, or room on its disk. They say nothing of the specification. */
@@ -106,6 +109,7 @@ export class ReportReader {
   /** Where the next expression belongs, by its depth. */
   private within: Array<Array<Evaluated>> = []
   private inSany = false
+  private simulates = false
   private searched = false
   private finished = false
   private positions = ""
@@ -144,6 +148,10 @@ export class ReportReader {
     if (code === Code.SanyStart) this.inSany = true
     else if (code === Code.SanyEnd) this.inSany = false
     else if (code === Code.Initial) this.searched = true
+    else if (code === Code.Simulation) this.simulate()
+    else if (this.simulates && code === Code.InitialProgress) this.searched = true
+    else if (this.simulates && code === Code.Finished) this.finished = true
+    else if (code === Code.SimulationProgress) return this.walked(text)
     else if (code === Code.State || code === Code.Stuttering || code === Code.Back) this.trace.push(text)
     else if (code === Code.Where) this.positions = text
     else if (code === Code.Fingerprint && this.errors.length > 0) this.positions ||= text
@@ -190,6 +198,16 @@ export class ReportReader {
     }
     if (code === Code.Statistics) this.finished = true
     return this.counts
+  }
+
+  private simulate(): void {
+    this.simulates = true
+    this.counts = { ...this.counts, distinct: uncounted }
+  }
+
+  private walked(text: string): Progress {
+    const generated = numbers(/([\d,]+) states (?:generated|checked)/.exec(text)?.[1] ?? "0")[0]!
+    return this.counts = { ...this.counts, generated }
   }
 
   private covered(text: string): void {

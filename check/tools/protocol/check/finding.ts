@@ -1,6 +1,7 @@
 // What a run of TLC means: the verdict, what exactly was checked, and the assumptions under which that holds.
 import { basename } from "node:path"
 import type { Counterexample } from "../../tlc/Counterexample.ts"
+import { uncounted } from "../../tlc/Report.ts"
 import type { Progress, TlcReport } from "../../tlc/Report.ts"
 import type { SpecRefused } from "../../tlc/Tlc.ts"
 import type { Counts, Finding } from "../finding/index.ts"
@@ -24,6 +25,9 @@ export class TlcEvaluationError extends EvaluationError {
   }
 }
 
+/** The line with TLC's version. The server of the distributed mode prints it like the output of a module. */
+export const Banner = /^TLC2 (?:TLC Server )?Version/
+
 const printedLines = 20
 /** An error quotes whole values, which may be of any size. */
 const longestMessage = 600
@@ -33,9 +37,11 @@ const stuttering = "Only a fairness condition, such as WF_vars(Next), forces an 
 const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
 
 export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts => ({
-  states: distinct,
+  ...(distinct === uncounted ? {} : { states: distinct }),
   "generated states": generated
 })
+
+export const checksDeadlock = (model: Model): boolean => !names(model, /^CHECK_DEADLOCK$/).includes("FALSE")
 
 /** TLC reports these violations as errors. The result is undefined for any other error. */
 function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "title" | "property"> | undefined {
@@ -58,10 +64,13 @@ export function findingOfRefusal({ message, warnings }: SpecRefused, model: Mode
   return { ...violation, counts: {}, notes: notesOf(warnings, model) }
 }
 
-function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title" | "property"> {
+export function violatedProperty(
+  report: TlcReport,
+  model: Model,
+  isInitial = report.counterexample?.states.length === 1
+): Pick<Finding, "title" | "property"> {
   const { counterexample, outcome, violated, violatedAt } = report
   const candidates = violated === undefined ? names(model, /^PROPERT/) : [violated]
-  const isInitial = counterexample?.states.length === 1
   const kind = outcome === "invariant"
     ? "invariant"
     : counterexample?.loop !== undefined
@@ -95,7 +104,7 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
   if (doubt !== undefined) return { verdict: "undecided", title: `no violation was found, but ${shortened(doubt)}` }
   const checked = [
     ...properties,
-    ...(hasBehaviour && !names(model, /^CHECK_DEADLOCK$/).includes("FALSE") ? ["no deadlock"] : []),
+    ...(hasBehaviour && checksDeadlock(model) ? ["no deadlock"] : []),
     ...(hasAssumption(model.readable) ? ["the assumptions"] : [])
   ]
   if (checked.length > 0) return { verdict: "holds", title: checked.join(", ") }
@@ -104,7 +113,7 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
 }
 
 function printedBy({ printed }: TlcReport): Pick<Finding, "detail"> {
-  const lines = printed.filter((line) => line.trim() !== "")
+  const lines = printed.filter((line) => line.trim() !== "" && !Banner.test(line))
   if (lines.length === 0) return {}
   const heading = `the module printed${lines.length > printedLines ? ` ${lines.length} lines, and last` : ""}:`
   return { detail: [heading, ...lines.slice(-printedLines).map((line) => `  ${shortened(line)}`)] }

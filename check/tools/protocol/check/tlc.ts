@@ -8,30 +8,39 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { serverAddress } from "../../tlc/distributed/Main.ts"
+import { newsLines, runServer } from "../../tlc/distributed/Serve.ts"
 import type { TlcReport } from "../../tlc/Report.ts"
 import { runTlc } from "../../tlc/Tlc.ts"
+import type { TlcRun } from "../../tlc/Tlc.ts"
 import { versionNote } from "../../tlc/version.ts"
 import { Watch, withNotes } from "../finding/index.ts"
-import type { Counts, Finding, Limits } from "../finding/index.ts"
+import type { Counts, Finding, Limits, Method } from "../finding/index.ts"
 import { checkFiles } from "../spec/causes.ts"
 import { notesOf } from "../spec/hazards.ts"
 import { jarOf } from "../spec/jarOf.ts"
-import { tla, ToolMissing } from "../spec/index.ts"
+import { EvaluationError, tla, ToolMissing } from "../spec/index.ts"
 import type { Spec, SpecOptions } from "../spec/index.ts"
 import { translated } from "../spec/pluscal.ts"
-import { copyReadable } from "../spec/readable.ts"
+import { copyReadable, hasAssumption } from "../spec/readable.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
-import { withArguments } from "./behaviour.ts"
+import { withConjunct, withNamedSteps } from "./diagnosis.ts"
+import type { Open } from "./diagnosis.ts"
+import { findingOfError, gapOf, serverArguments } from "./distributed.ts"
+import type { DistributedOptions } from "./distributed.ts"
 import { hasNoBehaviour } from "./fairness.ts"
-import { countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
+import { Banner, countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
 import { examineLasso } from "./lasso.ts"
+import { methodOf } from "./method.ts"
 import { Merging, modelOf, sectionsText } from "../spec/Model.ts"
 import type { Model } from "../spec/Model.ts"
 import { rerunsOf } from "./reruns.ts"
 import { surveyed } from "./survey.ts"
+import { findingOfWalks, simulationArguments } from "./walks.ts"
+import type { WalkOptions } from "./walks.ts"
 
 /** `memoryMb` limits Java's heap. `maxStates` is compared with TLC's progress reports, so a search can exceed it. */
-export interface TlcOptions extends Omit<SpecOptions, "onPrint">, Limits {
+export interface TlcOptions extends Omit<SpecOptions, "onPrint">, WalkOptions, DistributedOptions, Limits {
   /** TLC's threads (default 1). With more, a counterexample may not be the shortest. Liveness always gets one. */
   readonly workers?: number | undefined
   /** Keeps the JVM for the next call, which then starts faster. For many small models; long searches are slower. */
@@ -48,6 +57,7 @@ interface Check {
   readonly file: string
   readonly config: string
   readonly options: TlcOptions
+  readonly method: Method
   readonly watch: Watch
   /** The note on TLC's version, once TLC has named it. */
   version: ReadonlyArray<string>
@@ -60,16 +70,27 @@ interface Copy {
   readonly model: Model
 }
 
+/** Starts the kind of search that the options ask for. */
+function start({ method, options }: Check, run: TlcRun, model: Model) {
+  const { distributed, onNews, walks } = options
+  if (walks !== undefined) return runTlc({ ...run, brief: false, options: simulationArguments(walks, method) })
+  if (!distributed) return runTlc(run)
+  const address = serverAddress(options.listen)!
+  const lineOf = newsLines(run.module, address)
+  const server = { ...run, brief: false, options: serverArguments(model) }
+  return runServer(server, address, (news) => (onNews ?? console.error)(lineOf(news)))
+}
+
 /**
  * Runs TLC until it ends or a limit is reached. Java has ended when the promise settles. A further run on the same copy
- * has its own `config`, and ends after `most` states.
+ * is a local search with its own `config`, and ends after `most` states.
  */
 async function search(check: Check, { dir, jar, model }: Copy, config?: string, most = Infinity) {
   const { file, options, watch } = check
   const { brief = false, java = [], maxStates = Infinity, memoryMb, onProgress, workers = 1 } = options
   let counts: Counts = {}
   const stop = Deferred.makeUnsafe<void>()
-  const run = runTlc({
+  const given: TlcRun = {
     jar,
     dir,
     module: basename(file, ".tla"),
@@ -81,15 +102,17 @@ async function search(check: Check, { dir, jar, model }: Copy, config?: string, 
     ...(memoryMb === undefined ? {} : { heapMb: Math.max(leastHeapMb, Math.ceil(memoryMb)) }),
     stop: Deferred.await(stop),
     onLine: (line) => {
-      if (check.version.length === 0 && line.startsWith("TLC2 Version")) check.version = [versionNote(line)]
+      if (check.version.length === 0 && Banner.test(line)) check.version = [versionNote(line)]
     },
     onProgress: (progress) => {
       counts = countsOf(progress)
-      onProgress?.({ ...counts, "queued states": progress.queue })
+      onProgress?.("states" in counts ? { ...counts, "queued states": progress.queue } : counts)
       const isTooLarge = progress.distinct > Math.min(maxStates, most)
       return isTooLarge ? Effect.asVoid(Deferred.succeed(stop, undefined)) : Effect.void
     }
-  }).pipe(Effect.result, Effect.provide(NodeServices.layer), Effect.runPromise)
+  }
+  const started: ReturnType<typeof runServer> = config === undefined ? start(check, given, model) : runTlc(given)
+  const run = started.pipe(Effect.result, Effect.provide(NodeServices.layer), Effect.runPromise)
   const ended = await watch.race(run, () => counts)
   Deferred.doneUnsafe(stop, Effect.void)
   const result = await run
@@ -97,12 +120,18 @@ async function search(check: Check, { dir, jar, model }: Copy, config?: string, 
   return { result, counts, stopped }
 }
 
-const specOf = ({ file, options }: Check, { jar }: Copy): Spec =>
-  tla(file, { resident: options.brief, ...options, jar, onPrint: () => {} })
+const specOf = ({ file, options }: Check, { jar }: Copy, config = options.config): Spec =>
+  tla(file, { resident: options.brief, ...options, config, jar, onPrint: () => {} })
 
 /** A counterexample with a loop needs further runs, and a pass needs a second look. */
-async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Finding> {
+async function judged(report: TlcReport, check: Check, copy: Copy, open: Open): Promise<Finding> {
   const { dir, model } = copy
+  const { distributed, walks } = check.options
+  if (walks !== undefined && report.outcome === "ok") return findingOfWalks(report, model, walks)
+  if (distributed && report.outcome === "error") {
+    const ended = await check.watch.race(findingOfError(report, model, open()), () => countsOf(report))
+    return "stopped" in ended ? ended.stopped : ended.value
+  }
   const rerun = rerunsOf(
     report,
     model,
@@ -112,6 +141,8 @@ async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Find
   if (report.counterexample?.loop === undefined || report.outcome !== "property") {
     const found = findingOf(report, model)
     if (found.verdict !== "holds" || report.distinct === 0) return found
+    const gap = distributed ? gapOf(model) : undefined
+    if (gap !== undefined) return { ...found, verdict: "undecided", title: `no violation was found, but ${gap}` }
     const finding = await surveyed(found, report, model, () => specOf(check, copy), check.watch)
     if (finding.verdict !== "holds" || !(await hasNoBehaviour(report, model, rerun))) return finding
     const title = "no behaviour satisfies the specification's fairness, so every temporal property holds vacuously"
@@ -125,18 +156,36 @@ async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Find
   return { ...rest, verdict: "undecided", title: `${title}: remove that line` }
 }
 
-async function verdictOn(check: Check, copy: Copy): Promise<Finding> {
+/** Only a local search of TLC evaluates the assumptions. The specification does so before its first answer. */
+async function falseAssumption({ method, watch }: Check, model: Model, open: Open): Promise<Finding | undefined> {
+  if (method.kind === "exhaustive" || !hasAssumption(model.readable)) return undefined
+  try {
+    const ended = await watch.race(open().describe(), () => ({}))
+    return "stopped" in ended ? ended.stopped : undefined
+  } catch (error) {
+    // TLC reports this one as a violation.
+    if (error instanceof ProtocolError && /is equal to FALSE/.test(error.message)) return undefined
+    const place = error instanceof EvaluationError && /^(.*): the assumption is false/.exec(error.message)?.[1]
+    if (!place) throw error
+    return { verdict: "violated", title: `ASSUME at ${place} is false`, counts: {}, notes: notesOf([], model) }
+  }
+}
+
+async function verdictOn(check: Check, copy: Copy, open: Open): Promise<Finding> {
   const { model } = copy
+  const early = await falseAssumption(check, model, open)
+  if (early !== undefined) return early
   const { counts, result, stopped } = await search(check, copy)
   if (stopped) return { ...stopped, notes: notesOf(Result.getOrUndefined(result)?.warnings, model) }
   if (Result.isSuccess(result)) {
-    const finding = await judged(result.success, check, copy)
+    const finding = await judged(result.success, check, copy, open)
     const hadFewerWorkers = result.success.liveness === true && (check.options.workers ?? 1) > 1
     return hadFewerWorkers ? withNotes(finding, [oneWorker]) : finding
   }
   const { failure } = result
   const { _tag: kind, message } = failure
   if (kind === "NoJava") throw new ToolMissing(message)
+  if (kind === "CannotListen") throw new ProtocolError(message)
   if (kind === "SpecRefused") return findingOfRefusal(failure, model)
   const limit = /out of memory|OutOfMemory|heap/i.test(message) ? { limit: "memoryMb" as const } : {}
   return { verdict: "undecided", title: message, counts, ...limit, notes: notesOf(failure.warnings, model) }
@@ -147,6 +196,7 @@ async function checkCopy(check: Check, other = false): Promise<{ finding: Findin
   const { config, file, options: { jar: given, library, nil = "Nil", signal }, watch } = check
   const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-"))
   const abandoned = new AbortController()
+  const specs = new Map<string | undefined, Spec>()
   try {
     const copied = copyReadable(file, config, dir, library)
     const prepare = async (jar: string): Promise<Copy> => {
@@ -155,13 +205,19 @@ async function checkCopy(check: Check, other = false): Promise<{ finding: Findin
     }
     const copy = await watch.race(jarOf(given, signal).then(prepare), () => ({}))
     if ("stopped" in copy) return { finding: copy.stopped, edited: [] }
-    const finding = await verdictOn(check, copy.value).catch(async (error: unknown) => {
+    const { model } = copy.value
+    const open: Open = (other) => specs.get(other) ?? specs.set(other, specOf(check, copy.value, other)).get(other)!
+    // The steps of a distributed search come from the specification, and have their arguments.
+    const named = (finding: Finding) => check.options.distributed ? finding : withNamedSteps(finding, open, watch)
+    const found = await verdictOn(check, copy.value, open).catch(async (error: unknown) => {
       if (!(error instanceof TlcEvaluationError)) throw error
-      throw new TlcEvaluationError(withNotes(await named(error.finding, check, copy.value), check.version))
+      throw new TlcEvaluationError(withNotes({ ...await named(error.finding), method: check.method }, check.version))
     })
-    return { finding: await named(finding, check, copy.value), edited: copy.value.model.readable.edited ?? [] }
+    const finding = await withConjunct(await named(found), open, watch, model, dir)
+    return { finding, edited: model.readable.edited ?? [] }
   } finally {
     abandoned.abort()
+    for (const spec of specs.values()) await spec.close()
     rmSync(dir, { recursive: true, force: true })
   }
 }
@@ -180,23 +236,6 @@ async function checkBoth(check: Check): Promise<Finding> {
   return { ...finding, verdict: "undecided", title: `${title}: translate again, or remove the algorithm`, notes }
 }
 
-/** The verdict is TLC's alone: if the steps cannot be named, only their arguments are missing. */
-async function named(finding: Finding, check: Check, copy: Copy): Promise<Finding> {
-  if ((finding.behaviour?.length ?? 0) < 2) return finding
-  const without = (reason: string): Finding =>
-    withNotes(finding, [`The steps are shown without their arguments: ${reason}`])
-  let spec: Spec | undefined
-  try {
-    spec = specOf(check, copy)
-    const ended = await check.watch.race(withArguments(finding, spec), () => finding.counts)
-    return "stopped" in ended ? without(ended.stopped.title) : ended.value
-  } catch (error) {
-    return without(error instanceof Error ? error.message : String(error))
-  } finally {
-    await spec?.close()
-  }
-}
-
 /**
  * Checks a module with TLC: its assumptions, deadlock, and the invariants and properties of its configuration. Rejects
  * with a ProtocolError if TLC cannot read or evaluate the module, and with ToolMissing without Java or TLC's jar.
@@ -205,7 +244,8 @@ export async function tlc(module: string | URL, options: TlcOptions = {}): Promi
   const file = module instanceof URL ? fileURLToPath(module) : module
   const { config = file.replace(/\.tla$/, ".cfg"), library = [] } = options
   checkFiles(file, config, library)
-  const check: Check = { file, config, options, watch: new Watch(options), version: [] }
+  const method = methodOf(options)
+  const check: Check = { file, config, options, method, watch: new Watch(options), version: [] }
   const finding = await checkBoth(check)
-  return withNotes(finding, check.version)
+  return withNotes({ ...finding, method }, check.version)
 }

@@ -1,7 +1,7 @@
 /** Walks a module and its twin together, breadth first: from each pair of states, both must have the same steps. */
 import { callText, labelText, stepOf, Watch } from "../finding/index.ts"
 import type { Counts, Step } from "../finding/index.ts"
-import { checkAgainst, EvaluationError } from "../spec/index.ts"
+import { checkAgainst, conjunctLines, EvaluationError } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
 import { Thrown, withTwin } from "../twin/index.ts"
 import type { Machine, Protocol, Twin } from "../twin/index.ts"
@@ -200,7 +200,10 @@ class Search<S extends object> {
     if (mismatch.kind !== "property") return this.#violated(steps.from, explained.value)
     const notes = ["the two sides agree up to here; --no-properties (properties: false) compares the rest"]
     const behaviour = behaviourBy(steps.from, mismatch.edge)
-    const detail = this.#counterparts.missed(mismatch.property, mismatch.edge)
+    const detail = [
+      ...await conjunctLines(this.#spec, mismatch.property, mismatch.edge.to, this.#watch),
+      ...this.#counterparts.missed(mismatch.property, mismatch.edge)
+    ]
     const finding = { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes } as const
     return detail.length === 0 ? finding : { ...finding, detail }
   }

@@ -14,24 +14,24 @@ export class Stopped extends Error {
 }
 
 export class Budget {
-  readonly #watch: Watch
+  readonly watch: Watch
   readonly #counts: Counts
 
   /** `counts` may change while the check runs. */
   constructor(limits: Limits, counts: Counts) {
-    this.#watch = new Watch(limits)
+    this.watch = new Watch(limits)
     this.#counts = counts
   }
 
   /** Yields to the event loop if that is due. `states` is what `maxStates` limits. */
   async pause(states?: number): Promise<void> {
-    const stopped = this.#watch.isDue(states) && await this.#watch.check({ ...this.#counts })
+    const stopped = this.watch.isDue(states) && await this.watch.check({ ...this.#counts })
     if (stopped) throw new Stopped(stopped)
   }
 
   /** Waits for work that may never end. */
   async wait<T>(work: PromiseLike<T>): Promise<T> {
-    const result = await this.#watch.race(work, () => ({ ...this.#counts }))
+    const result = await this.watch.race(work, () => ({ ...this.#counts }))
     if ("stopped" in result) throw new Stopped(result.stopped)
     return result.value
   }

@@ -24,7 +24,7 @@ export interface Witness {
 
 /** How the states were searched. */
 export interface Method {
-  readonly kind: "exhaustive" | "fingerprints" | "walks"
+  readonly kind: "exhaustive" | "fingerprints" | "walks" | "distributed"
   /** The largest number of steps from an initial state. */
   readonly maxDepth?: number
   /** The seed of the walks. */

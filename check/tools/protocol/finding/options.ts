@@ -17,7 +17,16 @@ export const optionsOf = {
   explore: { deadlock: boolean, fingerprints: boolean, ...ofWalks, ...limits },
   executions: { length: count },
   tla: { ...ofModule, onPrint: listener },
-  tlc: { ...ofModule, workers: count, brief: boolean, ...limits },
+  tlc: {
+    ...ofModule,
+    workers: count,
+    brief: boolean,
+    ...ofWalks,
+    distributed: boolean,
+    listen: string,
+    onNews: listener,
+    ...limits
+  },
   equal: {
     toSpec: kinds.function,
     fromSpec: kinds.function,

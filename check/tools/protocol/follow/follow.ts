@@ -2,7 +2,7 @@
 import { amount } from "../../pages/text.ts"
 import { Budget, Stopped, within } from "../finding/Budget.ts"
 import type { Finding, Limits } from "../finding/index.ts"
-import { checkAgainst } from "../spec/index.ts"
+import { checkAgainst, conjunctLines } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { behaviourOf, Candidates } from "./Candidates.ts"
@@ -92,7 +92,7 @@ class Follower {
     const violation = this.#ways.find((way) => way.violation !== undefined)?.violation
     if (violation !== undefined) {
       const title = `${violation.place}: ${violation.property} is violated in only some behaviours that fit the log`
-      return { ...this.#violated(violation), verdict: "undecided", title }
+      return { ...await this.#violated(violation), verdict: "undecided", title }
     }
     if (!showsStep) this.#notes.push("no line shows a step: the whole log fits an initial state")
     const title = `the log is a behaviour of ${name}`
@@ -125,7 +125,7 @@ class Follower {
       return this.#unlessCut({ ...this.#finding("violated", title), ...why })
     }
     if (after.ways.some(({ violation }) => violation === undefined)) return undefined
-    return this.#unlessCut(this.#violated(after.ways[0]!.violation!))
+    return this.#unlessCut(await this.#violated(after.ways[0]!.violation!))
   }
 
   /** The candidates, and all that unlogged steps lead to from them. */
@@ -167,8 +167,10 @@ class Follower {
     return `with at most ${amount(this.#maxUnlogged, "unlogged step")} in a row`
   }
 
-  #violated({ at, place, property }: Violation): Finding {
-    return { ...this.#finding("violated", `${place}: ${property} is violated`), property, behaviour: behaviourOf(at) }
+  async #violated({ at, place, property }: Violation): Promise<Finding> {
+    const detail = await conjunctLines(this.#spec, property, at.state, this.#budget.watch)
+    const finding = this.#finding("violated", `${place}: ${property} is violated`)
+    return { ...finding, property, behaviour: behaviourOf(at), ...(detail.length === 0 ? {} : { detail }) }
   }
 
   #finding(verdict: Finding["verdict"], title: string): Finding {

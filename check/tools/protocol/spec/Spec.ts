@@ -95,6 +95,13 @@ export interface Spec {
     kind: "state" | "step",
     subjects: ReadonlyArray<Subject>
   ): Promise<ReadonlyArray<boolean | undefined> | undefined>
+  /**
+   * The conjunct that makes an invariant false in a state, as lines with its place, the definitions around it and the
+   * values of their bound variables. Without a state, the name is that of any definition without variables.
+   */
+  falseConjunct?(invariant: string, state: number | undefined): Promise<ReadonlyArray<string>>
+  /** Makes any record of the variables a state that `next` accepts, and returns that state. */
+  admit?(state: number): Promise<number>
   /** The caveats of all answers so far. It waits for the description, and for no other question. */
   caveats?(): Promise<Caveats>
   /** Ends Java at once. Open and later questions are rejected. */

@@ -1,5 +1,6 @@
 /** A TLA+ module and its configuration, as they are, as something to ask. */
 export { checkAgainst, closingNotes } from "./checkAgainst.ts"
+export { conjunctLines } from "./conjunct.ts"
 export { EvaluationError, ToolMissing } from "./errors.ts"
 export { findTlc } from "./findTlc.ts"
 export { requireSpec } from "./requireSpec.ts"

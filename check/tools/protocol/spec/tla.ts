@@ -7,8 +7,9 @@ import { checkOptions } from "../finding/options.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { checkFiles } from "./causes.ts"
 import { namesIn, sectionsOf } from "./config.ts"
+import { falseConjunct } from "./conjunct.ts"
 import { doubtsAbout, notesOf } from "./hazards.ts"
-import { judgeBy } from "./judge.ts"
+import { judgeBy, stateText } from "./judge.ts"
 import { sourceOf } from "./readable.ts"
 import { Session } from "./Session.ts"
 import { oneLine } from "./Sources.ts"
@@ -112,6 +113,15 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
       return undefined
     },
     judge: judgeBy(ask, session),
+    falseConjunct: async (invariant, state) => {
+      await described
+      return falseConjunct(session, invariant, state)
+    },
+    admit: async (state) => {
+      await described
+      const { texts } = await ask(`admit ${stateText(session.replies, state)}`)
+      return session.replies.ours[Number(texts[0])]!
+    },
     caveats: async () => {
       await described
       const [model, warned] = [session.model!, await session.warned()]

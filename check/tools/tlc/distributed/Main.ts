@@ -2,11 +2,17 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { delimiter } from "node:path"
+import { addressOf } from "../../../../src/wire/Address.ts"
+import type { Address } from "../../../../src/wire/Address.ts"
 import { classFile } from "./classFile.ts"
 import { exportedSetClass } from "./exportedSetClass.ts"
 
 /** Where TLC's servers listen unless told. */
 export const usualPort = 10_997
+
+/** The address in `HOST` or `HOST:PORT`. Without a text, the server is open to this machine only. */
+export const serverAddress = (text = "127.0.0.1"): Address | undefined =>
+  addressOf(text) ?? addressOf(`${text}:${usualPort}`)
 
 export const packageName = "tlc2.tool.distributed"
 

@@ -71,27 +71,44 @@ const qualified = (found: TlcResult, { config, dir, module }: TlcRun): Distribut
   return { ...found, outcome: "undecided", unchecked, message }
 }
 
+/** The lines in which the server for the model `name` tells its news. */
+export const newsLines = (name: string, address: Address): (news: News) => string => {
+  let workers = 0
+  return (news) => {
+    if (news === "ready") return `${name}: waiting for workers: lockstep tlc --join ${textOf(address)}`
+    workers += news === "joined" ? 1 : -1
+    return `${name}: a worker's thread has ${news === "joined" ? "joined" : "gone"}, ${workers} now`
+  }
+}
+
 /**
  * Runs TLC as `runTlc` does, with the work done by those who join. All modules must be in the run's folder. Fails as
  * `runTlc` does, and when nobody can listen there. In this mode TLC forgets how it got to a violation: a counterexample is its
  * last step, and has no name.
  */
-export const serveTlc = Effect.fnUntraced(function*(run: TlcRun, listen: Address, onNews: (news: News) => void) {
+export const runServer = Effect.fnUntraced(function*(run: TlcRun, listen: Address, onNews: (news: News) => void) {
   yield* canListen(listen)
-  const found = yield* runTlc({
+  return yield* runTlc({
     ...run,
     main: yield* mainOf(run.jar, "TLCServer", listen.host, listen.port),
-    // This mode doesn't heed the configuration's CHECK_DEADLOCK. ExportedSet.java needs -fpbits.
-    options: ["-deadlock", "-fpbits", "0"],
+    // ExportedSet.java needs -fpbits.
+    options: [...run.options ?? [], "-fpbits", "0"],
     onLine: (line) => {
+      run.onLine?.(line)
       const news = newsOf(line)
       if (news !== undefined) onNews(news)
     }
   })
+}, Effect.scoped)
+
+/** `runServer` for a built-in model, with a result that says what this mode leaves open. */
+export const serveTlc = Effect.fnUntraced(function*(run: TlcRun, listen: Address, onNews: (news: News) => void) {
+  // This mode doesn't heed the configuration's CHECK_DEADLOCK.
+  const found = yield* runServer({ ...run, options: ["-deadlock"] }, listen, onNews)
   const result: DistributedResult = found.outcome === "ok"
     ? qualified(found, run)
     : found.outcome === "error" && found.counterexample !== undefined
     ? { ...found, message: "the last step; what it violates, the worker that took it has said" }
     : found
   return result
-}, Effect.scoped)
+})

@@ -29,6 +29,8 @@ final class Evaluator extends Tool {
   Naming naming;
   /** Set only while the oracle answers `why`. */
   Obstacles obstacles;
+  /** Set only while the oracle answers `conjunct`. */
+  Conjunct conjunct;
 
   Evaluator(String module, String config) {
     super(module, config, new SimpleFilenameToStream());
@@ -140,7 +142,11 @@ final class Evaluator extends Tool {
     notePrint(node);
     try {
       refuseHistory(node, c, s0, s1, control, cm);
-      return evalApplImpl(node, c, s0, s1, control, cm);
+      if (conjunct == null) return evalApplImpl(node, c, s0, s1, control, cm);
+      conjunct.enter();
+      Value value = evalApplImpl(node, c, s0, s1, control, cm);
+      conjunct.leave(node, c, value);
+      return value;
     } catch (RuntimeException | StackOverflowError error) {
       failsAt(node);
       throw error;

@@ -73,6 +73,10 @@ final class Judge {
     }
   }
 
+  TLCState state(String subject) {
+    return state(new ArrayDeque<>(Arrays.asList(subject.split(","))));
+  }
+
   private TLCState state(Deque<String> words) {
     if (words.peek().startsWith("#")) return numbers.state(Integer.parseInt(words.pop().substring(1)));
     TLCState state = TLCState.Empty.createEmpty();

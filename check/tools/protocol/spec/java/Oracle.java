@@ -8,6 +8,7 @@ import tlc2.TLCGlobals;
 import tlc2.output.EC;
 import tlc2.output.MP;
 import tlc2.tool.*;
+import tlc2.util.Context;
 import tlc2.util.FP64;
 import tlc2.util.IdThread;
 import tlc2.value.impl.ModelValue;
@@ -26,6 +27,9 @@ import util.UniqueString;
  *   next CHECK ACTION STATE ...      EDGES for each state; ACTION is "*" for all
  *   why ACTION STATE                 a TEXT for each list of arguments: the label, and the place of the false condition
  *   judge NAME KIND SUBJECT ...      the truth of a definition in any states (Judge.java)
+ *   admit SUBJECT                    a TEXT with the number of this state, which need not be the target of an edge
+ *   conjunct SUBJECT POSITION ...    the false conjunct of the first of these invariants that is false (Conjunct.java)
+ *   conjunct - NAME                  the same for a definition without variables
  *
  * CHECK is 1 if the properties are to be evaluated. An edge is five integers: its label, its target, whether it is within
  * the constraints, the target's class under SYMMETRY or VIEW (or 0), and the position of a false property (or -1).
@@ -165,8 +169,32 @@ public final class Oracle implements INextStateFunctor {
       case "judge":
         judge.answer(words);
         break;
+      case "admit":
+        Wire.send(Wire.TEXT, String.valueOf(numbers.of(judge.state(words[1]), -1)));
+        break;
+      case "conjunct":
+        conjunct(words);
+        break;
       default:
         throw new IllegalArgumentException("unknown question " + words[0]);
+    }
+  }
+
+  private void conjunct(String[] words) {
+    try {
+      if (words[1].equals("-")) {
+        OpDefNode definition = tlc.getSpecProcessor().getRootModule().getOpDef(words[2]);
+        new Conjunct(tlc, TLCState.Empty).send(definition.getBody(), Context.Empty);
+        return;
+      }
+      Conjunct conjunct = new Conjunct(tlc, judge.state(words[1]));
+      for (int k = 2; k < words.length; k++) {
+        Action invariant = tlc.getInvariants()[Integer.parseInt(words[k])];
+        if (conjunct.send(invariant.pred, invariant.con)) return;
+      }
+    } catch (LinkageError unfit) {
+      // Another version of TLC may lack a method that only this question needs.
+      throw new IllegalStateException(unfit);
     }
   }
 
