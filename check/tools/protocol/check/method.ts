@@ -18,7 +18,7 @@ export function conflictIn(options: TlcOptions, spelt = (name: string): string =
   }
   if (walks === undefined) {
     const stray = given("seed", "maxDepth")
-    return stray && `${spelt(stray)} goes with ${spelt("walks")}`
+    return stray && `${spelt(stray)} applies only to ${spelt("walks")}`
   }
   if (distributed) return `${spelt("walks")} and ${spelt("distributed")} cannot be combined`
   if (workers > 1)

@@ -41,8 +41,8 @@ const modelFor = (file: string) => {
 const java = ["-XX:TieredStopAtLevel=1"]
 
 test.for<[TlcOptions, string]>([
-  [{ seed: 1 }, "seed goes with walks"],
-  [{ maxDepth: 5 }, "maxDepth goes with walks"],
+  [{ seed: 1 }, "seed applies only to walks"],
+  [{ maxDepth: 5 }, "maxDepth applies only to walks"],
   [{ walks: 0 }, "walks"],
   [{ walks: 2 ** 31 }, "walks: expected at most 2147483647"],
   [{ walks: 1, workers: 2 }, "workers: walks take one thread"],
