@@ -188,7 +188,8 @@ async function verdictOn(check: Check, copy: Copy, open: Open): Promise<Finding>
   if (kind === "CannotListen") throw new ProtocolError(message)
   if (kind === "SpecRefused") return findingOfRefusal(failure, model)
   const limit = /out of memory|OutOfMemory|heap/i.test(message) ? { limit: "memoryMb" as const } : {}
-  return { verdict: "undecided", title: message, counts, ...limit, notes: notesOf(failure.warnings, model) }
+  const warnings = kind === "TlcCrashed" ? failure.warnings : []
+  return { verdict: "undecided", title: message, counts, ...limit, notes: notesOf(warnings, model) }
 }
 
 /** Checks a copy of the files. `other` is that of a `Translator`. */
