@@ -68,9 +68,10 @@ leader-kills *ARGS: setup
 mutate *ARGS: setup
     @nice node check/zoo/mutation/mutate.ts "$@"
 
-# Figures as ratios, side by side in one run.
-bench *ARGS: setup
-    @node bench/bench.ts "$@"
+# Measure every figure of docs/reference/benchmarks.md, and write them there and into the README (about 15 minutes).
+[no-exit-message]
+bench *ARGS: build
+    @node bench/page/main.ts "$@"
 
 # Pictures of HTML pages, made by Chromium, to be looked at: of examples, and of files that --html wrote.
 screenshots FOLDER *PAGES: setup

@@ -10,7 +10,7 @@ const waits = /\/test\/(package|check\/runs\/nemesis|cli|docs|src\/shell\/operat
 /** `just test` leaves these tests out, and `just test --all` runs them. */
 const slow = [
   // They start many processes or a browser, or install packages.
-  "test/{bench,cli,docs,package}/**",
+  "test/{bench/cluster,cli,docs,package}/**",
   "test/check/{suite,zoo,playground/browser}/**",
   "test/check/runs/{nemesis,conformance/campaign}/**",
   "test/check/runs/driver/etcd.test.ts",

@@ -34,7 +34,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 const pinnedFile = at("porcupine/pinned.json")
 
 /** The program that runs Porcupine, with the folder of Porcupine's own histories; or why there is none. */
-const buildPorcupine = (): { readonly program: string; readonly histories: string } | { readonly missing: string } => {
+export const buildPorcupine = (): { readonly program: string; readonly histories: string } | { readonly missing: string } => {
   const folder = at("../node_modules/.cache/lockstep")
   const program = join(folder, "porcupine")
   mkdirSync(folder, { recursive: true })

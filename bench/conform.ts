@@ -2,7 +2,7 @@
  * Benchmark of `conform`: trace lines of other Raft implementations checked per second, including parsing. Run `node
  * bench/conform.ts`.
  */
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { judge } from "../check/tools/conformance/judge.ts"
@@ -30,21 +30,23 @@ const run = function*(terms: number): Generator<string> {
   }
 }
 
-export const conformance = async (): Promise<string> => {
+/** Throws unless the checker accepts the run. `seconds` is CPU time. */
+export const measureConformance = async (terms = 1500): Promise<{ lines: number; seconds: number }> => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-bench-"))
   try {
     const file = join(folder, "run.ndjson")
-    writeFileSync(file, [...run(1500)].join(""))
+    writeFileSync(file, [...run(terms)].join(""))
     const start = process.cpuUsage()
     const { lines, status } = await judge([file])
     const { system, user } = process.cpuUsage(start)
-    const seconds = (system + user) / 1e6
-    return `Lines of any Raft: ${grouped(lines)} (${(statSync(file).size / 1e6).toFixed(0)} MB) ${status} in ${
-      seconds.toFixed(1)
-    } s of processor time: ${grouped(Math.round(lines / seconds))} lines/s`
+    if (status !== "accepted") throw new Error(`conform: a correct run is ${status}`)
+    return { lines, seconds: (system + user) / 1e6 }
   } finally {
     rmSync(folder, { recursive: true })
   }
 }
 
-if (import.meta.main) console.log(await conformance())
+if (import.meta.main) {
+  const { lines, seconds } = await measureConformance()
+  console.log(`${grouped(lines)} lines in ${seconds.toFixed(1)} s of CPU time: ${grouped(lines / seconds)} lines/s`)
+}

@@ -16,18 +16,18 @@ const root = fileURLToPath(new URL("..", import.meta.url))
 const main = join(root, "dist/cli/main.js")
 const verifying = (file: string): ReadonlyArray<string> => [process.execPath, main, "verify", file]
 
-/** The user and system time of a command, as the shell counts it. Throws unless the command succeeds. */
-const cpuSeconds = (command: ReadonlyArray<string>): number => {
+/** The user and system time of a command, as the shell counts it. Throws unless the command exits with `expected`. */
+export const cpuSeconds = (command: ReadonlyArray<string>, expected = 0): number => {
   const script = "TIMEFORMAT='%U %S'; time \"$@\" >/dev/null 2>&1"
   const env = { ...process.env, LC_ALL: "C" }
   const { status, stderr } = spawnSync("bash", ["-c", script, "bash", ...command], { encoding: "utf8", env })
-  if (status !== 0) throw new Error(`${command.join(" ")}: exit code ${status}`)
+  if (status !== expected) throw new Error(`${command.join(" ")}: exit code ${status}`)
   return stderr.trim().split(" ").reduce((sum, time) => sum + Number(time), 0)
 }
 
 /** The least time of each command; the commands take turns. */
 const bestOf = (...commands: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<number> => {
-  const rounds = Array.from({ length: ROUNDS }, () => commands.map(cpuSeconds))
+  const rounds = Array.from({ length: ROUNDS }, () => commands.map((command) => cpuSeconds(command)))
   return commands.map((_, i) => Math.min(...rounds.map((times) => times[i]!)))
 }
 
@@ -47,8 +47,11 @@ const inBothFormats = async (folder: string, settings: Partial<Settings>): Promi
   return [jsonl, edn]
 }
 
+/** A history whose reading takes longer than its check. */
+export const easyHistory: Partial<Settings> = { model: "cas", ops: 53_000, keys: 500, clients: 10, values: 5 }
+
 const easy = async (folder: string, { porcupine }: Contest): Promise<Row> => {
-  const [jsonl, edn] = await inBothFormats(folder, { model: "cas", ops: 53_000, keys: 500, clients: 10, values: 5 })
+  const [jsonl, edn] = await inBothFormats(folder, easyHistory)
   const peer = "program" in porcupine ? [[porcupine.program, jsonl]] : []
   const [ours, asEdn, theirs] = bestOf(verifying(jsonl), verifying(edn), ...peer)
   return {
@@ -80,7 +83,7 @@ const million = async (folder: string): Promise<Row> => {
 }
 
 /** The output of a command that generates transactions. */
-const generated = (script: string, ...args: ReadonlyArray<string>): string =>
+export const generated = (script: string, ...args: ReadonlyArray<string>): string =>
   execFileSync(process.execPath, [join(root, "test/check/tools/transactions", script), ...args], {
     encoding: "utf8",
     maxBuffer: Infinity

@@ -7,26 +7,22 @@
  *
  * A client writes all the time (Writer.ts). The leader is killed (SIGKILL); from then until another server acknowledges
  * a write is the time that counts. Then the killed server starts again, and once all have applied the same, the next
- * kill comes, at any moment between two heartbeats. Writes downtime.svg: Figure 16 of the paper, of real processes and
- * disks.
+ * kill comes, at any moment between two heartbeats.
  *
  * Exit codes: 0 the medians are at most twice the shortest election timeout; 1 one is not; 2 bad usage; 3 not measured.
  */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
-import { writeFileSync } from "node:fs"
-import { fileURLToPath } from "node:url"
 import { percentile } from "../../check/tools/support/statistics.ts"
 import { Cluster } from "./Cluster.ts"
 import type { Member } from "./Cluster.ts"
 import { positive, program, progress } from "./commandLine.ts"
 import { lockstep } from "./kinds.ts"
-import { chart, colours, ticksTo } from "../../check/tools/support/plot.ts"
 import { makeWriter } from "./Writer.ts"
 
 /** The paper's range, and what a cluster file has that doesn't say (ClusterFile.ts); milliseconds. */
-const ranges = [
+export const ranges = [
   { electionTimeout: { min: 150, max: 300 }, heartbeatInterval: 50 },
   { electionTimeout: { min: 300, max: 600 }, heartbeatInterval: 60 }
 ]
@@ -49,9 +45,9 @@ class NoAnswer extends Data.TaggedError("NoAnswer")<{ readonly from: string }> {
   override readonly message = `within ${patience / 1000} s ${this.from} acknowledges a write`
 }
 
-const nameOf = ({ electionTimeout: { max, min } }: Range) => `${min}–${max} ms`
+export const nameOf = ({ electionTimeout: { max, min } }: Range) => `${min}–${max} ms`
 
-const downtimes = Effect.fnUntraced(function*(range: Range, kills: number) {
+export const downtimes = Effect.fnUntraced(function*(range: Range, kills: number) {
   const cluster = yield* Effect.acquireRelease(
     Effect.tryPromise(() => Cluster.start(lockstep(range))),
     (cluster) => Effect.promise(() => cluster[Symbol.asyncDispose]())
@@ -94,20 +90,6 @@ const downtimes = Effect.fnUntraced(function*(range: Range, kills: number) {
   return { ...range, times, median, p90, max, met: median <= 2 * min } satisfies Downtimes
 }, Effect.scoped)
 
-/** Up by one kill at the time it was over. */
-const picture = (all: ReadonlyArray<Downtimes>): string => {
-  const most = Math.max(...all.map(({ max }) => max))
-  return chart("Time without a leader after the leader was killed, by the range of election timeouts", [{
-    title: "a new leader acknowledges a write",
-    across: { title: "time after the leader was killed, in ms", ticks: ticksTo(most), scale: "linear" },
-    up: { title: "of all kills, in %", ticks: [0, 25, 50, 75, 100], scale: "linear" },
-    curves: all.map((one, n) => {
-      const steps = one.times.map((time, n) => [time, 100 * (n + 1) / one.times.length] as const)
-      return { name: nameOf(one), colour: colours[n]!, points: [[0, 0], [one.times[0]!, 0], ...steps, [most, 100]] }
-    })
-  }])
-}
-
 const line = (one: Downtimes): string => {
   const { max, median, met, p90 } = one
   const [a, b, c] = [median, p90, max].map((time) => time.toFixed(0))
@@ -120,11 +102,10 @@ const run = async ({ json, kills }: { readonly json: boolean; readonly kills: nu
   for (const range of ranges) all.push(await Effect.runPromise(downtimes(range, kills)))
   progress("")
   console.log(json ? JSON.stringify(all) : all.map(line).join("\n"))
-  writeFileSync(fileURLToPath(new URL("downtime.svg", import.meta.url)), picture(all))
   return all.every(({ met }) => met)
 }
 
-await program(
+if (import.meta.main) await program(
   { kills: { type: "string", default: "100" }, json: { type: "boolean", default: false } },
   ({ json, kills }) => ({ json, kills: positive("kills", kills) }),
   run

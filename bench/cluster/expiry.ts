@@ -1,5 +1,5 @@
 /**
- * The expiry figures of docs/reference/benchmarks.md, on three real processes: `node bench/cluster/expiry.ts [TRIAL…]`. Each trial
+ * Benchmark of key expiry, on three real processes: `node bench/cluster/expiry.ts [TRIAL…]`. Each trial
  * prints what it measured.
  */
 import * as Effect from "effect/Effect"

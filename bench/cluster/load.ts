@@ -25,6 +25,8 @@ export interface Load {
   readonly clients: number
   readonly connections: number
   readonly seconds: number
+  /** Seconds of load before `seconds` begin. The default is 1. */
+  readonly leadIn?: number
   /** Of operations; the end comes with whichever is first. */
   readonly count?: number
   /** Of 100 operations; the others write. */
@@ -43,14 +45,14 @@ export const buildLoad = (): Promise<string> =>
 
 export const runLoad = async (
   program: string,
-  { clients, connections, count, mode = "linearizable", pairs, protocol, reads = 0, seconds, servers }: Load
+  { clients, connections, count, leadIn = 1, mode = "linearizable", pairs, protocol, reads = 0, seconds, servers }: Load
 ): Promise<LoadResult> => {
   const running = execute(program, [
     protocol,
     ...["--servers", servers.join(), "--clients", String(clients), "--connections", String(connections)],
     ...["--reads", String(reads), "--mode", mode],
     ...pairs === undefined ? [] : ["--second", pairs.second, "--shards", String(pairs.shards)],
-    ...["--time", `${seconds}s`, ...count === undefined ? [] : ["--count", String(count)]]
+    ...["--warm", `${leadIn}s`, "--time", `${seconds}s`, ...count === undefined ? [] : ["--count", String(count)]]
   ])
   endWithUs(running.child)
   return JSON.parse((await running).stdout) as LoadResult

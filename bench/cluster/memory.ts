@@ -6,13 +6,12 @@
  *
  * Each server tells once a second how much memory its process has (resident) and how much its objects take (heap); logs
  * are compacted as usual. Memory is flat if, of each server, neither is in the last third of the run more than 10 % above
- * the first third; means, since garbage comes and goes, and the first tenth is for warming up. Writes memory.svg.
+ * the first third; means, since garbage comes and goes, and the first tenth is for warming up.
  *
  * Exit codes: 0 it is flat; 1 it is not; 2 bad usage; 3 not measured; 4 there is no Go to build the load with.
  */
-import { readFileSync, writeFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { Cluster } from "./Cluster.ts"
 import { positive, program, progress } from "./commandLine.ts"
 import { growth } from "./growth.ts"
@@ -20,7 +19,6 @@ import type { Sample } from "./growth.ts"
 import { lockstep } from "./kinds.ts"
 import { buildLoad, runLoad } from "./load.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { chart, colours, ticksTo } from "../../check/tools/support/plot.ts"
 
 interface Server {
   readonly id: string
@@ -65,24 +63,6 @@ const measure = async (writes: number) => {
   return { writes: result.all, writesPerSecond: result.ops / result.seconds, servers }
 }
 
-const picture = (servers: ReadonlyArray<Server>, writes: number): string => {
-  const all = servers.flatMap(({ samples }) => samples)
-  const panel = (of: "resident" | "heap", title: string) => ({
-    title,
-    across: { title: "seconds", ticks: ticksTo(Math.max(...all.map(({ at }) => at))), scale: "linear" } as const,
-    up: { title: "MB", ticks: ticksTo(Math.max(...all.map((sample) => sample[of]))), scale: "linear" } as const,
-    curves: servers.map(({ id, samples }, n) => ({
-      name: id,
-      colour: colours[n]!,
-      points: samples.map((sample) => [sample.at, sample[of]] as const)
-    }))
-  })
-  return chart(`Memory of three servers over ${grouped(writes)} writes`, [
-    panel("resident", `process, over ${grouped(writes)} writes`),
-    panel("heap", "objects in it")
-  ])
-}
-
 const isFlat = ({ heap, resident }: Server): boolean => heap <= 1.1 && resident <= 1.1
 
 const line = (server: Server): string => {
@@ -99,7 +79,6 @@ const run = async ({ json, writes }: { readonly json: boolean; readonly writes: 
   progress("")
   const first = `${grouped(found.writes)} writes, ${grouped(found.writesPerSecond)} a second`
   console.log(json ? JSON.stringify(found) : [first, ...found.servers.map(line)].join("\n"))
-  writeFileSync(fileURLToPath(new URL("memory.svg", import.meta.url)), picture(found.servers, found.writes))
   return found.servers.every(isFlat)
 }
 

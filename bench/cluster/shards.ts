@@ -6,10 +6,9 @@
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { cpus, tmpdir } from "node:os"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import type { Shard } from "../../src/shards/Configs.ts"
 import { holderOf } from "../../src/shards/Configs.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
@@ -17,8 +16,6 @@ import { table } from "../../check/tools/pages/text.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 import type { ShardedProcesses, SharedOptions } from "../../check/runs/nemesis/ShardedProcesses.ts"
-import { chart, colours, ticksTo } from "../../check/tools/support/plot.ts"
-import type { Axis, Curve, Panel } from "../../check/tools/support/plot.ts"
 import { progress, thisMachine } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
@@ -101,11 +98,19 @@ const used = ({ servers }: ShardedProcesses) => {
 
 const three = ["s1", "s2", "s3"]
 
-/** Writes per second with 1, 2 and 4 groups that all have the same three processes. */
-const groupRows = (seconds: number) =>
+interface GroupRate {
+  readonly groups: number
+  readonly perSecond: number
+  /** The cores that the servers use, and those that the load uses. */
+  readonly servers: number
+  readonly load: number
+}
+
+/** Writes per second with 1, 2 and 4 groups that all have the same three processes. `warmUp` is that of a `Pace`. */
+export const groupRates = (seconds: number, warmUp: number): Effect.Effect<ReadonlyArray<GroupRate>, unknown> =>
   Effect.gen(function*() {
     const one = yield* cluster({ 1: three, 2: three, 3: three, 4: three })
-    const rows: Array<Result> = []
+    const rates: Array<GroupRate> = []
     let writers: Writers | undefined
     for (const joining of [[1], [2], [3, 4]]) {
       const { groups } = yield* one.administrator.change({ type: "join", groups: joining })
@@ -113,21 +118,28 @@ const groupRows = (seconds: number) =>
       writers ??= yield* Writers.start(one, 64, keysIn([moving, ...staying], 5_000))
       progress(`${groups.length} groups`)
       // V8 compiles what runs often while it runs.
-      yield* Effect.sleep(groups.length === 1 ? 10_000 : 2_000)
+      yield* Effect.sleep(warmUp * (groups.length === 1 ? 10_000 : 2_000))
       const [from, before] = [performance.now(), used(one)]
       yield* Effect.sleep(1000 * seconds)
       const [to, after] = [performance.now(), used(one)]
-      const cores = (of: "servers" | "load") => ((after[of] - before[of]) / (to - from)).toFixed(2)
-      rows.push({
-        row: `writes/s, 64 clients, ${groups.length} ${groups.length === 1 ? "group" : "groups"}`,
-        found: `${grouped(writers.rate(from, to))}; of ${cpus().length} cores the servers use ${
-          cores("servers")
-        }, the load ${cores("load")}`,
-        goal: "-"
+      const cores = (of: "servers" | "load") => (after[of] - before[of]) / (to - from)
+      rates.push({
+        groups: groups.length,
+        perSecond: writers.rate(from, to),
+        servers: cores("servers"),
+        load: cores("load")
       })
     }
-    return rows
+    return rates
   }).pipe(Effect.scoped)
+
+const groupRow = ({ groups, load, perSecond, servers }: GroupRate): Result => ({
+  row: `writes/s, 64 clients, ${groups} ${groups === 1 ? "group" : "groups"}`,
+  found: `${grouped(perSecond)}; of ${cpus().length} cores the servers use ${servers.toFixed(2)}, the load ${
+    load.toFixed(2)
+  }`,
+  goal: "-"
+})
 
 /** Writes per second to shards that stay, before another one moves and while it does. */
 const elsewhereRow = (megabytes: number, seconds: number) =>
@@ -174,7 +186,7 @@ const longestMoves = 30_000
  * The shard moves on an idle cluster, and then while a client writes to it all the time.
  * Groups have one server each, so that the memory of one machine is enough.
  */
-const pauseOf = (megabytes: number) =>
+export const pauseOf = (megabytes: number): Effect.Effect<Pause, unknown> =>
   Effect.gen(function*() {
     const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] })
     progress(`${megabytes} MB move on an idle cluster`)
@@ -226,34 +238,6 @@ const idleRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
     return { ...row, goal: `>= ${idleGoal.megabytesPerSecond} MB/s`, met: rate >= idleGoal.megabytesPerSecond }
   })
 
-const picture = (pauses: ReadonlyArray<Pause>): string => {
-  const across: Axis = {
-    title: "size of the shard, in MB",
-    ticks: pauses.map(({ megabytes }) => megabytes),
-    scale: "logarithmic"
-  }
-  const curve = (name: string, colour: string, of: (pause: Pause) => number): Curve => ({
-    name,
-    colour,
-    marked: true,
-    points: pauses.map((pause) => [pause.megabytes, of(pause)])
-  })
-  const panel = (title: string, unit: string, curves: ReadonlyArray<Curve>): Panel => {
-    const most = Math.max(...curves.flatMap(({ points }) => points.map(([, y]) => y)))
-    return { title, across, up: { title: unit, ticks: ticksTo(most), scale: "linear" }, curves }
-  }
-  return chart("A shard moves while it is written to: the longest writes, and the whole move, by its size", [
-    panel("the longest write", "ms", [
-      curve("at the handover", colours[0], ({ pause }) => pause),
-      curve("while copied", colours[1], ({ copied }) => copied)
-    ]),
-    panel("the whole move", "s", [
-      curve("written to", colours[2], ({ whole }) => whole / 1000),
-      curve("idle", colours[0], ({ idle }) => idle / 1000)
-    ])
-  ])
-}
-
 /** Milliseconds that all of it may take; what hasn't been measured by then is missing. */
 const longestRun = 900_000
 
@@ -262,7 +246,7 @@ export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promis
   const all: Array<Result> = []
   const pauses: Array<Pause> = []
   const work = Effect.gen(function*() {
-    all.push(...yield* groupRows(seconds))
+    all.push(...(yield* groupRates(seconds, 1)).map(groupRow))
     all.push(yield* elsewhereRow(sizes[Math.floor(sizes.length / 2)]!, seconds))
     for (const megabytes of sizes) pauses.push(yield* pauseOf(megabytes))
   })
@@ -280,6 +264,5 @@ export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promis
         table(["shards", "", "goal", ""], all.map((one) => [one.row, one.found, one.goal, verdict(one)]))
       }\n\n${machine}; medians of up to 3 moves`
   )
-  if (pauses.length > 1) writeFileSync(fileURLToPath(new URL("shards.svg", import.meta.url)), picture(pauses))
   return all.every(({ met = true }) => met)
 }

@@ -51,7 +51,8 @@ export const measure = async (
   program: string,
   { cluster, spoken }: Side,
   workload: Workload,
-  seconds: number
+  seconds: number,
+  leadIn: number
 ): Promise<Figures> => {
   const { clients, mode = "linearizable", reads = 0, spread } = workload
   const { connections, protocol } = spoken(workload)
@@ -70,6 +71,7 @@ export const measure = async (
     clients,
     connections: Math.min(clients, connections * asked.length),
     seconds,
+    leadIn,
     reads,
     mode
   })

@@ -19,6 +19,8 @@ import { etcd, lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { buildLoad, runLoad } from "./load.ts"
 import type { Load, LoadResult } from "./load.ts"
+import { thorough } from "./Pace.ts"
+import type { Pace } from "./Pace.ts"
 
 export interface TransactionsAsked {
   readonly rounds: number
@@ -74,13 +76,17 @@ interface Row {
   readonly written: string
   readonly clients: number
   readonly perSecond: number
+  /** The writes a second of each round. */
+  readonly rates: ReadonlyArray<number>
   /** To writes of one key by the same side and as many clients. */
   readonly ratio: number
   readonly p50Ms: number
   readonly p99Ms: number
 }
 
-const measured = ({ rounds, seconds }: TransactionsAsked) =>
+export const measureTransactions = (
+  { leadIn, rounds, seconds, warmUp }: Pace
+): Effect.Effect<ReadonlyArray<Row>, unknown> =>
   Effect.gen(function*() {
     const program = yield* Effect.promise(buildLoad)
     const places = { etcd: yield* theirs, Lockstep: yield* ours }
@@ -93,6 +99,7 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
           clients,
           connections: isEtcd ? Math.min(clients, servers.length) : clients,
           seconds: length,
+          leadIn,
           ...pairs === undefined ? {} : { pairs }
         })
         // A rate with failures in it compares nothing.
@@ -101,7 +108,7 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
       })
     for (const kind of kinds) {
       progress(`${kind.side} warms up`)
-      yield* run(kind, 64, 5)
+      yield* run(kind, 64, warmUp * (kind.side === "etcd" ? 1 : 5))
     }
     const rows: Array<Row> = []
     for (const clients of [1, 64]) {
@@ -112,7 +119,8 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
           runs[n]!.push(yield* run(kind, clients, seconds))
         }
       }
-      const rateOf = (n: number) => median(runs[n]!.map(({ ops, seconds }) => ops / seconds))
+      const ratesOf = (n: number) => runs[n]!.map(({ ops, seconds }) => ops / seconds)
+      const rateOf = (n: number) => median(ratesOf(n))
       for (const [n, { side, written }] of kinds.entries()) {
         const single = kinds.findIndex((kind) => kind.side === side)
         const of = (name: "p50Ms" | "p99Ms") => median(runs[n]!.map((result) => result[name]))
@@ -121,6 +129,7 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
           written,
           clients,
           perSecond: rateOf(n),
+          rates: ratesOf(n),
           ratio: rateOf(n) / rateOf(single),
           p50Ms: of("p50Ms"),
           p99Ms: of("p99Ms")
@@ -133,7 +142,7 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
 /** There is no goal to be missed. */
 export const benchTransactions = async (asked: TransactionsAsked): Promise<boolean> => {
   const { json, rounds, seconds, version } = asked
-  const rows = await Effect.runPromise(measured(asked))
+  const rows = await Effect.runPromise(measureTransactions(thorough(asked)))
   progress("")
   const machine = `${thisMachine()}, etcd ${version}`
   const cells = rows.map((

@@ -10,6 +10,8 @@ import type { Member } from "./Cluster.ts"
 import { progress, thisMachine } from "./commandLine.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
+import { thorough } from "./Pace.ts"
+import type { Pace } from "./Pace.ts"
 import { runWatchLoad } from "./watchLoad.ts"
 import type { WatchLoad } from "./watchLoad.ts"
 
@@ -20,10 +22,10 @@ interface Plan extends Pick<WatchLoad, "clients" | "lone" | "own" | "watchers"> 
 }
 
 const leader: Plan = { row: "on the leader", clients: 1, watchers: 1, lone: true, on: "leader" }
-const follower: Plan = { ...leader, row: "on a follower", on: "follower" }
+export const follower: Plan = { ...leader, row: "on a follower", on: "follower" }
 const none: Plan = { row: "none", clients: 64, watchers: 0 }
-const own: Plan = { row: "1,000, a prefix each", clients: 64, watchers: 1000, own: true }
-const shared: Plan = { row: "1,000, one prefix", clients: 64, watchers: 1000 }
+export const own: Plan = { row: "1,000, a prefix each", clients: 64, watchers: 1000, own: true }
+export const shared: Plan = { row: "1,000, one prefix", clients: 64, watchers: 1000 }
 
 /** The loads that run before anything counts, with their seconds: V8 compiles the hot code meanwhile. */
 const warmUp: ReadonlyArray<readonly [Plan, number]> = [[none, 4], [own, 3], [
@@ -45,7 +47,7 @@ const figureNames = [
 ] as const
 
 /** Those of `WatchResult`, and the CPU time of all servers for each write. */
-type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
+export type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
 
 interface WatchRow extends Plan {
   readonly etcd: WatchFigures
@@ -121,27 +123,37 @@ export interface WatchAsked {
   readonly version: string
 }
 
-/** There is no goal to miss: a run that loses an event fails. */
-export const benchWatch = async ({ json, rounds, seconds, version }: WatchAsked): Promise<boolean> => {
+export interface WatchRounds {
+  readonly plan: Plan
+  readonly theirs: ReadonlyArray<WatchFigures>
+  readonly ours: ReadonlyArray<WatchFigures>
+}
+
+export const measureWatches = async (pace: Pace, plans: ReadonlyArray<Plan>): Promise<ReadonlyArray<WatchRounds>> => {
   const program = await buildLoad()
   await using theirs = await Cluster.start(etcd)
   await using ours = await Cluster.start(lockstep())
-  const clusters = [theirs, ours]
-  for (const cluster of clusters) {
-    progress(`${cluster.kind.name} warms up`)
-    for (const [plan, length] of warmUp) await measure(program, cluster, plan, length)
-  }
-  const rows: Array<WatchRow> = []
-  for (const plan of [leader, follower, none, own, shared]) {
-    const runs = clusters.map((): Array<WatchFigures> => [])
-    for (let round = 1; round <= rounds; round++) {
-      for (const [n, cluster] of clusters.entries()) {
-        progress(`watchers: ${plan.row}, round ${round} of ${rounds}, ${cluster.kind.name}`)
-        runs[n]!.push(await measure(program, cluster, plan, seconds))
-      }
+  progress("etcd warms up")
+  await measure(program, theirs, none, 2 * pace.warmUp)
+  progress("lockstep warms up")
+  for (const [plan, length] of warmUp) await measure(program, ours, plan, length * pace.warmUp)
+  const measured: Array<WatchRounds> = []
+  for (const plan of plans) {
+    const runs = { theirs: new Array<WatchFigures>(), ours: new Array<WatchFigures>() }
+    for (let round = 1; round <= pace.rounds; round++) {
+      progress(`watchers: ${plan.row}, round ${round} of ${pace.rounds}`)
+      runs.theirs.push(await measure(program, theirs, plan, pace.seconds))
+      runs.ours.push(await measure(program, ours, plan, pace.seconds))
     }
-    rows.push({ ...plan, etcd: medians(runs[0]!), lockstep: medians(runs[1]!) })
+    measured.push({ plan, ...runs })
   }
+  return measured
+}
+
+/** There is no goal to miss: a run that loses an event fails. */
+export const benchWatch = async ({ json, rounds, seconds, version }: WatchAsked): Promise<boolean> => {
+  const measured = await measureWatches(thorough({ rounds, seconds }), [leader, follower, none, own, shared])
+  const rows = measured.map(({ ours, plan, theirs }) => ({ ...plan, etcd: medians(theirs), lockstep: medians(ours) }))
   progress("")
   const machine = `${thisMachine()}, etcd ${version}`
   console.log(

@@ -8,15 +8,11 @@
  */
 import { grouped } from "../../check/tools/pages/text.ts"
 import { median } from "../../check/tools/support/statistics.ts"
-import { buildGo } from "../cluster/buildGo.ts"
-import { Cluster } from "../cluster/Cluster.ts"
 import { positive, program, progress, thisMachine } from "../cluster/commandLine.ts"
 import { columns } from "../columns.ts"
-import { hashicorpCounter, lockstepCounter } from "./kinds.ts"
-import { turn } from "./turn.ts"
+import { measureCounters } from "./measureCounters.ts"
+import type { Round } from "./measureCounters.ts"
 import type { Figures } from "./turn.ts"
-
-type Round = readonly [theirs: Figures, ours: Figures]
 
 const ratiosOf = (rounds: ReadonlyArray<Round>): ReadonlyArray<number> =>
   rounds.map(([theirs, ours]) => ours.perSecond / theirs.perSecond)
@@ -49,24 +45,7 @@ await program(
     warmUpMs: 1000 * positive("warm-up", values["warm-up"])
   }),
   async ({ count, ms, warmUpMs }) => {
-    const built = await buildGo(new URL("hashicorp", import.meta.url), "The counter on hashicorp/raft")
-    await using theirs = await Cluster.start(hashicorpCounter(built))
-    await using ours = await Cluster.start(lockstepCounter)
-    const round = async (what: string, submitters: number, length: number): Promise<Round> => {
-      progress(what)
-      return [await turn(theirs, submitters, length), await turn(ours, submitters, length)]
-    }
-    const measure = async (submitters: number): Promise<ReadonlyArray<Round>> => {
-      await round(`${submitters} submitters: warm-up`, submitters, warmUpMs)
-      const rounds: Array<Round> = []
-      while (rounds.length < count) {
-        rounds.push(await round(`${submitters} submitters: round ${rounds.length + 1} of ${count}`, submitters, ms))
-      }
-      return rounds
-    }
-    // Many submitters come first, because they make V8 compile the hot code soonest.
-    const many = await measure(64)
-    const one = await measure(1)
+    const { many, one } = await measureCounters(count, ms, warmUpMs)
     progress("")
     console.log(`${thisMachine()}; medians of ${count} rounds; a cell with two numbers has hashicorp/raft's first`)
     console.log(columns([header, rowOf(1, one), rowOf(64, many)]))

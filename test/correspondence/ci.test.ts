@@ -38,7 +38,8 @@ const run = (args: ReadonlyArray<string>, { failing = "", goVersion = "go1.999.0
   const folder = mkdtempSync(join(tmpdir(), "lockstep-ci-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, "stub"), stub, { mode: 0o755 })
-  const tools = "apt-get chromium etcd faketime go initdb javac npx openssl promtool redis-cli redis-server".split(" ")
+  const tools = "apt-get chromium etcd faketime go initdb javac npx openssl promtool redis-cli redis-server strace"
+    .split(" ")
   for (const tool of tools) if (!missing.includes(tool)) symlinkSync(join(folder, "stub"), join(folder, tool))
   for (const utility of ["bash", "chmod", "cut", "dirname", "grep", "ln", "mkdir", "sort", "tail"]) {
     symlinkSync(findProgram([utility])!, join(folder, utility))

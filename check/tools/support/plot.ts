@@ -12,8 +12,6 @@ export interface Curve {
   readonly name: string
   readonly points: ReadonlyArray<readonly [x: number, y: number]>
   readonly colour: string
-  /** A mark at each point, where points are few. */
-  readonly marked?: boolean
 }
 
 export interface Panel {
@@ -22,9 +20,6 @@ export interface Panel {
   readonly up: Axis
   readonly curves: ReadonlyArray<Curve>
 }
-
-/** Of the first curve, the second and the third; where ours is compared with another, it is the first. */
-export const colours = ["#2166ac", "#b2182b", "#4d9221"] as const
 
 const inner = { width: 320, height: 240 }
 const margin = { left: 76, right: 24, top: 44, bottom: 60 }
@@ -37,21 +32,6 @@ const along = ({ scale, ticks }: Axis, value: number): number => {
   const measure = scale === "linear" ? (v: number) => v : Math.log
   const [first, last] = [measure(ticks[0]!), measure(ticks.at(-1)!)]
   return Math.min(1, Math.max(0, (measure(value) - first) / (last - first)))
-}
-
-/** Round numbers from 0 to beyond `most`. */
-export const ticksTo = (most: number): ReadonlyArray<number> => {
-  const power = 10 ** Math.floor(Math.log10(most / 4))
-  const step = [1, 2, 5, 10].map((n) => n * power).find((n) => n * 5 >= most)!
-  return Array.from({ length: Math.ceil(most / step) + 1 }, (_, n) => n * step)
-}
-
-/** Powers of ten, and 2 and 5 times them, that enclose all values. */
-export const ticksAround = (values: ReadonlyArray<number>): ReadonlyArray<number> => {
-  const all = Array.from({ length: 8 }, (_, n) => 10 ** (n - 2)).flatMap((power) => [power, 2 * power, 5 * power])
-  const [least, most] = [Math.min(...values), Math.max(...values)]
-  const first = all.findLastIndex((tick) => tick <= least)
-  return all.slice(Math.max(first, 0), all.findIndex((tick) => tick > most) + 1)
 }
 
 const text = (x: number, y: number, anchor: "start" | "middle" | "end", content: string, more = ""): string =>
@@ -77,9 +57,6 @@ const panel = ({ across, curves, title, up }: Panel, left: number): ReadonlyArra
       `<polyline fill="none" stroke="${colour}" stroke-width="2" points="${
         points.map(([a, b]) => `${x(a).toFixed(1)},${y(b).toFixed(1)}`).join(" ")
       }"/>`
-    ),
-    ...curves.filter(({ marked }) => marked).flatMap(({ colour, points }) =>
-      points.map(([a, b]) => `<circle cx="${x(a).toFixed(1)}" cy="${y(b).toFixed(1)}" r="3.5" fill="${colour}"/>`)
     )
   ]
 }

@@ -16,7 +16,7 @@ import { flushesOf } from "../../../bench/cluster/flushes.ts"
 import { isRelieved } from "../../../bench/cluster/followerReads.ts"
 import { buildLoad, runLoad } from "../../../bench/cluster/load.ts"
 import { growth } from "../../../bench/cluster/growth.ts"
-import { chart, ticksAround, ticksTo } from "../../../check/tools/support/plot.ts"
+import { chart } from "../../../check/tools/support/plot.ts"
 import { judge, planned } from "../../../bench/cluster/rows.ts"
 import { summary } from "../../../bench/cluster/sides.ts"
 import type { Figures } from "../../../bench/cluster/sides.ts"
@@ -91,13 +91,6 @@ describe("memory", () => {
 describe("a plot", () => {
   type Point = readonly [number, number]
 
-  test("has ticks that enclose what is plotted", () => {
-    expect(ticksTo(18_379)).toEqual([0, 5000, 10_000, 15_000, 20_000])
-    expect(ticksTo(20_000)).toEqual([0, 5000, 10_000, 15_000, 20_000])
-    expect(ticksTo(7)).toEqual([0, 2, 4, 6, 8])
-    expect(ticksAround([4, 131])).toEqual([2, 5, 10, 20, 50, 100, 200])
-    expect(ticksAround([0.3, 0.5])).toEqual([0.2, 0.5, 1])
-  })
   test("puts the first and the last tick at the ends of the axis, and what is between them to scale", () => {
     const across = { title: "", ticks: [1, 100], scale: "logarithmic" } as const
     const up = { title: "", ticks: [0, 100], scale: "linear" } as const

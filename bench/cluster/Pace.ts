@@ -1,0 +1,18 @@
+/** The length of a comparison. */
+export interface Pace {
+  readonly rounds: number
+  /** The measured seconds of one side in one round. */
+  readonly seconds: number
+  /** The seconds of load before those, which do not count. */
+  readonly leadIn: number
+  /** A factor on the length of each warm-up. */
+  readonly warmUp: number
+}
+
+/** The pace of `just bench-cluster`. */
+export const thorough = ({ rounds, seconds }: Pick<Pace, "rounds" | "seconds">): Pace => ({
+  rounds,
+  seconds,
+  leadIn: 1,
+  warmUp: 1
+})

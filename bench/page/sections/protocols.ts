@@ -1,0 +1,26 @@
+/** `explore` on models such as users write, compared with TLC. */
+import { grouped } from "../../../check/tools/support/figures.ts"
+import { measureProtocols } from "../../protocol.ts"
+import { compareTimes, duration, figure, tableOf } from "./cells.ts"
+import type { Section } from "./Section.ts"
+
+export const protocols: Section = {
+  name: "protocols",
+  headline: { what: "Exploring your own protocol, by CPU time", peer: "TLC" },
+  tools: ["Java"],
+  seconds: 180,
+  measure: async (quick) =>
+    tableOf(
+      ["model", "TLC, CPU time", "`lockstep explore`", "ratio", "the call alone", "states", "bytes a state", "state"],
+      (await measureProtocols(quick)).map((one) =>
+        compareTimes(
+          one.model,
+          { theirs: [one.tlcSeconds], ours: [one.commandSeconds] },
+          duration(one.callSeconds),
+          grouped(one.states),
+          figure(one.bytesPerState),
+          one.shape
+        )
+      )
+    )
+}
