@@ -27,6 +27,7 @@ const implied = [
   "LeaderCompleteness",
   "StateMachineSafety",
   "CommittedIsDurable",
+  "CommittedIsSaved",
   "MatchIndexIsTrue",
   "ReadsAreFresh",
   "ServedReadsAreFresh"
