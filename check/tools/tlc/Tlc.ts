@@ -156,7 +156,16 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   const [exitCode, , complaints] = yield* Effect.all([
     java.exitCode,
     java.stdout.pipe(Stream.decodeText(), Stream.splitLines, Stream.runForEach(onLine)),
-    java.stderr.pipe(Stream.decodeText(), Stream.mkString)
+    java.stderr.pipe(
+      Stream.decodeText(),
+      Stream.splitLines,
+      Stream.mapEffect((line) => {
+        // A simulation waits forever for a thread that has died.
+        const fatal = options.includes("-simulate") ? /\bjava\.lang\.\w+Error\b.*/.exec(line)?.[0] : undefined
+        return fatal === undefined ? Effect.succeed(`${line}\n`) : Effect.fail(new TlcCrashed({ message: `TLC's simulation ended with ${fatal}` }))
+      }),
+      Stream.mkString
+    )
   ], { concurrency: "unbounded" })
   return { exitCode: String(exitCode), complaints }
 })

@@ -91,6 +91,12 @@ describe.skipIf(!hasJava)("walks", () => {
     ])
   })
 
+  test("a recursion without an end ends the simulation", async () => {
+    const file = counter("INVARIANT Endless", "\nRECURSIVE F(_)\nF(n) == 1 + F(n)\nEndless == x = 0 \\/ F(x) > 0")
+    const finding = await tlc(file, { walks: 1, java: [...java, "-Xss1m"] })
+    expect(finding).toMatchObject({ verdict: "undecided", title: expect.stringContaining("StackOverflowError") })
+  })
+
   test("a false assumption is found, although TLC's simulation evaluates none", async () => {
     const finding = await tlc(counter("", "\nASSUME 1 > 2"), { walks: 1, maxDepth: 1, java })
     expect(finding).toMatchObject({ verdict: "violated", title: "ASSUME at M.tla:13 is false" })

@@ -47,7 +47,7 @@ const refusalOf = async (call: () => unknown): Promise<string> => {
 test.each([
   ["explore", { deadlocks: true }, `explore has no option "deadlocks"; did you mean deadlock?`],
   ["explore", Object.create({ dead_lock: true }), "did you mean deadlock?"],
-  ["explore", { liveness: true }, `explore has no option "liveness"; it has deadlock, timeoutMs`],
+  ["explore", { liveness: true }, `explore has no option "liveness"; it has deadlock, fingerprints`],
   ["explore", { deadlock: "false" }, `deadlock is "false": expected true or false`],
   ["explore", { timeoutMs: "5000" }, "expected a positive number"],
   ["explore", { signal: new AbortController() }, "expected an AbortSignal"],
