@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import { findingOfError, gapOf, serverArguments } from "../../../../../check/tools/protocol/check/distributed.ts"
+import { conflictIn } from "../../../../../check/tools/protocol/check/method.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { ProtocolError, textOf, tla, tlc } from "../../../../../check/tools/protocol/index.ts"
 import type { Finding, Spec, TlcOptions } from "../../../../../check/tools/protocol/index.ts"
@@ -66,6 +67,11 @@ test.for(
   ] as const
 )("what distributed TLC leaves open with %s", ([config, gap]) => {
   expect(gapOf(modelFor(counter(config)))).toBe(gap)
+})
+
+test("an address beyond loopback is refused", () => {
+  expect(conflictIn({ distributed: true, listen: "0.0.0.0" })).toMatch(/listens only on loopback$/)
+  expect(conflictIn({ distributed: true })).toBeUndefined()
 })
 
 test("the server checks for deadlock unless the configuration says otherwise", () => {
