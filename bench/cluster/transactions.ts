@@ -91,9 +91,9 @@ export const measureTransactions = (
     const program = yield* Effect.promise(buildLoad)
     const places = { etcd: yield* theirs, Lockstep: yield* ours }
     const run = ({ pairs, side }: typeof kinds[number], clients: number, length: number) =>
-      Effect.promise(async () => {
+      Effect.promise(() => {
         const isEtcd = side === "etcd"
-        const result = await runLoad(program, {
+        return runLoad(program, {
           protocol: isEtcd ? "etcd" : "resp",
           servers: places[side],
           clients,
@@ -102,10 +102,8 @@ export const measureTransactions = (
           leadIn,
           ...pairs === undefined ? {} : { pairs }
         })
-        // A rate with failures in it compares nothing.
-        if (result.errors > 0) throw new Error(`${side}: ${result.errors} writes failed: ${result.error}`)
-        return result
       })
+    // Writes may time out here, on servers that have compiled nothing yet.
     for (const kind of kinds) {
       progress(`${kind.side} warms up`)
       yield* run(kind, 64, warmUp * (kind.side === "etcd" ? 1 : 5))
@@ -116,7 +114,10 @@ export const measureTransactions = (
       for (let round = 1; round <= rounds; round++) {
         for (const [n, kind] of kinds.entries()) {
           progress(`${kind.side}, ${kind.written}, ${clients} clients, round ${round} of ${rounds}`)
-          runs[n]!.push(yield* run(kind, clients, seconds))
+          const result = yield* run(kind, clients, seconds)
+          // A rate with failures in it compares nothing.
+          if (result.errors > 0) throw new Error(`${kind.side}: ${result.errors} writes failed: ${result.error}`)
+          runs[n]!.push(result)
         }
       }
       const ratesOf = (n: number) => runs[n]!.map(({ ops, seconds }) => ops / seconds)

@@ -25,7 +25,7 @@ export const replica: Section = {
     const { rounds, seconds, warmUp } = paceOf(quick)
     const { many, one } = await measureCounters(rounds, 1000 * seconds, 8000 * warmUp)
     return {
-      ...tableOf(["load", "hashicorp/raft, commands/s", "Lockstep", "ratio", "p99, ms", "CPU for each, µs"], [
+      ...tableOf(["load", "hashicorp/raft, commands/s", "Lockstep", "ratio", "p99, ms", "CPU a command, µs"], [
         rowOf("1 submitter", one),
         rowOf("64 submitters", many)
       ]),

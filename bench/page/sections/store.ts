@@ -13,7 +13,7 @@ import type { Section, Table } from "./Section.ts"
 
 const table = (unit: string, measured: ReadonlyArray<Rounds>): Table =>
   tableOf(
-    ["load", `etcd, ${unit}/s`, "Lockstep", "ratio", "p50, ms", "p99, ms", "servers' CPU for each, µs"],
+    ["load", `etcd, ${unit}/s`, "Lockstep", "ratio", "p50, ms", "p99, ms", "server CPU an operation, µs"],
     measured.map((rounds) => {
       const of = (name: keyof Figures) => pick(rounds, (round) => round[name])
       return compareRates(
