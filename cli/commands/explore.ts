@@ -12,6 +12,7 @@ import { badInput, honouringInterrupts, interrupted, undecided, violated } from 
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
 import { scenarioOfViolations, shown, summary } from "../common/models.ts"
+import { memoryAdvice } from "../common/watchMemory.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
@@ -88,7 +89,7 @@ export const explore = Command.make("explore", { model, bounds, workers, livenes
       ...(complete ? [] : [
         `stopped (${found.stopped}): ${amount(found.levels, "level")} complete, ${amount(found.queue, "state")} not expanded`
       ]),
-      ...(found.stopped === "memory" ? [`the process needs more than ${grouped(memory)} MiB: raise --memory, or choose smaller bounds`] : []),
+      ...(found.stopped === "memory" ? [memoryAdvice(memory)] : []),
       ...violations.map((v) => shown(spec, v))
     ]
     yield* result(flags.json, {

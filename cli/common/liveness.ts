@@ -19,6 +19,7 @@ import { badInput, honouringInterrupts, interrupted, undecided, violated } from 
 import { scenarioOfViolations } from "./models.ts"
 import { progress } from "./progress.ts"
 import { result } from "./results.ts"
+import { memoryAdvice, watchMemory } from "./watchMemory.ts"
 import { writePlayground } from "./writePlayground.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
@@ -42,16 +43,19 @@ export const exploreProgress = Effect.fnUntraced(function*(
   { html, json }: { readonly html: Option.Option<string>; readonly json: boolean },
   memoryMb: number
 ) {
+  const full = new AbortController()
+  const watchdog = watchMemory(memoryMb, () => full.abort()).unref()
   const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
-    Effect.promise(() => exploreLiveness(spec, { signal, processMemory: memoryMb * 2 ** 20 }))
+    Effect.promise(() => exploreLiveness(spec, { signal: AbortSignal.any([signal, full.signal]) }))
   )
+  clearInterval(watchdog)
   const faults = livenessViolations(found)
   const told = found.violations.map((endless) => fromEndless(spec, endless))
   const counted = `${spec.name}: ${numbers(found)}`
   yield* result(json, found, [
     counted,
     faults.length === 0 ? `holds: ${livenessNames.join(", ")}` : faults.join("\n"),
-    ...(found.complete || wasInterrupted ? [] : ["the model is too large: choose smaller bounds, or raise --memory"]),
+    ...(!found.complete && full.signal.aborted ? [memoryAdvice(memoryMb)] : []),
     ...told.map(toldText)
   ].join("\n"))
   yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, []) }))

@@ -6,12 +6,12 @@ import { Worker } from "node:worker_threads"
 import { grouped } from "../../check/tools/pages/text.ts"
 import type { Counts, LimitName } from "../../check/tools/protocol/finding/index.ts"
 import { waysOn } from "../../check/tools/protocol/finding/waysOn.ts"
+import { watchMemory } from "../common/watchMemory.ts"
 import { defaultMemoryMb, readsStdin, subjectOf } from "./Task.ts"
 import type { Message, Outcome, Task, TaskLimits } from "./Task.ts"
 
 /** The time that a tool has to stop by itself after a signal or the time limit. */
 const graceMs = 4000
-const lookEveryMs = 20
 const longestDelayMs = 2 ** 31 - 1
 
 const entry = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
@@ -62,11 +62,7 @@ export const inThread = (
 
   signal.addEventListener("abort", interrupt)
   terminateAfter(timeoutMs + graceMs, "timeoutMs", `stopped at the time limit of ${timeoutMs / 1000} s`)
-  // A call of the user's code may fill the memory without returning.
-  const watchMemory = (): void => {
-    if (process.memoryUsage.rss() > memoryMb * 2 ** 20) outOfMemory()
-  }
-  if (task.tool !== "tlc") timers.push(setInterval(watchMemory, lookEveryMs))
+  if (task.tool !== "tlc") timers.push(watchMemory(memoryMb, outOfMemory))
   worker.on("message", (message: Message) => {
     if (message.kind === "progress") onProgress(counts = message.counts)
     else if (message.kind === "outOfMemory") outOfMemory()

@@ -6,7 +6,6 @@ import { explore, nextTask } from "../../tools/explorer/Explore.ts"
 import type { Graph } from "../../tools/explorer/Graph.ts"
 import type { Lasso } from "../../tools/explorer/Liveness.ts"
 import type { LocalStep } from "../../tools/explorer/Model.ts"
-import { hasMemoryFor } from "../../tools/support/memory.ts"
 import { Calm, livenessNames, withinHorizon } from "../raft/Liveness.ts"
 import { raftModel } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
@@ -46,8 +45,6 @@ export interface LivenessResult {
 
 export interface LivenessOptions {
   readonly signal?: AbortSignal
-  /** Bytes of resident memory that the process may take. */
-  readonly processMemory?: number
   /** Of `livenessNames`; all unless told. */
   readonly names?: ReadonlyArray<string>
 }
@@ -63,13 +60,9 @@ interface Explored {
   readonly complete: boolean
 }
 
-export const exploreCalm = async (
-  spec: RaftSpec,
-  signal?: AbortSignal,
-  processMemory = Infinity
-): Promise<Explored> => {
+export const exploreCalm = async (spec: RaftSpec, signal?: AbortSignal): Promise<Explored> => {
   const model = { ...raftModel(spec), properties: [], mustReach: [] }
-  const { graph: chaos, result } = await explore(model, { ...(signal && { signal }), memory: 2 ** 32, processMemory })
+  const { graph: chaos, result } = await explore(model, { ...(signal && { signal }), memory: 2 ** 32 })
   const { applyAlone, maxTerm, together, values } = spec
   const calm = new Calm({ maxTerm, values, together, applyAlone }, model.actors)
   const origins: Array<number> = []
@@ -79,7 +72,7 @@ export const exploreCalm = async (
     while (origins.length < calm.size) origins.push(n)
   }
   let open = result.complete
-  while (open && calm.size < limit && signal?.aborted !== true && hasMemoryFor(0, processMemory)) {
+  while (open && calm.size < limit && signal?.aborted !== true) {
     open = calm.explore(5_000)
     await nextTask()
   }
@@ -89,8 +82,8 @@ export const exploreCalm = async (
 /** What the explorer finds. */
 export const exploreLiveness = async (spec: RaftSpec, options: LivenessOptions = {}): Promise<LivenessResult> => {
   const began = performance.now()
-  const { names = livenessNames, processMemory, signal } = options
-  const explored = await exploreCalm(spec, signal, processMemory)
+  const { names = livenessNames, signal } = options
+  const explored = await exploreCalm(spec, signal)
   const { calm, chaos, complete } = explored
   return {
     model: spec.name,

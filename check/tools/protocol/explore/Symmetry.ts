@@ -110,6 +110,6 @@ export class Symmetry<S extends object> {
 
   private renamedState(state: number, renaming: number): number {
     const { states } = this.twin
-    return states.rows.add(this.renamings.imageOfRow(states.row(state), renaming), 0, states.width)
+    return states.rows.add(states.row(state).map((value) => this.renamings.image(value, renaming)), 0, states.width)
   }
 }

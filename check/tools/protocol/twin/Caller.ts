@@ -8,16 +8,11 @@ import type { Source } from "./Source.ts"
 
 type List = ReadonlyArray<unknown>
 
-export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> => {
-  const all: Array<List> = []
-  const args: Array<unknown> = domains.map(() => null)
-  const choose = (k: number): void => {
-    if (k === domains.length) return void all.push(args.slice())
-    for (args[k] of domains[k]!) choose(k + 1)
-  }
-  choose(0)
-  return all
-}
+export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> =>
+  domains.reduce<Array<Array<unknown>>>(
+    (all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])),
+    [[]]
+  )
 
 export class Caller<S extends object> {
   readonly name: string

@@ -159,7 +159,7 @@ export class Pure<S extends object> {
     const { states, states: { width } } = this
     const all = this.clones ? Array.from({ length: after < 0 ? width : 2 * width }, (_, place) => place) : reads
     if (!hasRepeats(all.map((at) => at < width ? states.part(state, at) : states.part(after, at - width)))) return
-    const first = Object.freeze(states.objectApart(state, after < 0 ? all : all.filter((at) => at < width), after < 0))
+    const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width)))
     const second = after < 0
       ? undefined
       : Object.freeze(states.objectApart(after, all.filter((at) => at >= width).map((at) => at - width)))

@@ -8,7 +8,11 @@ import type { Caller } from "./Caller.ts"
 import { Pure } from "./Pure.ts"
 import type { States } from "./States.ts"
 
-type List = ReadonlyArray<unknown>
+/** The arguments of one call. */
+interface Choice {
+  readonly args: ReadonlyArray<unknown>
+  readonly label: number
+}
 
 export class Steps<S extends object> {
   /** A row has, for each step: its label, the number of changed variables, and the place and value of each. */
@@ -16,89 +20,63 @@ export class Steps<S extends object> {
   private readonly pure: Pure<S>
   private readonly states: States<S>
   private readonly caller: Caller<S>
-  /** The arguments of each call and its label, if no domain depends on the state. */
-  private readonly fixed: ReadonlyArray<{ readonly args: List; readonly label: number }> | undefined
+  /** The choices, if no domain depends on the state. */
+  private readonly fixed: ReadonlyArray<Choice> | undefined
   private readonly list = new Ints()
   /** The labels that have been enabled. The first call that enables a label is audited. */
   private readonly enabled = new Set<number>()
-  /** The arguments of the current call, and its label, or -1 if that has not been needed yet. */
-  private args: List = []
   private label = -1
-  /** The state of the latest result, which is `row`. */
-  private latest = -1
-  private row = -1
 
   constructor(states: States<S>, caller: Caller<S>) {
     const { fixed, name, step } = caller
     this.states = states
     this.caller = caller
-    this.fixed = fixed && combinations(this.frozen(fixed)).map((args) => ({ args, label: numberOf([name, ...args]) }))
+    this.fixed = fixed && this.choices(fixed)
     this.pure = new Pure(states, {
       name: `action ${name}`,
       evaluate: (state, object) => this.evaluate(object, state),
       call: (object) => combinations(caller.domainsIn(object)).forEach((args) => step(object, ...args)),
-      label: () => this.currentLabel(),
+      label: () => this.label < 0 ? numberOf([name]) : this.label,
       outline: (row) => this.lists.start(row + 1) - this.lists.start(row)
     })
   }
 
   /** The row of `lists` that has a state's steps. */
   at(state: number): number {
-    if (this.pure.remembers) return this.pure.at(state)
-    // The audit of symmetry asks again for the steps that the search has just taken.
-    if (state === this.latest) return this.row
-    this.latest = -1
     // Without a memo, nothing refers to earlier rows.
-    if (this.lists.count > 1000) this.lists = new Rows()
-    this.row = this.pure.at(state)
-    this.latest = state
-    return this.row
+    if (this.lists.count > 1000 && !this.pure.remembers) this.lists = new Rows()
+    return this.pure.at(state)
   }
 
   recheck(state: number): void {
     this.pure.recheck(state, -1)
   }
 
-  private frozen(domains: ReadonlyArray<List>): ReadonlyArray<List> {
-    const name = `an argument of ${this.caller.name}`
+  private choices(domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<Choice> {
+    const { name } = this.caller
     // A part of the state keeps its identity.
-    return domains.map((domain) => domain.map((arg) => isNumbered(arg) ? arg : valueOf(numberOf(arg, -1, name))))
-  }
-
-  private currentLabel(): number {
-    return this.label < 0 ? this.label = numberOf([this.caller.name, ...this.args]) : this.label
+    const frozen = (arg: unknown): unknown =>
+      isNumbered(arg) ? arg : valueOf(numberOf(arg, -1, `an argument of ${name}`))
+    return combinations(domains.map((domain) => domain.map(frozen)))
+      .map((args) => ({ args, label: numberOf([name, ...args]) }))
   }
 
   private evaluate(object: S, state: number): number {
-    const { caller, fixed, list } = this
+    const { caller, caller: { step }, list } = this
     list.length = 0
-    if (fixed !== undefined) { for (const { args, label } of fixed) this.call(object, state, args, label) }
-    else {
-      this.args = []
-      this.label = -1
-      for (const args of combinations(this.frozen(caller.domainsIn(object)))) this.call(object, state, args, -1)
+    this.label = -1
+    for (const { args, label } of this.fixed ?? this.choices(caller.domainsIn(object))) {
+      this.label = label
+      const outcome = args.length === 1 ? step(object, args[0]) : step(object, ...args)
+      if (!Array.isArray(outcome)) this.append(outcome, state)
+      else for (const change of outcome) this.append(change, state)
     }
     return this.lists.add(list.items, 0, list.length)
   }
 
-  private call(object: S, state: number, args: List, label: number): void {
-    const { step } = this.caller
-    this.args = args
-    this.label = label
-    const outcome = args.length === 1
-      ? step(object, args[0])
-      : args.length === 2
-      ? step(object, args[0], args[1])
-      : step(object, ...args)
-    if (outcome === false) return
-    if (!Array.isArray(outcome)) this.append(outcome, state)
-    else for (const change of outcome) this.append(change, state)
-  }
-
   private append(change: unknown, state: number): void {
     if (change === false || !this.caller.isChange(change)) return
-    const { list, states } = this
-    const label = this.currentLabel()
+    const { label, list, states } = this
     if (!this.enabled.has(label)) {
       this.enabled.add(label)
       this.pure.isNew = true

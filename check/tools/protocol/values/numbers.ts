@@ -7,15 +7,15 @@
  */
 import { prototypesBy } from "./collections.ts"
 import { defectOf, isRecord } from "./defect.ts"
-import { compareNumbered } from "./order.ts"
+import { compare } from "./order.ts"
 import { ProtocolError } from "./ProtocolError.ts"
 import { Rows } from "./Rows.ts"
 
 /** The first word of a row. The parts' numbers follow: of a record or Map, each key and then its value. */
-export const [array, record, set, map] = [0, 1, 2, 3]
+const [array, record, set, map] = [0, 1, 2, 3]
 const rows = new Rows()
-/** Composite values have the numbers from 0 on. Their objects are made when they are first needed. */
-const composites: Array<object | undefined> = []
+/** Composite values have the numbers from 0 on. */
+const composites: Array<object> = []
 /** Atoms have negative numbers `~k`: `k` is odd for a small integer, and twice the index in `atoms` otherwise. */
 const atoms: Array<unknown> = []
 const atomNumbers = new Map<unknown, number>()
@@ -53,14 +53,7 @@ export const isNumbered = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Stamp.of(value) >= 0
 
 export const valueOf = (n: number): unknown =>
-  n >= 0 ? composites[n] ?? build(n) : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
-
-/** Whether this is the result of `valueOf(n)`. */
-const isValueOf = (value: unknown, n: number): boolean =>
-  n < 0 ? value === valueOf(n) : value !== undefined && value === composites[n]
-
-/** The row of a composite value. It must not be changed. */
-export const rowOf = (n: number): Int32Array => rows.items.subarray(rows.start(n), rows.start(n + 1))
+  n >= 0 ? composites[n] : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
 
 const push = (n: number): void => {
   if (top === stack.length) {
@@ -71,52 +64,24 @@ const push = (n: number): void => {
   stack[top++] = n
 }
 
-/** The positions in `items` of the elements (`width` 1) or keys (2) of a row, in the order of their values. */
-const sorted = (items: Int32Array, start: number, end: number, width: number): ReadonlyArray<number> => {
-  const positions: Array<number> = []
-  for (let at = start; at < end; at += width) positions.push(at)
-  const order = (a: number, b: number): number => compareNumbered(items[a]!, items[b]!, valueOf)
-  // For short lists, insertion is several times as fast as `sort`.
-  if (positions.length > 32) return positions.sort(order)
-  for (let k = 1; k < positions.length; k++) {
-    const position = positions[k]!
-    let to = k
-    for (; to > 0 && order(positions[to - 1]!, position) > 0; to--) positions[to] = positions[to - 1]!
-    positions[to] = position
+/** The object for the row on top of the stack. */
+const build = (start: number): object => {
+  const kind = stack[start]
+  if (kind === array || kind === set) {
+    const items: Array<unknown> = []
+    for (let k = start + 1; k < top; k++) items.push(valueOf(stack[k]!))
+    return kind === array ? items : Object.setPrototypeOf(new Set(items.sort(compare)), prototypes.set)
   }
-  return positions
+  const pairs: Array<[unknown, unknown]> = []
+  for (let k = start + 1; k < top; k += 2) pairs.push([valueOf(stack[k]!), valueOf(stack[k + 1]!)])
+  pairs.sort((a, b) => compare(a[0], b[0]))
+  return kind === record ? Object.fromEntries(pairs) : Object.setPrototypeOf(new Map(pairs), prototypes.map)
 }
-
-const objectOf = (items: Int32Array, start: number, end: number): object => {
-  const kind = items[start++]
-  if (kind === array) {
-    const list: Array<unknown> = []
-    for (let at = start; at < end; at++) list.push(valueOf(items[at]!))
-    return list
-  }
-  const positions = sorted(items, start, end, kind === set ? 1 : 2)
-  if (kind === set) return Object.setPrototypeOf(new Set(positions.map((at) => valueOf(items[at]!))), prototypes.set)
-  if (kind === map) {
-    const pairs = positions.map((at) => [valueOf(items[at]!), valueOf(items[at + 1]!)] as const)
-    return Object.setPrototypeOf(new Map(pairs), prototypes.map)
-  }
-  const fields = {}
-  for (const at of positions) setField(fields, valueOf(items[at]!) as string, valueOf(items[at + 1]!))
-  return fields
-}
-
-/** Adds a field to a record, even if its name is `__proto__`. */
-export const setField = (fields: Record<string, unknown>, key: string, value: unknown): void => {
-  if (key !== "__proto__") fields[key] = value
-  else Object.defineProperty(fields, key, { value, enumerable: true })
-}
-
-const build = (n: number): object => composites[n] = numbered(objectOf(rows.items, rows.start(n), rows.start(n + 1)), n)
 
 /** Numbers the row on top of the stack, and removes it. */
 const close = (start: number): number => {
   const n = rows.add(stack, start, top)
-  if (n === composites.length) composites.push(undefined)
+  if (n === composites.length) composites.push(numbered(build(start), n))
   top = start
   return n
 }
@@ -164,7 +129,7 @@ const pushFieldsLike = (value: Readonly<Record<string, unknown>>, like: number):
     const field = value[key]
     const old = rows.items[at + 1]!
     push(rows.items[at]!)
-    push(isValueOf(field, old) ? old : number(field, old))
+    push(field === valueOf(old) ? old : number(field, old))
   }
   return true
 }
@@ -181,7 +146,7 @@ const number = (value: unknown, like: number): number => {
     for (let k = 0; k < value.length; k++) {
       const item: unknown = value[k]
       const old = k < shared ? rows.items[at + k]! : -1
-      push(k < shared && isValueOf(item, old) ? old : number(item, old))
+      push(k < shared && item === valueOf(old) ? old : number(item, old))
     }
   } else if (isRecord(value)) {
     push(record)
@@ -212,23 +177,6 @@ export const numberOf = (value: unknown, like = -1, name = ""): number => {
     // A value that contains itself overflows the call stack.
     const defect = error === invalid || error instanceof RangeError ? defectOf(value, name) : undefined
     throw defect === undefined ? error : new ProtocolError(defect)
-  }
-}
-
-/** The number of the composite value `n` after each part, and each key, is replaced. Keys must stay distinct. */
-export const withParts = (n: number, replace: (part: number) => number): number => {
-  const { items } = rows
-  const [start, end, kind] = [top, rows.start(n + 1), items[rows.start(n)]!]
-  push(kind)
-  try {
-    for (let at = rows.start(n) + 1; at < end; at++) {
-      if (kind === array) push(replace(items[at]!))
-      else if (kind === set) insert(start, 1, replace(items[at]!), 0)
-      else insert(start, 2, replace(items[at]!), replace(items[++at]!))
-    }
-    return close(start)
-  } finally {
-    top = start
   }
 }
 

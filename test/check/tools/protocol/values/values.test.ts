@@ -1,7 +1,6 @@
 // Goal: two values have one number exactly if they are equal, and everything else is refused with its path.
 import * as fc from "fast-check"
 import { expect, test } from "vitest"
-import { Copies } from "../../../../../check/tools/protocol/values/apart.ts"
 import {
   changes,
   normal,
@@ -11,7 +10,6 @@ import {
   show,
   valueOf
 } from "../../../../../check/tools/protocol/values/index.ts"
-import { objectsIn, partsOf } from "../../../../../check/tools/protocol/values/objects.ts"
 
 const { value } = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -50,29 +48,6 @@ test("the Sets and Maps of a state look up records by value, and are ordered by 
   expect([set.has({ id: 1 }), set.has({ id: 3 })]).toEqual([true, false])
   expect(set.difference(new Set([{ id: 1 }]))).toEqual(new Set([{ id: 2 }]))
   expect(same(new Map([[[1, 2], "x"]])).get([1, 2])).toBe("x")
-})
-
-test("the order of a Set is right when there are more comparisons than remembered ones", () => {
-  const ids = Array.from({ length: 5000 }, (_, k) => k * 1237 % 5000)
-  for (const some of [ids, ids.slice(0, 20), ids.slice(2500)]) {
-    const set = same(new Set(some.map((id) => ({ id }))))
-    expect(Array.from(set, ({ id }) => id)).toEqual(some.toSorted((a, b) => a - b))
-  }
-})
-
-test("no object occurs twice in a copy, although its parts come from earlier copies", () => {
-  const count = (part: unknown): number =>
-    typeof part === "object" && part !== null ? [...partsOf(part)].reduce<number>((n, at) => n + count(at), 1) : 0
-  const copies = new Copies(true)
-  fc.assert(
-    fc.property(value, (a) => {
-      for (const whole of [[a, a, [a]], { x: a, y: a }, new Set([a, [a]]), new Map([[a, a], [[a], a]])]) {
-        const copy = copies.of(same(whole))
-        expect([show(copy), objectsIn(copy).size]).toEqual([show(whole), count(copy)])
-      }
-    }),
-    { seed: 1, numRuns: 200 }
-  )
 })
 
 test("the normal form identifies what TLA+ identifies, and nothing else", () => {
