@@ -8,7 +8,7 @@ export const protocols: Section = {
   name: "protocols",
   headline: { what: "Exploring your own protocol, by CPU time", peer: "TLC" },
   tools: ["Java"],
-  seconds: 180,
+  seconds: 400,
   measure: async (quick) =>
     tableOf(
       ["model", "TLC, CPU time", "`lockstep explore`", "ratio", "the call alone", "states", "bytes a state", "state"],
