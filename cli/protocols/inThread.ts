@@ -4,6 +4,7 @@
  */
 import { Worker } from "node:worker_threads"
 import { grouped } from "../../check/tools/pages/text.ts"
+import { methodOf } from "../../check/tools/protocol/explore/method.ts"
 import type { Counts, LimitName } from "../../check/tools/protocol/finding/index.ts"
 import { waysOn } from "../../check/tools/protocol/finding/waysOn.ts"
 import { watchMemory } from "../common/watchMemory.ts"
@@ -12,6 +13,8 @@ import type { Message, Outcome, Task, TaskLimits } from "./Task.ts"
 
 /** The time that a tool has to stop by itself after a signal or the time limit. */
 const graceMs = 4000
+/** The size to which V8 lets its young generation grow. */
+const usualYoungMb = 192
 const longestDelayMs = 2 ** 31 - 1
 
 const entry = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
@@ -29,8 +32,12 @@ export const inThread = (
     stdout: true,
     // Node warns about type stripping and module formats, and some of these warnings have no code to disable.
     execArgv: ["--no-warnings"],
-    // Room above the limit lets the tool notice the limit first.
-    resourceLimits: { maxOldGenerationSizeMb: 2 * memoryMb + 64 }
+    resourceLimits: {
+      // Room above the limit lets the tool notice the limit first.
+      maxOldGenerationSizeMb: 2 * memoryMb + 64,
+      // This space fills with garbage, which would use up a small limit.
+      maxYoungGenerationSizeMb: Math.min(usualYoungMb, Math.ceil(memoryMb / 16))
+    }
   })
   worker.stdout.on("data", (chunk: Buffer) => process.stderr.write(chunk))
   if (worker.stdin !== null) process.stdin.pipe(worker.stdin)
@@ -39,7 +46,8 @@ export const inThread = (
   let counts: Counts = {}
   const stopped = (limit: LimitName, title: string): void => {
     const detail = limit === "memoryMb" && task.tool === "explore" ? [waysOn(task.options, true)] : []
-    outcome ??= { kind: "finding", finding: { verdict: "undecided", title, counts, limit, detail } }
+    const method = task.tool === "explore" ? { method: methodOf(task.options) } : {}
+    outcome ??= { kind: "finding", finding: { verdict: "undecided", title, counts, limit, detail, ...method } }
   }
   const outOfMemory = (): void => {
     stopped("memoryMb", `stopped at the memory limit of ${grouped(memoryMb)} MiB`)

@@ -5,6 +5,7 @@ import * as Option from "effect/Option"
 import { lstatSync, writeFileSync } from "node:fs"
 import { printable } from "../../check/tools/pages/text.ts"
 import { countsText, itfTrace, jsonOf, pageOf, textOf } from "../../check/tools/protocol/finding/index.ts"
+import type { Finding } from "../../check/tools/protocol/finding/index.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { replaceFile } from "../common/replaceFile.ts"
@@ -46,12 +47,22 @@ const limitsOf = Effect.fnUntraced(function*({ maxStates, memory, timeout }: Fin
   }
 })
 
+/** About the resident memory of a command before its search starts. */
+const startMb = 200
+
+/** Below that size, no other kind of search helps. The limit of `tlc` is that of Java's heap. */
+const withAdvice = (finding: Finding, { tool }: Task, { memoryMb = Infinity }: TaskLimits): Finding =>
+  finding.limit === "memoryMb" && tool !== "tlc" && memoryMb < startMb
+    ? { ...finding, detail: [`the command needs about ${startMb} MiB before its search starts: raise --memory`] }
+    : finding
+
 export const check = Effect.fnUntraced(function*(task: Task, flags: FindingFlags) {
   const [html, itf] = [Option.getOrUndefined(flags.html), Option.getOrUndefined(flags.itf)]
   yield* refuse(inputProblem(task) ?? outputProblem(task, html, itf))
-  const { outcome, wasInterrupted } = yield* outcomeOf(task, yield* limitsOf(flags))
+  const limits = yield* limitsOf(flags)
+  const { outcome, wasInterrupted } = yield* outcomeOf(task, limits)
   if (outcome.kind !== "finding") return yield* Effect.die(`${task.tool} gave no finding`)
-  const { finding } = outcome
+  const finding = withAdvice(outcome.finding, task, limits)
   yield* Console.log(flags.json ? JSON.stringify(jsonOf(finding), null, 2) : textOf(finding))
   if (html !== undefined) yield* replaceFile(html, pageOf(finding))
   if (itf !== undefined) yield* replaceFile(itf, `${JSON.stringify(itfTrace(finding))}\n`)

@@ -43,6 +43,10 @@ const files = {
   "endless.mjs": "export default { init: [{ n: 0 }], actions: { Add: (s) => ({ n: s.n + 1 }) } }",
   "loops.mjs": twinWith(`always: { Never: () => { console.log("looping"); for (;;); } }`),
   "hoards.mjs": twinWith("always: { Never: () => { for (const all = [];;) all.push(new Array(1e5).fill(0)) } }"),
+  "churns.mjs": twinWith(
+    "always: { Any: () => true }",
+    "for (let k = 0; k < 40; k++) Array.from({ length: 100_000 }, (_, id) => ({ id, next: [id] }))"
+  ),
   "wide.mjs": `export default {
     init: [{ n: 0, text: "" }],
     actions: { Add: (s) => ({ n: s.n + 1, text: Buffer.alloc(4000, s.n + ",").toString() }) }
@@ -108,6 +112,19 @@ describe("explore", () => {
   ])("%s is undecided", ([line, limit]) => {
     const { status, stdout } = lockstep(`explore ${line} --json`)
     expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 3, verdict: "undecided", limit })
+  })
+
+  it("names the search that it had to end from outside", () => {
+    expect(JSON.parse(lockstep("explore hoards.mjs --memory 300 --walks 3 --json").stdout))
+      .toMatchObject({ limit: "memoryMb", method: { kind: "walks", maxDepth: 100, seed: 1 } })
+  })
+
+  it("does not spend --memory on garbage", () => {
+    expect(lockstep("explore churns.mjs --memory 270").stdout).toMatch(/^holds/)
+  })
+
+  it("says that a --memory is too small for any search", () => {
+    expect(lockstep("explore holds.mjs --memory 50").stdout).toMatch(/\nthe command needs about 200 MiB.*\n$/)
   })
 
   it("keeps the whole process within --memory, and names the ways on", () => {

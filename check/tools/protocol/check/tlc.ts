@@ -127,7 +127,7 @@ const specOf = ({ file, options }: Check, { jar }: Copy, config = options.config
 async function judged(report: TlcReport, check: Check, copy: Copy, open: Open): Promise<Finding> {
   const { dir, model } = copy
   const { distributed, walks } = check.options
-  if (walks !== undefined && report.outcome === "ok") return findingOfWalks(report, model, walks)
+  if (walks !== undefined && report.outcome === "ok") return findingOfWalks(report, model, walks, open, check.watch)
   if (distributed && report.outcome === "error") {
     const ended = await check.watch.race(findingOfError(report, model, open()), () => countsOf(report))
     return "stopped" in ended ? ended.stopped : ended.value

@@ -13,19 +13,13 @@ import type { Plain, Protocol, Twin } from "../twin/index.ts"
 import { concluded } from "../twin/withTwin.ts"
 import { ProtocolError, show } from "../values/index.ts"
 import { checkLiveness } from "./liveness.ts"
+import { methodOf } from "./method.ts"
+import type { SearchOptions } from "./method.ts"
 import { Search } from "./Search.ts"
 
-export interface ExploreOptions extends Limits {
+export interface ExploreOptions extends SearchOptions, Limits {
   /** A state in which no action is enabled is a violation (default false). */
   readonly deadlock?: boolean | undefined
-  /** The largest number of steps from an initial state (default: 100 for walks, otherwise none). */
-  readonly maxDepth?: number | undefined
-  /** Keeps a 64-bit hash of each state instead of the state (default false). */
-  readonly fingerprints?: boolean | undefined
-  /** Takes so many random walks instead of visiting every state. Without a violation, the verdict is "undecided". */
-  readonly walks?: number | undefined
-  /** The seed of the walks (default 1). */
-  readonly seed?: number | undefined
 }
 
 type AnySearch<S extends object> = Search<S> | FingerprintSearch<S>
@@ -146,7 +140,8 @@ const withFingerprints = async <S extends object>(
     const field = hasLiveness(protocol) ? "leadsTo" : "symmetry"
     throw new ProtocolError(`${field} needs whole states, which fingerprints do not keep: remove one of the two`)
   }
-  await auditFirstSteps(protocol, watch)
+  const audit = await auditFirstSteps(protocol, watch)
+  if (audit.limit !== undefined) return audit
   const checks = new Checks(protocol, options.deadlock ?? false)
   const search = new FingerprintSearch(checks, options.maxDepth)
   const finding = concluded(checks.plain, await findingOf(protocol, search, checks.plain, watch, options))
@@ -164,12 +159,13 @@ const walking = async <S extends object>(
   watch: Watch,
   options: ExploreOptions
 ): Promise<Finding> => {
-  const { deadlock = false, maxDepth = 100, seed = 1, walks } = options
-  const checks = new Checks(protocol, deadlock)
-  const found = concluded(checks.plain, await takeWalks(protocol, checks, watch, { walks: walks!, seed, maxDepth }))
+  const { maxDepth, seed } = methodOf(options)
+  const settings = { walks: options.walks!, seed: seed!, maxDepth: maxDepth! }
+  const checks = new Checks(protocol, options.deadlock ?? false)
+  const found = concluded(checks.plain, await takeWalks(protocol, checks, watch, settings))
   const isIdle = found.verdict === "undecided" && found.limit === undefined
     && checkedNames(protocol, options).length === 0
-  return { ...found, ...isIdle ? { title: nothingToCheck } : {}, method: { kind: "walks", maxDepth, seed } }
+  return isIdle ? { ...found, title: nothingToCheck } : found
 }
 
 /**
@@ -181,7 +177,7 @@ export const explore = async <S extends object>(
   options: ExploreOptions = {}
 ): Promise<Finding> => {
   const ignored = checkOptions("explore", options)
-  const { fingerprints, maxDepth, seed, walks } = options
+  const { fingerprints, seed, walks } = options
   if (fingerprints && walks !== undefined) {
     throw new ProtocolError("walks keep no states, so fingerprints do not apply: choose one of the two")
   }
@@ -189,7 +185,7 @@ export const explore = async <S extends object>(
   const search = walks !== undefined ? walking : fingerprints ? withFingerprints : exactly
   const { notes: own = [], ...finding } = await search(protocol, new Watch(options), options)
   const notes = [...ignored, ...own]
-  const method: Method = { kind: "exhaustive", ...finding.method, ...maxDepth === undefined ? {} : { maxDepth } }
+  const method: Method = { ...methodOf(options), ...finding.method }
   const detail = finding.limit === "memoryMb"
     ? { detail: [...finding.detail ?? [], waysOn(options, !needsValues(protocol))] }
     : {}

@@ -5,10 +5,12 @@ import { within } from "../finding/Budget.ts"
 import type { Finding, Watch } from "../finding/index.ts"
 import { isOutOfMemory } from "../twin/index.ts"
 import type { Protocol } from "../twin/index.ts"
+import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { nothingIsFair } from "./fairness.ts"
 import { atRandom } from "./moves.ts"
 import { shrink } from "./shrink.ts"
+import { nothingWithin } from "./violations.ts"
 import { Walker } from "./Walker.ts"
 import type { Walk } from "./Walker.ts"
 
@@ -20,6 +22,18 @@ export interface WalkSettings {
 
 /** The seed of the next walk. The sequence has every 32-bit integer once. */
 const seedAfter = (seed: number): number => Math.imul(seed, 1_664_525) + 1_013_904_223 >>> 0
+
+const mayStop = "no fair step is enabled in the last state, so the behaviour may stop there (see `fair`)"
+
+/** An exception in `within` is left to a walk that meets it. */
+const startsOutside = <S extends object>(checks: Checks<S>): boolean => {
+  try {
+    return !checks.plain.starts.some((start) => checks.isWithin(start))
+  } catch (error) {
+    if (error instanceof Violated) return false
+    throw error
+  }
+}
 
 const counterexample = async <S extends object>(
   checks: Checks<S>,
@@ -54,6 +68,7 @@ export const takeWalks = async <S extends object>(
       if (walk.violation !== undefined) return counterexample(checks, walker, walk, seed)
       if (walk.moves.length === settings.maxDepth) atLimit++
     }
+    if (startsOutside(checks)) throw nothingWithin()
     return { verdict: "undecided", title: "no violation found by random walks", counts: walker.counts }
   }
   const finding = await within(search()).catch((error: unknown) => {
@@ -61,8 +76,9 @@ export const takeWalks = async <S extends object>(
     return watch.outOfMemory(error, walker.counts)
   })
   if (finding.behaviour !== undefined) {
-    const isUnfair = finding.loop !== undefined && (protocol.fair ?? protocol.stronglyFair) === undefined
-    return isUnfair ? { ...finding, notes: [nothingIsFair, ...finding.notes!] } : finding
+    if (finding.loop !== finding.behaviour.length - 1) return finding
+    const reason = (protocol.fair ?? protocol.stronglyFair) === undefined ? nothingIsFair : mayStop
+    return { ...finding, notes: [reason, ...finding.notes!] }
   }
   const idle = callers.filter(({ wasEnabled }) => !wasEnabled).map(({ name }) => name)
   const notes = [
@@ -70,5 +86,6 @@ export const takeWalks = async <S extends object>(
     ...checks.unreached.length === 0 ? [] : [`true in no state of a walk: ${checks.unreached.join(", ")}`],
     ...idle.length === 0 ? [] : [`enabled in no walk: ${idle.join(", ")}`]
   ]
-  return { ...finding, ...walker.witnesses.length === 0 ? {} : { witnesses: walker.witnesses }, notes }
+  const title = finding.limit === "maxStates" ? finding.title.replace("state", "step") : finding.title
+  return { ...finding, title, ...walker.witnesses.length === 0 ? {} : { witnesses: walker.witnesses }, notes }
 }

@@ -97,6 +97,15 @@ describe.skipIf(!hasJava)("walks", () => {
     ])
   })
 
+  test("a false initial condition of a property is found, although TLC's simulation evaluates none", async () => {
+    const file = counter("PROPERTY FromOne", "\nFromOne == x = 1 /\\ Rises")
+    expect(await tlc(file, { walks: 1, maxDepth: 2, java })).toMatchObject({
+      verdict: "violated",
+      title: expect.stringMatching(/^the initial condition of the property FromOne /),
+      behaviour: [{ action: "Init", state: { x: 0 } }]
+    })
+  })
+
   test("a recursion without an end ends the simulation", async () => {
     const file = counter("INVARIANT Endless", "\nRECURSIVE F(_)\nF(n) == 1 + F(n)\nEndless == x = 0 \\/ F(x) > 0")
     const finding = await tlc(file, { walks: 1, java: [...java, "-Xss1m"] })

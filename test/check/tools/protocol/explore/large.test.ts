@@ -116,6 +116,9 @@ describe("fingerprints", () => {
       expect(explore(counter(fields), { ...options, fingerprints: true })).rejects.toThrow(message)
   )
 
+  test("give no verdict if a limit has ended the audit of the first steps", async () =>
+    expect((await explore(counter(), { fingerprints: true, signal: AbortSignal.abort() })).limit).toBe("signal"))
+
   // The exact audit of the first steps ends before `n` is 6,000.
   const late = (Late: object, more: object = {}) =>
     counter({
@@ -183,8 +186,17 @@ describe("random walks", () => {
     expect((await explore({ ...protocol, stronglyFair: always }, { walks: 20 })).verdict).toBe("undecided")
   })
 
+  test("say why a behaviour may stop", async () => {
+    const protocol = counter({ leadsTo: { Ends: [always, (s) => s.n === 5] }, fair: (name) => name === "up" })
+    expect((await explore(protocol, { walks: 1 })).notes![0]).toMatch(/^no fair step is enabled in the last state/)
+  })
+
+  test("refuse a protocol without an initial state inside `within`", () =>
+    expect(explore(counter({ within: () => false }), { walks: 1 })).rejects.toThrow(/^within is false in every/))
+
   test("end at a limit", async () =>
-    expect((await explore(noisy({}), { walks: 1, maxDepth: 1e9, maxStates: 100 })).limit).toBe("maxStates"))
+    expect(await explore(noisy({}), { walks: 1, maxDepth: 1e9, maxStates: 100 }))
+      .toMatchObject({ limit: "maxStates", title: "stopped at the limit of 100 steps" }))
 })
 
 test("at the memory limit, the finding names the ways on that fit the protocol", async () => {
