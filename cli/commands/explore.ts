@@ -35,17 +35,23 @@ const fingerprints = Flag.Boolean("fingerprints").pipe(
   Flag.withDefault(false)
 )
 
+const fullAudit = Flag.Boolean("full-audit").pipe(
+  Flag.withDescription("audit every call of your protocol for identity and every renamed state, not a sample: slower"),
+  Flag.withDefault(false)
+)
+
 const model = modelOr("a .ts or .js file whose default export is your protocol")
 
-export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, ...walkFlags, ...findingFlags }, (flags) =>
+export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, fullAudit, ...walkFlags, ...findingFlags }, (flags) =>
   Effect.gen(function*() {
     if (isFile(flags.model)) {
       yield* onlyFor(builtInModel, { ...flags.bounds, workers: flags.workers, liveness: flags.liveness })
-      const options = { deadlock: flags.deadlock, fingerprints: flags.fingerprints, ...yield* walkOptions(flags) }
+      const { deadlock, fingerprints, fullAudit } = flags
+      const options = { deadlock, fingerprints, fullAudit, ...yield* walkOptions(flags) }
       return yield* checkFiles({ tool: "explore", file: flags.model, options }, flags)
     }
-    const { deadlock, fingerprints, itf, maxDepth, maxStates, seed, timeout, walks } = flags
-    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, itf, maxDepth, maxStates, seed, timeout, walks })
+    const { deadlock, fingerprints, fullAudit, itf, maxDepth, maxStates, seed, timeout, walks } = flags
+    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, fullAudit, itf, maxDepth, maxStates, seed, timeout, walks })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     const threads = Option.getOrElse(flags.workers, () => 1)

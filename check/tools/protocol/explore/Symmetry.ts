@@ -7,8 +7,8 @@ import { ProtocolError, show } from "../values/index.ts"
 import { Rows } from "../values/Rows.ts"
 import { Renamings } from "./Renamings.ts"
 
-/** Whole classes are audited until so many states have been; after that, one other member of each class. */
-const fullAudits = 10_000
+/** Whole classes are audited until so many states have been; after that, one other member of some classes. */
+const [firstAudits, classesPerAudit] = [10_000, 64]
 
 export class Symmetry<S extends object> {
   private readonly twin: Twin<S>
@@ -22,6 +22,8 @@ export class Symmetry<S extends object> {
   /** Per state: its node, or -1 if that is not known yet. */
   private readonly nodes = new Ints()
   private audits = 0
+  /** Whether a member of a class has been left out. */
+  private isSampled = false
   /** The renamings that have changed a state. */
   private readonly effective = new Set<number>()
 
@@ -40,14 +42,14 @@ export class Symmetry<S extends object> {
 
   get note(): string {
     const names = `the names in ${this.groups.map(show).join(" and in ")} are interchangeable`
-    return this.audits < fullAudits
+    return !this.isSampled
       ? `${names} in every explored class of states`
       : `assumes that ${names}; only a sample of the renamed states was compared`
   }
 
   /** The groups in which no renaming has changed a state. Their names are probably misspelt. */
   get idleGroups(): ReadonlyArray<ReadonlyArray<string>> {
-    if (this.audits >= fullAudits) return []
+    if (this.isSampled) return []
     const swaps = [...this.renamings.swaps]
     return this.groups.filter(({ length }) => !swaps.splice(0, length - 1).some((swap) => this.effective.has(swap)))
   }
@@ -70,9 +72,15 @@ export class Symmetry<S extends object> {
   /** Throws if a renaming of the node's state has other steps, or other truth values, than the state itself. */
   audit(node: number, withSteps: boolean): void {
     const first = this.stateOf(node)
+    if (!this.isSampled) this.compareClass(first, withSteps)
+    if (this.isSampled && node % classesPerAudit === 0) this.compare(first, this.renamings.shuffle(node), withSteps)
+  }
+
+  private compareClass(first: number, withSteps: boolean): void {
     const members = new Set([first])
     for (const state of members) {
-      if (this.audits >= fullAudits) return this.compare(first, this.renamings.shuffle(node), withSteps)
+      this.isSampled = this.audits >= firstAudits && !this.twin.states.isFullAudit
+      if (this.isSampled) return
       for (const swap of this.renamings.swaps) {
         const other = this.renamedState(state, swap)
         if (other !== state) this.effective.add(swap)
@@ -110,6 +118,6 @@ export class Symmetry<S extends object> {
 
   private renamedState(state: number, renaming: number): number {
     const { states } = this.twin
-    return states.rows.add(states.row(state).map((value) => this.renamings.image(value, renaming)), 0, states.width)
+    return states.rows.add(this.renamings.imageOfRow(states.row(state), renaming), 0, states.width)
   }
 }

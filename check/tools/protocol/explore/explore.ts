@@ -20,6 +20,8 @@ import { Search } from "./Search.ts"
 export interface ExploreOptions extends SearchOptions, Limits {
   /** A state in which no action is enabled is a violation (default false). */
   readonly deadlock?: boolean | undefined
+  /** The audits for identity and for symmetry take every case, and not a sample (default false). */
+  readonly fullAudit?: boolean | undefined
 }
 
 type AnySearch<S extends object> = Search<S> | FingerprintSearch<S>
@@ -98,6 +100,7 @@ const findingOf = async <S extends object>(
 
 const exactly = <S extends object>(protocol: Protocol<S>, watch: Watch, options: ExploreOptions): Promise<Finding> => {
   const run = async (twin: Twin<S>): Promise<Finding> => {
+    twin.states.isFullAudit = options.fullAudit ?? false
     const search = new Search(protocol, twin, options.deadlock ?? false, options.maxDepth)
     const finding = await findingOf(protocol, search, twin.plain, watch, options)
     const { isComplete, isCutOff, symmetry } = search
@@ -180,6 +183,9 @@ export const explore = async <S extends object>(
   const { fingerprints, seed, walks } = options
   if (fingerprints && walks !== undefined) {
     throw new ProtocolError("walks keep no states, so fingerprints do not apply: choose one of the two")
+  }
+  if (options.fullAudit && (fingerprints || walks !== undefined)) {
+    throw new ProtocolError("a full audit needs the exact search, and not fingerprints or walks")
   }
   if (seed !== undefined && walks === undefined) throw new ProtocolError("seed applies only to walks")
   const search = walks !== undefined ? walking : fingerprints ? withFingerprints : exactly

@@ -14,7 +14,7 @@ const ofWalks = { walks: count, seed, maxDepth: count }
 const ofModule = { config: path, library: strings, nil: string, jar: string, java: strings, resident: boolean, signal }
 
 export const optionsOf = {
-  explore: { deadlock: boolean, fingerprints: boolean, ...ofWalks, ...limits },
+  explore: { deadlock: boolean, fingerprints: boolean, fullAudit: boolean, ...ofWalks, ...limits },
   executions: { length: count },
   tla: { ...ofModule, onPrint: listener },
   tlc: {

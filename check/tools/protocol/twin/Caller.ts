@@ -8,11 +8,25 @@ import type { Source } from "./Source.ts"
 
 type List = ReadonlyArray<unknown>
 
-export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> =>
-  domains.reduce<Array<Array<unknown>>>(
-    (all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])),
-    [[]]
-  )
+/** Visits each combination of one value from each domain. All visits get one array, which changes between them. */
+export const forEachCombination = (domains: ReadonlyArray<List>, visit: (args: List) => void): void => {
+  const args: Array<unknown> = domains.map(() => null)
+  const choose = (k: number): void => {
+    if (k === domains.length) return visit(args)
+    const domain = domains[k]!
+    for (let at = 0; at < domain.length; at++) {
+      args[k] = domain[at]
+      choose(k + 1)
+    }
+  }
+  choose(0)
+}
+
+export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> => {
+  const all: Array<List> = []
+  forEachCombination(domains, (args) => all.push(args.slice()))
+  return all
+}
 
 export class Caller<S extends object> {
   readonly name: string

@@ -1,30 +1,25 @@
 /**
  * Runs one function of the user, an action or a predicate, on numbered states. The function is not called again where
  * the variables that it read are the same. That is sound only for a pure function, so some calls are audited: they are
- * repeated, and run on a writable copy of the state. Every call that reads two equal values is repeated on separate
+ * repeated, and run on a writable copy of the state. Calls that read two equal values are repeated on separate
  * objects, and a different result ends the search.
  */
 import { lookupsByValue } from "../values/collections.ts"
 import { ProtocolError } from "../values/index.ts"
 import { hasRepeats } from "../values/numbers.ts"
-import { refuse } from "../values/refusal.ts"
 import { withoutChance, withoutRarerChance } from "./chance.ts"
-import {
-  changedInPlace,
-  impure,
-  isRefusedWrite,
-  refusalIn,
-  refuseWrites,
-  reportingSloppy,
-  withClonedProxies
-} from "./guards.ts"
+import { changedInPlace, impure, isRefusedWrite, refusalIn, refuseWrites, withClonedProxies } from "./guards.ts"
 import { withCheckedLookups } from "./lookups.ts"
 import { isOutOfMemory, NeedsPlainObjects, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
+import { refuseWrongSizes } from "./sizes.ts"
 import type { States } from "./States.ts"
+import { Watched } from "./Watched.ts"
 
 /** The first calls are all audited; later one call in `callsPerAudit`, and one remembered result in `hitsPerAudit`. */
 const [firstAudits, callsPerAudit, hitsPerAudit] = [100, 512, 16_384]
+/** Without a full audit, so many calls are repeated on separate objects, and later one call in `callsPerApart`. */
+const [firstApart, callsPerApart] = [1000, 64]
 /** After this many calls, a memo that seldom knows the result is dropped. */
 const trialCalls = 20_000
 /** A function adds at most so many states to the sample of the replay. */
@@ -45,29 +40,27 @@ export interface Subject<S> {
   readonly outline?: (result: number) => number
 }
 
-/** The proxy handlers of a state, and of the state after a step. */
-type Handlers<S extends object> = readonly [ProxyHandler<S>, ProxyHandler<S>]
-
 export class Pure<S extends object> {
   /** Set during a call that does something for the first time. The call is audited, and its state is notable. */
   isNew = false
   private readonly states: States<S>
   private readonly subject: Subject<S>
-  private readonly watchers: Handlers<S>
-  private readonly auditors: Handlers<S>
+  /** For the state, and for the state after a step. */
+  private readonly watched: readonly [Watched<S>, Watched<S>]
   /** The variables that the current call has read, in order. */
-  private reads: Array<number> = []
+  private readonly reads: Array<number> = []
   private memo: Memo | undefined
   private calls = 0
   private hits = 0
+  private callsApart = 0
   /** Hashes of what calls have read and looked up by value, and of the outlines of their results, with counts. */
   private readonly behaviours = new Map<number, number>()
   private notable = 0
   private repeated = 0
-  /** The function is outside strict mode: every call is audited for writes. */
-  private sloppy = false
   /** The function looks up new records by identity: every call is audited for missed lookups. */
   private risky = false
+  /** The function reads the size of a collection with new records: every call is audited for a wrong size. */
+  private counts = false
   /** The function has passed the state to a copy of `structuredClone` that refuses a proxy. */
   private clones = false
 
@@ -75,8 +68,7 @@ export class Pure<S extends object> {
     this.states = states
     this.subject = subject
     this.memo = new Memo(states)
-    this.watchers = [this.handler(0, false), this.handler(states.width, false)]
-    this.auditors = [this.handler(0, true), this.handler(states.width, true)]
+    this.watched = [new Watched(states, this.reads, 0), new Watched(states, this.reads, states.width)]
   }
 
   /** Whether results of earlier calls may be returned again. */
@@ -98,35 +90,10 @@ export class Pure<S extends object> {
     if (known >= 0) this.repeat(state, after, known)
   }
 
-  /** Notes the variables that are read, as their places from `offset` on, and refuses writes and unknown names. */
-  private handler(offset: number, audits: boolean): ProxyHandler<S> {
-    const { states } = this
-    const get = (target: object, name: string | symbol): unknown => {
-      const place = states.placeOf(name)
-      if (place !== undefined && !this.reads.includes(offset + place)) this.reads.push(offset + place)
-      return (target as Record<string | symbol, unknown>)[name]
-    }
-    const write = (_: S, name: string | symbol): never => refuse(changedInPlace(String(name)))
-    return {
-      get: audits ? reportingSloppy(get, () => this.sloppy = true) : get,
-      getOwnPropertyDescriptor: (target, name) => {
-        if (states.places.has(name)) get(target, name)
-        return Reflect.getOwnPropertyDescriptor(target, name)
-      },
-      set: write,
-      deleteProperty: write,
-      // `Object.freeze` defines each property again, without a value. Immer freezes a state that it has not changed.
-      defineProperty: (target, name, { configurable, writable, ...change }) =>
-        Object.keys(change).length === 0 && !configurable && !writable && name in target
-          ? Reflect.defineProperty(target, name, { configurable: false, writable: false })
-          : write(target, name)
-    }
-  }
-
   private compute(state: number, after: number): number {
     this.isNew = false
     lookupsByValue.count = 0
-    const result = this.run(state, after, this.watchers)
+    const result = this.run(state, after, false)
     const { reads } = this
     if (this.memo?.set(state, after, reads, result) === false) throw impure(this.subject.name)
     if (++this.calls > trialCalls && this.hits < this.calls / 2) this.memo = undefined
@@ -136,8 +103,13 @@ export class Pure<S extends object> {
       const repeat = (): void => withoutRarerChance(() => this.repeat(state, after, result))
       withCheckedLookups(repeat, () => this.risky = true)
     }
-    if (suspect || this.sloppy || this.clones) this.refuseWrites(state, after)
-    this.compareApart(state, after, reads, result)
+    if (suspect || this.counts) this.refuseWrongSizes(state, after)
+    // Outside strict mode, a write to a frozen value fails silently.
+    const isSloppy = this.watched[0].isSloppy || this.watched[1].isSloppy
+    if (suspect || isSloppy || this.clones) this.refuseWrites(state, after)
+    const isSampled = this.callsApart < firstApart || this.isNew || this.calls % callsPerApart === 0
+    if (isSampled || this.states.isFullAudit) this.compareApart(state, after, result)
+    else this.states.hasSkippedAudits = true
     return result
   }
 
@@ -155,10 +127,11 @@ export class Pure<S extends object> {
   }
 
   /** Throws if the result depends on equal values being one object. */
-  private compareApart(state: number, after: number, reads: ReadonlyArray<number>, result: number): void {
-    const { states, states: { width } } = this
+  private compareApart(state: number, after: number, result: number): void {
+    const { reads, states, states: { width } } = this
     const all = this.clones ? Array.from({ length: after < 0 ? width : 2 * width }, (_, place) => place) : reads
     if (!hasRepeats(all.map((at) => at < width ? states.part(state, at) : states.part(after, at - width)))) return
+    this.callsApart++
     const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width)))
     const second = after < 0
       ? undefined
@@ -173,28 +146,29 @@ export class Pure<S extends object> {
   }
 
   private repeat(state: number, after: number, result: number): void {
-    if (this.run(state, after, this.auditors) !== result) throw impure(this.subject.name)
+    if (this.run(state, after, true) !== result) throw impure(this.subject.name)
   }
 
-  private argument(state: number, handler: ProxyHandler<S>): S {
-    const object = this.states.object(state)
-    return this.clones ? Object.freeze(object) : new Proxy(object, handler)
+  private argument(state: number, watched: Watched<S>, isAudit: boolean): S {
+    return this.clones ? Object.freeze(this.states.object(state)) : watched.object(state, isAudit)
   }
 
-  private run(state: number, after: number, handlers: Handlers<S>): number {
-    const { name } = this.subject
-    this.reads = []
-    const first = this.argument(state, handlers[0])
-    const second = after < 0 ? undefined : this.argument(after, handlers[1])
+  private run(state: number, after: number, isAudit: boolean): number {
+    const { subject: { name }, watched } = this
+    this.reads.length = 0
+    const first = this.argument(state, watched[0], isAudit)
+    const second = after < 0 ? undefined : this.argument(after, watched[1], isAudit)
     try {
       return withClonedProxies(() => withoutChance(() => this.subject.evaluate(state, first, second)))
     } catch (error) {
-      if (error instanceof ProtocolError) throw refusalIn(name, error)
       if (isOutOfMemory(error)) throw error
+      // The getters may be the cause, as when a library copies the state with its prototype.
+      if (!isAudit && watched.filter((one) => one.dropGetters()).length > 0) return this.run(state, after, false)
+      if (error instanceof ProtocolError) throw refusalIn(name, error)
       if (!this.clones && error instanceof Error && error.name === "DataCloneError") {
         this.clones = true
         this.memo = undefined
-        return this.run(state, after, handlers)
+        return this.run(state, after, isAudit)
       }
       const thrown = new Thrown(this.subject.label?.() ?? -1, error)
       this.refuseWrites(state, after, error)
@@ -202,9 +176,22 @@ export class Pure<S extends object> {
     }
   }
 
+  private objects(state: number, after: number): ReadonlyArray<S> {
+    return (after < 0 ? [state] : [state, after]).map((n) => Object.freeze(this.states.object(n)))
+  }
+
+  private refuseWrongSizes(state: number, after: number): void {
+    const objects = this.objects(state, after)
+    try {
+      refuseWrongSizes(() => this.subject.call(...objects), () => this.counts = true)
+    } catch (error) {
+      throw refusalIn(this.subject.name, error as ProtocolError)
+    }
+  }
+
   private refuseWrites(state: number, after: number, cause?: unknown): void {
     try {
-      refuseWrites(this.subject.call, (after < 0 ? [state] : [state, after]).map((n) => this.states.object(n)))
+      refuseWrites(this.subject.call, this.objects(state, after))
     } catch (error) {
       throw refusalIn(this.subject.name, error as ProtocolError, cause)
     }

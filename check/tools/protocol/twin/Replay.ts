@@ -62,6 +62,9 @@ const slowBecauseOf = (name: string): string =>
   `every step was replayed on plain objects, which is slow, because ${name} compares with a constant object; `
   + "a constant that has passed through same() avoids this"
 
+const skippedAudits = "only a sample of the calls that read two equal values was repeated on separate objects; "
+  + "a full audit repeats all"
+
 export class Replay<S extends object> {
   private readonly twin: Twin<S>
   private readonly shapes: Shapes<S>
@@ -94,7 +97,7 @@ export class Replay<S extends object> {
     const isLarge = twin.stepCount > fullSteps
     const comparer = twin.plain.comparerWithConstant
     const sample = isLarge && comparer === undefined ? this.sample() : undefined
-    const notes = sample ? [this.noteOn(sample)] : isLarge ? [slowBecauseOf(comparer!)] : []
+    const notes = sample ? this.notesOn(sample) : isLarge ? [slowBecauseOf(comparer!)] : []
     const variants = new Variants<S>(twin.states.variables, (value) => this.shapeOf([value]))
     const notable = new Map<number, Visit<S>>()
     let isComplete = sample === undefined
@@ -114,10 +117,14 @@ export class Replay<S extends object> {
     return notes
   }
 
-  private noteOn({ spread, states }: Sample): string {
-    return `only a sample was replayed on plain objects: ${amount(states.size, "state")} with all their steps and `
+  private notesOn({ spread, states }: Sample): ReadonlyArray<string> {
+    const { hasSkippedAudits, notable } = this.twin.states
+    return [
+      `only a sample was replayed on plain objects: ${amount(states.size, "state")} with all their steps and `
       + `properties, on the paths to the last state, to ${grouped(spread)} evenly spread states, and to `
-      + `${amount(this.twin.states.notable.size, "state")} in which a function behaved in a new way`
+      + `${amount(notable.size, "state")} in which a function behaved in a new way`,
+      ...hasSkippedAudits ? [skippedAudits] : []
+    ]
   }
 
   /** Yields each visit with its successors. `left` is the number of steps from further objects of states. */

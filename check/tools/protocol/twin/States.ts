@@ -19,6 +19,10 @@ export class States<S extends object> {
   readonly rows: Rows
   /** The states in which a function has behaved in a new way. The replay of a sample includes them. */
   readonly notable = new Set<number>()
+  /** Whether every call that reads two equal values is repeated on separate objects, and not only a sample. */
+  isFullAudit = true
+  /** Whether such a call has been left out. */
+  hasSkippedAudits = false
   /** Per variable: the copies of its values, by their numbers. */
   private readonly copies: ReadonlyArray<Map<number, unknown>>
   /** An object with all variables: its copies share one hidden class. */

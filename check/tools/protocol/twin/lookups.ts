@@ -10,7 +10,7 @@ type Collection = ReadonlyArray<unknown> | ReadonlySet<unknown> | ReadonlyMap<un
 type Kind = ArrayConstructor | SetConstructor | MapConstructor
 type Lookup = (this: Collection, key: unknown, ...more: ReadonlyArray<unknown>) => unknown
 
-const methodsOf = (role: "lookup" | "comparison" | "insertion", kind: Kind, names: ReadonlyArray<string>) =>
+const methodsOf = (role: "lookup" | "comparison", kind: Kind, names: ReadonlyArray<string>) =>
   names.map((name) => ({ role, kind, name, original: Reflect.get(kind.prototype, name) as Lookup }))
 
 const methods = [
@@ -18,9 +18,7 @@ const methods = [
   ...methodsOf("lookup", Map, ["has", "get", "delete"]),
   ...methodsOf("lookup", Array, ["includes", "indexOf"]),
   ...methodsOf("comparison", Set, ["difference", "intersection", "symmetricDifference"]),
-  ...methodsOf("comparison", Set, ["isDisjointFrom", "isSupersetOf"]),
-  ...methodsOf("insertion", Set, ["add", "union"]),
-  ...methodsOf("insertion", Map, ["set"])
+  ...methodsOf("comparison", Set, ["isDisjointFrom", "isSupersetOf"])
 ]
 
 /** The number of a record, tuple, Set or Map; -1 for anything else. */
@@ -33,23 +31,9 @@ export const compositeNumber = (value: unknown): number => {
 }
 
 /** Whether this is a composite value other than the one object that `same` returns for it. */
-const isCopy = (value: unknown): boolean => {
+export const isCopy = (value: unknown): boolean => {
   const number = compositeNumber(value)
   return number >= 0 && valueOf(number) !== value
-}
-
-/** A Set or Map may get a record twice, since the numbering notices that. Its `size` is then wrong, and throws. */
-const checkSize = (collection: Collection, onRisk: () => void): void => {
-  const get = (): number => {
-    onRisk()
-    const numbers = [...collection.keys()].map(compositeNumber)
-    const twice = numbers.find((number, k) => number >= 0 && numbers.indexOf(number) < k)
-    if (twice === undefined) return numbers.length
-    const subject = `${collection.constructor.name}.size`
-    const remedy = "pass it through same() when you add it"
-    return refuse(new ProtocolError(`${subject} counts ${show(valueOf(twice))} twice: ${remedy}`))
-  }
-  Object.defineProperty(collection, "size", { get, configurable: true })
 }
 
 /** Calls a function while lookups throw if they miss an equal value. `onRisk` is told of each lookup that could. */
@@ -69,21 +53,18 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
   const before = methods.map(({ kind, name }) => Reflect.get(kind.prototype, name) as Lookup)
   for (const { kind, name, original, role } of methods) {
     const checked: Lookup = function(key, ...more) {
-      // A Set or Map of a state has its own prototype, and has already made the key comparable.
+      // A subclass, such as a draft of Immer, may have its own rules.
       if (typeof key !== "object" || checking || Object.getPrototypeOf(this) !== kind.prototype) {
         return original.call(this, key, ...more)
       }
       checking = true
       try {
-        const keys = role === "lookup" ? [key] : role === "comparison" ? (key as Collection).keys() : []
+        const keys = role === "lookup" ? [key] : (key as Collection).keys()
         for (const wanted of keys) check(this, wanted, `${kind.name}.${name}`)
-        if (role === "insertion" && name !== "union" && isCopy(key)) checkSize(this, onRisk)
       } finally {
         checking = false
       }
-      const result = original.call(this, key, ...more)
-      if (name === "union" && [...result as Collection].some(isCopy)) checkSize(result as Collection, onRisk)
-      return result
+      return original.call(this, key, ...more)
     }
     Reflect.set(kind.prototype, name, checked)
   }

@@ -15,34 +15,47 @@ const comparisons = [
 /** How many lookups have found a key by its value, where Node would have missed it. */
 export const lookupsByValue = { count: 0 }
 
-type Method = (this: object, argument: unknown) => unknown
+/** While `note` is set, it gets the result of each operation on a Set of a state, such as `union`. */
+export const results: { note: ((result: unknown) => void) | undefined } = { note: undefined }
 
-/** A prototype below `base` whose `lookups` pass their argument through `convert`, and whose `writes` throw. */
-const below = (
-  base: object,
-  writes: ReadonlyArray<string>,
-  lookups: ReadonlyArray<string>,
-  convert: (argument: unknown, collection: object) => unknown
-): object => {
-  const methods: PropertyDescriptorMap = {}
-  const kind = base.constructor.name
-  for (const name of writes) {
-    const value: Method = () =>
-      refuse(new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy of it`))
-    methods[name] = { value }
+type Method = (this: never, argument: unknown) => unknown
+export type Methods = Readonly<Record<string, Method>>
+
+/**
+ * A function that gives a collection these methods as hidden properties. A prototype would be cheaper to set, but Node
+ * then takes five times as long for `[...set]` and `new Set(set)`.
+ */
+export const adding = (methods: Methods): (collection: object) => object => {
+  const properties = Object.entries(methods).map(([name, value]) => ({ name, descriptor: { value } }))
+  return (collection) => {
+    for (const { descriptor, name } of properties) Object.defineProperty(collection, name, descriptor)
+    return collection
   }
-  for (const name of lookups) {
-    const original = Reflect.get(base, name) as Method
-    const value: Method = function(argument) {
-      return original.call(this, convert(argument, this))
-    }
-    methods[name] = { value }
-  }
-  return Object.create(base, methods) as object
 }
 
-/** The prototypes of Sets and of Maps whose elements and keys have all been returned by `same`. */
-export const prototypesBy = (same: (value: unknown) => unknown): { readonly set: object; readonly map: object } => {
+const refusing = (kind: string, writes: ReadonlyArray<string>): Methods =>
+  Object.fromEntries(writes.map((name) => [
+    name,
+    () => refuse(new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy of it`))
+  ]))
+
+/** The `lookups` of `base`, with their argument passed through `convert`. */
+const converting = (
+  base: object,
+  lookups: ReadonlyArray<string>,
+  convert: (argument: unknown, collection: object) => unknown
+): Methods =>
+  Object.fromEntries(lookups.map((name) => {
+    const original = Reflect.get(base, name) as (this: object, argument: unknown) => unknown
+    return [name, function(this: object, argument: unknown): unknown {
+      const result = original.call(this, convert(argument, this))
+      results.note?.(result)
+      return result
+    }]
+  }))
+
+/** The methods of Sets and of Maps whose elements and keys have all been returned by `same`. */
+export const methodsBy = (same: (value: unknown) => unknown): { readonly set: Methods; readonly map: Methods } => {
   const key = (value: unknown, collection: object): unknown => {
     const found = typeof value === "object" ? same(value) : value
     if (found !== value && (collection as ReadonlySet<unknown>).has(found)) lookupsByValue.count++
@@ -51,7 +64,11 @@ export const prototypesBy = (same: (value: unknown) => unknown): { readonly set:
   const elements = (other: unknown, collection: object): unknown =>
     same(new Set([...(other as ReadonlySet<unknown>).keys()].map((element) => key(element, collection))))
   return {
-    set: below(below(Set.prototype, ["add", "delete", "clear"], ["has"], key), [], comparisons, elements),
-    map: below(Map.prototype, ["set", "delete", "clear"], ["has", "get"], key)
+    set: {
+      ...refusing("Set", ["add", "delete", "clear"]),
+      ...converting(Set.prototype, ["has"], key),
+      ...converting(Set.prototype, comparisons, elements)
+    },
+    map: { ...refusing("Map", ["set", "delete", "clear"]), ...converting(Map.prototype, ["has", "get"], key) }
   }
 }

@@ -5,17 +5,20 @@
  * The table belongs to the process and keeps each distinct value once, because callers keep numbers and compare the
  * objects by identity. Repeating a run adds nothing to the table.
  */
-import { prototypesBy } from "./collections.ts"
+import { adding, methodsBy } from "./collections.ts"
 import { defectOf, isRecord } from "./defect.ts"
-import { compare } from "./order.ts"
+import { compareNumbered } from "./order.ts"
 import { ProtocolError } from "./ProtocolError.ts"
 import { Rows } from "./Rows.ts"
 
+/** An audit replaces the global constructors. */
+const { Map, Set } = globalThis
+
 /** The first word of a row. The parts' numbers follow: of a record or Map, each key and then its value. */
-const [array, record, set, map] = [0, 1, 2, 3]
+export const [array, record, set, map] = [0, 1, 2, 3]
 const rows = new Rows()
-/** Composite values have the numbers from 0 on. */
-const composites: Array<object> = []
+/** Composite values have the numbers from 0 on. Their objects are made when they are first needed. */
+const composites: Array<object | undefined> = []
 /** Atoms have negative numbers `~k`: `k` is odd for a small integer, and twice the index in `atoms` otherwise. */
 const atoms: Array<unknown> = []
 const atomNumbers = new Map<unknown, number>()
@@ -53,7 +56,14 @@ export const isNumbered = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Stamp.of(value) >= 0
 
 export const valueOf = (n: number): unknown =>
-  n >= 0 ? composites[n] : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
+  n >= 0 ? composites[n] ?? build(n) : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
+
+/** Whether this is the result of `valueOf(n)`. */
+const isValueOf = (value: unknown, n: number): boolean =>
+  n < 0 ? value === valueOf(n) : value !== undefined && value === composites[n]
+
+/** The row of a composite value. It must not be changed. */
+export const rowOf = (n: number): Int32Array => rows.items.subarray(rows.start(n), rows.start(n + 1))
 
 const push = (n: number): void => {
   if (top === stack.length) {
@@ -64,24 +74,52 @@ const push = (n: number): void => {
   stack[top++] = n
 }
 
-/** The object for the row on top of the stack. */
-const build = (start: number): object => {
-  const kind = stack[start]
-  if (kind === array || kind === set) {
-    const items: Array<unknown> = []
-    for (let k = start + 1; k < top; k++) items.push(valueOf(stack[k]!))
-    return kind === array ? items : Object.setPrototypeOf(new Set(items.sort(compare)), prototypes.set)
+/** The positions in `items` of the elements (`width` 1) or keys (2) of a row, in the order of their values. */
+const sorted = (items: Int32Array, start: number, end: number, width: number): ReadonlyArray<number> => {
+  const positions: Array<number> = []
+  for (let at = start; at < end; at += width) positions.push(at)
+  const order = (a: number, b: number): number => compareNumbered(items[a]!, items[b]!, valueOf)
+  // For short lists, insertion is several times as fast as `sort`.
+  if (positions.length > 32) return positions.sort(order)
+  for (let k = 1; k < positions.length; k++) {
+    const position = positions[k]!
+    let to = k
+    for (; to > 0 && order(positions[to - 1]!, position) > 0; to--) positions[to] = positions[to - 1]!
+    positions[to] = position
   }
-  const pairs: Array<[unknown, unknown]> = []
-  for (let k = start + 1; k < top; k += 2) pairs.push([valueOf(stack[k]!), valueOf(stack[k + 1]!)])
-  pairs.sort((a, b) => compare(a[0], b[0]))
-  return kind === record ? Object.fromEntries(pairs) : Object.setPrototypeOf(new Map(pairs), prototypes.map)
+  return positions
 }
+
+const objectOf = (items: Int32Array, start: number, end: number): object => {
+  const kind = items[start++]
+  if (kind === array) {
+    const list: Array<unknown> = []
+    for (let at = start; at < end; at++) list.push(valueOf(items[at]!))
+    return list
+  }
+  const positions = sorted(items, start, end, kind === set ? 1 : 2)
+  if (kind === set) return asSet(new Set(positions.map((at) => valueOf(items[at]!))))
+  if (kind === map) {
+    const pairs = positions.map((at) => [valueOf(items[at]!), valueOf(items[at + 1]!)] as const)
+    return asMap(new Map(pairs))
+  }
+  const fields = {}
+  for (const at of positions) setField(fields, valueOf(items[at]!) as string, valueOf(items[at + 1]!))
+  return fields
+}
+
+/** Adds a field to a record, even if its name is `__proto__`. */
+export const setField = (fields: Record<string, unknown>, key: string, value: unknown): void => {
+  if (key !== "__proto__") fields[key] = value
+  else Object.defineProperty(fields, key, { value, enumerable: true })
+}
+
+const build = (n: number): object => composites[n] = numbered(objectOf(rows.items, rows.start(n), rows.start(n + 1)), n)
 
 /** Numbers the row on top of the stack, and removes it. */
 const close = (start: number): number => {
   const n = rows.add(stack, start, top)
-  if (n === composites.length) composites.push(numbered(build(start), n))
+  if (n === composites.length) composites.push(undefined)
   top = start
   return n
 }
@@ -89,18 +127,33 @@ const close = (start: number): number => {
 /** Thrown at the first part that is not a value; `defectOf` then finds the words. */
 const invalid = new ProtocolError("the value cannot be part of a state")
 
-/** Inserts an element (`width` 1), or a key and its value (2), into the sorted row that starts at `start`. */
-const insert = (start: number, width: number, key: number, value: number): void => {
+/** Inserts a key and its value into the sorted row that starts at `start`. */
+const insert = (start: number, key: number, value: number): void => {
   let at = top
-  while (at > start + 1 && stack[at - width]! > key) at -= width
-  if (at > start + 1 && stack[at - width] === key) {
-    if (width === 2) throw invalid
-    return
+  push(0)
+  push(0)
+  const words = stack
+  for (; at > start + 1 && words[at - 2]! >= key; at -= 2) {
+    if (words[at - 2] === key) throw invalid
+    words[at] = words[at - 2]!
+    words[at + 1] = words[at - 1]!
   }
-  for (let k = 0; k < width; k++) push(0)
-  for (let k = top - 1; k >= at + width; k--) stack[k] = stack[k - width]!
-  stack[at] = key
-  if (width === 2) stack[at + 1] = value
+  words[at] = key
+  words[at + 1] = value
+}
+
+/** Sorts `words[start]` … `words[end - 1]` and drops repeated ones. The result is the new end. */
+const sortDistinct = (words: Int32Array, start: number, end: number): number => {
+  if (end - start > 32) words.subarray(start, end).sort()
+  let last = start
+  for (let k = start; k < end; k++) {
+    const word = words[k]!
+    let to = last++
+    for (; to > start && words[to - 1]! > word; to--) words[to] = words[to - 1]!
+    if (to > start && words[to - 1] === word) words.copyWithin(to, to + 1, last--)
+    else words[to] = word
+  }
+  return last
 }
 
 const atomNumber = (value: unknown): number => {
@@ -118,22 +171,6 @@ const atomNumber = (value: unknown): number => {
   return n
 }
 
-/** Pushes the fields of a record that has the same keys as the record `like`; false if the keys differ. */
-const pushFieldsLike = (value: Readonly<Record<string, unknown>>, like: number): boolean => {
-  const start = rows.start(like)
-  const end = rows.start(like + 1)
-  if (rows.items[start] !== record || 2 * Object.keys(value).length !== end - start - 1) return false
-  for (let at = start + 1; at < end; at += 2) {
-    const key = valueOf(rows.items[at]!) as string
-    if (!Object.hasOwn(value, key)) return false
-    const field = value[key]
-    const old = rows.items[at + 1]!
-    push(rows.items[at]!)
-    push(field === valueOf(old) ? old : number(field, old))
-  }
-  return true
-}
-
 const number = (value: unknown, like: number): number => {
   if (typeof value !== "object" || value === null) return atomNumber(value)
   const known = Stamp.of(value)
@@ -146,27 +183,28 @@ const number = (value: unknown, like: number): number => {
     for (let k = 0; k < value.length; k++) {
       const item: unknown = value[k]
       const old = k < shared ? rows.items[at + k]! : -1
-      push(k < shared && item === valueOf(old) ? old : number(item, old))
+      push(k < shared && isValueOf(item, old) ? old : number(item, old))
     }
   } else if (isRecord(value)) {
     push(record)
-    if (like < 0 || !pushFieldsLike(value, like)) {
-      top = start + 1
-      for (const key of Object.keys(value)) insert(start, 2, atomNumber(key), number(value[key], -1))
+    // Node reads the fields faster in this loop than by `Object.keys`.
+    for (const key in value) {
+      if (Object.prototype.hasOwnProperty.call(value, key)) insert(start, atomNumber(key), number(value[key], -1))
     }
   } else if (value.constructor === Set) {
     push(set)
-    for (const element of value as Set<unknown>) insert(start, 1, number(element, -1), 0)
+    for (const element of value as Set<unknown>) push(number(element, -1))
+    top = sortDistinct(stack, start + 1, top)
   } else if (value.constructor === Map) {
     push(map)
-    for (const [key, at] of value as Map<unknown, unknown>) insert(start, 2, number(key, -1), number(at, -1))
+    for (const [key, at] of value as Map<unknown, unknown>) insert(start, number(key, -1), number(at, -1))
   } else throw invalid
   return close(start)
 }
 
 /**
  * The number of a value. Throws a ProtocolError for anything else, which calls the value `name`.
- * `like` is the number of a value from which this one was probably made: shared parts then need no lookup.
+ * `like` is the number of a value from which this one was probably made: the shared items of an array then need no lookup.
  */
 export const numberOf = (value: unknown, like = -1, name = ""): number => {
   const start = top
@@ -180,10 +218,28 @@ export const numberOf = (value: unknown, like = -1, name = ""): number => {
   }
 }
 
+/** The number of the composite value `n` after each part, and each key, is replaced. Keys must stay distinct. */
+export const withParts = (n: number, replace: (part: number) => number): number => {
+  const { items } = rows
+  const [start, end, kind] = [top, rows.start(n + 1), items[rows.start(n)]!]
+  push(kind)
+  try {
+    for (let at = rows.start(n) + 1; at < end; at++) {
+      if (kind === array || kind === set) push(replace(items[at]!))
+      else insert(start, replace(items[at]!), replace(items[++at]!))
+    }
+    if (kind === set) top = sortDistinct(stack, start + 1, top)
+    return close(start)
+  } finally {
+    top = start
+  }
+}
+
 /** The one frozen object that equals this value, so that `===`, `includes` and any Set or Map compare by value. */
 export const same = <T>(value: T): T => valueOf(numberOf(value)) as T
 
-const prototypes = prototypesBy(same)
+export const methods = methodsBy(same)
+const [asSet, asMap] = [adding(methods.set), adding(methods.map)]
 
 /** Per composite value: the last call of `hasRepeats` that has met it. */
 let marks = new Float64Array(0)

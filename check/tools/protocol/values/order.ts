@@ -11,7 +11,7 @@ const partsOf = (value: object): ReadonlyArray<unknown> =>
   Array.isArray(value) ? value : value instanceof Set || value instanceof Map ? [...value] : Object.entries(value)
 
 /** Compares two values that `same` has returned. */
-export const compare = (a: unknown, b: unknown): number => {
+const compare = (a: unknown, b: unknown): number => {
   if (a === b) return 0
   const rankA = rankOf(a)
   const rankB = rankOf(b)
@@ -24,4 +24,17 @@ export const compare = (a: unknown, b: unknown): number => {
     if (order !== 0) return order
   }
   return partsA.length - partsB.length
+}
+
+/** Recent comparisons. A slot has four words: two numbers of values, their order, and one that is not used. */
+const recent = new Int32Array(4 << 14)
+
+/** Compares the values with two numbers. The same few elements occur in many sets, so most results are known. */
+export const compareNumbered = (a: number, b: number, valueOf: (n: number) => unknown): number => {
+  const slot = Math.imul(Math.imul(a, 0x85ebca6b) + b, 0x9e3779b1) >>> 18 << 2
+  if (recent[slot] === a && recent[slot + 1] === b) return recent[slot + 2]!
+  const order = compare(valueOf(a), valueOf(b))
+  recent[slot] = a
+  recent[slot + 1] = b
+  return recent[slot + 2] = order
 }

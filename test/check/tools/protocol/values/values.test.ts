@@ -50,6 +50,14 @@ test("the Sets and Maps of a state look up records by value, and are ordered by 
   expect(same(new Map([[[1, 2], "x"]])).get([1, 2])).toBe("x")
 })
 
+test("the order of a Set is right when there are more comparisons than remembered ones", () => {
+  const ids = Array.from({ length: 5000 }, (_, k) => k * 1237 % 5000)
+  for (const some of [ids, ids.slice(0, 20), ids.slice(2500)]) {
+    const set = same(new Set(some.map((id) => ({ id }))))
+    expect(Array.from(set, ({ id }) => id)).toEqual(some.toSorted((a, b) => a - b))
+  }
+})
+
 test("the normal form identifies what TLA+ identifies, and nothing else", () => {
   const form = (given: unknown) => normal(numberOf(given))
   expect(new Set([[], {}, new Map()].map(form)).size).toBe(1)

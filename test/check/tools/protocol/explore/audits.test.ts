@@ -1,0 +1,74 @@
+// Goal: a sampled audit says so, the full audit finds what the sample misses, and getters keep the guards of a proxy.
+import { produce } from "immer"
+import { describe, expect, test } from "vitest"
+import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
+import { each } from "../../../../../check/tools/protocol/twin/index.ts"
+
+test("only the full audit repeats every call that reads two equal values", async () => {
+  // The many steps make the replay a sample.
+  const leaves: any = {
+    init: [{ n: 0, pair: [{ id: 1 }, { id: 1 }] }],
+    actions: {
+      Fan: each([...Array(3000).keys()], (s: any, n) => s.n === 0 && { n }),
+      Stay: each([...Array(40).keys()], () => ({}))
+    },
+    always: { Rare: (s) => [s.n !== 2001, s.pair[0] === s.pair[1]].includes(true) }
+  }
+  const sampled = await explore(leaves)
+  expect([sampled.verdict, sampled.notes!.at(-1)]).toEqual([
+    "holds",
+    expect.stringMatching(/^only a sample of the calls/)
+  ])
+  expect(await explore(leaves, { fullAudit: true })).toMatchObject({ verdict: "violated", property: "Rare" })
+})
+
+test("only the full audit tries every renamed state", async () => {
+  const twin: any = {
+    init: [{ n: 0, owner: "a" }],
+    actions: { Up: (s) => s.n < 10_010 && { n: s.n + 1 } },
+    always: { Rare: (s) => s.n !== 10_005 || s.owner === "a" },
+    symmetry: [["a", "b"]]
+  }
+  expect((await explore(twin)).notes).toEqual([expect.stringMatching(/^assumes .* only a sample/)])
+  await expect(explore(twin, { fullAudit: true })).rejects.toThrow("Rare is not symmetric")
+})
+
+test.each([{ fingerprints: true }, { walks: 1 }])("a full audit is refused with %o", async (options) => {
+  const finding = explore({ init: [{ n: 0 }], actions: {} }, { fullAudit: true, ...options })
+  await expect(finding).rejects.toThrow("a full audit needs the exact search")
+})
+
+describe("in a late call of a function that reads many times", () => {
+  const late = (rare: (s: any) => any) =>
+    explore<any>({
+      init: [{ n: 0, flag: false }],
+      actions: { Up: each([...Array(20).keys()], (s: any) => s.n === 300 ? rare(s) : s.n < 300 && { n: s.n + 1 }) },
+      always: { Down: (s) => !s.flag }
+    })
+
+  test.each<[string, (s: any) => unknown]>([
+    [`"flg" is not a variable`, (s) => s.flg],
+    ["flag is changed in place", (s) => (s.flag = true, false)],
+    ["added is changed in place", (s) => (s.added = true, false)],
+    ["flag is changed in place", (s) => !delete s.flag]
+  ])("a mistake is refused: %s", async (message, rare) => {
+    await expect(late(rare)).rejects.toThrow(message)
+  })
+
+  test.each<[string, (s: any) => unknown]>([
+    ["a spread", (s) => ({ ...s, flag: true })],
+    ["structuredClone", (s) => Object.assign(structuredClone(s), { flag: true })],
+    ["Immer", (s) => produce(s, (draft: any) => void (draft.flag = true))]
+  ])("the state may be copied by %s", async (_, rare) => {
+    expect(await late(rare)).toMatchObject({ property: "Down", behaviour: { length: 302 } })
+  })
+})
+
+test.each<[string, (s: any) => number]>([
+  ["a clone", (s) => structuredClone(s).set.add({ id: 1 }).size],
+  ["a union", (s) => s.set.union(new Set([2])).add({ id: 1 }).size],
+  ["a difference", (s) => s.set.difference(new Set([2])).add({ id: 1 }).size]
+])("a size that counts a record twice is refused in %s", async (_, size) => {
+  const twin = { init: [{ set: new Set([{ id: 1 }]) }], actions: {}, always: { Small: (s) => size(s) < 9 } }
+  await expect(explore(twin)).rejects.toThrow("Set.size counts {id: 1} twice")
+})
