@@ -28,7 +28,7 @@ const slow = [
   "test/check/tools/protocol/cover/modules.test.ts",
   "examples/protocols/**",
   "test/check/models/{models,Resident,compare/Bounds,compare/compareEdges,scenario/FromBehaviour}.test.ts",
-  "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
+  "test/check/runs/{coverage/Coverage,trace/validate,trace/replicas}.test.ts",
   "test/check/tools/tlc/{Mend,cache,currentTlc}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.

@@ -151,10 +151,12 @@ export const ExecuteOn = <D, Op>(machine: Transition<D, Op>, kv: KV<D>, command:
 }
 
 /** What the entry at `index` does to the machine. */
-export const applyOn = <D, Op>(machine: Transition<D, Op>, kv: KV<D>, index: Index, entry: Stamped<Op>): Applied<D> => {
-  const now = Advance(kv, entry.time)
-  return entry.request.type === "open" ? OpenSession(now, sessionIdAt(kv, index), entry.request.timeout) : ExecuteOn(machine, now, entry.request)
-}
+export const applyOn = <D, Op>(machine: Transition<D, Op>, kv: KV<D>, index: Index, entry: Stamped<Op>): Applied<D> =>
+  applyAdvanced(machine, Advance(kv, entry.time), index, entry)
+
+/** `applyOn` for a state that has already advanced to the entry's time. */
+export const applyAdvanced = <D, Op>(machine: Transition<D, Op>, now: KV<D>, index: Index, entry: Stamped<Op>): Applied<D> =>
+  entry.request.type === "open" ? OpenSession(now, sessionIdAt(now, index), entry.request.timeout) : ExecuteOn(machine, now, entry.request)
 
 /** The store as a machine. */
 export const storeMachine = (kv: Omit<KV, "sessions">, operation: Operation): Done<Data> =>

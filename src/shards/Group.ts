@@ -6,7 +6,7 @@
 import type { Term } from "../raft/Server.ts"
 import { keysOf } from "../kv/Map.ts"
 import { withEnds, withRestore } from "../kv/expiringKeys.ts"
-import { Advance, apply, deadline, InitKV } from "../kv/Sessions.ts"
+import { Advance, applyAdvanced, deadline, InitKV, storeMachine } from "../kv/Sessions.ts"
 import type { KV, Reply, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import { obstacleTo } from "./Access.ts"
@@ -149,7 +149,7 @@ export const Serve = (g: Group, i: GroupId, entry: ShardRequest): Done<ShardRepl
   const obstacle = obstacleTo(content, keys)
   if (obstacle !== undefined) return Done(g, [obstacle])
   const advanced = Advance(content.kv, entry.time)
-  const { kv, reply } = apply(advanced, content.opened + 1, entry)
+  const { kv, reply } = applyAdvanced(storeMachine, advanced, content.opened + 1, entry)
   const after = { ...content, opened: content.opened + (request.type === "open" ? 1 : 0), kv }
   const hasWritten = kv.data !== advanced.data || kv.ends !== advanced.ends
   if (after.ledger !== undefined && hasWritten) after.ledger = withWrites(after.ledger, keys)

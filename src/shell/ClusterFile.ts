@@ -130,6 +130,7 @@ const File = Schema.Struct({
   snapshotRatio: Schema.optionalKey(Schema.Unknown),
   maxStateBytes: Schema.optionalKey(Schema.Unknown),
   clockDrift: Schema.optionalKey(Schema.Unknown),
+  sendWhileSaving: Schema.optionalKey(Schema.Unknown),
   settings: Schema.optionalKey(Schema.Struct(Object.fromEntries(
     Object.entries(SettingsSchema.fields).map(([name, field]) => [name, Schema.optionalKey(field)])
   ))),

@@ -75,6 +75,8 @@ export const Configuration = Schema.Struct({
   clockDrift: Schema.optionalKey(Schema.Number.check(
     Schema.makeFilter((ms) => (Number.isFinite(ms) && ms >= 0) || "expected milliseconds, at least 0")
   )),
+  /** Whether a leader sends entries while it saves them (diss. 10.2.1). Servers may differ in it. */
+  sendWhileSaving: Schema.optionalKey(Schema.Boolean),
   settings: SettingsSchema
 }).check(
   Schema.makeFilter(({ clockDrift, electionTimeout: { max, min }, heartbeatInterval, settings: { checkQuorum, lease = 0 } }) => [
@@ -90,6 +92,10 @@ export const Configuration = Schema.Struct({
   ])
 )
 export type Configuration = typeof Configuration.Type
+
+/** The value of `sendWhileSaving`, or its default. */
+export const sendsWhileSaving = ({ sendWhileSaving = true }: Pick<Configuration, "sendWhileSaving">): boolean =>
+  sendWhileSaving
 
 /** A cluster can't be started with this. Nothing has been; a person mends it. */
 export class ConfigurationError extends Data.TaggedError("ConfigurationError")<{

@@ -42,10 +42,6 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
     "src/raft/Raft.ts#Heard",
     // The served `ConfirmedBy` with no vouchers.
     "src/raft/Read.ts#Confirmed",
-    // A leader that sends while it saves. The server saves first.
-    "src/raft/Unsaved.ts#Uncounted",
-    "src/raft/Unsaved.ts#CountSaved",
-    "src/raft/Unsaved.ts#MaySendUnsaved",
     // Enumerates the requests that a model's client may send again.
     "src/kv/Client.ts#outstanding"
   ]

@@ -15,7 +15,7 @@ export const unprovedRules: Readonly<Record<string, string>> = {
 /** The server calls these too. None of them yields a step or confirms a read. */
 export const utilities: ReadonlyArray<string> = [
   // Questions about a log or a configuration.
-  ...ids("Server", "lastIndex entryAt termAt entriesFrom Size sizeOf"),
+  ...ids("Server", "lastIndex lastTerm entryAt termAt entriesFrom Size sizeOf"),
   ...ids("Server", "configurationIndex configurationAt InForce Voters Members Peers IsQuorum"),
   "Election.Electors",
   "Membership.ConfigurationIsCommitted",

@@ -4,6 +4,9 @@
  *
  * Up to two steps of a server are under way to its disk when it crashes. The others have everything durable then: what
  * they have under way themselves nobody has seen, so it is as if it were still to happen.
+ *
+ * A leader that sends while it saves is the exception: its messages outlive the crash. The others receive them only
+ * after that crash; spec/Saving.tla covers their replies before it.
  */
 import { Interner } from "../../tools/explorer/Intern.ts"
 import { raftModel } from "../../models/families/RaftModel.ts"
@@ -11,13 +14,14 @@ import type { RaftSpec } from "../../models/table/Table.ts"
 import { stateProperties, stepProperties } from "../../models/raft/Properties.ts"
 import type { Message, Step } from "../../../src/raft/Message.ts"
 import { Dead, Handle } from "../../../src/raft/Raft.ts"
-import { figure2 } from "../../../src/raft/Server.ts"
+import { figure2, lastIndex, lastTerm } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
+import { CountSaved, MaySendUnsaved, Uncounted } from "../../../src/raft/Unsaved.ts"
 import { Actions, receiveAction, Remember, Settle } from "../../../src/raft/World.ts"
 import type { Bounds, Ghost, Left } from "../../../src/raft/World.ts"
 import { perform } from "../../../src/shell/replica/Perform.ts"
 import { begin, promiseKept, settledHost, survivors } from "./Host.ts"
-import type { Host } from "./Host.ts"
+import type { Conduct, Host } from "./Host.ts"
 
 /** Servers, messages and ghosts by number. */
 interface World {
@@ -34,6 +38,8 @@ interface Local {
   readonly sends: ReadonlyArray<number>
   readonly step: Step
   readonly spends: keyof Left | undefined
+  /** Whether the event can only follow a save. */
+  readonly isAfterSave: boolean
   /** What a crash leaves with it under way, alone or with another after it. */
   readonly crashed: { alone?: ReadonlyArray<Rest>; readonly before: Map<Local, ReadonlyArray<Rest>> }
 }
@@ -43,6 +49,7 @@ interface Rest {
   readonly server: number
   readonly sends: ReadonlyArray<number>
   readonly kinds: ReadonlyArray<CrashKind>
+  readonly losesTail: boolean
 }
 
 /** What a crash came upon: each must come up. */
@@ -56,6 +63,8 @@ export interface CrashPoints {
   /** Different worlds right after a crash. */
   readonly crashStates: number
   readonly kinds: Readonly<Record<CrashKind, number>>
+  /** The crashes that lose an entry which the server has sent. */
+  readonly tailsLost: number
   readonly interrupted: boolean
   readonly violation?: { readonly property: string; readonly detail: string }
 }
@@ -83,7 +92,8 @@ const remembered = <K, V>(known: Map<K, V>, key: K, compute: () => V): V => {
 }
 
 class Enumeration {
-  readonly #effects: typeof perform
+  readonly #conduct: Conduct
+  readonly #sendWhileSaving: boolean
   readonly #bounds: Bounds
   readonly #root: World
   readonly #servers = new Interner<Server>()
@@ -109,9 +119,11 @@ class Enumeration {
     nothingUnderWay: 0, recordLost: 0, recordKept: 0, secondLost: 0, someSent: 0, leaderCrashed: 0
   }
   #crashes = 0
+  #tailsLost = 0
 
-  constructor(spec: RaftSpec, events: number, effects: typeof perform) {
-    this.#effects = effects
+  constructor(spec: RaftSpec, events: number, conduct: Conduct) {
+    this.#conduct = conduct
+    this.#sendWhileSaving = conduct.maySendUnsaved !== undefined
     const { actors, root } = raftModel(spec)
     this.#bounds = { maxTerm: spec.maxTerm, values: spec.values, together: spec.together, applyAlone: spec.applyAlone }
     this.#positions = actors
@@ -145,6 +157,7 @@ class Enumeration {
       crashes: this.#crashes,
       crashStates: this.#crashStates.size,
       kinds: this.#kinds,
+      tailsLost: this.#tailsLost,
       interrupted: signal?.aborted === true,
       ...(violation === undefined ? {} : { violation })
     }
@@ -175,7 +188,7 @@ class Enumeration {
         if (!mayCrash) continue
         this.#crash(world, at, depth, [first])
         for (const second of this.#events(first.server, spend(world.left, first.spends), inbox)) {
-          this.#crash(world, at, depth, [first, second])
+          if (!second.isAfterSave) this.#crash(world, at, depth, [first, second])
         }
       }
     }
@@ -186,7 +199,7 @@ class Enumeration {
     const alone = remembered(this.#own, s, () =>
       own.flatMap(({ name, spends, steps }) =>
         steps(this.#bounds, this.#servers.values[s]!).map((step) => this.#local(name, s, undefined, step, spends))
-      ))
+      ).concat(this.#countSaved(s)))
     const events = alone.filter(({ spends }) => spends === undefined || (left[spends] ?? 0) > 0)
     for (const m of inbox) {
       const found = remembered(this.#handled, pair(s, m), () => {
@@ -199,8 +212,16 @@ class Enumeration {
     return events
   }
 
+  /** A leader whose disk has its whole log counts itself for it. */
+  #countSaved(s: number): ReadonlyArray<Local> {
+    const server = this.#servers.values[s]!
+    const step = CountSaved(server, lastIndex(server.log), lastTerm(server.log))
+    return step === undefined ? [] : [{ ...this.#local("CountSavedAction", s, undefined, step, undefined), isAfterSave: true }]
+  }
+
   /** A step by numbers, once its properties have been found to hold. */
-  #local(label: string, s: number, message: Message | undefined, step: Step, spends: keyof Left | undefined): Local {
+  #local(label: string, s: number, message: Message | undefined, given: Step, spends: keyof Left | undefined): Local {
+    const step = this.#sendWhileSaving ? Uncounted(this.#servers.values[s]!, given) : given
     const server = Settle(this.#bounds, step.server)
     this.#checkStep(label, this.#servers.values[s]!, message, server, step.sends)
     return {
@@ -208,6 +229,7 @@ class Enumeration {
       sends: step.sends.map((m) => this.#message(m)),
       step: { ...step, server },
       spends,
+      isAfterSave: false,
       crashed: { before: new Map() }
     }
   }
@@ -228,11 +250,12 @@ class Enumeration {
       : second === undefined
       ? first.crashed.alone ??= this.#restsOf(s, steps)
       : remembered(first.crashed.before, second, () => this.#restsOf(s, steps))
-    for (const { kinds, sends, server } of rests) {
+    for (const { kinds, losesTail, sends, server } of rests) {
       const after = this.#after(world, at, steps, server, sends)
       const found = { ...after, left: { ...after.left, restarts: after.left.restarts - 1 } }
       this.#checkPromises(found, at)
       this.#crashes++
+      if (losesTail) this.#tailsLost++
       for (const kind of kinds) this.#kinds[kind]++
       this.#crashStates.add(keyOf(found))
       this.#visit(found, depth + steps.length + 1)
@@ -243,7 +266,7 @@ class Enumeration {
     let host: Host = settledHost(this.#servers.values[s]!)
     const early: Array<Message> = []
     for (const { step } of steps) {
-      const begun = begin(host, step, this.#effects)
+      const begun = begin(host, step, this.#conduct)
       host = begun.host
       early.push(...begun.sends)
     }
@@ -261,7 +284,8 @@ class Enumeration {
       return {
         server: this.#number(this.#servers, server),
         sends: [...early, ...sends].map((m) => this.#message(m)),
-        kinds
+        kinds,
+        losesTail: early.some((m) => !promiseKept(found, m, false))
       }
     })
   }
@@ -292,7 +316,7 @@ class Enumeration {
     for (const m of messages) {
       if (this.#source[m] !== at) continue
       const [found, message] = [this.#servers.values[s]!, this.#messages.values[m]!]
-      if (!remembered(this.#kept, pair(s, m), () => promiseKept(found, message))) {
+      if (!remembered(this.#kept, pair(s, m), () => promiseKept(found, message, this.#sendWhileSaving))) {
         throw new Violated("PromisesAreDurable", { message, found })
       }
     }
@@ -344,9 +368,12 @@ export const crashSpec: RaftSpec = {
   mustReach: []
 }
 
+/** The conduct of a server with `sendWhileSaving`. */
+export const whileSaving: Conduct = { effects: perform, maySendUnsaved: MaySendUnsaved }
+
 /** All runs of at most so many events. Other `effects` than `perform` are for tests, to see them violate something. */
 export const crashPoints = (
   spec: RaftSpec,
   events: number,
-  options: { readonly signal?: AbortSignal; readonly effects?: typeof perform } = {}
-): Promise<CrashPoints> => new Enumeration(spec, events, options.effects ?? perform).run(options.signal)
+  options: Partial<Conduct> & { readonly signal?: AbortSignal } = {}
+): Promise<CrashPoints> => new Enumeration(spec, events, { effects: perform, ...options }).run(options.signal)

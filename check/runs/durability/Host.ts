@@ -2,9 +2,11 @@
 import { canonical } from "../../tools/explorer/Intern.ts"
 import type { Message, Step } from "../../../src/raft/Message.ts"
 import { Restart } from "../../../src/raft/Raft.ts"
-import { lastIndex } from "../../../src/raft/Server.ts"
+import { lastIndex, lastTerm } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
-import { perform, persistent } from "../../../src/shell/replica/Perform.ts"
+import type { MaySendUnsaved } from "../../../src/raft/Unsaved.ts"
+import { persistent } from "../../../src/shell/replica/Perform.ts"
+import type { perform } from "../../../src/shell/replica/Perform.ts"
 import type { Persistent } from "../../../src/shell/Storage.ts"
 
 export interface Host {
@@ -23,21 +25,32 @@ export const settledHost = (server: Server): Host => ({ server, disk: persistent
 
 const same = (a: unknown, b: unknown): boolean => canonical(a) === canonical(b)
 
-/** A step in memory. What `perform` sends before it saves leaves at once (`sends`); what comes after waits for the sync. */
+/** How a server carries out its steps. */
+export interface Conduct {
+  readonly effects: typeof perform
+  /** Present: the server sends while it saves, if this rule allows that. */
+  readonly maySendUnsaved?: typeof MaySendUnsaved
+}
+
+/**
+ * A step in memory. What `perform` sends before it saves leaves at once (`sends`); what comes after waits for the sync,
+ * unless the server may send while it saves.
+ */
 export const begin = (
   host: Host,
   step: Step,
-  effects = perform
+  { effects, maySendUnsaved }: Conduct
 ): { readonly host: Host; readonly sends: ReadonlyArray<Message> } => {
   const sends: Array<Message> = []
   let { held, unsynced } = host
   let saved = false
+  const isFree = maySendUnsaved?.(step.server, lastTerm(host.disk.log)) ?? false
   for (const effect of effects(step)) {
     if (effect.type === "save") {
       saved = true
       // A record that says nothing new needs no sync of its own.
       if (!same(effect.state, unsynced.at(-1) ?? host.disk)) unsynced = [...unsynced, effect.state]
-    } else if (!saved || unsynced.length === 0) sends.push(effect.message)
+    } else if (!saved || unsynced.length === 0 || isFree) sends.push(effect.message)
     else held = [...held, effect.message]
   }
   return { host: { server: step.server, disk: host.disk, unsynced, held }, sends }
@@ -67,8 +80,11 @@ export const survivors = (host: Host): ReadonlyArray<Survivor> => {
   ]
 }
 
-/** Whether what the message promises is on its sender's disk, or that has gone on to a later term (diss. 3.8). */
-export const promiseKept = ({ currentTerm, log, votedFor }: Persistent, m: Message): boolean => {
+/**
+ * Whether what the message promises is on its sender's disk, or that has gone on to a later term (diss. 3.8). A leader
+ * that sends while it saves promises only the first entry of its term.
+ */
+export const promiseKept = ({ currentTerm, log, votedFor }: Persistent, m: Message, sendWhileSaving: boolean): boolean => {
   if (currentTerm !== m.term) return currentTerm > m.term
   switch (m.type) {
     case "RequestVoteRequest":
@@ -76,7 +92,7 @@ export const promiseKept = ({ currentTerm, log, votedFor }: Persistent, m: Messa
     case "RequestVoteResponse":
       return !m.voteGranted || votedFor === m.dest
     case "AppendEntriesRequest":
-      return lastIndex(log) >= m.prevLogIndex + m.entries.length
+      return lastIndex(log) >= m.prevLogIndex + m.entries.length || (sendWhileSaving && lastTerm(log) === m.term)
     case "AppendEntriesResponse":
       return lastIndex(log) >= m.matchIndex
     case "InstallSnapshotRequest":

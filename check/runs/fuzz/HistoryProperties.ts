@@ -70,8 +70,12 @@ export class HistoryProperties {
   /** Each disk's log, as last seen. */
   readonly #disks = new Map<ServerId, Log>()
 
-  constructor(cluster: Known) {
+  readonly #maySendUnsaved: (s: Server) => boolean
+
+  /** `maySendUnsaved`: whether a server may send although it is ahead of its disk. */
+  constructor(cluster: Known, maySendUnsaved: (s: Server) => boolean = () => false) {
     this.#cluster = cluster
+    this.#maySendUnsaved = maySendUnsaved
     for (const id of cluster.ids) {
       this.#votes.set(id, new Map())
       this.#lastApplied.set(id, 0)
@@ -97,7 +101,7 @@ export class HistoryProperties {
     if (firstSent === sent.length) return undefined
     const disk = disks.get(s.id)!
     const saved = disk.currentTerm === s.currentTerm && disk.votedFor === s.votedFor && disk.snapshot === s.snapshot
-    if (!saved || firstDifference(disk.log, s.log) !== Infinity) return "PromisesAreDurable"
+    if ((!saved || firstDifference(disk.log, s.log) !== Infinity) && !this.#maySendUnsaved(s)) return "PromisesAreDurable"
     const request = consumed === undefined ? undefined : sent[consumed]!
     for (let n = firstSent; n < sent.length; n++) {
       const m = sent[n]!

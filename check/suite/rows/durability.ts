@@ -1,6 +1,6 @@
 /** Durability: the log on disk against its specification, and crashes everywhere. */
 import * as Effect from "effect/Effect"
-import { crashPoints, crashSpec } from "../../runs/durability/CrashPoints.ts"
+import { crashPoints, crashSpec, whileSaving } from "../../runs/durability/CrashPoints.ts"
 import { enough, refine } from "../../runs/durability/Refinement.ts"
 import type { Counts } from "../../runs/durability/Refinement.ts"
 import { countsText } from "./countsText.ts"
@@ -36,10 +36,11 @@ const crashStates = 100_000
 export const crashRow = ({ signal }: SuiteOptions) =>
   row("durability", `a crash at every point of all runs of ${crashEvents} events`, Effect.promise(async () => {
     const found = await crashPoints(crashSpec, crashEvents, { signal })
-    if (found.violation !== undefined) {
-      return { status: "failed" as const, found: found.violation.property, detail: found.violation.detail }
-    }
-    if (found.interrupted) return { status: "stopped" as const, found: "interrupted" }
+    const ahead = await crashPoints(crashSpec, crashEvents - 1, { ...whileSaving, signal })
+    const violation = found.violation ?? ahead.violation
+    if (violation !== undefined) return { status: "failed" as const, found: violation.property, detail: violation.detail }
+    if (found.interrupted || ahead.interrupted) return { status: "stopped" as const, found: "interrupted" }
+    if (ahead.tailsLost === 0) return { status: "failed" as const, found: "no crash lost an entry that was sent" }
     const never = Object.entries(found.kinds).find(([, count]) => count === 0)
     if (never !== undefined || found.crashStates < crashStates) {
       return { status: "failed" as const, found: never === undefined ? `only ${grouped(found.crashStates)} crash states` : `never: ${never[0]}` }
@@ -48,6 +49,7 @@ export const crashRow = ({ signal }: SuiteOptions) =>
     return {
       status: "ran" as const,
       found: `${grouped(found.crashStates)} distinct crash states from ${grouped(found.crashes)} crashes, ${grouped(found.worlds)} global states; `
-        + `record lost ${grouped(recordLost)}, kept ${grouped(recordKept)}, some messages sent ${grouped(someSent)}`
+        + `record lost ${grouped(recordLost)}, kept ${grouped(recordKept)}, some messages sent ${grouped(someSent)}; `
+        + `with sendWhileSaving and ${crashEvents - 1} events, ${grouped(ahead.crashStates)} crash states, sent entries lost ${grouped(ahead.tailsLost)}`
     }
   }))

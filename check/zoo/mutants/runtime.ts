@@ -3,6 +3,7 @@ import type { Mutant } from "./Mutant.ts"
 
 const at = (name: string): string => `src/shell/replica/${name}.ts`
 const [requests, steps, timers, writer] = [at("Requests"), at("Steps"), at("Timers"), at("Writer")]
+const held = at("HeldOutput")
 const clerk = "src/client/Clerk.ts"
 const keeper = "src/shell/identity/IdentityStore.ts"
 
@@ -21,9 +22,13 @@ const dismissesNobody: ReadonlyArray<Replaced> = [
   ],
   [at("Loop"), "if (steps.server.role !== \"leader\") steps.aside(...requests.dismiss(steps.leader))", ""]
 ]
-const beginsToCarryOut = "    const { afterwards, atOnce, record, saved } = groupCommit(this.#saved, steps)\n"
+const queuesWork = "    held.add(work)\n"
 
-const noneBefore = "saved === before || sequence === number && afterwards.steps.length === 0"
+/** The output of a step leaves before its save if this expression holds. */
+const sendsUnsavedIf = (test: string): Replaced => {
+  const isSaved = "if (sequence <= this.saved.sequence"
+  return [held, isSaved, `${isSaved} || ${test}`]
+}
 
 export const runtimeMutants: ReadonlyArray<Mutant> = [
   // Who waits must outlive the leader's term for that, and hide, or it would be noticed as C12 is.
@@ -31,18 +36,28 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
     ...dismissesNobody, [requests, "return this.#inFlight.size + this.#queued.length", "return 0"],
     [requests, "client.term === entry.term && reply", "reply"]),
   mutant("C09", "a client gets its reply before the entry is on disk",
-    [writer, beginsToCarryOut, `    for (const { answers } of steps) for (const told of answers) told()\n${beginsToCarryOut}`]),
+    [writer, queuesWork, `    for (const { answers } of work.steps) for (const told of answers) told()\n${queuesWork}`]),
   mutant("C12", "a deposed leader leaves its pending clients without a reply", ...dismissesNobody),
   mutant("X04", "a timer fires although it was reset",
     [timers, "if (timers[name].epoch !== epoch) return false\n", ""]),
-  mutant("X10", "the server sends messages before the fsync that they depend on",
-    [writer, "saved === before ? atOnce : afterwards\n", "atOnce\n"]),
+  mutant("X10", "the server sends messages before the fsync that they depend on", sendsUnsavedIf("true")),
   mutant("X11", "a group commit saves the state of its first step instead of its last",
-    [writer, "} else if (!samePersistent(saved, effect.state)) {", "} else if (saved === before && !samePersistent(saved, effect.state)) {"]),
+    [held, "} else if (!samePersistent(", "} else if (this.latest === this.saved && !samePersistent("]),
   mutant("X24", "the first step of a group commit that changes persistent state sends its messages before the fsync",
-    [writer, "= saved === before ?", `= ${noneBefore} ?`], [writer, "(saved === before ?", `(${noneBefore} ?`]),
+    [held, "let sequence: number | undefined", "let sequence = this.latest === this.saved ? 0 : undefined"]),
+  mutant("X26", "a leader that sends while it saves counts itself for its unsaved entries",
+    [steps, "Uncounted(before, given)", "given"]),
+  mutant("X27", "a leader counts the log in its memory as saved",
+    [at("Loop"), "const log = this.#core.savedLog()", "const { log } = this.#core.steps.server"]),
+  mutant("X28", "a follower acknowledges entries while it saves them",
+    sendsUnsavedIf(`server.role === "follower" && server.currentTerm === lastTerm(this.saved.state.log)`)),
+  mutant("X29", "a candidate requests votes while it saves its term", sendsUnsavedIf(`server.role === "candidate"`)),
+  mutant("X30", "a voter grants its vote while it saves that vote",
+    sendsUnsavedIf(`server.role === "follower" && server.log === this.saved.state.log`)),
+  mutant("X31", "a leader sends before its first entry is saved",
+    [held, "MaySendUnsaved(s, lastTerm(this.saved.state.log))", "MaySendUnsaved(s, this.saved.state.currentTerm)"]),
   mutant("X12", "a failed save is treated as a success",
-    [writer, "this.#storage.save(record)", "Effect.ignore(this.#storage.save(record))"]),
+    [writer, "storage.save(record)", "Effect.ignore(storage.save(record))"]),
   mutant("X13", "a restart ignores the stored snapshot",
     [at("StoredServer"), "snapshot: persisted.snapshot ?? initial.snapshot", "snapshot: initial.snapshot"]),
   mutant("X14", "after a restart, the state machine starts empty despite a snapshot",

@@ -5,14 +5,17 @@ import * as Random from "effect/Random"
 import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import type { Machine } from "../../raft/Machine.ts"
 import { lastIndex } from "../../raft/Server.ts"
-import type { Log } from "../../raft/Server.ts"
+import type { Index, Log } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
+import { sendsWhileSaving } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Mail } from "../Transport.ts"
 import { Changes } from "./AdminChanges.ts"
 import { Admission } from "./Admission.ts"
+import { approximateSize } from "./approximateSize.ts"
 import { CatchUp } from "./CatchUp.ts"
 import { CommitNotices } from "./CommitNotices.ts"
+import type { HeldOutput } from "./HeldOutput.ts"
 import { MachineClock } from "./MachineClock.ts"
 import type { Mailbox } from "./Mailbox.ts"
 import { PeerContact } from "./PeerContact.ts"
@@ -33,6 +36,8 @@ export interface Core<State, Request, Reply> {
   /** Tenths of milliseconds since the server started, at least 1. This time identifies a heartbeat round. */
   readonly elapsed: () => number
   readonly steps: Steps<State>
+  /** The log on this server's disk. */
+  readonly savedLog: () => Log
   readonly timers: Timers
   readonly requests: Requests<Request, Reply>
   readonly changes: Changes
@@ -51,12 +56,11 @@ export interface CoreOptions<State, Request, Reply> {
   readonly stored: StoredServer
   readonly mailbox: Mailbox<Request, Reply>
   readonly mail: Mail["Service"] | undefined
-  /** The log on this server's disk. */
-  readonly saved: () => Log
+  readonly held: Pick<HeldOutput, "mayRunAhead" | "saved">
 }
 
 export const makeCore = Effect.fnUntraced(function*<State, Request, Reply>(
-  { configuration, machine, mail, mailbox, saved, stored }: CoreOptions<State, Request, Reply>
+  { configuration, held, machine, mail, mailbox, stored }: CoreOptions<State, Request, Reply>
 ): Effect.fn.Return<Core<State, Request, Reply>> {
   const { number, server } = stored
   const clock = yield* Clock.Clock
@@ -71,31 +75,35 @@ export const makeCore = Effect.fnUntraced(function*<State, Request, Reply>(
     random,
     (timer, epoch) => mailbox.put({ type: "timer", timer, epoch })
   )
-  const sizeOf = (request: Request): number => machine.encode(request, 0, steps.state).length
-  const requests = new Requests<Request, Reply>(clock, server.settings.maxBatchBytes, sizeOf)
+  const requests = new Requests<Request, Reply>(clock, server.settings.maxBatchBytes, approximateSize)
   const steps: Steps<State> = new Steps({
     server,
     number,
     machine,
     timers,
+    sendWhileSaving: sendsWhileSaving(configuration),
     deposed: (leader) => changes.holds ? [] : requests.dismiss(leader)
   })
   const contact = new PeerContact(time, 2 * patience)
   const changes = new Changes({ contact, steps, now: time, patience })
   const startedAt = time()
   const elapsed = (): number => Math.max(1, Math.floor(10 * (time() - startedAt)))
+  const savedLog = (): Log => held.saved.state.log
+  // A leader that runs ahead of its disk has counted only saved copies.
+  const saved = (): Index => held.mayRunAhead(steps.server) ? steps.server.commitIndex : lastIndex(savedLog())
   return {
     machine,
     life: `${server.id} ${random.nextDoubleUnsafe()}`,
     clock: new MachineClock(clock, machine, steps.state),
     elapsed,
     steps,
+    savedLog,
     timers,
     requests,
     changes,
     contact,
     catchUp: new CatchUp(time, 20 * patience),
-    reads: new Reads({ steps, elapsed, patience, saved: () => lastIndex(saved()), asksLeader: mail !== undefined }),
+    reads: new Reads({ steps, elapsed, patience, saved, asksLeader: mail !== undefined }),
     snapshots: new Snapshots(machine, configuration, server),
     admission: new Admission(machine, configuration, yield* CurrentLimits),
     subscriptions: new Subscriptions(),

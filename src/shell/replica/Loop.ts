@@ -10,9 +10,10 @@ import { LeaderContactLost, Timeout } from "../../raft/Election.ts"
 import type { Step } from "../../raft/Message.ts"
 import { Handle } from "../../raft/Raft.ts"
 import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../raft/Replication.ts"
-import { entryAt, lastIndex, termAt } from "../../raft/Server.ts"
+import { entryAt, lastIndex, lastTerm, termAt } from "../../raft/Server.ts"
 import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
+import { CountSaved } from "../../raft/Unsaved.ts"
 import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
 import type { Core } from "./Core.ts"
@@ -96,6 +97,18 @@ export class Loop<State, Request, Reply> {
     return this.#sweeper.isSpent || this.#core.steps.isRestoring
   }
 
+  /** Whether the latest save commits an entry. If not, the count of that save can wait for the next turn. */
+  get commitsBySave(): boolean {
+    const step = this.#countSaved()
+    return step !== undefined && step.server.commitIndex > this.#core.steps.server.commitIndex
+  }
+
+  /** The step in which a leader counts itself for the entries that have reached its disk. */
+  #countSaved(): Step | undefined {
+    const log = this.#core.savedLog()
+    return CountSaved(this.#core.steps.server, lastIndex(log), lastTerm(log))
+  }
+
   /** After a defect the state cannot be trusted, so the loop takes no more steps, and sends its clients elsewhere. */
   halt(): void {
     this.#isHalted = this.stopping = this.stopped = true
@@ -109,6 +122,7 @@ export class Loop<State, Request, Reply> {
       for (const input of inputs) this.#refusals.refuse(input, steps.server.log.lastIncludedIndex, false)
       return false
     }
+    steps.take("CountSavedAction", this.#countSaved())
     for (const input of inputs) this.#handle(input)
     if (steps.isRestoring) this.#restore()
     if (!steps.isRestoring) {
@@ -199,7 +213,7 @@ export class Loop<State, Request, Reply> {
     if (requests.joins(id, answer)) return
     const leads = steps.server.role === "leader"
     const reply = leads && id !== undefined ? machine.once!.replyIn(state, request) : undefined
-    if (reply !== undefined) steps.aside(requests.tell(answer, { type: "replied", reply }))
+    if (reply !== undefined) steps.report(requests.tell(answer, { type: "replied", reply }))
     else requests.ask(request, answer, id)
   }
 

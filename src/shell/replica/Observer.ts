@@ -27,7 +27,10 @@ export interface Watching {
   readonly resume: (server: ServerId, durable: number) => Effect.Effect<number>
   /** They are taken, in memory; nothing of them is saved yet. */
   readonly taken: (steps: ReadonlyArray<TakenStep>) => Effect.Effect<void>
-  /** They are durable, and nothing of what they send has left yet. */
+  /**
+   * Their output is free to leave, and none has left yet. They are durable, except that a leader with `sendWhileSaving`
+   * may have uncounted entries left to save.
+   */
   readonly durable: (steps: ReadonlyArray<TakenStep>) => Effect.Effect<void>
 }
 

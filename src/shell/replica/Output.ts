@@ -61,7 +61,7 @@ export const makeOutput = <State, Request, Reply>(
   const handOver = Effect.fnUntraced(function*() {
     for (const line of catchUp.takeLogLines()) yield* Effect.annotateLogs(line, { server: id })
     commitNotices.proceed()
-    if (!subscriptions.isEmpty && !steps.isRestoring) steps.aside(...subscriptions.notices(appliedOf(steps)))
+    if (!subscriptions.isEmpty && !steps.isRestoring) steps.report(...subscriptions.notices(appliedOf(steps)))
     const work = steps.handOver()
     if (work.steps.length === 0 && work.asides.length === 0) return
     const { leader } = steps

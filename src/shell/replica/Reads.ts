@@ -30,7 +30,7 @@ export interface ReadsOptions<State> {
   readonly elapsed: () => number
   /** The timeout in milliseconds, after which a pending read is redirected to another server. */
   readonly patience: number
-  /** The last index on this server's disk. */
+  /** The last index up to which a committed entry is certain to survive a crash of this server. */
   readonly saved: () => Index
   /** Whether this server can ask its leader for a read index. If not, a follower serves only stale reads. */
   readonly asksLeader: boolean
@@ -198,8 +198,8 @@ export class Reads<State> {
   }
 
   /**
-   * Replies without waiting for a save in progress, if the applied entries are on disk. A committed entry is on the
-   * disks of a majority, but a single server commits before it has saved.
+   * Replies without waiting for a save in progress, if the applied entries are durable. A leader that counts itself
+   * before its save, as a single server does for its first entry, may have committed an entry that no disk has yet.
    */
   #serve(read: PendingRead<State>): void {
     const { saved, steps } = this.#options

@@ -2,9 +2,9 @@
  * One running server: the Raft core of src/raft, a replicated state machine, and their runtime: a mailbox, timers, a
  * disk, peers, and clients that wait for replies.
  *
- * A replica has two main fibers. The *loop* (`Loop.ts`) takes events from the mailbox and steps the Raft core in memory,
- * once per event. The *writer* (`Writer.ts`) persists the accumulated steps with one fsync, and only then sends their
- * messages and replies.
+ * A replica has two main parts. The *loop* (`Loop.ts`) takes events from the mailbox and steps the Raft core in memory,
+ * once per event. The *writer* (`Writer.ts`) persists the accumulated steps with one fsync, and sends their
+ * messages and replies once the disk has what they depend on (`HeldOutput.ts`).
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -15,7 +15,8 @@ import { mapMachine } from "../../kv/Machine.ts"
 import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { Machine } from "../../raft/Machine.ts"
-import type { Log, ServerId } from "../../raft/Server.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import { sendsWhileSaving } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
 import { withComparisons } from "../digests/Comparisons.ts"
 import { Storage } from "../Storage.ts"
@@ -24,6 +25,7 @@ import { Transport } from "../Transport.ts"
 import { snapshotSize } from "./Compaction.ts"
 import { makeCore } from "./Core.ts"
 import { DiskWatch } from "./DiskWatch.ts"
+import { HeldOutput } from "./HeldOutput.ts"
 import { interfaceOf } from "./interfaceOf.ts"
 import { Loop } from "./Loop.ts"
 import { makeMailbox } from "./Mailbox.ts"
@@ -75,14 +77,18 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
 
   // The loop takes inputs from the mailbox, and steps the Raft core and the state machine in memory.
   const mailbox = yield* makeMailbox<Request, Reply>()
-  const core = yield* makeCore({ machine, configuration, stored, mailbox, mail, saved: (): Log => writer.saved.log })
+  const held = new HeldOutput(persistent(stored.server), sendsWhileSaving(configuration))
+  const core = yield* makeCore({ machine, configuration, stored, mailbox, mail, held })
   const refusals = new Refusals(core)
   const loop = new Loop(core, refusals)
   const rounds = yield* makeReadRounds(core, mail, mailbox.wake)
 
-  // The writer persists the steps, and then sends their messages and replies.
+  // The writer persists the steps, and sends their messages and replies.
   const disk = new DiskWatch({ id, clock, timeoutMs: 2 * configuration.electionTimeout.max, onStall: refusals.onStall })
-  const writer = new Writer(persistent(stored.server), storage, transport, observer, disk)
+  const onSaved = (): void => {
+    if (loop.commitsBySave) mailbox.wake()
+  }
+  const writer = new Writer({ held, storage, transport, observer, disk, onSaved })
   const output = makeOutput(core, { configuration, observer, transport, writer })
   const stage = (data: ReadonlyArray<string>) => disk.watch(snapshotSize({ data }), storage.stage(data))
 

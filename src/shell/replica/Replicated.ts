@@ -107,7 +107,7 @@ export interface Readable<State, Request, Reply, Gauges extends string = never>
 /** The means to follow a replica, and to intervene. No listener may throw. */
 export interface Supervised<State> {
   /**
-   * Calls the listener when the state, the term or the leader has changed and that change is durable, at most once in
+   * Calls the listener when the state, the term or the leader has changed and no crash can undo that, at most once in
    * a turn of the loop. Returns a function that ends the subscription. For the current value, read `applied` next.
    * `isPrompt`: a follower does not wait for a heartbeat to learn of a commit, which costs the leader a message.
    */

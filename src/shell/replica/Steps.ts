@@ -5,6 +5,7 @@
 import type { Machine } from "../../raft/Machine.ts"
 import type { Message, Step } from "../../raft/Message.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"
+import { Uncounted } from "../../raft/Unsaved.ts"
 import type { Parcel } from "../Transport.ts"
 import type { TakenStep } from "./Observer.ts"
 import type { PreparedReply } from "./Requests.ts"
@@ -26,6 +27,8 @@ export type UnderWay = PendingStep
 export interface Work {
   readonly steps: ReadonlyArray<PendingStep>
   readonly asides: ReadonlyArray<PreparedReply>
+  /** Whether those replies wait until the steps are on this server's disk. They always wait for the steps' output. */
+  readonly needsDisk: boolean
 }
 
 export interface StepsOptions<State> {
@@ -34,6 +37,8 @@ export interface StepsOptions<State> {
   readonly number: number
   readonly machine: Pick<Machine<State, never, unknown>, "init" | "fromPieces" | "restore">
   readonly timers: Timers
+  /** Whether a leader counts itself for new entries only once they are saved. Absent: it counts itself at once. */
+  readonly sendWhileSaving?: boolean
   /** The replies to pending clients when the server loses its leadership. */
   readonly deposed: (leader: ServerId | null) => ReadonlyArray<PreparedReply>
 }
@@ -51,6 +56,7 @@ export class Steps<State> {
   #restoring: Iterator<void, State> | undefined
   #taken: Array<PendingStep> = []
   #asides: Array<PreparedReply> = []
+  #needsDisk = false
   readonly #announced = new Map<ServerId, Index>()
 
   constructor(options: StepsOptions<State>) {
@@ -119,13 +125,14 @@ export class Steps<State> {
    */
   take(
     action: string,
-    step: Step | undefined,
+    given: Step | undefined,
     answers: ReadonlyArray<PreparedReply> = [],
     consumed?: Parcel,
     only?: ReadonlyArray<ServerId>
   ): boolean {
-    if (step === undefined) return false
+    if (given === undefined) return false
     const before = this.#server
+    const step = this.#options.sendWhileSaving === true ? Uncounted(before, given) : given
     const server = this.#server = step.server
     const wasLeader = before.role === "leader" && action !== "RestartAction"
     this.#options.timers.follow(wasLeader, step)
@@ -149,14 +156,21 @@ export class Steps<State> {
       before,
       step,
       answers: all,
+      ...step === given ? {} : { uncounted: true },
       ...consumed === undefined ? {} : { consumed },
       ...only === undefined ? {} : { only }
     })
     return true
   }
 
-  /** Queues replies that belong to no step. They wait until the steps taken so far are durable. */
+  /** Queues replies that belong to no step. They wait until the steps taken so far are on this server's disk. */
   aside(...answers: ReadonlyArray<PreparedReply>): void {
+    if (answers.length > 0) this.#needsDisk = true
+    this.#asides.push(...answers)
+  }
+
+  /** Queues replies that show only committed entries. They wait as the replies of a step do, and for earlier asides. */
+  report(...answers: ReadonlyArray<PreparedReply>): void {
     this.#asides.push(...answers)
   }
 
@@ -167,7 +181,8 @@ export class Steps<State> {
 
   /** Removes and returns the steps and replies that have accumulated since the last call. */
   handOver(): Work {
-    const work = { steps: this.#taken, asides: this.#asides }
+    const work = { steps: this.#taken, asides: this.#asides, needsDisk: this.#needsDisk }
+    this.#needsDisk = false
     this.#taken = []
     this.#asides = []
     return work

@@ -18,7 +18,7 @@ type Whom = number | "leader"
 /** `at` and `lasts` in milliseconds. */
 export type Fault = { readonly at: number; readonly lasts: number } & (
   /** Before an operation of its disk: the `nth` from then. */
-  | { readonly type: "crash"; readonly whom: Whom; readonly kind: CrashKind; readonly moment: "now" | "beforeSends" | number }
+  | { readonly type: "crash"; readonly whom: Whom; readonly kind: CrashKind; readonly moment: "now" | "inSync" | "beforeSends" | number }
   | { readonly type: "stop" | "pause"; readonly whom: Whom }
   /** It has no vote for a while; or it is to lead, or, if it does, somebody else. */
   | { readonly type: "demote" | "transfer"; readonly whom: Whom }
@@ -50,6 +50,7 @@ export const faultOf = (type: FaultType, at: number, servers: number, chance: Ch
     case "crash": {
       const kind = chance.percent(60) ? "power" : "kill"
       const dice = chance.below(10)
+      if (dice < 2) return { type, at, lasts, whom: "leader", kind, moment: "inSync" }
       return { type, at, lasts, whom, kind, moment: dice < 4 ? "now" : dice < 7 ? "beforeSends" : 1 + chance.below(8) }
     }
     case "stop":
@@ -132,6 +133,7 @@ export const carryOut = (world: Machines<Serving>, fault: Fault): Effect.Effect<
         return world.mendClock(id, fault.trouble)
       case "crash":
         if (fault.moment === "now") world.crash(id, fault.kind)
+        else if (fault.moment === "inSync") world.crashInSync(id, fault.kind)
         else if (fault.moment === "beforeSends") world.crashBeforeItSends(id, fault.kind)
         else world.crashAtDisk(id, fault.moment, fault.kind)
         break

@@ -15,6 +15,7 @@ import type { Reply, Request } from "../../../../src/kv/Sessions.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { lastIndex } from "../../../../src/raft/Server.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
+import { sendsWhileSaving } from "../../../../src/shell/Configuration.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import type { Watching } from "../../../../src/shell/replica/Observer.ts"
 import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
@@ -89,6 +90,8 @@ export interface Life<Program> {
   program: Program | undefined
   /** It crashes as soon as a step is durable, before anything of it has left. */
   crashesBeforeItSends: CrashKind | undefined
+  /** Its next sync is slow, and it crashes before the end of that sync. */
+  crashesInSync: CrashKind | undefined
   /** Requests that it has and hasn't answered. */
   unanswered: number
   /** Whom to tell that the connection is gone. */
@@ -105,6 +108,7 @@ interface Membership {
 
 /** Milliseconds that a sync takes. */
 const syncTimes = [0.3, 3] as const
+const slowSyncTimes = [5, 40] as const
 /** A segment of the log is full at so many bytes: soon, so that there are several. */
 const longest = 3000
 /** Milliseconds in which fibers that have nothing to wait for are done, even if they stand still at times. */
@@ -244,6 +248,7 @@ export abstract class Machines<Program extends Serving> {
       stopping: false,
       program: undefined,
       crashesBeforeItSends: undefined,
+      crashesInSync: undefined,
       unanswered: 0,
       asking: new Set()
     }
@@ -365,6 +370,12 @@ export abstract class Machines<Program extends Serving> {
     if (life !== undefined) life.crashesBeforeItSends = kind
   }
 
+  /** It crashes during its next sync, which is so slow that the other servers get ahead of its disk. */
+  crashInSync(id: ServerId, kind: CrashKind): void {
+    const life = this.#lives.get(id)
+    if (life !== undefined) life.crashesInSync = kind
+  }
+
   /** It crashes instead of the `nth` operation of its disk from now. */
   crashAtDisk(id: ServerId, nth: number, kind: CrashKind): void {
     if (!this.isUp(id)) return
@@ -396,7 +407,7 @@ export abstract class Machines<Program extends Serving> {
   disarm(id: ServerId): void {
     this.#disks.get(id)!.fault = () => undefined
     const life = this.#lives.get(id)
-    if (life !== undefined) life.crashesBeforeItSends = undefined
+    if (life !== undefined) life.crashesBeforeItSends = life.crashesInSync = undefined
   }
 
   // The network.
@@ -510,7 +521,13 @@ export abstract class Machines<Program extends Serving> {
   protected diskOf(id: ServerId, life: Life<Program>, group?: string): Disk {
     const whole = this.#disks.get(id)!
     const host = this.#hosts.get(id)!
-    const latency = Effect.suspend(() => host.takes(host.chance.between(...syncTimes)))
+    const latency = Effect.suspend(() => {
+      const kind = life.crashesInSync
+      if (kind === undefined) return host.takes(host.chance.between(...syncTimes))
+      return Effect.map(host.takes(host.chance.between(...slowSyncTimes)), () => {
+        if (!life.over && life.crashesInSync !== undefined) this.crash(id, kind)
+      })
+    })
     return diskOfLife(group === undefined ? whole : folderOf(whole, group), () => !life.over, latency)
   }
 
@@ -520,7 +537,8 @@ export abstract class Machines<Program extends Serving> {
     const timing = new Timing(configuration, host.moment)
     const whileItLasts = (observe: () => void) => Effect.sync(() => life.over || observe())
     return {
-      resume: (_, durable) => Effect.sync(() => life.over ? durable : observed.resume(id, durable)),
+      resume: (_, durable) =>
+        Effect.sync(() => life.over ? durable : observed.resume(id, durable, sendsWhileSaving(configuration))),
       taken: (steps) =>
         whileItLasts(() => {
           observed.taken(id, steps)

@@ -119,7 +119,7 @@ export class ObservedStore extends Observed {
   /** A replica answers a read that is no entry of the log: with what was so, and, unless the mode allows more, with nothing old. */
   looked(id: ServerId, looked: Looked): void {
     const { committed, index, keys, mode, values } = looked
-    if (this.history.stateAt(index) === undefined && index <= this.saves(id)) {
+    if (this.history.stateAt(index) === undefined && this.isStored(id, index)) {
       this.#early.push([id, looked])
       return
     }
@@ -146,7 +146,7 @@ export class ObservedStore extends Observed {
     const early = this.#early
     this.#early = []
     for (const [id, looked] of early) {
-      // The entry was on the server's disk at the read. That disk may have been lost since.
+      // The entry was on a disk at the read. That disk may have been lost since.
       if (this.history.stateAt(looked.index) === undefined) this.#early.push([id, looked])
       else this.looked(id, looked)
     }

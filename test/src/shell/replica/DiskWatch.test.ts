@@ -13,29 +13,37 @@ import { electionTimeout, onVirtualCluster } from "./virtualCluster.ts"
 
 const stalled = { type: "notLeader", reason: expect.stringMatching(/^the disk of s\d is stalled$/) }
 
-test("a leader whose disk hangs is replaced within four election timeouts, says so, and rejoins later", () =>
-  onVirtualCluster(counter, {}, function*({ leader, members, now }) {
-    const old = yield* leader()
-    yield* Effect.sleep(500)
-    old.disk.closeUnsafe()
-    const since = now()
-    const pending = yield* Effect.forkChild(old.replica.ask(100))
-    const next = yield* leader(members.filter((one) => one !== old))
-    expect(now() - since).toBeLessThan(4 * electionTimeout.max)
-    // The entry is in the log, so the reply must not promise that the request was not taken.
-    expect(yield* Fiber.join(pending)).toEqual({ type: "notLeader", leader: null })
-    expect(yield* old.replica.ask(1)).toMatchObject(stalled)
-    expect(yield* old.replica.transfer()).toMatchObject({ type: "notLeader" })
-    expect((yield* old.replica.status).stalledMs).toBeGreaterThan(2 * electionTimeout.max)
-    expect(old.lines.filter((line) => line.startsWith("the disk is stalled"))).toHaveLength(1)
+test.each([false, true])(
+  "a leader whose disk hangs is replaced in four election timeouts, says so, and rejoins (sendWhileSaving: %s)",
+  (sendWhileSaving) =>
+    onVirtualCluster(counter, { sendWhileSaving }, function*({ leader, members, now }) {
+      const old = yield* leader()
+      yield* Effect.sleep(500)
+      old.disk.closeUnsafe()
+      const since = now()
+      const pending = yield* Effect.forkChild(old.replica.ask(100))
+      const next = yield* leader(members.filter((one) => one !== old))
+      expect(now() - since).toBeLessThan(4 * electionTimeout.max)
+      // The followers commit an entry that was sent. An unsent entry is in the log, so its reply must not say "not taken".
+      expect(yield* Fiber.join(pending)).toEqual(
+        sendWhileSaving ? { type: "replied", reply: 100 } : { type: "notLeader", leader: null }
+      )
+      expect(yield* old.replica.ask(1)).toMatchObject(stalled)
+      expect(yield* old.replica.transfer()).toMatchObject({ type: "notLeader" })
+      expect((yield* old.replica.status).stalledMs).toBeGreaterThan(2 * electionTimeout.max)
+      expect(old.lines.filter((line) => line.startsWith("the disk is stalled"))).toHaveLength(1)
 
-    yield* next.replica.ask(5)
-    old.disk.openUnsafe()
-    yield* Effect.sleep(1000)
-    expect(yield* old.replica.status).not.toHaveProperty("stalledMs")
-    expect(old.lines.filter((line) => line.startsWith("the disk responds again"))).toHaveLength(1)
-    expect(yield* old.replica.read("follower", (sum) => sum)).toEqual({ type: "replied", reply: 5 })
-  }))
+      yield* next.replica.ask(5)
+      old.disk.openUnsafe()
+      yield* Effect.sleep(1000)
+      expect(yield* old.replica.status).not.toHaveProperty("stalledMs")
+      expect(old.lines.filter((line) => line.startsWith("the disk responds again"))).toHaveLength(1)
+      expect(yield* old.replica.read("follower", (sum) => sum)).toEqual({
+        type: "replied",
+        reply: sendWhileSaving ? 105 : 5
+      })
+    })
+)
 
 test.each(["follower", "stale"] as const)(
   "a %s read at a follower whose disk hangs is sent to the leader",

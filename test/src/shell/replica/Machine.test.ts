@@ -78,7 +78,7 @@ test("an ended replica still says what the state was", async () => {
   expect(Option.getOrUndefined(said)).toMatchObject({ state: 3 })
 })
 
-test("the state that others go by is on the disk", async () => {
+test.each([false, true])("the state that others go by is on the disk, with sendWhileSaving %s", async (isOn) => {
   const platter: Array<StorageRecord> = []
   const disk = Latch.makeUnsafe(true)
   const slow = Layer.effect(
@@ -89,14 +89,14 @@ test("the state that others go by is on the disk", async () => {
     }))
   ).pipe(Layer.provide(layerMemory(platter)))
   const look = Effect.gen(function*() {
-    const replica = yield* replicate(counter, "s1", configuration)
+    const replica = yield* replicate(counter, "s1", { ...configuration, sendWhileSaving: isOn })
     yield* add(replica, 3)
     disk.closeUnsafe()
     const answer = yield* Effect.forkChild(replica.ask(4), { startImmediately: true })
-    while ((yield* replica.status).sum < 7) yield* Effect.sleep(1)
+    while ((yield* replica.status).lastIndex < 3) yield* Effect.sleep(1)
     const applied = yield* Effect.forkChild(replica.applied, { startImmediately: true })
     yield* Effect.sleep(20)
-    const early = applied.pollUnsafe()
+    const early = { applied: applied.pollUnsafe(), answer: answer.pollUnsafe(), sum: (yield* replica.status).sum }
     disk.openUnsafe()
     return { early, answer: yield* Fiber.join(answer), applied: yield* Fiber.join(applied) }
   })
@@ -104,8 +104,9 @@ test("the state that others go by is on the disk", async () => {
     look.pipe(Effect.scoped, Effect.provide(Layer.mergeAll(slow, alone, Logger.layer([]))))
   )
   expect(found).toEqual({
-    early: undefined,
+    // A sole voter that counts only saved entries does not even commit the entry.
+    early: { applied: undefined, answer: undefined, sum: isOn ? 3 : 7 },
     answer: { type: "replied", reply: 7 },
-    applied: { state: 7, index: 3, term: 1, leader: "s1" }
+    applied: { state: isOn ? 3 : 7, index: isOn ? 2 : 3, term: 1, leader: "s1" }
   })
 })

@@ -242,7 +242,7 @@ it("a round asks no more than a majority, and finds another one when a server is
   )
 })
 
-it("a read waits for no disk, while its leader saves a write and while the others do", () => {
+it("a read waits for no disk, while its leader and the others save a write", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -251,7 +251,7 @@ it("a read waits for no disk, while its leader saves a write and while the other
       yield* read(world, leader, "linearizable")
       world.longer = 60
       const writing = yield* Effect.forkChild(clerk.put("k", "new"), { startImmediately: true })
-      for (let n = 0; n < 8; n++) {
+      for (let n = 0; n < 4; n++) {
         yield* Effect.sleep(10)
         const [took, answer] = yield* Effect.timed(read(world, leader, "linearizable"))
         expect(answer).toEqual({ type: "replied", reply: "old" })

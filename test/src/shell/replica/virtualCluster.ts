@@ -42,7 +42,7 @@ export const electionTimeout = { min: 300, max: 600 }
 
 export const onVirtualCluster = <State, A>(
   machine: Machine<State, number, number>,
-  changes: Partial<Configuration>,
+  changes: Partial<Configuration> | ((id: string) => Partial<Configuration>),
   scenario: (cluster: VirtualCluster<State>) => Generator<Effect.Effect<unknown>, A, never>
 ): A => {
   const simulator = new Simulator(new Choices([]))
@@ -53,8 +53,7 @@ export const onVirtualCluster = <State, A>(
     electionTimeout,
     heartbeatInterval: 60,
     maxRaftStateBytes: -1,
-    settings: servedSettings,
-    ...changes
+    settings: servedSettings
   }
   const members: Array<Member<State>> = []
   const inboxes = new Map<string, Queue.Queue<Parcel>>()
@@ -76,7 +75,8 @@ export const onVirtualCluster = <State, A>(
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => Queue.offerUnsafe(inboxes.get(dest)!, parcel))
     }
-    const replica = yield* replicate(machine, id, configuration).pipe(
+    const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
+    const replica = yield* replicate(machine, id, own).pipe(
       Effect.provideService(Storage, {
         ...storage,
         save: (record) => slowly(storage.save(record)),
