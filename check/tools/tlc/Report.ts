@@ -171,7 +171,7 @@ export class ReportReader {
 
   private warn(code: number, text: string): void {
     this.warnings.add(text)
-    if (!isHarmless(code)) this.facts = { graveWarning: text, ...this.facts }
+    if (!isHarmless(code, text)) this.facts = { graveWarning: text, ...this.facts }
   }
 
   /** Takes what Java wrote to its standard error. */

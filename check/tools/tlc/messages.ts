@@ -67,7 +67,10 @@ const harmless: ReadonlySet<number> = new Set([
   2284
 ])
 
-export const isHarmless = (code: number): boolean => harmless.has(code)
+/** A lost worker takes only its statistics with it: the server gives its states to the others. The code is a general one. */
+const lostStatistics = "Failed to read remote worker cache statistic"
+
+export const isHarmless = (code: number, text: string): boolean => harmless.has(code) || text.startsWith(lostStatistics)
 
 const SanyProgress = /^(?:Parsing file|Semantic processing of module|Linting of module) /
 const SanyHeading = /^(?:Semantic errors(?: in global context)?:|Warnings \(\d+\) .*|\*\*\* Warnings: \d+)$/

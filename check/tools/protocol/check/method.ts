@@ -1,5 +1,4 @@
 // Which kind of search the options of `tlc` ask for.
-import { isLoopback } from "../../../../src/wire/Address.ts"
 import { serverAddress } from "../../tlc/distributed/Main.ts"
 import type { Method } from "../finding/index.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
@@ -14,9 +13,6 @@ export function conflictIn(options: TlcOptions, spelt = (name: string): string =
   const given = (...names: ReadonlyArray<keyof TlcOptions>) => names.find((name) => options[name] !== undefined)
   if (!distributed && given("listen")) return `${spelt("listen")} goes with ${spelt("distributed")}`
   if (serverAddress(listen) === undefined) return `${spelt("listen")} ${listen}: expected HOST or HOST:PORT`
-  if (!isLoopback(serverAddress(listen)!.host)) {
-    return `${spelt("listen")} ${listen}: the server for a module has no authentication, and listens only on loopback`
-  }
   if (distributed && workers > 1) {
     return `${spelt("workers")}: with ${spelt("distributed")}, each worker sets its own number of threads`
   }

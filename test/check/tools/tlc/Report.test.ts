@@ -30,6 +30,13 @@ test("no warning and no unknown message is dropped, and an unknown warning is gr
     .toMatchObject({ warnings: ["SANY: stale", "SANY: news of SANY", "EXCEPT", "news", "odd"], graveWarning: "odd" })
 })
 
+test("the missing statistics of a lost worker are no reason to doubt the search", () => {
+  const warning = "Failed to read remote worker cache statistic (Expect to see a negative chache hit rate.)"
+  const report = reportOf([2185, 0, "Starting"], [1000, 3, warning])
+  expect([report.warnings, report.graveWarning]).toEqual([[warning], undefined])
+  expect(reportOf([2185, 0, "Starting"], [1000, 3, "odd"]).graveWarning).toBe("odd")
+})
+
 test("the larger estimate of a fingerprint collision is read", () => {
   expect(reportOf([2193, 0, "calculated (optimistic):  val = 1.2E-4\n actual fingerprints:  val = .25"]).collision)
     .toBe(0.25)

@@ -10,6 +10,7 @@ import { afterAll, describe, expect, test } from "vitest"
 import { findingOfError, gapOf, serverArguments } from "../../../../../check/tools/protocol/check/distributed.ts"
 import { conflictIn } from "../../../../../check/tools/protocol/check/method.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
+import { serverAddress } from "../../../../../check/tools/tlc/distributed/Main.ts"
 import { ProtocolError, textOf, tla, tlc } from "../../../../../check/tools/protocol/index.ts"
 import type { Finding, Spec, TlcOptions } from "../../../../../check/tools/protocol/index.ts"
 import { modelOf } from "../../../../../check/tools/protocol/spec/Model.ts"
@@ -69,9 +70,9 @@ test.for(
   expect(gapOf(modelFor(counter(config)))).toBe(gap)
 })
 
-test("an address beyond loopback is refused", () => {
-  expect(conflictIn({ distributed: true, listen: "0.0.0.0" })).toMatch(/listens only on loopback$/)
-  expect(conflictIn({ distributed: true })).toBeUndefined()
+test("the server listens on loopback unless it is given another address", () => {
+  expect(serverAddress()).toEqual({ host: "127.0.0.1", port: 10_997 })
+  expect(conflictIn({ distributed: true, listen: "192.0.2.1" })).toBeUndefined()
 })
 
 test("the server checks for deadlock unless the configuration says otherwise", () => {
