@@ -316,7 +316,7 @@ class Zoo {
     // Explorer and graph know nothing but the rules, of Raft or of the map.
     const rules = edits.some(({ file }) => file.startsWith("src/raft/") || file === clocks || file === saving) || (aboutKV(mutant) && mutant.spec !== undefined)
     const core = mutant === control || rules
-    // No random execution lets a server go on alone, or send while it saves.
+    // No random execution of the rules lets a server go on alone, or send while it saves.
     const fuzz = !edits.some(({ file }) => file === alone || file === unsaved)
     const possible = { scenarios: given === undefined, disk: shell, explorer: core, graph: core, fuzz, runtime: shell }
     return localColumns.filter((column) => possible[column] && (mutant !== control || this.#asked.has(column)))

@@ -45,7 +45,8 @@ const onlySpec: Record<string, ReadonlyArray<string>> = {
 const onlyCode: Record<string, ReadonlyArray<string>> = {
   // Configurations are texts in entries, and snapshots have their members beside them.
   Server: ["configurationIn", "configurationOf", "namedBy"],
-  Sessions: ["deadline"], // the specification looks at every session
+  // The specification looks at every session, and needs no shortcut past a second `Advance`.
+  Sessions: ["deadline", "applyAdvanced"],
   Controller: ["configIn"], // the store holds configurations as strings
   Configs: ["holderOf"] // an array begins at 0
 }

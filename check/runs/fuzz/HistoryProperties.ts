@@ -175,6 +175,12 @@ export class HistoryProperties {
     return areMajority(holders, this.#cluster.ghost.committed[k - 1]!.configuration)
   }
 
+  /** The entries from index `first` on have just been committed. */
+  commit(first: Index): string | undefined {
+    const isSaved = this.#cluster.ghost.committed.slice(first - 1).every(({ entry }, n) => this.#onMajorityOfDisks(first + n, entry))
+    return isSaved ? undefined : "CommittedIsSaved"
+  }
+
   /** A client hears of what was applied at `k`. */
   acknowledge(k: Index, entry: Entry): string | undefined {
     this.#acknowledged.set(k, entry)

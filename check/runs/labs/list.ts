@@ -269,7 +269,7 @@ export const sections: ReadonlyArray<Section> = [
       ["D-24", "the earliest of several timeouts"],
       ["D-26", "elections in a wide-area network"],
       ["D-27", "elections with different logs"],
-      ["D-29", "the leader writes while it sends", not("every server, including the leader, saves before it sends")],
+      ["D-29", "the leader writes while it sends", always("CommittedIsSaved, in models and the simulation; shell/replica/SendWhileSaving.test.ts")],
       ["D-30", "batches and pipelining"],
       ["D-31", "throughput", not("the figures depend on the hardware; bench/cluster measures Lockstep")]
     ]
@@ -277,7 +277,7 @@ export const sections: ReadonlyArray<Section> = [
   {
     title: "etcd/raft",
     rows: [
-      ["E-1", "async_storage_writes", not("a server saves before it sends; an acknowledgement never waits for another thread")],
+      ["E-1", "async_storage_writes", not("it tests an interface of that library; D-29 covers a leader that sends while it saves")],
       ["E-3", "campaign"],
       ["E-4", "campaign_learner_must_vote"],
       ["E-5", "checkquorum"],

@@ -110,15 +110,17 @@ export class HeldOutput {
   }
 
   /**
-   * A new snapshot waits for its save, so others never see more of an unsaved state than its new entries. Their size
-   * has a limit, because fast followers would otherwise commit ever more than a slow disk takes.
+   * A new snapshot waits for its save, so others never see more of an unsaved state than its new entries. New entries
+   * also wait behind a backlog of more than one batch: fast followers would otherwise commit ever more than a slow disk
+   * takes, and the next wait would be for one very long save.
    */
   readonly #isFree = ({ sequence, taken: { before, step: { server } } }: HeldStep): boolean => {
     if (sequence <= this.saved.sequence) return true
     const { log, snapshot } = this.saved.state
-    return this.mayRunAhead(server) && server.snapshot === snapshot
-      && (server.log === before.log
-        || sizeOf(server.log, lastIndex(log) + 1, lastIndex(server.log)) <= server.settings.maxUncommittedBytes)
+    if (!this.mayRunAhead(server) || server.snapshot !== snapshot) return false
+    if (server.log === before.log) return true
+    const { maxBatchBytes, maxUncommittedBytes } = server.settings
+    return sizeOf(server.log, lastIndex(log) + 1, lastIndex(before.log)) <= Math.min(maxBatchBytes, maxUncommittedBytes)
   }
 
   /** Removes and returns the output that is free to leave. */

@@ -103,6 +103,12 @@ export class Loop<State, Request, Reply> {
     return step !== undefined && step.server.commitIndex > this.#core.steps.server.commitIndex
   }
 
+  /** Whether a leader has yet to apply entries that it has committed. */
+  get #owesReplies(): boolean {
+    const { isRestoring, server } = this.#core.steps
+    return server.role === "leader" && !isRestoring && server.lastApplied < server.commitIndex
+  }
+
   /** The step in which a leader counts itself for the entries that have reached its disk. */
   #countSaved(): Step | undefined {
     const log = this.#core.savedLog()
@@ -197,6 +203,7 @@ export class Loop<State, Request, Reply> {
         return
       case "stop":
         this.stopped = true
+        while (this.#owesReplies) this.#applyCommitted()
         changes.end()
         steps.aside(...reads.end(), ...requests.dismiss(steps.leader), ...snapshots.tell(server.log.lastIncludedIndex))
     }

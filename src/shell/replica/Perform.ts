@@ -18,6 +18,7 @@ export const persistent = (s: Server): Persistent => ({
 /**
  * Save, then send: what a message promises is on disk before it leaves (diss. 3.8). A server may crash between any two
  * of these effects; to the others a step that was saved but not sent looks like one whose messages were lost.
+ * `HeldOutput.ts` has the one exception: a leader that sends while it saves.
  */
 export const perform = (step: Step): ReadonlyArray<Effect> => [
   { type: "save", state: persistent(step.server) },

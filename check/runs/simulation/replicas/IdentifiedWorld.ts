@@ -58,7 +58,7 @@ export class IdentifiedWorld extends World implements Identified {
       const fileName = this.introductions.fileName(machine)
       const id = yield* presentIdOn(disk, fileName, machine)
       this.introductions.names(machine, id)
-      const storage = yield* Scope.provide(this.surroundings(machine, life, this).storage, life.scope)
+      const storage = yield* Scope.provide(this.surroundings(machine, life, this.member(machine)).storage, life.scope)
       yield* own(disk, fileName, { cluster, id }).pipe(
         Effect.provideService(Storage, storage),
         Effect.tapError((error) => this.introductions.judge(life, error))
@@ -70,7 +70,7 @@ export class IdentifiedWorld extends World implements Identified {
       yield* Effect.forkIn(this.introductions.begin({ id, machine, life, standing, peers }), life.scope)
       const adopted = yield* Effect.raceFirst(Effect.as(standing.counts, undefined), standing.adopted)
       if (adopted !== undefined) return yield* this.introductions.startsAnew(machine, adopted)
-      const { observer, transport } = this.surroundings(machine, life, this)
+      const { observer, transport } = this.surroundings(machine, life, this.member(machine))
       const introduced = { ...transport, ...this.#goingBy(id, peers, standing) }
       return yield* Effect.provideService(
         this.replicate(machine, life, Layer.succeed(Storage, storage), introduced),

@@ -260,11 +260,13 @@ export abstract class Observed implements Known {
     else if (!this.#lacksOnlyTail(server)) this.violate("PromisesAreDurable", `${id} releases its step ${step.number}, which is not durable`)
     this.servers.set(id, server)
     this.sent.push(...step.step.sends)
+    const committed = this.ghost.committed.length
     this.ghost = Remember(this.ghost, server)
     this.steps.push({ ...taken, step: whole.step, number: step.number, lost: false })
 
     const change: Change = { taken, firstChanged: firstDifference(before.log, server.log) }
     this.check(violatedByStep(this, { ...change, taken: kept }) ?? this.#state.check(change) ?? this.history.check(change))
+    if (this.violation === undefined) this.check(this.history.commit(committed + 1))
     if (this.violation === undefined) this.applies(taken)
     if (this.violation === undefined && this.steps.length % fullCheckEvery === 0) this.checkInFull()
     if (this.violation === undefined) this.hear.step(change)

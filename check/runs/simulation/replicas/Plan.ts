@@ -19,6 +19,8 @@ export interface Plan {
   readonly weather: string
   /** Whether servers know each other's disks. */
   readonly identified: boolean
+  /** The places of the servers that run without `sendWhileSaving`. */
+  readonly savingFirst?: ReadonlyArray<number>
   readonly network: Conditions
   /** At the same time. */
   readonly clients: number
@@ -96,10 +98,16 @@ export class Plans<P extends Plan = Plan> extends fc.Arbitrary<P> {
   }
 }
 
+/** About one server in five saves before it sends, so about half of the clusters are mixed. */
+const withSavingFirst = (plan: Plan, chance: Chance): Plan => ({
+  ...plan,
+  savingFirst: Array.from({ length: plan.servers }, (_, n) => n).filter(() => chance.percent(20))
+})
+
 /** Plans for runs of so many servers, each of so many milliseconds; `weather`: the only one, by its name. */
 export const plans = (servers: number, duration: number, weather?: string): Plans => {
   const all = weathers.filter(({ name }) => weather === undefined || name === weather)
-  return new Plans((chance) => withLeases(planOf(servers, duration, chance, all), chance), ["tape", "faults", "tape"])
+  return new Plans((chance) => withSavingFirst(withLeases(planOf(servers, duration, chance, all), chance), chance), ["tape", "faults", "tape"])
 }
 
 /** First the usual course, a calm network, few clients; then without some faults, and without some departures. */

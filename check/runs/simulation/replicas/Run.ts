@@ -62,6 +62,7 @@ export const runPlan = (plan: Plan): FinishedRun => {
   let clients: Clients | undefined
   const world = new (plan.identified ? IdentifiedWorld : World)({
     configuration: configurationOf(plan),
+    savingFirst: plan.savingFirst?.map((n) => ids[n]!),
     choices: new Choices(plan.tape),
     chance: chance.branch(),
     conditions: plan.network,

@@ -39,6 +39,8 @@ export interface WorldOptions extends MachinesOptions {
   readonly configuration: Configuration
   /** Servers that aren't among the first ones. */
   readonly joining?: ReadonlyArray<ServerId>
+  /** Servers that run without `sendWhileSaving`. */
+  readonly savingFirst?: ReadonlyArray<ServerId> | undefined
   /** Whether reads of this mode may show the past; only stale ones unless told. */
   readonly mayBeOld?: (mode: ReadMode) => boolean
   /** Sees each step that counts. */
@@ -48,12 +50,14 @@ export interface WorldOptions extends MachinesOptions {
 export class World extends Machines<Replica["Service"]> {
   readonly observed: ObservedStore
   readonly configuration: Configuration
+  readonly #savingFirst: ReadonlyArray<ServerId>
 
   /** `laterDisks`: as which servers take part that have lost a disk. */
   constructor(options: WorldOptions, laterDisks: ReadonlyArray<ServerId> = []) {
     const { configuration, count = () => {}, joining = [], mayBeOld, onStep = () => {} } = options
     super([...configuration.servers, ...joining], options)
     this.configuration = configuration
+    this.#savingFirst = options.savingFirst ?? []
     this.observed = new ObservedStore([...this.ids, ...laterDisks], configuration.settings, {
       count,
       step: (change) => {
@@ -99,8 +103,15 @@ export class World extends Machines<Replica["Service"]> {
   readonly leader: Effect.Effect<ServerId> = Effect.map(this.until(() => this.leading !== undefined), () => this.leading!)
 
   protected override begin(id: ServerId, life: Life<Replica["Service"]>): Effect.Effect<never, StorageError> {
-    const { observer, storage, transport } = this.surroundings(id, life, this)
+    const { observer, storage, transport } = this.surroundings(id, life, this.member(id))
     return Effect.provideService(this.replicate(id, life, Layer.effect(Storage, storage), transport), Observer, observer)
+  }
+
+  /** The server's own configuration, and its observer. */
+  protected member(machine: ServerId): Pick<World, "configuration" | "observed"> {
+    const { configuration, observed } = this
+    const own = this.#savingFirst.includes(machine) ? { sendWhileSaving: false } : {}
+    return { configuration: { ...configuration, ...own }, observed }
   }
 
   /** Starts the replica on these. */
@@ -111,7 +122,7 @@ export class World extends Machines<Replica["Service"]> {
     transport: Transport["Service"]
   ): Effect.Effect<never, StorageError> {
     const id = this.idOf(machine)
-    const layer = Replica.layer(id, this.configuration).pipe(
+    const layer = Replica.layer(id, this.member(machine).configuration).pipe(
       Layer.provide([storage, Layer.succeed(Transport, { ...transport, mail: this.mail(id, life) })])
     )
     return Effect.flatMap(Layer.buildWithScope(layer, life.scope), (context) => this.serves(life, Context.get(context, Replica)))

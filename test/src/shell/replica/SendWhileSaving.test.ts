@@ -58,23 +58,47 @@ test("an entry on one follower's disk is neither acknowledged nor read until the
     expect(cluster.now() - start).toBeCloseTo(20, 0)
   }))
 
-test("a leader stays within maxUncommittedBytes of its disk", () =>
-  onVirtualCluster(counter, { settings: { ...servedSettings, maxUncommittedBytes: 200 } }, function*(cluster) {
+test.each(["maxBatchBytes", "maxUncommittedBytes"])(
+  "a leader stays within %s of its disk, and one batch",
+  (limit) =>
+    onVirtualCluster(counter, { settings: { ...servedSettings, [limit]: 200 } }, function*(cluster) {
+      const { first } = yield* settle(cluster)
+      for (const member of cluster.members) member.saveMs = 0
+      first.disk.closeUnsafe()
+      let acknowledged = 0
+      const writes = yield* Effect.forkChild(Effect.repeat(
+        Effect.map(first.replica.ask(1_000_000), () => ++acknowledged),
+        { until: (count) => count === 100 }
+      ))
+      yield* Effect.sleep(400)
+      expect(acknowledged).toBeGreaterThan(0)
+      expect(acknowledged).toBeLessThanOrEqual(200 / "1000000".length + 1)
+      first.disk.openUnsafe()
+      yield* Fiber.join(writes)
+      expect(yield* first.replica.read("linearizable", (sum) => sum)).toEqual({ type: "replied", reply: 100_000_000 })
+    })
+)
+
+test("a write that is larger than a batch waits for one fsync too", () =>
+  onVirtualCluster(counter, { settings: { ...servedSettings, maxUncommittedBytes: 1 } }, function*(cluster) {
     const { first } = yield* settle(cluster)
-    for (const member of cluster.members) member.saveMs = 0
-    first.disk.closeUnsafe()
-    let acknowledged = 0
-    const writes = yield* Effect.forkChild(Effect.repeat(
-      Effect.map(first.replica.ask(1_000_000), () => ++acknowledged),
-      { until: (count) => count === 100 }
-    ))
-    yield* Effect.sleep(400)
-    expect(acknowledged).toBeGreaterThan(0)
-    expect(acknowledged).toBeLessThanOrEqual(200 / "1000000".length)
-    first.disk.openUnsafe()
-    yield* Fiber.join(writes)
-    expect(yield* first.replica.read("linearizable", (sum) => sum)).toEqual({ type: "replied", reply: 100_000_000 })
+    const start = cluster.now()
+    yield* first.replica.ask(1_000_000)
+    expect(cluster.now() - start).toBeCloseTo(22, 0)
   }))
+
+test("a sole voter that stops in order answers the writes that it is saving", () => {
+  const answers: Array<unknown> = []
+  onVirtualCluster(counter, { servers: ["s1"] }, function*(cluster) {
+    const { first } = yield* settle(cluster)
+    // One turn of the loop applies fewer entries than these.
+    for (let n = 0; n < 600; n++) {
+      yield* Effect.forkDetach(Effect.map(first.replica.ask(1), ({ type }) => answers.push(type)))
+    }
+    yield* Effect.sleep(5)
+  })
+  expect(answers).toEqual(Array(600).fill("replied"))
+})
 
 test("servers may differ in the setting, and each one leads by its own", () =>
   onVirtualCluster(counter, (id) => ({ sendWhileSaving: id !== "s2" }), function*(cluster) {
