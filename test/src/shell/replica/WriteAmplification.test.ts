@@ -44,15 +44,16 @@ const cost = async (snapshotRatio: number): Promise<number> => {
     replicate(mapMachine, "s1", configuration).pipe(
       Effect.flatMap((replica) =>
         Effect.gen(function*() {
-          const open: Request = { type: "open", timeout: 600_000 }
-          let opened = yield* replica.ask(open)
-          while (opened.type !== "replied") opened = yield* Effect.delay(replica.ask(open), 5)
-          const { session } = opened.reply
+          // The server refuses requests until it leads, and while a busy machine makes its disk look stalled.
+          const submit = Effect.fnUntraced(function*(request: Request) {
+            let answer = yield* replica.ask(request)
+            while (answer.type !== "replied") answer = yield* Effect.delay(replica.ask(request), 5)
+            return answer.reply
+          })
+          const { session } = yield* submit({ type: "open", timeout: 600_000 })
           for (let seq = 1; seq <= values; seq++) {
             const operation = { op: "put", key: `k${seq}`, value: "x".repeat(size) } as const
-            expect(yield* replica.ask({ type: "command", session, seq, first: seq, operation })).toMatchObject({
-              type: "replied"
-            })
+            expect((yield* submit({ type: "command", session, seq, first: seq, operation })).status).toBe("OK")
             // Each snapshot that is due counts, also where the disk takes its time: the next one begins only when this one is saved.
             while (snapshotRatio === 0 && (yield* replica.status).logBytes >= configuration.maxRaftStateBytes)
               yield* Effect.sleep(1)
