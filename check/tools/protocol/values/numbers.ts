@@ -171,6 +171,30 @@ const atomNumber = (value: unknown): number => {
   return n
 }
 
+/** The latest Set from which another was probably made, and its elements. The steps of a state share it. */
+let origin: { readonly number: number; readonly elements: ReadonlyArray<unknown> } = { number: -1, elements: [] }
+
+/** Pushes the elements of a Set, in any order. False, and nothing is pushed, if they are those of the Set `like`. */
+const pushElements = (value: ReadonlySet<unknown>, like: number): boolean => {
+  const old = like < 0 ? undefined : composites[like]
+  if (!(old instanceof Set)) {
+    for (const element of value) push(number(element, -1))
+    return true
+  }
+  if (origin.number !== like) origin = { number: like, elements: [...old] }
+  const { elements } = origin
+  const start = top
+  let shared = 0
+  for (const element of value) {
+    if (shared < elements.length && element === elements[shared]) shared++
+    else push(number(element, -1))
+  }
+  if (shared < elements.length) { for (let k = 0; k < shared; k++) push(number(elements[k], -1)) }
+  else if (top === start) return false
+  else for (let at = rows.start(like) + 1, end = rows.start(like + 1); at < end; at++) push(rows.items[at]!)
+  return true
+}
+
 const number = (value: unknown, like: number): number => {
   if (typeof value !== "object" || value === null) return atomNumber(value)
   const known = Stamp.of(value)
@@ -193,7 +217,10 @@ const number = (value: unknown, like: number): number => {
     }
   } else if (value.constructor === Set) {
     push(set)
-    for (const element of value as Set<unknown>) push(number(element, -1))
+    if (!pushElements(value as Set<unknown>, like)) {
+      top = start
+      return like
+    }
     top = sortDistinct(stack, start + 1, top)
   } else if (value.constructor === Map) {
     push(map)
@@ -204,7 +231,7 @@ const number = (value: unknown, like: number): number => {
 
 /**
  * The number of a value. Throws a ProtocolError for anything else, which calls the value `name`.
- * `like` is the number of a value from which this one was probably made: the shared items of an array then need no lookup.
+ * `like` is the number of a value from which this one was probably made: the shared parts of an array or Set then need no lookup.
  */
 export const numberOf = (value: unknown, like = -1, name = ""): number => {
   const start = top

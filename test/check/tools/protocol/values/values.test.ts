@@ -41,6 +41,19 @@ test("numbers are equal exactly if the texts are, whatever value is given as the
   expect(numbers.size).toBeGreaterThan(300)
 })
 
+test("a Set that is made from another has the number of any equal Set", () => {
+  fc.assert(
+    fc.property(fc.array(value), fc.array(value, { maxLength: 2 }), fc.nat(6), (first, added, dropped) => {
+      const origin = same(new Set(first))
+      const kept = [...origin].toSpliced(dropped, 1)
+      for (const made of [[...kept, ...added], [...added, ...origin], [...origin, ...structuredClone(kept)]]) {
+        expect(numberOf(new Set(made), numberOf(origin))).toBe(numberOf(new Set(made)))
+      }
+    }),
+    { seed: 1, numRuns: 200 }
+  )
+})
+
 test("the Sets and Maps of a state look up records by value, and are ordered by value", () => {
   same({ id: 2 })
   const set = same(new Set([{ id: 2 }, { id: 1 }, { id: 2 }]))
