@@ -28,6 +28,8 @@ export interface ProtocolFigures {
   readonly callSeconds: number
   /** The command `lockstep explore`. */
   readonly commandSeconds: number
+  /** The same with `--audit quick`. */
+  readonly quickSeconds: number
   readonly bytesPerState: number
   /** The command `lockstep equal`, which is measured on two-phase commit only. */
   readonly equalSeconds?: number
@@ -95,6 +97,7 @@ export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<Pr
         tlcSeconds: tlc.seconds,
         callSeconds: secondsOf(call),
         commandSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs")),
+        quickSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs", "--audit", "quick")),
         bytesPerState: call.bytesPerState,
         ...module === "Commit" && { equalSeconds: secondsOf(byLockstep(directory, "equal", "Commit.tla", "twin.mjs")) }
       }
@@ -117,6 +120,7 @@ const textOf = (figures: ProtocolFigures): string => {
     `  ${"TLC, 1 worker".padEnd(28)}${tlcSeconds.toFixed(2)} s`,
     line("explore(), without startup", callSeconds),
     line("lockstep explore", commandSeconds),
+    line("with --audit quick", figures.quickSeconds),
     ...equalSeconds === undefined ? [] : [line("lockstep equal", equalSeconds)]
   ].join("\n")
 }

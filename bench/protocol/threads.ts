@@ -21,7 +21,6 @@ const microsecondsOf = (work: () => void): number => {
 }
 
 const twin = new Twin(model.twin)
-twin.states.isFullAudit = false
 const search = new Search(model.twin, twin, false)
 search.start()
 search.advance(searched / 2, Infinity)

@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import { audits } from "../../check/tools/protocol/finding/Audit.ts"
 import type { Options } from "../../check/tools/explorer/Result.ts"
 import { exploreModel, exploreModelInParallel } from "../../check/models/compare/checkModel.ts"
 import { boundsOf } from "../../check/models/compare/Bounds.ts"
@@ -35,23 +36,23 @@ const fingerprints = Flag.Boolean("fingerprints").pipe(
   Flag.withDefault(false)
 )
 
-const fullAudit = Flag.Boolean("full-audit").pipe(
-  Flag.withDescription("audit every call of your protocol for identity and every renamed state, not a sample: slower"),
-  Flag.withDefault(false)
+const audit = Flag.Literals("audit", audits).pipe(
+  Flag.withDescription("how much of your protocol is audited for identity and symmetry; quick takes a sample (default standard)"),
+  Flag.optional
 )
 
 const model = modelOr("a .ts or .js file whose default export is your protocol")
 
-export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, fullAudit, ...walkFlags, ...findingFlags }, (flags) =>
+export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, audit, ...walkFlags, ...findingFlags }, (flags) =>
   Effect.gen(function*() {
     if (isFile(flags.model)) {
       yield* onlyFor(builtInModel, { ...flags.bounds, workers: flags.workers, liveness: flags.liveness })
-      const { deadlock, fingerprints, fullAudit } = flags
-      const options = { deadlock, fingerprints, fullAudit, ...yield* walkOptions(flags) }
+      const { deadlock, fingerprints } = flags
+      const options = { deadlock, fingerprints, audit: Option.getOrUndefined(flags.audit), ...yield* walkOptions(flags) }
       return yield* checkFiles({ tool: "explore", file: flags.model, options }, flags)
     }
-    const { deadlock, fingerprints, fullAudit, itf, maxDepth, maxStates, seed, timeout, walks } = flags
-    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, fullAudit, itf, maxDepth, maxStates, seed, timeout, walks })
+    const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks } = flags
+    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     const threads = Option.getOrElse(flags.workers, () => 1)

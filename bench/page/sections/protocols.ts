@@ -1,7 +1,7 @@
 /** `explore` on models such as users write, compared with TLC. */
 import { grouped } from "../../../check/tools/support/figures.ts"
 import { measureProtocols } from "../../protocol.ts"
-import { compareTimes, duration, figure, tableOf } from "./cells.ts"
+import { compareTimes, duration, figure, tableOf, times } from "./cells.ts"
 import type { Section } from "./Section.ts"
 
 export const protocols: Section = {
@@ -11,11 +11,22 @@ export const protocols: Section = {
   seconds: 400,
   measure: async (quick) =>
     tableOf(
-      ["model", "TLC, CPU time", "`lockstep explore`", "ratio", "the call alone", "states", "bytes a state", "state"],
+      [
+        "model",
+        "TLC, CPU time",
+        "`lockstep explore`",
+        "ratio",
+        "with `--audit quick`",
+        "the call alone",
+        "states",
+        "bytes a state",
+        "state"
+      ],
       (await measureProtocols(quick)).map((one) =>
         compareTimes(
           one.model,
           { theirs: [one.tlcSeconds], ours: [one.commandSeconds] },
+          `${duration(one.quickSeconds)}, ${times({ ratio: one.tlcSeconds / one.quickSeconds })}`,
           duration(one.callSeconds),
           grouped(one.states),
           figure(one.bytesPerState),

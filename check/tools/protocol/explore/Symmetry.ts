@@ -7,8 +7,10 @@ import { ProtocolError, show } from "../values/index.ts"
 import { Rows } from "../values/Rows.ts"
 import { Renamings } from "./Renamings.ts"
 
-/** Whole classes are audited until so many states have been; after that, one other member of some classes. */
-const [firstAudits, classesPerAudit] = [10_000, 64]
+/** Whole classes are audited until so many states have been; after that, one other member of each class. */
+const firstAudits = 10_000
+/** The quick audit then takes one class in so many. */
+const classesPerQuickAudit = 64
 
 export class Symmetry<S extends object> {
   private readonly twin: Twin<S>
@@ -73,13 +75,14 @@ export class Symmetry<S extends object> {
   audit(node: number, withSteps: boolean): void {
     const first = this.stateOf(node)
     if (!this.isSampled) this.compareClass(first, withSteps)
-    if (this.isSampled && node % classesPerAudit === 0) this.compare(first, this.renamings.shuffle(node), withSteps)
+    const isSkipped = this.twin.states.audit === "quick" && node % classesPerQuickAudit !== 0
+    if (this.isSampled && !isSkipped) this.compare(first, this.renamings.shuffle(node), withSteps)
   }
 
   private compareClass(first: number, withSteps: boolean): void {
     const members = new Set([first])
     for (const state of members) {
-      this.isSampled = this.audits >= firstAudits && !this.twin.states.isFullAudit
+      this.isSampled = this.audits >= firstAudits && this.twin.states.audit !== "full"
       if (this.isSampled) return
       for (const swap of this.renamings.swaps) {
         const other = this.renamedState(state, swap)

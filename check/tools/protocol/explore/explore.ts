@@ -1,5 +1,6 @@
 /** Checks a protocol's properties in its reachable states, without a specification and without Java. */
 import { amount } from "../../pages/text.ts"
+import type { Audit } from "../finding/Audit.ts"
 import { Stopped } from "../finding/Budget.ts"
 import { checkOptions, Watch, withNotes } from "../finding/index.ts"
 import type { Finding, Limits, Method } from "../finding/index.ts"
@@ -20,8 +21,8 @@ import { Search } from "./Search.ts"
 export interface ExploreOptions extends SearchOptions, Limits {
   /** A state in which no action is enabled is a violation (default false). */
   readonly deadlock?: boolean | undefined
-  /** The audits for identity and for symmetry take every case, and not a sample (default false). */
-  readonly fullAudit?: boolean | undefined
+  /** How many cases the audits for identity and for symmetry take (default `standard`). */
+  readonly audit?: Audit | undefined
 }
 
 type AnySearch<S extends object> = Search<S> | FingerprintSearch<S>
@@ -100,7 +101,7 @@ const findingOf = async <S extends object>(
 
 const exactly = <S extends object>(protocol: Protocol<S>, watch: Watch, options: ExploreOptions): Promise<Finding> => {
   const run = async (twin: Twin<S>): Promise<Finding> => {
-    twin.states.isFullAudit = options.fullAudit ?? false
+    twin.states.audit = options.audit ?? "standard"
     const search = new Search(protocol, twin, options.deadlock ?? false, options.maxDepth)
     const finding = await findingOf(protocol, search, twin.plain, watch, options)
     const { isComplete, isCutOff, symmetry } = search
@@ -184,8 +185,8 @@ export const explore = async <S extends object>(
   if (fingerprints && walks !== undefined) {
     throw new ProtocolError("walks keep no states, so fingerprints do not apply: choose one of the two")
   }
-  if (options.fullAudit && (fingerprints || walks !== undefined)) {
-    throw new ProtocolError("a full audit needs the exact search, and not fingerprints or walks")
+  if (options.audit !== undefined && (fingerprints || walks !== undefined)) {
+    throw new ProtocolError("audit applies only to the exact search, and not to fingerprints or walks")
   }
   if (seed !== undefined && walks === undefined) throw new ProtocolError("seed applies only to walks")
   const search = walks !== undefined ? walking : fingerprints ? withFingerprints : exactly

@@ -2,6 +2,7 @@
 import { givenNames, kinds, misspeltField, tagOf, wrongField, wrongValue } from "../../support/fields.ts"
 import type { Kinds } from "../../support/fields.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
+import { audits } from "./Audit.ts"
 import type { Finding } from "./Finding.ts"
 
 const { boolean, count, listener, path, positive, signal, string, strings } = kinds
@@ -10,11 +11,15 @@ const seed = {
   expected: "an integer from 0 to 4294967295",
   fits: (value: unknown): boolean => typeof value === "number" && value === value >>> 0
 }
+const audit = {
+  expected: `one of ${audits.join(", ")}`,
+  fits: (value: unknown): boolean => audits.some((level) => level === value)
+}
 const ofWalks = { walks: count, seed, maxDepth: count }
 const ofModule = { config: path, library: strings, nil: string, jar: string, java: strings, resident: boolean, signal }
 
 export const optionsOf = {
-  explore: { deadlock: boolean, fingerprints: boolean, fullAudit: boolean, ...ofWalks, ...limits },
+  explore: { deadlock: boolean, fingerprints: boolean, audit, ...ofWalks, ...limits },
   executions: { length: count },
   tla: { ...ofModule, onPrint: listener },
   tlc: {

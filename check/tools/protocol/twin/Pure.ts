@@ -18,7 +18,7 @@ import { Watched } from "./Watched.ts"
 
 /** The first calls are all audited; later one call in `callsPerAudit`, and one remembered result in `hitsPerAudit`. */
 const [firstAudits, callsPerAudit, hitsPerAudit] = [100, 512, 16_384]
-/** Without a full audit, so many calls are repeated on separate objects, and later one call in `callsPerApart`. */
+/** With the quick audit, so many calls are repeated on separate objects, and later one call in `callsPerApart`. */
 const [firstApart, callsPerApart] = [1000, 64]
 /** After this many calls, a memo that seldom knows the result is dropped. */
 const trialCalls = 20_000
@@ -108,7 +108,7 @@ export class Pure<S extends object> {
     const isSloppy = this.watched[0].isSloppy || this.watched[1].isSloppy
     if (suspect || isSloppy || this.clones) this.refuseWrites(state, after)
     const isSampled = this.callsApart < firstApart || this.isNew || this.calls % callsPerApart === 0
-    if (isSampled || this.states.isFullAudit) this.compareApart(state, after, result)
+    if (isSampled || this.states.audit !== "quick") this.compareApart(state, after, result)
     else this.states.hasSkippedAudits = true
     return result
   }

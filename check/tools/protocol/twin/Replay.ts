@@ -63,7 +63,7 @@ const slowBecauseOf = (name: string): string =>
   + "a constant that has passed through same() avoids this"
 
 const skippedAudits = "only a sample of the calls that read two equal values was repeated on separate objects; "
-  + "a full audit repeats all"
+  + "the standard audit repeats all"
 
 export class Replay<S extends object> {
   private readonly twin: Twin<S>

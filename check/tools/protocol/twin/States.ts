@@ -4,6 +4,7 @@ import { isRecord } from "../values/defect.ts"
 import { numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { refuse } from "../values/refusal.ts"
 import { Rows } from "../values/Rows.ts"
+import type { Audit } from "../finding/Audit.ts"
 
 /** Names that the language and common libraries probe on any object, such as `$$typeof`. */
 const isProbed = (name: string): boolean => name in Object.prototype || /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
@@ -19,9 +20,8 @@ export class States<S extends object> {
   readonly rows: Rows
   /** The states in which a function has behaved in a new way. The replay of a sample includes them. */
   readonly notable = new Set<number>()
-  /** Whether every call that reads two equal values is repeated on separate objects, and not only a sample. */
-  isFullAudit = true
-  /** Whether such a call has been left out. */
+  audit: Audit = "standard"
+  /** Whether a call that reads two equal values has not been repeated on separate objects. */
   hasSkippedAudits = false
   /** Per variable: the copies of its values, by their numbers. */
   private readonly copies: ReadonlyArray<Map<number, unknown>>

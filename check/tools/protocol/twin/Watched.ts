@@ -1,6 +1,7 @@
 /**
  * The object that a function of the user gets for a state. It notes which variables are read, and refuses writes and
- * unknown names. It is a proxy, or for a function that reads many times an object with getters, which Node can inline.
+ * unknown names. It is a proxy. With the quick audit, a function that reads many times gets an object with getters,
+ * which Node can inline.
  */
 import { valueOf } from "../values/index.ts"
 import { refuse } from "../values/refusal.ts"
@@ -61,7 +62,7 @@ export class Watched<S extends object> {
   object(state: number, isAudit: boolean): S {
     const { getters, states, states: { variables, width }, values } = this
     if (++this.calls === trialCalls) {
-      this.hasGetters = !states.isFullAudit && this.gets > trialCalls * readsPerVariable * width
+      this.hasGetters = states.audit === "quick" && this.gets > trialCalls * readsPerVariable * width
     }
     if (isAudit || !this.hasGetters || this.reflects || this.isSloppy) {
       return new Proxy(states.object(state), isAudit ? this.auditor : this.watcher)

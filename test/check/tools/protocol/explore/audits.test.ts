@@ -1,10 +1,10 @@
-// Goal: a sampled audit says so, the full audit finds what the sample misses, and getters keep the guards of a proxy.
+// Goal: a sampled audit says so, each level finds what the one below misses, and getters keep the guards of a proxy.
 import { produce } from "immer"
 import { describe, expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
 
-test("only the full audit repeats every call that reads two equal values", async () => {
+test("every call that reads two equal values is repeated, except with the quick audit", async () => {
   // The many steps make the replay a sample.
   const leaves: any = {
     init: [{ n: 0, pair: [{ id: 1 }, { id: 1 }] }],
@@ -14,37 +14,51 @@ test("only the full audit repeats every call that reads two equal values", async
     },
     always: { Rare: (s) => [s.n !== 2001, s.pair[0] === s.pair[1]].includes(true) }
   }
-  const sampled = await explore(leaves)
+  const sampled = await explore(leaves, { audit: "quick" })
   expect([sampled.verdict, sampled.notes!.at(-1)]).toEqual([
     "holds",
     expect.stringMatching(/^only a sample of the calls/)
   ])
-  expect(await explore(leaves, { fullAudit: true })).toMatchObject({ verdict: "violated", property: "Rare" })
+  expect(await explore(leaves)).toMatchObject({ verdict: "violated", property: "Rare" })
 })
 
-test("only the full audit tries every renamed state", async () => {
-  const twin: any = {
-    init: [{ n: 0, owner: "a" }],
-    actions: { Up: (s) => s.n < 10_010 && { n: s.n + 1 } },
-    always: { Rare: (s) => s.n !== 10_005 || s.owner === "a" },
-    symmetry: [["a", "b"]]
+test.each([["quick", 0, 0], ["standard", 1, 7], ["full", 8, 8]] as const)(
+  "of eight late asymmetries, the %s audit finds %i to %i",
+  async (audit, least, most) => {
+    let found = 0
+    for (let rare = 10_001; rare <= 10_008; rare++) {
+      const twin: any = {
+        init: [{ n: 0, owner: "a" }],
+        actions: { Up: (s) => s.n < 10_010 && { n: s.n + 1 } },
+        always: { Rare: (s) => s.n !== rare || s.owner === "a" },
+        symmetry: [["a", "b"]]
+      }
+      const outcome = await explore(twin, { audit }).then(({ notes }) => notes!.join(), String)
+      if (outcome.includes("Rare is not symmetric")) found++
+      else expect(outcome).toMatch(/^assumes .* only a sample/)
+    }
+    expect(found).toBeGreaterThanOrEqual(least)
+    expect(found).toBeLessThanOrEqual(most)
   }
-  expect((await explore(twin)).notes).toEqual([expect.stringMatching(/^assumes .* only a sample/)])
-  await expect(explore(twin, { fullAudit: true })).rejects.toThrow("Rare is not symmetric")
+)
+
+test("an unknown level is refused", async () => {
+  const finding = explore({ init: [{ n: 0 }], actions: {} }, { audit: "none" as any })
+  await expect(finding).rejects.toThrow("one of quick, standard, full")
 })
 
-test.each([{ fingerprints: true }, { walks: 1 }])("a full audit is refused with %o", async (options) => {
-  const finding = explore({ init: [{ n: 0 }], actions: {} }, { fullAudit: true, ...options })
-  await expect(finding).rejects.toThrow("a full audit needs the exact search")
+test.each([{ fingerprints: true }, { walks: 1 }])("a level is refused with %o", async (options) => {
+  const finding = explore({ init: [{ n: 0 }], actions: {} }, { audit: "full", ...options })
+  await expect(finding).rejects.toThrow("audit applies only to the exact search")
 })
 
-describe("in a late call of a function that reads many times", () => {
+describe("with the quick audit, in a late call of a function that reads many times", () => {
   const late = (rare: (s: any) => any) =>
     explore<any>({
       init: [{ n: 0, flag: false }],
       actions: { Up: each([...Array(20).keys()], (s: any) => s.n === 300 ? rare(s) : s.n < 300 && { n: s.n + 1 }) },
       always: { Down: (s) => !s.flag }
-    })
+    }, { audit: "quick" })
 
   test.each<[string, (s: any) => unknown]>([
     [`"flg" is not a variable`, (s) => s.flg],
