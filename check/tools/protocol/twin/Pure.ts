@@ -132,7 +132,7 @@ export class Pure<S extends object> {
     const all = this.clones ? Array.from({ length: after < 0 ? width : 2 * width }, (_, place) => place) : reads
     if (!hasRepeats(all.map((at) => at < width ? states.part(state, at) : states.part(after, at - width)))) return
     this.callsApart++
-    const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width)))
+    const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width), after < 0))
     const second = after < 0
       ? undefined
       : Object.freeze(states.objectApart(after, all.filter((at) => at >= width).map((at) => at - width)))

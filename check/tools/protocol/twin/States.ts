@@ -1,5 +1,5 @@
 /** The states of a protocol, each a row of the numbers of its variables' values. */
-import { apart } from "../values/apart.ts"
+import { Copies } from "../values/apart.ts"
 import { isRecord } from "../values/defect.ts"
 import { numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { refuse } from "../values/refusal.ts"
@@ -8,9 +8,6 @@ import type { Audit } from "../finding/Audit.ts"
 
 /** Names that the language and common libraries probe on any object, such as `$$typeof`. */
 const isProbed = (name: string): boolean => name in Object.prototype || /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
-
-/** So many copies are kept for each variable. */
-const keptCopies = 10_000
 
 export class States<S extends object> {
   readonly variables: ReadonlyArray<string>
@@ -23,8 +20,9 @@ export class States<S extends object> {
   audit: Audit = "standard"
   /** Whether a call that reads two equal values has not been repeated on separate objects. */
   hasSkippedAudits = false
-  /** Per variable: the copies of its values, by their numbers. */
-  private readonly copies: ReadonlyArray<Map<number, unknown>>
+  /** Per variable: the copies of its values, and those for functions that see only one state. */
+  private readonly copies: ReadonlyArray<Copies>
+  private readonly copiesAlone: ReadonlyArray<Copies>
   /** An object with all variables: its copies share one hidden class. */
   private readonly blank: Readonly<Record<string, unknown>>
 
@@ -33,7 +31,8 @@ export class States<S extends object> {
     this.places = new Map(this.variables.map((name, k) => [name, k]))
     this.width = this.variables.length
     this.rows = new Rows(this.width)
-    this.copies = this.variables.map(() => new Map())
+    this.copies = this.variables.map(() => new Copies(false))
+    this.copiesAlone = this.variables.map(() => new Copies(true))
     this.blank = Object.fromEntries(this.variables.map((name) => [name, null]))
   }
 
@@ -82,15 +81,16 @@ export class States<S extends object> {
     return Object.freeze(Object.fromEntries(this.variables.map((name, k) => [name, valueOf(row[k]!)]))) as S
   }
 
-  /** As `object`, but equal parts of the variables at these places are separate objects. */
-  objectApart(state: number, places: Iterable<number> = this.variables.keys()): S {
+  /**
+   * As `object`, but equal parts of the variables at these places are separate objects. `isAlone`: no function gets the
+   * result together with another state, so the two may share objects.
+   */
+  objectApart(state: number, places: Iterable<number> = this.variables.keys(), isAlone = false): S {
     const made = this.object(state) as Record<string, unknown>
     for (const place of places) {
-      const [copies, n] = [this.copies[place]!, this.part(state, place)]
-      if (n < 0) continue
-      if (copies.size === keptCopies) copies.clear()
-      if (!copies.has(n)) copies.set(n, apart(valueOf(n)))
-      made[this.variables[place]!] = copies.get(n)
+      const n = this.part(state, place)
+      if (n >= 0)
+        made[this.variables[place]!] = (isAlone ? this.copiesAlone : this.copies)[place]!.of(valueOf(n) as object)
     }
     return made as S
   }

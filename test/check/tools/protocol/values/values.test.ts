@@ -1,6 +1,7 @@
 // Goal: two values have one number exactly if they are equal, and everything else is refused with its path.
 import * as fc from "fast-check"
 import { expect, test } from "vitest"
+import { Copies } from "../../../../../check/tools/protocol/values/apart.ts"
 import {
   changes,
   normal,
@@ -10,6 +11,7 @@ import {
   show,
   valueOf
 } from "../../../../../check/tools/protocol/values/index.ts"
+import { objectsIn, partsOf } from "../../../../../check/tools/protocol/values/objects.ts"
 
 const { value } = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -69,6 +71,21 @@ test("the order of a Set is right when there are more comparisons than remembere
     const set = same(new Set(some.map((id) => ({ id }))))
     expect(Array.from(set, ({ id }) => id)).toEqual(some.toSorted((a, b) => a - b))
   }
+})
+
+test("no object occurs twice in a copy, although its parts come from earlier copies", () => {
+  const count = (part: unknown): number =>
+    typeof part === "object" && part !== null ? [...partsOf(part)].reduce<number>((n, at) => n + count(at), 1) : 0
+  const copies = new Copies(true)
+  fc.assert(
+    fc.property(value, (a) => {
+      for (const whole of [[a, a, [a]], { x: a, y: a }, new Set([a, [a]]), new Map([[a, a], [[a], a]])]) {
+        const copy = copies.of(same(whole))
+        expect([show(copy), objectsIn(copy).size]).toEqual([show(whole), count(copy)])
+      }
+    }),
+    { seed: 1, numRuns: 200 }
+  )
 })
 
 test("the normal form identifies what TLA+ identifies, and nothing else", () => {
