@@ -192,8 +192,8 @@ describe("a field or a request that the specification lacks", () => {
 
   test.each([
     [
-      "  return entry.request.type ===",
-      `  if (entry.request.type === "reset") return Execute(InitKV, entry)\n  return entry.request.type ===`
+      `  entry.request.type === "open"`,
+      `  entry.request.type === "reset" ? Execute(InitKV, entry) : entry.request.type === "open"`
     ],
     ["Time } | Command", `Time } | Command | { readonly type: "reset" }`]
   ])("is refused as a new type of request, near %s", (from, to) => {

@@ -132,7 +132,7 @@ test.each([
   ["{ if (entry.time > 5) return 1; else if (entry) return 2; return 3 }"]
 ])("the reader finds the result of %s", (body) => {
   const sources = editedSessions(
-    ["entry.request.timeout)", "timeoutOf(kv, entry))"],
+    ["entry.request.timeout)", "timeoutOf(now, entry))"],
     ["export const applyOn", `const timeoutOf = (kv, entry) => ${body}\nexport const applyOn`]
   )
   const timeoutOf = new Function("Table", `return (kv, entry) => ${body}`)(Table)
