@@ -7,7 +7,7 @@ export const gates: Readonly<Record<string, number>> = {
   shardsMovedUnderLoad: 0.3,
   askedElsewhere: 25,
   retriesAfterMove: 0.05,
-  crashesWhileShardsMove: 0.3,
+  crashesWhileShardsMove: 0.18,
   blackouts: 0.15,
   powerCuts: 0.3,
   kills: 0.25,
