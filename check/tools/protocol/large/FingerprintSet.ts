@@ -2,9 +2,9 @@
  * A set of 64-bit fingerprints in 9 to 11 bytes each. It consists of many hash tables that grow by a fifth, so only a
  * small part of it ever exists twice. The tables consist of pages, which are used again instead of becoming garbage.
  */
-const tableBits = 6
+const tableBits = 5
 /** A slot has two words, and the fingerprint 0, 0 marks an empty one. */
-const pageBits = 12
+const pageBits = 10
 const pageWords = 2 ** pageBits
 const fullestLoad = 0.87
 const growth = 1.2

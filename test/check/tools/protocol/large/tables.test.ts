@@ -52,3 +52,19 @@ test("the tree keeps parents and moves of any size", () => {
   for (const { move, parent } of edges) tree.add(parent, move)
   expect(JSON.stringify(edges.map((_, node) => tree.edgeTo(node)))).toBe(JSON.stringify(edges))
 })
+
+test("from 50,000 states on, the arrays of the set and the tree have at most 15 bytes a state", () => {
+  const bytesOf = (part: unknown): number =>
+    ArrayBuffer.isView(part)
+      ? part.byteLength
+      : typeof part === "object"
+      ? Object.values(part!).reduce((sum, inner) => sum + bytesOf(inner), 0)
+      : 8
+  const [set, tree] = [new FingerprintSet(), new Tree()]
+  for (let states = 1; states <= 500_000; states++) {
+    hashVariable(states, "x")
+    set.add(hash[0]!, hash[1]!)
+    tree.add(states >> 1, states % 100)
+    if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(15)
+  }
+})
