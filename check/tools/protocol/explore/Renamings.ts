@@ -3,7 +3,7 @@ import { absent, Ints, PairMap } from "../../explorer/Tables.ts"
 import { grouped } from "../../pages/text.ts"
 import { numberOf, ProtocolError, show } from "../values/index.ts"
 import { array, rowOf, set, withParts } from "../values/numbers.ts"
-import { Rows } from "../values/Rows.ts"
+import { Rows, spread } from "../values/Rows.ts"
 
 /** A list of names, as their indices. */
 type Order = ReadonlyArray<number>
@@ -22,9 +22,6 @@ const mixed = (a: number, b: number): number => {
   const hash = Math.imul(Math.imul(a ^ a >>> 15, 0x9e3779b1) + b + 1, 0x85ebca6b)
   return (hash ^ hash >>> 13) & 0x7fffffff
 }
-
-/** `PairMap` keeps consecutive second components together, which would make long runs here. */
-const spread = (key: number): number => Math.imul(key, 0x85ebca6b)
 
 const isLess = (a: Row, b: Row): boolean => {
   const place = a.findIndex((value, k) => value !== b[k])
@@ -50,8 +47,9 @@ export class Renamings {
   private readonly identity: number
   /** From a composite value and a renaming to the renamed value. */
   private readonly images = new PairMap()
-  /** The signatures of all names in a composite value are a run in `signatures`. Per value: its start, or -1. */
+  /** The signatures of all names in a value are a run in `signatures`. Per composite value: its start, or -1. */
   private readonly starts = new Ints()
+  private readonly startsOfAtoms = new Map<number, number>()
   private readonly signatures = new Ints()
 
   constructor(groups: ReadonlyArray<ReadonlyArray<string>>) {
@@ -93,22 +91,24 @@ export class Renamings {
     return image
   }
 
-  imageOfRow(row: Row, renaming: number): Row {
-    const image = new Int32Array(row.length)
-    for (let k = 0; k < row.length; k++) image[k] = this.image(row[k]!, renaming)
-    return image
+  /** Changes the row in place. */
+  rename(row: Row, renaming: number): Row {
+    for (let k = 0; k < row.length; k++) row[k] = this.image(row[k]!, renaming)
+    return row
   }
 
   /**
-   * The same row for all renamings of a state: the least of those that sort the names by their signatures. Names with
-   * one signature are tried in every order, unless swapping them changes nothing.
+   * Makes the row the same for all renamings of a state: the least of those that sort the names by their signatures.
+   * Names with one signature are tried in every order, unless swapping them changes nothing.
    */
-  canonical(row: Row): Row {
-    const signatures = this.numbers.map((_, name) => {
-      let hash = 0
-      for (let k = 0; k < row.length; k++) hash = mixed(hash, this.signature(row[k]!, name))
-      return hash
-    })
+  canonicalize(row: Row): void {
+    const signatures = this.numbers.map(() => 0)
+    for (const value of row) {
+      const at = this.signaturesOf(value)
+      const { items } = this.signatures
+      for (let name = 0; name < signatures.length; name++)
+        signatures[name] = mixed(signatures[name]!, items[at + name]!)
+    }
     const sorted = this.sortedBy(signatures)
     let orders: ReadonlyArray<Order> = [sorted]
     for (let start = 0, end = 1; start < sorted.length; start = end++) {
@@ -130,9 +130,9 @@ export class Renamings {
       const tails = permutations(tie)
       orders = orders.flatMap((order) => tails.map((tail) => order.toSpliced(start, tail.length, ...tail)))
     }
-    return orders
-      .map((order) => this.imageOfRow(row, this.of(order)))
-      .reduce((least, image) => isLess(image, least) ? image : least)
+    if (orders.length === 1) return void this.rename(row, this.of(sorted))
+    const images = orders.map((order) => this.rename(row.slice(), this.of(order)))
+    row.set(images.reduce((least, image) => isLess(image, least) ? image : least))
   }
 
   /** The order in which each group is sorted by the keys of its names. */
@@ -159,30 +159,40 @@ export class Renamings {
     return this.of(this.names.map((_, k) => k === a ? b : k === b ? a : k))
   }
 
-  /** A hash of a value that tells `name` from the other names of its group, and no two of those from each other. */
-  private signature(value: number, name: number): number {
-    if (value < 0) {
-      const other = this.indices.get(value)
-      return other === name ? 0 : mixed(1, other === undefined ? value : this.groupOf[other]!)
-    }
-    const { signatures, starts } = this
+  /**
+   * The start of a value's run in `signatures`. A name's signature is a hash of the value that tells that name from the
+   * other names of its group, and no two of those from each other.
+   */
+  private signaturesOf(value: number): number {
+    if (value < 0) return this.startsOfAtoms.get(value) ?? this.signAtom(value)
+    const { starts } = this
     while (starts.length <= value) starts.push(-1)
-    if (starts.items[value]! < 0) {
-      const row = rowOf(value)
-      const hashes = this.numbers.map((_, other) => this.signatureOfParts(row, other))
-      starts.items[value] = signatures.length
-      for (const hash of hashes) signatures.push(hash)
-    }
-    return signatures.items[starts.items[value]! + name]!
+    return starts.items[value]! >= 0 ? starts.items[value]! : this.signComposite(value)
   }
 
-  /** A sum, since the order of elements and keys in a row depends on their names. */
-  private signatureOfParts(row: Int32Array, name: number): number {
-    let sum = 1
+  private signAtom(value: number): number {
+    const [start, own] = [this.signatures.length, this.indices.get(value)]
+    const hash = mixed(1, own === undefined ? value : this.groupOf[own]!)
+    this.names.forEach((_, name) => this.signatures.push(name === own ? 0 : hash))
+    this.startsOfAtoms.set(value, start)
+    return start
+  }
+
+  /** A signature is a sum over the parts, since the order of elements and keys in a row depends on their names. */
+  private signComposite(value: number): number {
+    const { names: { length }, signatures } = this
+    const row = rowOf(value)
+    const start = this.starts.items[value] = signatures.length
+    for (let name = 0; name < length; name++) signatures.push(1)
     for (let at = 1; at < row.length; at++) {
-      const key = row[0] === array ? at : row[0] === set ? 0 : this.signature(row[at++]!, name)
-      sum = sum + mixed(key, this.signature(row[at]!, name)) & 0x7fffffff
+      const keys = row[0] === array || row[0] === set ? -1 : this.signaturesOf(row[at++]!)
+      const parts = this.signaturesOf(row[at]!)
+      const { items } = signatures
+      for (let name = 0; name < length; name++) {
+        const key = keys >= 0 ? items[keys + name]! : row[0] === array ? at : 0
+        items[start + name] = items[start + name]! + mixed(key, items[parts + name]!) & 0x7fffffff
+      }
     }
-    return sum
+    return start
   }
 }

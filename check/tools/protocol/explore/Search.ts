@@ -151,6 +151,7 @@ export class Search<S extends object> {
 
   private readonly take = (label: number, to: number): void => {
     this.generated++
+    this.symmetry?.noteStep(label, to)
     const from = this.stateOf(this.from)
     if (to === from || !this.reach(to)) return
     for (let k = 0; k < this.stepProperties.length; k++) this.checkStep(this.stepProperties[k]!, label, from, to)

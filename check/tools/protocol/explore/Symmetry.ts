@@ -19,10 +19,14 @@ export class Symmetry<S extends object> {
   private readonly ofStates: ReadonlyArray<Check>
   private readonly ofSteps: ReadonlyArray<Check>
   /** Per node: the canonical row of its class, and its state. */
-  private readonly classes = new Rows()
+  private readonly classes: Rows
   private readonly firsts = new Ints()
   /** Per state: its node, or -1 if that is not known yet. */
   private readonly nodes = new Ints()
+  /** The steps of the node that is being expanded, as a label and a target each. */
+  private steps: Array<number> = []
+  /** The row of the latest renamed state. */
+  private readonly renamed: Int32Array
   private audits = 0
   /** Whether a member of a class has been left out. */
   private isSampled = false
@@ -37,6 +41,8 @@ export class Symmetry<S extends object> {
   ) {
     this.twin = twin
     this.groups = groups
+    this.classes = new Rows(twin.states.width)
+    this.renamed = new Int32Array(twin.states.width)
     this.renamings = new Renamings(groups)
     this.ofStates = ofStates
     this.ofSteps = ofSteps
@@ -65,10 +71,16 @@ export class Symmetry<S extends object> {
     const { nodes } = this
     while (nodes.length <= state) nodes.push(-1)
     if (nodes.items[state]! >= 0) return nodes.items[state]!
-    const row = this.renamings.canonical(this.twin.states.row(state))
+    const row = this.rowOf(state)
+    this.renamings.canonicalize(row)
     const node = nodes.items[state] = this.classes.add(row, 0, row.length)
     if (node === this.firsts.length) this.firsts.push(state)
     return node
+  }
+
+  /** Keeps a step of the node that is audited next, so that the audit need not take it again. */
+  noteStep(label: number, to: number): void {
+    this.steps.push(label, to)
   }
 
   /** Throws if a renaming of the node's state has other steps, or other truth values, than the state itself. */
@@ -76,7 +88,8 @@ export class Symmetry<S extends object> {
     const first = this.stateOf(node)
     if (!this.isSampled) this.compareClass(first, withSteps)
     const isSkipped = this.twin.states.audit === "quick" && node % classesPerQuickAudit !== 0
-    if (this.isSampled && !isSkipped) this.compare(first, this.renamings.shuffle(node), withSteps)
+    if (this.isSampled && !isSkipped) this.compare(first, this.renamings.shuffle(node), withSteps, this.steps)
+    this.steps = []
   }
 
   private compareClass(first: number, withSteps: boolean): void {
@@ -93,7 +106,7 @@ export class Symmetry<S extends object> {
     }
   }
 
-  private compare(state: number, renaming: number, withSteps: boolean): void {
+  private compare(state: number, renaming: number, withSteps: boolean, known?: ReadonlyArray<number>): void {
     const { renamings } = this
     this.audits++
     const other = this.renamedState(state, renaming)
@@ -104,14 +117,14 @@ export class Symmetry<S extends object> {
     try {
       for (const { holds, name } of this.ofStates) if (holds(state) !== holds(other)) throw asymmetric(name)
       if (!withSteps) return
-      const [expected, found] = [new Map<number, number>(), new Map<number, number>()]
-      this.twin.peek(state, (label, to) => {
-        expected.set(this.renamedState(to, renaming), renamings.image(label, renaming))
-      })
-      this.twin.peek(other, (label, to) => found.set(to, label))
-      for (const [to, label] of [...expected, ...found]) {
-        if (!expected.has(to) || !found.has(to)) throw asymmetric(labelText(label))
-        for (const { holds, name } of this.ofSteps) if (to !== other && !holds(other, to)) throw asymmetric(name)
+      const own = known ?? this.stepsOf(state)
+      const expected = own.map((word, k) => k % 2 === 0 ? word : this.renamedState(word, renaming))
+      const found = this.stepsOf(other)
+      const [missing, extra] = [this.lacking(expected, found), this.lacking(found, expected)]
+      if (missing >= 0) throw asymmetric(labelText(renamings.image(missing, renaming)))
+      if (extra >= 0) throw asymmetric(labelText(extra))
+      for (const { holds, name } of this.ofSteps) {
+        if (found.some((to, k) => k % 2 === 1 && to !== other && !holds(other, to))) throw asymmetric(name)
       }
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
@@ -119,8 +132,28 @@ export class Symmetry<S extends object> {
     }
   }
 
+  private stepsOf(state: number): ReadonlyArray<number> {
+    const steps: Array<number> = []
+    this.twin.peek(state, (label, to) => steps.push(label, to))
+    return steps
+  }
+
+  /** The label of a step whose target none of the others has, or -1. */
+  private lacking(steps: ReadonlyArray<number>, others: ReadonlyArray<number>): number {
+    const targets = new Set<number>()
+    for (let k = 1; k < others.length; k += 2) targets.add(others[k]!)
+    for (let k = 1; k < steps.length; k += 2) if (!targets.has(steps[k]!)) return steps[k - 1]!
+    return -1
+  }
+
+  /** The next call overwrites the result. */
+  private rowOf(state: number): Int32Array {
+    const { renamed, twin: { states } } = this
+    for (let place = 0; place < renamed.length; place++) renamed[place] = states.part(state, place)
+    return renamed
+  }
+
   private renamedState(state: number, renaming: number): number {
-    const { states } = this.twin
-    return states.rows.add(this.renamings.imageOfRow(states.row(state), renaming), 0, states.width)
+    return this.twin.states.numberOf(this.renamings.rename(this.rowOf(state), renaming))
   }
 }

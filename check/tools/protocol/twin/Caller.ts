@@ -8,23 +8,15 @@ import type { Source } from "./Source.ts"
 
 type List = ReadonlyArray<unknown>
 
-/** Visits each combination of one value from each domain. All visits get one array, which changes between them. */
-export const forEachCombination = (domains: ReadonlyArray<List>, visit: (args: List) => void): void => {
-  const args: Array<unknown> = domains.map(() => null)
-  const choose = (k: number): void => {
-    if (k === domains.length) return visit(args)
-    const domain = domains[k]!
-    for (let at = 0; at < domain.length; at++) {
-      args[k] = domain[at]
-      choose(k + 1)
-    }
-  }
-  choose(0)
-}
-
+/** Each combination of one value from each domain. */
 export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> => {
   const all: Array<List> = []
-  forEachCombination(domains, (args) => all.push(args.slice()))
+  const args: Array<unknown> = domains.map(() => null)
+  const choose = (k: number): void => {
+    if (k === domains.length) all.push(args.slice())
+    else for (args[k] of domains[k]!) choose(k + 1)
+  }
+  choose(0)
   return all
 }
 
@@ -35,7 +27,7 @@ export class Caller<S extends object> {
   readonly fixed: ReadonlyArray<List> | undefined
   wasEnabled = false
   returnedUndefined = false
-  private readonly domains: Each<S>["domains"]
+  readonly domains: Each<S>["domains"]
   private readonly returns: Returns
 
   /** @internal The published declarations must not import the types of the parser. */

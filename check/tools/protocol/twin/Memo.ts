@@ -4,7 +4,9 @@
  * the variables of the second, `after`, are numbered on from those of the first.
  */
 import { absent, PairMap } from "../../explorer/Tables.ts"
+import { spread } from "../values/Rows.ts"
 import type { States } from "./States.ts"
+import type { Reads } from "./Watched.ts"
 
 export class Memo {
   private readonly states: States<object>
@@ -26,13 +28,13 @@ export class Memo {
   }
 
   /** Records a result that `get` did not know. False if earlier calls on the same values read other variables. */
-  set(state: number, after: number, reads: ReadonlyArray<number>, result: number): boolean {
-    const entry = (depth: number): number => depth < reads.length ? this.asks.push(reads[depth]!) - 1 : -2 - result
+  set(state: number, after: number, { count, places }: Reads, result: number): boolean {
+    const entry = (depth: number): number => depth < count ? this.asks.push(places[depth]!) - 1 : -2 - result
     if (this.root === absent) this.root = entry(0)
     let node = this.root
     for (let depth = 0; node >= 0; depth++) {
-      if (this.asks[node] !== reads[depth]) return false
-      const value = this.key(state, after, reads[depth]!)
+      if (depth === count || this.asks[node] !== places[depth]) return false
+      const value = this.key(state, after, places[depth]!)
       let next = this.branches.get(node, value)
       if (next === absent) this.branches.set(node, value, next = entry(depth + 1))
       node = next
@@ -42,8 +44,6 @@ export class Memo {
 
   private key(state: number, after: number, place: number): number {
     const { states } = this
-    const value = place < states.width ? states.part(state, place) : states.part(after, place - states.width)
-    // `PairMap` keeps consecutive second components together, which would make long runs here.
-    return Math.imul(value, 0x85ebca6b)
+    return spread(place < states.width ? states.part(state, place) : states.part(after, place - states.width))
   }
 }

@@ -6,6 +6,7 @@ import { withoutChance, withoutRarerChance } from "./chance.ts"
 import { changedInPlace, impure, isRefusedWrite, refusalIn } from "./guards.ts"
 import { isOutOfMemory, Thrown } from "./Machine.ts"
 import type { Protocol } from "./Protocol.ts"
+import { readsByName } from "./readsByName.ts"
 import { Sources } from "./Sources.ts"
 import { States } from "./States.ts"
 import { validate } from "./validate.ts"
@@ -27,6 +28,8 @@ export interface PlainStep<S> extends PlainState<S> {
 export interface Observer<S> {
   readonly name: string
   readonly evaluate: (state: S, after: S) => number
+  /** The function to which `evaluate` passes its states, if it does nothing else with them. */
+  readonly user?: object
   /** The result 0 ends the search as a violation. */
   readonly isInvariant?: boolean
 }
@@ -56,13 +59,14 @@ export class Plain<S extends object> {
   private readonly lost = new Map<string, string>()
   private readonly fixed: ReadonlyArray<ReadonlyArray<ReadonlyArray<unknown>> | undefined>
   private readonly calls = new Map<object, number>()
+  private readonly sources: Sources<S>
   private isGuarded = false
 
   constructor(protocol: Protocol<S>) {
     validate(protocol)
     const { actions, init } = protocol
     const states = this.states = new States(init[0]!)
-    const sources = new Sources(protocol)
+    const sources = this.sources = new Sources(protocol)
     sources.refuseLostResults()
     this.comparerWithConstant = sources.comparerWithConstant()
     this.callers = Object.entries(actions).map(([name, action]) => new Caller(name, action, sources.of))
@@ -78,6 +82,11 @@ export class Plain<S extends object> {
       `assumes that the state's Sets and Maps look up records by value: in plain Node, ${lookups} would miss, and `
       + "steps or a violation would vanish; pass the records through same() where they are added and looked up"
     ]
+  }
+
+  /** Whether a function of the user only reads variables by name from its parameter at this position. */
+  readsByName(user: object, position: number): boolean {
+    return readsByName(this.sources.of(user).code, position, this.states.variables)
   }
 
   /** Installs the guards of all calls within `work`. */

@@ -6,7 +6,7 @@
  */
 import { lookupsByValue } from "../values/collections.ts"
 import { ProtocolError } from "../values/index.ts"
-import { hasRepeats } from "../values/numbers.ts"
+import { hasRepeats } from "../values/repeats.ts"
 import { withoutChance, withoutRarerChance } from "./chance.ts"
 import { changedInPlace, impure, isRefusedWrite, refusalIn, refuseWrites, withClonedProxies } from "./guards.ts"
 import { withCheckedLookups } from "./lookups.ts"
@@ -14,7 +14,7 @@ import { isOutOfMemory, NeedsPlainObjects, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
 import { refuseWrongSizes } from "./sizes.ts"
 import type { States } from "./States.ts"
-import { Watched } from "./Watched.ts"
+import { Reads, Watched } from "./Watched.ts"
 
 /** The first calls are all audited; later one call in `callsPerAudit`, and one remembered result in `hitsPerAudit`. */
 const [firstAudits, callsPerAudit, hitsPerAudit] = [100, 512, 16_384]
@@ -31,7 +31,9 @@ export interface Subject<S> {
   /** The function's name in messages. */
   readonly name: string
   /** Calls the user's function. Equal results are equal integers ≥ 0. Only a step property has `after`. */
-  readonly evaluate: (state: number, object: S, after: S | undefined) => number
+  readonly evaluate: (state: number, object: S, after: S | undefined, isApart: boolean) => number
+  /** Whether the function only reads variables by name from its parameter at this position. */
+  readonly readsByName: (position: number) => boolean
   /** Calls the user's function, and keeps nothing. */
   readonly call: (...objects: Array<S>) => unknown
   /** The label of the step that is being evaluated. */
@@ -47,8 +49,9 @@ export class Pure<S extends object> {
   private readonly subject: Subject<S>
   /** For the state, and for the state after a step. */
   private readonly watched: readonly [Watched<S>, Watched<S>]
-  /** The variables that the current call has read, in order. */
-  private readonly reads: Array<number> = []
+  private readonly reads: Reads
+  /** The numbers of the values that the current call has read. */
+  private readonly values: Int32Array
   private memo: Memo | undefined
   private calls = 0
   private hits = 0
@@ -68,7 +71,12 @@ export class Pure<S extends object> {
     this.states = states
     this.subject = subject
     this.memo = new Memo(states)
-    this.watched = [new Watched(states, this.reads, 0), new Watched(states, this.reads, states.width)]
+    this.reads = new Reads(states.width)
+    this.values = new Int32Array(2 * states.width)
+    this.watched = [
+      new Watched(states, this.reads, 0, subject.readsByName(0)),
+      new Watched(states, this.reads, states.width, subject.readsByName(1))
+    ]
   }
 
   /** Whether results of earlier calls may be returned again. */
@@ -114,10 +122,10 @@ export class Pure<S extends object> {
   }
 
   private noteBehaviour(state: number, result: number): void {
-    const { behaviours, subject } = this
+    const { behaviours, reads, subject } = this
     let hash = subject.outline?.(result) ?? Math.min(result, 2)
     hash += lookupsByValue.count << 16
-    for (const place of this.reads) hash = Math.imul(hash, 31) + place + 1 & 0x3fffffff
+    for (let k = 0; k < reads.count; k++) hash = Math.imul(hash, 31) + reads.places[k]! + 1 & 0x3fffffff
     const earlier = behaviours.get(hash) ?? 0
     this.isNew ||= earlier === 0
     if (this.isNew) this.notable++
@@ -128,16 +136,18 @@ export class Pure<S extends object> {
 
   /** Throws if the result depends on equal values being one object. */
   private compareApart(state: number, after: number, result: number): void {
-    const { reads, states, states: { width } } = this
-    const all = this.clones ? Array.from({ length: after < 0 ? width : 2 * width }, (_, place) => place) : reads
-    if (!hasRepeats(all.map((at) => at < width ? states.part(state, at) : states.part(after, at - width)))) return
+    const { clones, reads, states, states: { width }, values, watched } = this
+    const count = !clones ? reads.count : after < 0 ? width : 2 * width
+    for (let k = 0; k < count; k++) {
+      const place = clones ? k : reads.places[k]!
+      values[k] = place < width ? states.part(state, place) : states.part(after, place - width)
+    }
+    if (!hasRepeats(values, count)) return
     this.callsApart++
-    const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width), after < 0))
-    const second = after < 0
-      ? undefined
-      : Object.freeze(states.objectApart(after, all.filter((at) => at >= width).map((at) => at - width)))
+    const first = watched[0].objectApart(state, after < 0, clones)
+    const second = after < 0 ? undefined : watched[1].objectApart(after, false, clones)
     try {
-      if (withoutChance(() => this.subject.evaluate(state, first, second)) === result) return
+      if (withoutChance(() => this.subject.evaluate(state, first, second, true)) === result) return
     } catch (error) {
       if (isOutOfMemory(error)) throw error
     }
@@ -155,15 +165,13 @@ export class Pure<S extends object> {
 
   private run(state: number, after: number, isAudit: boolean): number {
     const { subject: { name }, watched } = this
-    this.reads.length = 0
+    this.reads.count = 0
     const first = this.argument(state, watched[0], isAudit)
     const second = after < 0 ? undefined : this.argument(after, watched[1], isAudit)
     try {
-      return withClonedProxies(() => withoutChance(() => this.subject.evaluate(state, first, second)))
+      return withClonedProxies(() => withoutChance(() => this.subject.evaluate(state, first, second, false)))
     } catch (error) {
       if (isOutOfMemory(error)) throw error
-      // The getters may be the cause, as when a library copies the state with its prototype.
-      if (!isAudit && watched.filter((one) => one.dropGetters()).length > 0) return this.run(state, after, false)
       if (error instanceof ProtocolError) throw refusalIn(name, error)
       if (!this.clones && error instanceof Error && error.name === "DataCloneError") {
         this.clones = true

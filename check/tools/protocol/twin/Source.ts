@@ -1,6 +1,6 @@
 /** The source of a function of the user, and the functions and constants that it names. */
 import { parseExpressionAt } from "acorn"
-import type { AnyNode, Function as FunctionNode } from "acorn"
+import type { AnyNode, Function as FunctionNode, Identifier } from "acorn"
 import { same, show } from "../values/index.ts"
 import { captured } from "./closure.ts"
 import { declaredBy, isFunction, nodesIn } from "./syntax.ts"
@@ -63,7 +63,8 @@ export class Source {
     this.text = /^(async\s+)?(function\b|\(|[\w$]+\s*=>)/.test(own) ? own : `{${own}}`
     const root = parsed(this.text)
     this.nodes = root === undefined ? [] : nodesIn(root)
-    const node = this.nodes.find(isFunction)
+    // The computed name of a method may contain another function.
+    const node = this.nodes.filter(isFunction).find(({ end }) => end >= this.text.length - 1)
     this.code = node && { source: this, node }
     for (const [name, value] of this.nodes.flatMap(declaredBy)) {
       this.locals.set(name, this.locals.has(name) ? null : value)
@@ -104,6 +105,11 @@ export class Source {
     if (isFunction(node)) return [{ source: this, node }]
     const users = this.valuesOf(node).filter((value) => !library.has(value))
     return users.flatMap((user) => typeof user === "function" && Source.of(user, this.known).code || [])
+  }
+
+  /** The function that a name has, if the name is not declared here and the function's source is readable. */
+  capturedFunction(node: Identifier): Code | undefined {
+    return this.locals.has(node.name) ? undefined : this.functionsOf(node)[0]
   }
 
   /** The sources of the functions that this one calls or passes on. */

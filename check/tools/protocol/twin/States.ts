@@ -2,6 +2,7 @@
 import { Copies } from "../values/apart.ts"
 import { isRecord } from "../values/defect.ts"
 import { numberOf, ProtocolError, valueOf } from "../values/index.ts"
+import { borrow } from "../values/numbers.ts"
 import { refuse } from "../values/refusal.ts"
 import { Rows } from "../values/Rows.ts"
 import type { Audit } from "../finding/Audit.ts"
@@ -64,6 +65,11 @@ export class States<S extends object> {
     return this.rows.items[state * this.width + place]!
   }
 
+  /** A variable's value in a state, for the calls until the next `releaseBorrowed`. */
+  value(state: number, place: number): unknown {
+    return borrow(this.part(state, place))
+  }
+
   /** A copy of a state's row. */
   row(state: number): Int32Array {
     return this.rows.items.slice(state * this.width, (state + 1) * this.width)
@@ -72,7 +78,7 @@ export class States<S extends object> {
   /** A new object for a state. Its values are frozen; the object itself is not. */
   object(state: number): S {
     const made = { ...this.blank }
-    for (let k = 0; k < this.width; k++) made[this.variables[k]!] = valueOf(this.part(state, k))
+    for (let k = 0; k < this.width; k++) made[this.variables[k]!] = this.value(state, k)
     return made as S
   }
 
@@ -82,17 +88,25 @@ export class States<S extends object> {
   }
 
   /**
-   * As `object`, but equal parts of the variables at these places are separate objects. `isAlone`: no function gets the
+   * As `object`, but equal parts of the chosen variables are separate objects. `isAlone`: no function gets the
    * result together with another state, so the two may share objects.
    */
-  objectApart(state: number, places: Iterable<number> = this.variables.keys(), isAlone = false): S {
-    const made = this.object(state) as Record<string, unknown>
-    for (const place of places) {
-      const n = this.part(state, place)
-      if (n >= 0)
-        made[this.variables[place]!] = (isAlone ? this.copiesAlone : this.copies)[place]!.of(valueOf(n) as object)
+  objectApart(state: number, isCopied = (_place: number): boolean => true, isAlone = false): S {
+    const made = { ...this.blank }
+    for (let k = 0; k < this.width; k++) {
+      made[this.variables[k]!] = isCopied(k) ? this.valueApart(state, k, isAlone) : this.value(state, k)
     }
     return made as S
+  }
+
+  valueApart(state: number, place: number, isAlone: boolean): unknown {
+    const n = this.part(state, place)
+    return n < 0 ? valueOf(n) : (isAlone ? this.copiesAlone : this.copies)[place]!.of(n)
+  }
+
+  /** The latest result of `valueApart` for a variable of a single state. */
+  latestCopy(place: number): object | undefined {
+    return this.copiesAlone[place]!.latest
   }
 
   unknown(name: string): ProtocolError {

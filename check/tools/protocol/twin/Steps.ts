@@ -1,20 +1,18 @@
 /** The steps of one action, as lists of integers. */
-import { Ints } from "../../explorer/Tables.ts"
+import { absent, Ints, PairMap } from "../../explorer/Tables.ts"
 import { numberOf, valueOf } from "../values/index.ts"
 import { isNumbered } from "../values/numbers.ts"
-import { Rows } from "../values/Rows.ts"
-import { combinations, forEachCombination } from "./Caller.ts"
+import { Rows, spread } from "../values/Rows.ts"
+import { combinations } from "./Caller.ts"
 import type { Caller } from "./Caller.ts"
+import { callsOf } from "./callsOf.ts"
+import type { Calls } from "./callsOf.ts"
+import type { Plain } from "./Plain.ts"
+import { listOf } from "./Protocol.ts"
 import { Pure } from "./Pure.ts"
 import type { States } from "./States.ts"
 
 type List = ReadonlyArray<unknown>
-
-/** The arguments of one call. */
-interface Choice {
-  readonly args: List
-  readonly label: number
-}
 
 export class Steps<S extends object> {
   /** A row has, for each step: its label, the number of changed variables, and the place and value of each. */
@@ -22,24 +20,32 @@ export class Steps<S extends object> {
   private readonly pure: Pure<S>
   private readonly states: States<S>
   private readonly caller: Caller<S>
-  /** The choices, if no domain depends on the state. */
-  private readonly fixed: ReadonlyArray<Choice> | undefined
+  private readonly calls: Calls<S>
+  /** The domains in the current state, and the index of the current argument in each. */
+  private readonly domains: Array<List>
+  private readonly indices: Int32Array
+  /** False while the domains are being evaluated. */
+  private hasArguments = false
+  private state = -1
+  private isApart = false
   private readonly list = new Ints()
-  /** The labels that have been enabled. The first call that enables a label is audited. */
-  private readonly enabled = new Set<number>()
-  /** The arguments of the current call, and its label, or -1 if that has not been needed yet. */
-  private args: List = []
-  private label = -1
+  /** A tree of the calls that have been enabled: from a node and an argument to a node. A leaf has a label. */
+  private readonly branches = new PairMap()
+  private readonly labels: Array<number> = [absent]
 
-  constructor(states: States<S>, caller: Caller<S>) {
-    const { fixed, name, step } = caller
-    this.states = states
+  constructor(plain: Plain<S>, caller: Caller<S>) {
+    const { domains, name, step } = caller
+    const users = [step, ...domains.filter((domain) => typeof domain === "function")]
+    this.states = plain.states
     this.caller = caller
-    this.fixed = fixed && combinations(this.frozen(fixed)).map((args) => ({ args, label: numberOf([name, ...args]) }))
-    this.pure = new Pure(states, {
+    this.calls = callsOf(step, domains.length)
+    this.domains = (caller.fixed ?? domains).map((domain) => typeof domain === "function" ? [] : this.frozen(domain))
+    this.indices = new Int32Array(domains.length)
+    this.pure = new Pure(plain.states, {
       name: `action ${name}`,
-      evaluate: (state, object) => this.evaluate(object, state),
+      evaluate: (state, object, _, isApart) => this.evaluate(object, state, isApart),
       call: (object) => combinations(caller.domainsIn(object)).forEach((args) => step(object, ...args)),
+      readsByName: (position) => position === 0 && users.every((user) => plain.readsByName(user, 0)),
       label: () => this.currentLabel(),
       outline: (row) => this.lists.start(row + 1) - this.lists.start(row)
     })
@@ -56,59 +62,69 @@ export class Steps<S extends object> {
     this.pure.recheck(state, -1)
   }
 
-  private frozen(domains: ReadonlyArray<List>): ReadonlyArray<List> {
+  /** A part of the state keeps its identity. */
+  private frozen(domain: unknown): List {
+    const args = listOf(domain)
+    if (isNumbered(domain) && !(domain instanceof Map)) return args
     const name = `an argument of ${this.caller.name}`
-    // A part of the state keeps its identity.
-    return domains.map((domain) => domain.map((arg) => isNumbered(arg) ? arg : valueOf(numberOf(arg, -1, name))))
+    return args.map((arg) => isNumbered(arg) ? arg : valueOf(numberOf(arg, -1, name)))
   }
 
   private currentLabel(): number {
-    return this.label < 0 ? this.label = numberOf([this.caller.name, ...this.args]) : this.label
+    const args = this.hasArguments ? this.domains.map((domain, k) => domain[this.indices[k]!]) : []
+    return numberOf([this.caller.name, ...args])
   }
 
-  private evaluate(object: S, state: number): number {
-    const { caller, fixed, list } = this
-    list.length = 0
-    if (fixed === undefined) {
-      this.args = []
-      this.label = -1
-      forEachCombination(this.frozen(caller.domainsIn(object)), (args) => this.call(object, state, args, -1))
-    } else {
-      for (const { args, label } of fixed) this.call(object, state, args, label)
+  /** The label of the current call, which is enabled. The first call that enables a label is audited. */
+  private enabledLabel(): number {
+    const { branches, caller, domains, indices, labels } = this
+    let node = 0
+    for (let k = 0; k < domains.length; k++) {
+      const index = indices[k]!
+      const arg = spread(typeof caller.domains[k] === "function" ? numberOf(domains[k]![index]) : index)
+      let next = branches.get(node, arg)
+      if (next === absent) branches.set(node, arg, next = labels.push(absent) - 1)
+      node = next
     }
+    if (labels[node] !== absent) return labels[node]!
+    this.pure.isNew = true
+    return labels[node] = this.currentLabel()
+  }
+
+  private evaluate(object: S, state: number, isApart: boolean): number {
+    const { caller, domains, list } = this
+    list.length = 0
+    this.state = state
+    this.isApart = isApart
+    this.hasArguments = false
+    for (let k = 0; k < domains.length; k++) {
+      const domain = caller.domains[k]!
+      if (typeof domain === "function") domains[k] = this.frozen(domain(object))
+    }
+    this.hasArguments = true
+    this.calls(object, domains, this.indices, this.take)
     return this.lists.add(list.items, 0, list.length)
   }
 
-  private call(object: S, state: number, args: List, label: number): void {
-    const { step } = this.caller
-    this.args = args
-    this.label = label
-    const outcome = args.length === 1
-      ? step(object, args[0])
-      : args.length === 2
-      ? step(object, args[0], args[1])
-      : step(object, ...args)
-    if (outcome === false) return
-    if (!Array.isArray(outcome)) this.append(outcome, state)
-    else for (const change of outcome) this.append(change, state)
+  private readonly take = (outcome: unknown): void => {
+    if (!Array.isArray(outcome)) this.append(outcome)
+    else for (const change of outcome) this.append(change)
   }
 
-  private append(change: unknown, state: number): void {
-    if (change === false || !this.caller.isChange(change)) return
-    const { list, states } = this
-    const label = this.currentLabel()
-    if (!this.enabled.has(label)) {
-      this.enabled.add(label)
-      this.pure.isNew = true
-    }
-    const names = Object.keys(change)
-    list.push(label)
-    list.push(names.length)
-    for (const name of names) {
+  private append(change: unknown): void {
+    if (!this.caller.isChange(change)) return
+    const { list, state, states } = this
+    list.push(this.enabledLabel())
+    const count = list.length
+    list.push(0)
+    for (const name in change) {
+      if (!Object.prototype.hasOwnProperty.call(change, name)) continue
       const place = states.places.get(name)
       if (place === undefined) throw states.unknown(name)
+      const copy = this.isApart ? states.latestCopy(place) : undefined
       list.push(place)
-      list.push(numberOf(change[name], states.part(state, place), name))
+      list.push(numberOf(change[name], states.part(state, place), name, copy))
+      list.items[count]!++
     }
   }
 }

@@ -3,6 +3,7 @@
  * user's functions get one frozen object for all equal values. That is fast, and `Replay` compares it with plain Node.
  */
 import { isComposite, ProtocolError, valueOf } from "../values/index.ts"
+import { releaseBorrowed } from "../values/numbers.ts"
 import { Batch } from "./Batch.ts"
 import { describeResult } from "./Caller.ts"
 import type { Caller } from "./Caller.ts"
@@ -65,11 +66,11 @@ export class Twin<S extends object> implements Machine<S> {
     this.names = Object.keys(protocol.actions)
     this.init = [...new Set(this.plain.init.map(({ row }) => states.numberOf(row)))]
     for (const state of this.init) this.paths.reach(state, initial)
-    this.actions = this.callers.map((caller) => new Steps(states, caller))
+    this.actions = this.callers.map((caller) => new Steps(this.plain, caller))
   }
 
   state(state: number): S {
-    return Object.freeze(this.states.object(state))
+    return this.states.frozen(this.states.row(state))
   }
 
   numberOf({ row }: PlainState<S>): number {
@@ -77,6 +78,7 @@ export class Twin<S extends object> implements Machine<S> {
   }
 
   next(from: number, take: Take): void {
+    releaseBorrowed()
     this.paths.expand(from)
     this.stepCount += this.expand(from, take, this.paths)
   }
@@ -89,7 +91,7 @@ export class Twin<S extends object> implements Machine<S> {
   /** A predicate of the user. Like an action, it has a memo, and is audited and replayed. */
   check(name: string, holds: (state: S, after: S) => boolean, kind: Kind = "state"): Check {
     const evaluate = (state: S, after: S): number => Number(truthOf(holds(state, after)))
-    const observer = { name, evaluate, isInvariant: kind === "invariant" }
+    const observer = { name, evaluate, user: holds, isInvariant: kind === "invariant" }
     const { at } = this.register(observer, kind === "step" ? this.ofSteps : this.ofStates)
     return { name, holds: (state, after = -1) => at(state, after) === 1 }
   }
@@ -150,8 +152,13 @@ export class Twin<S extends object> implements Machine<S> {
     return count
   }
 
-  protected evaluationOf({ evaluate, name }: Observer<S>): Evaluation {
-    const pure = new Pure(this.states, { name, call: evaluate, evaluate: (_, state, after) => evaluate(state, after!) })
+  protected evaluationOf({ evaluate, name, user }: Observer<S>): Evaluation {
+    const pure = new Pure(this.states, {
+      name,
+      call: evaluate,
+      evaluate: (_, state, after) => evaluate(state, after!),
+      readsByName: (position) => user !== undefined && this.plain.readsByName(user, position)
+    })
     return { at: (state, after) => pure.at(state, after), recheck: (state, after) => pure.recheck(state, after) }
   }
 

@@ -1,98 +1,111 @@
 /**
  * The object that a function of the user gets for a state. It notes which variables are read, and refuses writes and
- * unknown names. It is a proxy. With the quick audit, a function that reads many times gets an object with getters,
- * which Node can inline.
+ * unknown names. It is a proxy, or for a function that `readsByName`, an object with getters, which Node can inline.
  */
-import { valueOf } from "../values/index.ts"
 import { refuse } from "../values/refusal.ts"
 import { changedInPlace, reportingSloppy } from "./guards.ts"
 import type { States } from "./States.ts"
 
-/** The first calls show how a function uses its state. Getters pay from so many reads of each variable in a call. */
-const [trialCalls, readsPerVariable] = [200, 4]
+/** The places of the variables that the current call has read, in the order of their first use. */
+export class Reads {
+  readonly places: Int32Array
+  count = 0
+
+  /** A step property reads two states. The places of the second follow those of the first. */
+  constructor(width: number) {
+    this.places = new Int32Array(2 * width)
+  }
+
+  has(place: number): boolean {
+    for (let k = 0; k < this.count; k++) if (this.places[k] === place) return true
+    return false
+  }
+
+  add(place: number): void {
+    if (!this.has(place)) this.places[this.count++] = place
+  }
+}
 
 const write = (_: object, name: string | symbol): never => refuse(changedInPlace(String(name)))
+
+type Read = (place: number) => unknown
+type Getters<S> = new(read: Read) => S
+
+/** A class with a getter for each variable. It is compiled, because Node shares what it learns among closures. */
+const compileGetters = <S>(variables: ReadonlyArray<string>): Getters<S> => {
+  const members = variables.map((variable, place) => {
+    const [name, field] = [JSON.stringify(variable), `#at${place}`]
+    return `${field}; get ${name}() { return this.${field} ??= this.#read(${place}) }
+      set ${name}(_) { write(this, ${name}) }`
+  })
+  const source = `return class { #read; constructor(read) { this.#read = read } ${members.join("\n")} }`
+  return new Function("write", source)(write) as Getters<S>
+}
+
+/** All functions of a protocol share one class, so that their helpers see one type of object. */
+const classes = new WeakMap<object, Getters<object>>()
 
 export class Watched<S extends object> {
   /** The function is outside strict mode. */
   isSloppy = false
   private readonly states: States<S>
-  private readonly reads: Array<number>
+  private readonly reads: Reads
   private readonly offset: number
   private readonly watcher: ProxyHandler<S>
   private readonly auditor: ProxyHandler<S>
-  private readonly getters: ReadonlyArray<PropertyDescriptor>
-  /** The prototype of an object with getters. It sees the names that are no variables. */
-  private readonly fallback: object
-  /** The state of the current call, and the values of the variables that the getters have read. */
+  private readonly getters: Getters<S> | undefined
+  /** The prototype of an audited object with getters. */
+  private readonly auditedGetters: object = {}
+  /** The state of the current call. */
   private state = -1
-  private readonly values: Array<unknown>
-  private calls = 0
-  private gets = 0
-  /** The function has looked at a property's descriptor or at the prototype, in which getters would show. */
-  private reflects = false
-  private hasGetters = false
+  private isAlone = true
 
-  /** The places of the variables that a call reads, plus `offset`, are added to `reads` in the order of first use. */
-  constructor(states: States<S>, reads: Array<number>, offset: number) {
+  /** The places of the variables that a call reads, plus `offset`, are added to `reads`. */
+  constructor(states: States<S>, reads: Reads, offset: number, readsByName: boolean) {
     this.states = states
     this.reads = reads
     this.offset = offset
     this.watcher = this.handler(this.get)
-    this.auditor = this.handler(reportingSloppy(this.get, () => this.isSloppy = true))
-    const values = this.values = states.variables.map((): unknown => undefined)
-    this.getters = states.variables.map((name, place) => ({
-      get: () => {
-        const value = values[place]
-        return value === undefined ? this.read(place) : value
-      },
-      set: () => write(this, name),
-      enumerable: true
-    }))
-    this.fallback = new Proxy({}, {
-      get: (target, name, receiver) => {
-        states.placeOf(name)
-        return Reflect.get(target, name, receiver) as unknown
-      },
-      set: write
+    const report = (): boolean => this.isSloppy = true
+    this.auditor = this.handler(reportingSloppy(this.get, report))
+    // After a single proxy, Node no longer inlines the getters. So the audits have getters too.
+    if (!readsByName) return
+    if (!classes.has(states)) classes.set(states, compileGetters(states.variables))
+    this.getters = classes.get(states) as Getters<S>
+    states.variables.forEach((name, place) => {
+      const get = reportingSloppy(() => this.read(place), report)
+      const set = (): never => write(this, name)
+      Object.defineProperty(this.auditedGetters, name, { get, set })
     })
   }
 
   /** The object for one call. It is a new one, because a cache of the user may have states as its keys. */
   object(state: number, isAudit: boolean): S {
-    const { getters, states, states: { variables, width }, values } = this
-    if (++this.calls === trialCalls) {
-      this.hasGetters = states.audit === "quick" && this.gets > trialCalls * readsPerVariable * width
-    }
-    if (isAudit || !this.hasGetters || this.reflects || this.isSloppy) {
-      return new Proxy(states.object(state), isAudit ? this.auditor : this.watcher)
-    }
     this.state = state
-    const made = Object.create(this.fallback) as S
-    for (let place = 0; place < width; place++) {
-      values[place] = undefined
-      Object.defineProperty(made, variables[place]!, getters[place]!)
-    }
-    return Object.preventExtensions(made)
+    if (this.getters === undefined) return new Proxy(this.states.object(state), isAudit ? this.auditor : this.watcher)
+    return isAudit ? Object.create(this.auditedGetters) as S : new this.getters(this.read)
   }
 
-  /** Returns to proxies for good. The result says whether getters were in use. */
-  dropGetters(): boolean {
-    const had = this.hasGetters
-    this.hasGetters = false
-    return had
+  /** As `States.objectApart`, for the variables that the latest call has read, or with `isWhole` for all. */
+  objectApart(state: number, isAlone: boolean, isWhole: boolean): S {
+    const { offset, reads, states } = this
+    this.state = state
+    this.isAlone = isAlone
+    return this.getters === undefined
+      ? Object.freeze(states.objectApart(state, (place) => isWhole || reads.has(offset + place), isAlone))
+      : new this.getters(this.readApart)
   }
 
-  private read(place: number): unknown {
-    this.reads.push(this.offset + place)
-    return this.values[place] = valueOf(this.states.part(this.state, place))
+  private readonly readApart: Read = (place) => this.states.valueApart(this.state, place, this.isAlone)
+
+  private readonly read: Read = (place) => {
+    this.reads.add(this.offset + place)
+    return this.states.value(this.state, place)
   }
 
   private readonly get = (target: object, name: string | symbol): unknown => {
-    const { offset, reads } = this
     const place = this.states.placeOf(name)
-    this.gets++
-    if (place !== undefined && !reads.includes(offset + place)) reads.push(offset + place)
+    if (place !== undefined) this.reads.add(this.offset + place)
     return (target as Record<string | symbol, unknown>)[name]
   }
 
@@ -100,13 +113,8 @@ export class Watched<S extends object> {
     return {
       get,
       getOwnPropertyDescriptor: (target, name) => {
-        this.reflects = true
         if (this.states.places.has(name)) this.get(target, name)
         return Reflect.getOwnPropertyDescriptor(target, name)
-      },
-      getPrototypeOf: (target) => {
-        this.reflects = true
-        return Reflect.getPrototypeOf(target)
       },
       set: write,
       deleteProperty: write,

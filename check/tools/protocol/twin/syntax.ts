@@ -7,7 +7,7 @@ const isNode = (value: unknown): value is AnyNode => typeof value === "object" &
 
 export const isFunction = (node: AnyNode): node is AnyNode & FunctionNode => node.type.includes("Function")
 
-const childrenOf = (node: AnyNode): ReadonlyArray<AnyNode> => Object.values(node).flat().filter(isNode)
+export const childrenOf = (node: AnyNode): ReadonlyArray<AnyNode> => Object.values(node).flat().filter(isNode)
 
 export const nodesIn = (node: AnyNode): ReadonlyArray<AnyNode> => [node, ...childrenOf(node).flatMap(nodesIn)]
 
@@ -74,6 +74,10 @@ const namesIn = (node: Maybe): ReadonlyArray<string> => {
   if (node?.type === "AssignmentPattern") return namesIn(node.left)
   return node?.type === "Property" ? namesIn(node.value) : node ? childrenOf(node).flatMap(namesIn) : []
 }
+
+/** The names to which a node may assign. */
+export const assignedBy = (node: AnyNode): ReadonlyArray<string> =>
+  node.type === "AssignmentExpression" || node.type === "ForOfStatement" ? namesIn(node.left) : []
 
 /** The names that a node declares, each with its first value if the source shows one. */
 export const declaredBy = (node: AnyNode): ReadonlyArray<readonly [string, Maybe]> => {

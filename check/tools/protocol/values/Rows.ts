@@ -18,6 +18,9 @@ export const hashOf = (from: Int32Array, start: number, end: number): number => 
   return hash
 }
 
+/** A second component for `PairMap`, which keeps consecutive ones together and would get long runs. */
+export const spread = (key: number): number => Math.imul(key, 0x85ebca6b)
+
 /** Keeps the compiler from dropping the reads of `prefetch`. */
 const sink = new Int32Array(1)
 

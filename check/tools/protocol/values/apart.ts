@@ -1,19 +1,21 @@
 /** Equal values are one object. This file makes copies in which they are not, to see whether a function notices. */
 import { isComposite } from "./changes.ts"
-import { adding } from "./collections.ts"
-import { methods, numbered, numberOf, same, setField } from "./numbers.ts"
+import { adding, setHas } from "./collections.ts"
+import { borrow, methods, numbered, numberOf, same, setField } from "./numbers.ts"
+
+const original = <T>(copy: T): T => borrow(numberOf(copy)) as T
 
 const asSet = adding({
   ...methods.set,
   has(this: ReadonlySet<unknown>, element: unknown): boolean {
-    return same(this).has(element)
+    return typeof element === "object" ? original(this).has(element) : setHas.call(this, element)
   }
 })
 
 const asMap = adding({
   ...methods.map,
   has(this: ReadonlyMap<unknown, unknown>, key: unknown): boolean {
-    return same(this).has(key)
+    return original(this).has(key)
   },
   get(this: ReadonlyMap<unknown, unknown>, key: unknown): unknown {
     const wanted = isComposite(key) ? same(key) : key
@@ -50,7 +52,9 @@ const kept = 10_000
 
 /** The results of `apart` for the values of one variable. */
 export class Copies {
-  private readonly wholes = new Map<unknown, unknown>()
+  /** The latest result of `of`. */
+  latest: object | undefined
+  private readonly wholes = new Map<number, object>()
   /** Per slot: the copies of the parts that have been there. */
   private parts: Array<Map<unknown, unknown>> = []
   private partCount = 0
@@ -61,13 +65,15 @@ export class Copies {
     this.sharesParts = sharesParts
   }
 
-  of(value: object): unknown {
+  /** A copy of the composite value with this number. */
+  of(n: number): object {
     const { wholes } = this
-    let copy = wholes.get(value)
-    if (copy !== undefined) return copy
-    if (wholes.size === kept) wholes.clear()
-    wholes.set(value, copy = numbered(withCopies(value, this.sharesParts ? this.partOf : apart), numberOf(value)))
-    return copy
+    let copy = wholes.get(n)
+    if (copy === undefined) {
+      if (wholes.size === kept) wholes.clear()
+      wholes.set(n, copy = numbered(withCopies(borrow(n) as object, this.sharesParts ? this.partOf : apart), n))
+    }
+    return this.latest = copy
   }
 
   private readonly partOf: Copy = (part, slot) => {

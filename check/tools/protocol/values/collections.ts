@@ -12,6 +12,9 @@ const comparisons = [
   "union"
 ] as const
 
+/** An audit replaces the prototype's method. */
+export const setHas = Reflect.get(Set.prototype, "has")
+
 /** How many lookups have found a key by its value, where Node would have missed it. */
 export const lookupsByValue = { count: 0 }
 
@@ -28,7 +31,7 @@ export type Methods = Readonly<Record<string, Method>>
 export const adding = (methods: Methods): (collection: object) => object => {
   const properties = Object.entries(methods).map(([name, value]) => ({ name, descriptor: { value } }))
   return (collection) => {
-    for (const { descriptor, name } of properties) Object.defineProperty(collection, name, descriptor)
+    for (const { descriptor, name } of properties) Reflect.defineProperty(collection, name, descriptor)
     return collection
   }
 }
@@ -66,7 +69,9 @@ export const methodsBy = (same: (value: unknown) => unknown): { readonly set: Me
   return {
     set: {
       ...refusing("Set", ["add", "delete", "clear"]),
-      ...converting(Set.prototype, ["has"], key),
+      has(this: ReadonlySet<unknown>, element: unknown): boolean {
+        return setHas.call(this, typeof element === "object" ? key(element, this) : element)
+      },
       ...converting(Set.prototype, comparisons, elements)
     },
     map: { ...refusing("Map", ["set", "delete", "clear"]), ...converting(Map.prototype, ["has", "get"], key) }

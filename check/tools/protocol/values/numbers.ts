@@ -3,22 +3,25 @@
  * a Set, a Map, a string, a number, a bigint, a boolean or null.
  *
  * The table belongs to the process and keeps each distinct value once, because callers keep numbers and compare the
- * objects by identity. Repeating a run adds nothing to the table.
+ * objects by identity. Only the objects from `borrow` are freed. Repeating a run adds nothing to the table.
  */
+import { Ints } from "../../explorer/Tables.ts"
 import { adding, methodsBy } from "./collections.ts"
 import { defectOf, isRecord } from "./defect.ts"
 import { compareNumbered } from "./order.ts"
 import { ProtocolError } from "./ProtocolError.ts"
-import { Rows } from "./Rows.ts"
+import { doubled, Rows } from "./Rows.ts"
 
 /** An audit replaces the global constructors. */
 const { Map, Set } = globalThis
 
 /** The first word of a row. The parts' numbers follow: of a record or Map, each key and then its value. */
 export const [array, record, set, map] = [0, 1, 2, 3]
-const rows = new Rows()
+export const rows = new Rows()
 /** Composite values have the numbers from 0 on. Their objects are made when they are first needed. */
 const composites: Array<object | undefined> = []
+/** Per composite value: 1 if `valueOf` has returned its object, which then stays. */
+const isKept = new Ints()
 /** Atoms have negative numbers `~k`: `k` is odd for a small integer, and twice the index in `atoms` otherwise. */
 const atoms: Array<unknown> = []
 const atomNumbers = new Map<unknown, number>()
@@ -55,8 +58,33 @@ export const numbered = (value: object, n: number): object => Object.freeze(new 
 export const isNumbered = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Stamp.of(value) >= 0
 
-export const valueOf = (n: number): unknown =>
-  n >= 0 ? composites[n] ?? build(n) : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
+export const valueOf = (n: number): unknown => {
+  if (n < 0) return (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
+  isKept.items[n] = 1
+  return composites[n] ?? build(n)
+}
+
+/** The values whose objects `borrow` has made, and the number of them at which they are released. */
+const borrowed = new Ints()
+const mostBorrowed = 32_768
+
+/** As `valueOf`, but a later call gives the same object only until `releaseBorrowed`. */
+export const borrow = (n: number): unknown => {
+  if (n < 0) return valueOf(n)
+  if (composites[n] !== undefined) return composites[n]
+  borrowed.push(n)
+  return build(n)
+}
+
+/** Frees the older half of the objects that were only borrowed, if they are many. A row is far smaller than its object. */
+export const releaseBorrowed = (): void => {
+  const { items, length } = borrowed
+  if (length < mostBorrowed) return
+  const half = length >> 1
+  for (const n of items.subarray(0, half)) if (isKept.items[n] === 0) composites[n] = undefined
+  items.copyWithin(0, half, length)
+  borrowed.length -= half
+}
 
 /** Whether this is the result of `valueOf(n)`. */
 const isValueOf = (value: unknown, n: number): boolean =>
@@ -66,12 +94,17 @@ const isValueOf = (value: unknown, n: number): boolean =>
 export const rowOf = (n: number): Int32Array => rows.items.subarray(rows.start(n), rows.start(n + 1))
 
 const push = (n: number): void => {
-  if (top === stack.length) {
-    const grown = new Int32Array(2 * top)
-    grown.set(stack)
-    stack = grown
-  }
+  if (top === stack.length) stack = doubled(stack)
   stack[top++] = n
+}
+
+const pushRow = (n: number): void => {
+  const { items } = rows
+  const [start, end] = [rows.start(n), rows.start(n + 1)]
+  while (top + end - start > stack.length) stack = doubled(stack)
+  const words = stack
+  for (let at = start, to = top; at < end;) words[to++] = items[at++]!
+  top += end - start
 }
 
 /** The positions in `items` of the elements (`width` 1) or keys (2) of a row, in the order of their values. */
@@ -119,7 +152,10 @@ const build = (n: number): object => composites[n] = numbered(objectOf(rows.item
 /** Numbers the row on top of the stack, and removes it. */
 const close = (start: number): number => {
   const n = rows.add(stack, start, top)
-  if (n === composites.length) composites.push(undefined)
+  if (n === composites.length) {
+    isKept.push(0)
+    composites.push(undefined)
+  }
   top = start
   return n
 }
@@ -142,11 +178,11 @@ const insert = (start: number, key: number, value: number): void => {
   words[at + 1] = value
 }
 
-/** Sorts `words[start]` … `words[end - 1]` and drops repeated ones. The result is the new end. */
-const sortDistinct = (words: Int32Array, start: number, end: number): number => {
-  if (end - start > 32) words.subarray(start, end).sort()
-  let last = start
-  for (let k = start; k < end; k++) {
+/** Sorts `words[start]` … `words[end - 1]`, of which the first `done` are sorted. Drops repeats, and returns the end. */
+const sortDistinct = (words: Int32Array, start: number, end: number, done = 0): number => {
+  let last = start + done
+  if (end - last > 32) words.subarray(last = start, end).sort()
+  for (let k = last; k < end; k++) {
     const word = words[k]!
     let to = last++
     for (; to > start && words[to - 1]! > word; to--) words[to] = words[to - 1]!
@@ -166,36 +202,68 @@ const atomNumber = (value: unknown): number => {
     throw invalid
   }
   const n = ~(atoms.length << 1)
-  atomNumbers.set(value, n)
-  atoms.push(value)
+  // Node compares the names of fields by their addresses, and other strings by their characters.
+  const atom = typeof value === "string" ? Object.keys({ [value]: 0 })[0] : value
+  atomNumbers.set(atom, n)
+  atoms.push(atom)
   return n
 }
 
 /** The latest Set from which another was probably made, and its elements. The steps of a state share it. */
-let origin: { readonly number: number; readonly elements: ReadonlyArray<unknown> } = { number: -1, elements: [] }
+let origin: { readonly set: unknown; readonly number: number; readonly elements: ReadonlyArray<unknown> } | undefined
 
-/** Pushes the elements of a Set, in any order. False, and nothing is pushed, if they are those of the Set `like`. */
-const pushElements = (value: ReadonlySet<unknown>, like: number): boolean => {
-  const old = like < 0 ? undefined : composites[like]
-  if (!(old instanceof Set)) {
-    for (const element of value) push(number(element, -1))
-    return true
-  }
-  if (origin.number !== like) origin = { number: like, elements: [...old] }
-  const { elements } = origin
+/** `old` is a numbered object. If the Set starts with the elements of that one, only the others need a lookup. */
+const setNumber = (value: ReadonlySet<unknown>, old: object | undefined): number => {
+  const elements = [...value]
   const start = top
   let shared = 0
-  for (const element of value) {
-    if (shared < elements.length && element === elements[shared]) shared++
-    else push(number(element, -1))
+  if (old instanceof Set) {
+    if (origin?.set !== old) origin = { set: old, number: Stamp.of(old), elements: [...old] }
+    const first = origin.elements
+    if (first.length <= elements.length) {
+      while (shared < first.length && elements[shared] === first[shared]) shared++
+    }
+    if (shared < first.length) shared = 0
+    else if (shared === elements.length) return origin.number
   }
-  if (shared < elements.length) { for (let k = 0; k < shared; k++) push(number(elements[k], -1)) }
-  else if (top === start) return false
-  else for (let at = rows.start(like) + 1, end = rows.start(like + 1); at < end; at++) push(rows.items[at]!)
-  return true
+  if (shared === 0) push(set)
+  else pushRow(origin!.number)
+  for (let k = shared; k < elements.length; k++) push(number(elements[k], -1))
+  top = sortDistinct(stack, start + 1, top, shared)
+  return close(start)
 }
 
-const number = (value: unknown, like: number): number => {
+/** A record with more fields is not compared with another, because each field is searched for. */
+const mostFieldsCompared = 16
+
+/** The number of a record that has the fields of the record `like`, or else -1. Unchanged fields need no lookup. */
+const updateNumber = (value: Readonly<Record<string, unknown>>, like: number): number => {
+  const first = rows.start(like)
+  let missing = rows.start(like + 1) - first >> 1
+  if (rows.items[first] !== record || missing > mostFieldsCompared) return -1
+  const start = top
+  pushRow(like)
+  let isChanged = false
+  for (const key in value) {
+    let at = top - 2
+    while (at > start && atoms[~stack[at]! >> 1] !== key) at -= 2
+    if (at < start || !Object.prototype.hasOwnProperty.call(value, key)) {
+      top = start
+      return -1
+    }
+    missing--
+    const field = value[key]
+    const old = stack[at + 1]!
+    const n = isValueOf(field, old) ? old : number(field, old)
+    isChanged ||= n !== old
+    stack[at + 1] = n
+  }
+  if (missing === 0 && isChanged) return close(start)
+  top = start
+  return missing === 0 ? like : -1
+}
+
+const number = (value: unknown, like: number, copy?: object): number => {
   if (typeof value !== "object" || value === null) return atomNumber(value)
   const known = Stamp.of(value)
   if (known >= 0) return known
@@ -210,18 +278,15 @@ const number = (value: unknown, like: number): number => {
       push(k < shared && isValueOf(item, old) ? old : number(item, old))
     }
   } else if (isRecord(value)) {
+    const updated = like < 0 ? -1 : updateNumber(value, like)
+    if (updated >= 0) return updated
     push(record)
     // Node reads the fields faster in this loop than by `Object.keys`.
     for (const key in value) {
       if (Object.prototype.hasOwnProperty.call(value, key)) insert(start, atomNumber(key), number(value[key], -1))
     }
   } else if (value.constructor === Set) {
-    push(set)
-    if (!pushElements(value as Set<unknown>, like)) {
-      top = start
-      return like
-    }
-    top = sortDistinct(stack, start + 1, top)
+    return setNumber(value as Set<unknown>, copy ?? (like < 0 ? undefined : composites[like]))
   } else if (value.constructor === Map) {
     push(map)
     for (const [key, at] of value as Map<unknown, unknown>) insert(start, number(key, -1), number(at, -1))
@@ -231,12 +296,13 @@ const number = (value: unknown, like: number): number => {
 
 /**
  * The number of a value. Throws a ProtocolError for anything else, which calls the value `name`.
- * `like` is the number of a value from which this one was probably made: the shared parts of an array or Set then need no lookup.
+ * `like` is the number of a value from which this one was probably made: their shared parts then need no lookup.
+ * `copy` is the numbered object from which it was made, if that is not the result of `valueOf`.
  */
-export const numberOf = (value: unknown, like = -1, name = ""): number => {
+export const numberOf = (value: unknown, like = -1, name = "", copy?: object): number => {
   const start = top
   try {
-    return number(value, like)
+    return number(value, like, copy)
   } catch (error) {
     top = start
     // A value that contains itself overflows the call stack.
@@ -267,24 +333,3 @@ export const same = <T>(value: T): T => valueOf(numberOf(value)) as T
 
 export const methods = methodsBy(same)
 const [asSet, asMap] = [adding(methods.set), adding(methods.map)]
-
-/** Per composite value: the last call of `hasRepeats` that has met it. */
-let marks = new Float64Array(0)
-let mark = 0
-
-const isRepeat = (n: number): boolean => {
-  if (marks[n] === mark) return true
-  marks[n] = mark
-  const { items } = rows
-  for (let at = rows.start(n) + 1, end = rows.start(n + 1); at < end; at++) {
-    if (items[at]! >= 0 && isRepeat(items[at]!)) return true
-  }
-  return false
-}
-
-/** Whether a composite value occurs twice in the values with these numbers. */
-export const hasRepeats = (numbers: ReadonlyArray<number>): boolean => {
-  if (marks.length < composites.length) marks = new Float64Array(2 * composites.length)
-  mark++
-  return numbers.some((n) => n >= 0 && isRepeat(n))
-}

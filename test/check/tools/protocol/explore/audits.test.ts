@@ -1,4 +1,4 @@
-// Goal: a sampled audit says so, each level finds what the one below misses, and getters keep the guards of a proxy.
+// Goal: a sampled audit says so, each level finds what the one below misses, and late calls keep their guards.
 import { produce } from "immer"
 import { describe, expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
@@ -41,6 +41,15 @@ test.each([["quick", 0, 0], ["standard", 1, 7], ["full", 8, 8]] as const)(
     expect(found).toBeLessThanOrEqual(most)
   }
 )
+
+test.each(["a", "b"])("a late step that only %s has is an asymmetry", async (owner) => {
+  const twin: any = {
+    init: [{ n: 0, owner: "a" }],
+    actions: { Up: (s) => s.n < 10_020 && { n: s.n + 1 }, Reset: (s) => s.n > 10_005 && s.owner === owner && { n: 0 } },
+    symmetry: [["a", "b"]]
+  }
+  await expect(explore(twin)).rejects.toThrow("Reset is not symmetric")
+})
 
 test("an unknown level is refused", async () => {
   const finding = explore({ init: [{ n: 0 }], actions: {} }, { audit: "none" as any })

@@ -11,6 +11,7 @@ import {
   show,
   valueOf
 } from "../../../../../check/tools/protocol/values/index.ts"
+import { borrow, releaseBorrowed } from "../../../../../check/tools/protocol/values/numbers.ts"
 import { objectsIn, partsOf } from "../../../../../check/tools/protocol/values/objects.ts"
 
 const { value } = fc.letrec((tie) => ({
@@ -73,6 +74,35 @@ test("the order of a Set is right when there are more comparisons than remembere
   }
 })
 
+test("a record that is made from another has the number of any equal record", () => {
+  const fields = fc.dictionary(fc.constantFrom("a", "b", "1", "__proto__"), value)
+  fc.assert(
+    fc.property(fields, fields, fc.nat(6), (first, changed, dropped) => {
+      const made = Object.fromEntries(Object.entries({ ...same(first), ...changed }).toSpliced(dropped, 1))
+      expect(numberOf([made], numberOf([first]))).toBe(numberOf([made]))
+    }),
+    { seed: 1, numRuns: 500 }
+  )
+})
+
+test.each([0, 1, 40])("a copy of a large Set with %i further elements has the number of any equal Set", (length) => {
+  const like = numberOf(new Set(Array.from({ length: 50 }, (_, k) => [2 * k])))
+  const copy = new Copies(true).of(like) as Set<unknown>
+  const made = new Set([...copy, ...Array.from({ length }, (_, k) => [k])])
+  expect(numberOf(made, like, "", copy)).toBe(numberOf(made))
+})
+
+test("a borrowed object is freed, unless `same` has returned it or it is part of another", () => {
+  const numbers = ["freed", "returned", "part"].map((name) => numberOf({ borrowed: name }))
+  const objects = numbers.map(borrow)
+  same({ borrowed: "returned" })
+  same([{ borrowed: "part" }])
+  for (let k = 0; k < 40_000; k++) borrow(numberOf({ borrowed: k }))
+  releaseBorrowed()
+  expect(numbers.map((n, k) => borrow(n) === objects[k])).toEqual([false, true, true])
+  expect(same(objects[0])).toBe(borrow(numbers[0]!))
+})
+
 test("no object occurs twice in a copy, although its parts come from earlier copies", () => {
   const count = (part: unknown): number =>
     typeof part === "object" && part !== null ? [...partsOf(part)].reduce<number>((n, at) => n + count(at), 1) : 0
@@ -80,7 +110,7 @@ test("no object occurs twice in a copy, although its parts come from earlier cop
   fc.assert(
     fc.property(value, (a) => {
       for (const whole of [[a, a, [a]], { x: a, y: a }, new Set([a, [a]]), new Map([[a, a], [[a], a]])]) {
-        const copy = copies.of(same(whole))
+        const copy = copies.of(numberOf(whole))
         expect([show(copy), objectsIn(copy).size]).toEqual([show(whole), count(copy)])
       }
     }),

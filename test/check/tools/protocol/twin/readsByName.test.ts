@@ -1,0 +1,84 @@
+// Goal: a function gets getters only if it cannot notice them, and the getters keep the guards of the proxy.
+import { expect, test } from "vitest"
+import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
+import { readsByName } from "../../../../../check/tools/protocol/twin/readsByName.ts"
+import { Source } from "../../../../../check/tools/protocol/twin/Source.ts"
+
+/** The functions are outside strict mode. */
+const compiled = (text: string) =>
+  new Function(`
+    const second = (_, t) => t.n, copy = (t) => ({ ...t }), rest = (...all) => all, bound = second.bind(null)
+    const down = (t, k) => k > 0 ? down(t, k - 1) : t.n
+    const swapped = (t, u, k) => k > 0 ? swapped(u, t, k - 1) : u
+    return ${text}`)()
+const accepts = (text: string, position = 0, variables = ["n", "log"]) =>
+  readsByName(Source.of(compiled(text), new Map()).code, position, variables)
+
+test.each([
+  "() => true",
+  "(s) => s.log.some((k) => k > s.n)",
+  "({ n, log: [first] }) => n + first",
+  "(s) => { const { n } = s; return n }",
+  "(s) => second(0, s)",
+  "(s) => down(s, 3)",
+  "({ Up(s) { return s.n } }).Up"
+])("accepted: %s", (text) => expect(accepts(text)).toBe(true))
+
+test.each([
+  "(s) => s",
+  "(s) => ({ s })",
+  "(s) => ({ ...s })",
+  "(s) => s.lgo",
+  "(s, n) => s[n]",
+  "(s) => 'n' in s",
+  "(s) => delete s.n",
+  "(s) => delete s?.n",
+  "(s) => Object.keys(s)",
+  "(s) => structuredClone(s)",
+  "(s) => { const t = s; return t.n }",
+  "(s, t = s) => t",
+  "({ lgo }) => lgo",
+  "({ n, ...others }) => others",
+  "(...all) => all",
+  "(s) => copy(s)",
+  "(s) => rest(0, s)",
+  "(s) => bound(0, s)",
+  "(s) => copy(...[], s)",
+  "(s) => swapped(s, 0, 1)",
+  "(s, second) => second(0, s)",
+  "(s) => { with ({ second: rest }) return second(0, s) }",
+  "(s) => eval('s')",
+  "function () { return arguments[0] }",
+  "({ [(() => 'Up')()](s) { return s } }).Up",
+  "bound"
+])("not accepted: %s", (text) => expect(accepts(text)).toBe(false))
+
+test("each parameter is judged by itself", () => {
+  expect([0, 1].map((position) => accepts("(s, t) => [s.n, t]", position))).toEqual([true, false])
+})
+
+test.each(["constructor", `a"b\n\${c}`, "#read", "0"])("a variable may have the name %j", async (name) => {
+  const twin: any = {
+    init: [{ n: 0, [name]: 0 }],
+    actions: { Up: (s) => s.n < 3 && { n: s.n + 1 } },
+    always: { Small: (s) => s.n < 4 }
+  }
+  expect(await explore(twin)).toMatchObject({ verdict: "holds", counts: { states: 4 } })
+})
+
+test.each([["s.n = 0", "n is"], ["s.log[0] = 1", "log[0] is"]])("a late write is refused: %s", async (write, path) => {
+  const text = `(s) => { if (s.log.length === 1 && s.n === 300) ${write}; return { n: s.n + 1 } }`
+  expect(accepts(text)).toBe(true)
+  // A search that ends at a limit is not replayed.
+  const finding = explore({ init: [{ n: 0, log: [0] }], actions: { Up: compiled(text) } }, { maxStates: 400 })
+  await expect(finding).rejects.toThrow(`${path} changed in place`)
+})
+
+test.each(["({ ...t })", "t.lgo"])("a helper that is replaced during the search is noticed: %s", async (use) => {
+  const Up = compiled(`(() => {
+    let read = (t) => t.n
+    return (s) => { if (s.n === 300) read = (t) => ${use}?.n; return s.n < 400 && { n: (read(s) ?? 0) + 1 } }
+  })()`)
+  const finding = explore({ init: [{ n: 0 }], actions: { Up }, always: { Small: (s) => s.n < 400 } })
+  expect(await finding.then(({ verdict }) => verdict, String)).toMatch(/violated|"lgo" is not a variable/)
+})
