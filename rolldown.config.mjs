@@ -54,7 +54,8 @@ export const nodeUnseen = {
 const commands = {
   input: Object.fromEntries(
     [
-      "cli/lockstep", "cli/quickly", "cli/askingQuickly", "check/tools/linearizability/check/worker",
+      "cli/lockstep", "cli/quickly", "cli/askingQuickly", "cli/exploreFastPath",
+      "check/tools/linearizability/check/worker",
       "src/shell/storage/sqliteWorker", "check/suite/worker", "check/models/proof/solverWorker"
     ].map((name) => [name, `dist/${name}.js`])
   ),

@@ -30,6 +30,8 @@ const quickly = async (): Promise<boolean> => {
       return (await import("./askingQuickly.ts")).askQuickly(command, args)
     case "serve":
       return (await import("./serveFastPath.ts")).serveQuickly(args)
+    case "explore":
+      return (await import("./exploreFastPath.ts")).exploreQuickly(args)
     default:
       return false
   }

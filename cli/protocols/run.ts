@@ -7,9 +7,11 @@ import { printable } from "../../check/tools/pages/text.ts"
 import { countsText, itfTrace, jsonOf, pageOf, textOf } from "../../check/tools/protocol/finding/index.ts"
 import type { Finding } from "../../check/tools/protocol/finding/index.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
+import { exitCodeOf } from "../common/exitCodeOf.ts"
 import { progress } from "../common/progress.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { result } from "../common/results.ts"
+import { handleSignals } from "../common/signals.ts"
 import { inputProblem, isScript, outputProblem, writeProblem } from "./files.ts"
 import type { FindingFlags } from "./flags.ts"
 import { inThread } from "./inThread.ts"
@@ -70,6 +72,14 @@ export const check = Effect.fnUntraced(function*(task: Task, flags: FindingFlags
   if (wasInterrupted) return yield* interrupted
   if (finding.verdict !== "holds") return yield* undecided
 })
+
+/** Runs `check` outside the command line's runtime, with no flag but `--json`. The result is the exit code. */
+export const checkWithDefaults = async (task: Task, json: boolean): Promise<number> => {
+  await handleSignals()
+  const none = Option.none()
+  const flags = { html: none, itf: none, json, maxStates: none, memory: none, timeout: none }
+  return exitCodeOf(await Effect.runPromiseExit(check(task, flags)))
+}
 
 const shellWord = (word: string): string => /^[\w./:=+,@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 

@@ -1,0 +1,33 @@
+// Goal: the fast path of `explore` takes only arguments that mean the same to the full command line.
+import { spawnSync } from "node:child_process"
+import { expect, test } from "vitest"
+import { taskOf } from "../../cli/exploreFastPath.ts"
+
+test("the flags become options", () => {
+  expect(taskOf(["--audit", "full", "a.ts", "--deadlock", "--json"]))
+    .toEqual({ task: { tool: "explore", file: "a.ts", options: { audit: "full", deadlock: true } }, json: true })
+})
+
+test.each([
+  "election",
+  "--json",
+  "a.ts b.ts",
+  "a.ts --help",
+  "a.ts --audit none",
+  "a.ts --audit full --audit quick",
+  "a.ts --deadlock false",
+  "a.ts --deadlock=false",
+  "a.ts --timeout 1",
+  "-- a.ts"
+])("the full command line gets: %s", (line) => expect(taskOf(line.split(" "))).toBeUndefined())
+
+test.each([
+  ["examples/protocols/two-phase-commit/twin.ts --json", 0],
+  ["missing.ts", 2]
+])("both ways give the same output: %s", (line, status) => {
+  const [fast, full] = [line, `${line} --memory 4096`].map((args) => {
+    const ended = spawnSync(process.execPath, ["cli/main.ts", "explore", ...args.split(" ")], { encoding: "utf8" })
+    return { status: ended.status, text: ended.stdout || ended.stderr }
+  })
+  expect([fast, fast!.status]).toEqual([full, status])
+}, 120_000)
