@@ -28,17 +28,26 @@ export class Reads {
 
 const write = (_: object, name: string | symbol): never => refuse(changedInPlace(String(name)))
 
-type Read = (place: number) => unknown
-type Getters<S> = new(read: Read) => S
+type Read = (state: number, place: number) => unknown
+type Getters<S> = new(read: Read, state: number) => S
+
+/** An object with getters has its own state's number, because a closure of the user may read it in a later call. */
+const ownState = Symbol("state")
+type Audited = { readonly [ownState]: number }
 
 /** A class with a getter for each variable. It is compiled, because Node shares what it learns among closures. */
 const compileGetters = <S>(variables: ReadonlyArray<string>): Getters<S> => {
   const members = variables.map((variable, place) => {
-    const [name, field] = [JSON.stringify(variable), `#at${place}`]
-    return `${field}; get ${name}() { return this.${field} ??= this.#read(${place}) }
+    const [name, field, read] = [JSON.stringify(variable), `#at${place}`, `this.#read(this.#state, ${place})`]
+    // An object of an earlier call must note each read again.
+    return `${field}; get ${name}() { return this === latest ? this.${field} ??= ${read} : ${read} }
       set ${name}(_) { write(this, ${name}) }`
   })
-  const source = `return class { #read; constructor(read) { this.#read = read } ${members.join("\n")} }`
+  const source = `var latest; return class {
+    #read; #state
+    constructor(read, state) { this.#read = read; this.#state = state; latest = this }
+    ${members.join("\n")}
+  }`
   return new Function("write", source)(write) as Getters<S>
 }
 
@@ -56,9 +65,6 @@ export class Watched<S extends object> {
   private readonly getters: Getters<S> | undefined
   /** The prototype of an audited object with getters. */
   private readonly auditedGetters: object = {}
-  /** The state of the current call. */
-  private state = -1
-  private isAlone = true
 
   /** The places of the variables that a call reads, plus `offset`, are added to `reads`. */
   constructor(states: States<S>, reads: Reads, offset: number, readsByName: boolean) {
@@ -73,7 +79,7 @@ export class Watched<S extends object> {
     if (!classes.has(states)) classes.set(states, compileGetters(states.variables))
     this.getters = classes.get(states) as Getters<S>
     states.variables.forEach((name, place) => {
-      const get = reportingSloppy(() => this.read(place), report)
+      const get = reportingSloppy((object) => this.read((object as Audited)[ownState], place), report)
       const set = (): never => write(this, name)
       Object.defineProperty(this.auditedGetters, name, { get, set })
     })
@@ -81,26 +87,26 @@ export class Watched<S extends object> {
 
   /** The object for one call. It is a new one, because a cache of the user may have states as its keys. */
   object(state: number, isAudit: boolean): S {
-    this.state = state
     if (this.getters === undefined) return new Proxy(this.states.object(state), isAudit ? this.auditor : this.watcher)
-    return isAudit ? Object.create(this.auditedGetters) as S : new this.getters(this.read)
+    return isAudit
+      ? Object.create(this.auditedGetters, { [ownState]: { value: state } }) as S
+      : new this.getters(this.read, state)
   }
 
   /** As `States.objectApart`, for the variables that the latest call has read, or with `isWhole` for all. */
   objectApart(state: number, isAlone: boolean, isWhole: boolean): S {
     const { offset, reads, states } = this
-    this.state = state
-    this.isAlone = isAlone
     return this.getters === undefined
       ? Object.freeze(states.objectApart(state, (place) => isWhole || reads.has(offset + place), isAlone))
-      : new this.getters(this.readApart)
+      : new this.getters(isAlone ? this.readAlone : this.readApart, state)
   }
 
-  private readonly readApart: Read = (place) => this.states.valueApart(this.state, place, this.isAlone)
+  private readonly readAlone: Read = (state, place) => this.states.valueApart(state, place, true)
+  private readonly readApart: Read = (state, place) => this.states.valueApart(state, place, false)
 
-  private readonly read: Read = (place) => {
+  private readonly read: Read = (state, place) => {
     this.reads.add(this.offset + place)
-    return this.states.value(this.state, place)
+    return this.states.value(state, place)
   }
 
   private readonly get = (target: object, name: string | symbol): unknown => {

@@ -78,11 +78,11 @@ const refuseChanges = (state: object, copy: Readonly<Record<string, unknown>>): 
 type Getter = (target: object, name: string | symbol) => unknown
 
 /**
- * Wraps a getter so that it reports a reader outside strict mode, where a write to a frozen object fails
+ * Makes a proxy's `get` or a getter that reports a reader outside strict mode, where a write to a frozen object fails
  * silently. Only a function that is itself outside strict mode can see such a caller, hence `new Function`.
  */
 export const reportingSloppy = new Function(
   "get",
   "report",
-  "return function probe(target, name) { if (probe.caller) report(); return get(target, name) }"
-) as <G extends Getter>(get: G, report: () => void) => G
+  "return function probe(target, name) { if (probe.caller) report(); return get(target ?? this, name) }"
+) as (get: Getter, report: () => void) => () => unknown

@@ -1,7 +1,7 @@
 /** Decides from a function's source that it only reads variables by name, and so cannot tell what object a state is. */
 import type { AnyNode, CallExpression } from "acorn"
 import type { Code } from "./Source.ts"
-import { assignedBy, childrenOf, nodesIn } from "./syntax.ts"
+import { assignedBy, childrenOf } from "./syntax.ts"
 
 /** Whether the node can reach a parameter without its name, or gives a name another meaning. */
 const isOpaque = (node: AnyNode): boolean =>
@@ -15,7 +15,7 @@ export const readsByName = (code: Code | undefined, position: number, variables:
   // A class cannot have a getter of that name.
   if (code === undefined || variables.includes("constructor")) return false
   const assigned = new Set(code.source.reached.flatMap(({ nodes }) => nodes.flatMap(assignedBy)))
-  const visited = new Set<AnyNode>()
+  const visited = new Map<Code, ReadonlyArray<number>>()
   const isVariable = (key: AnyNode): boolean => key.type === "Identifier" && variables.includes(key.name)
   const isPattern = (node: AnyNode): boolean =>
     node.type === "ObjectPattern"
@@ -30,12 +30,13 @@ export const readsByName = (code: Code | undefined, position: number, variables:
   }
 
   const isOnlyRead = (inside: Code, at: number): boolean => {
-    const { params } = inside.node
-    const nodes = nodesIn(inside.node as AnyNode)
+    const positions = visited.get(inside) ?? []
+    if (positions.includes(at)) return true
+    visited.set(inside, [...positions, at])
+    const { node: { params }, source: { nodes } } = inside
     if (nodes.some(isOpaque) || params.slice(0, at).some(({ type }) => type === "RestElement")) return false
     const parameter = params[at]
-    if (parameter === undefined || visited.has(parameter)) return true
-    visited.add(parameter)
+    if (parameter === undefined) return true
     if (parameter.type !== "Identifier") return isPattern(parameter)
     const deleted = nodes.map((node) => node.type === "UnaryExpression" && node.operator === "delete" && node.argument)
     const isRead = (use: AnyNode, parent: AnyNode): boolean => {

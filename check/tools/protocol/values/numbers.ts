@@ -20,8 +20,10 @@ export const [array, record, set, map] = [0, 1, 2, 3]
 export const rows = new Rows()
 /** Composite values have the numbers from 0 on. Their objects are made when they are first needed. */
 const composites: Array<object | undefined> = []
-/** Per composite value: 1 if `valueOf` has returned its object, which then stays. */
-const isKept = new Ints()
+/** Per composite value: how many more times its object may be freed. A result of `valueOf` stays. */
+const releasesLeft = new Ints()
+/** A state needs its values when it is found and when it is expanded. A value that is needed after that recurs. */
+const mostReleases = 2
 /** Atoms have negative numbers `~k`: `k` is odd for a small integer, and twice the index in `atoms` otherwise. */
 const atoms: Array<unknown> = []
 const atomNumbers = new Map<unknown, number>()
@@ -60,7 +62,7 @@ export const isNumbered = (value: unknown): boolean =>
 
 export const valueOf = (n: number): unknown => {
   if (n < 0) return (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
-  isKept.items[n] = 1
+  releasesLeft.items[n] = 0
   return composites[n] ?? build(n)
 }
 
@@ -81,7 +83,7 @@ export const releaseBorrowed = (): void => {
   const { items, length } = borrowed
   if (length < mostBorrowed) return
   const half = length >> 1
-  for (const n of items.subarray(0, half)) if (isKept.items[n] === 0) composites[n] = undefined
+  for (const n of items.subarray(0, half)) if (releasesLeft.items[n]!-- > 0) composites[n] = undefined
   items.copyWithin(0, half, length)
   borrowed.length -= half
 }
@@ -153,7 +155,7 @@ const build = (n: number): object => composites[n] = numbered(objectOf(rows.item
 const close = (start: number): number => {
   const n = rows.add(stack, start, top)
   if (n === composites.length) {
-    isKept.push(0)
+    releasesLeft.push(mostReleases)
     composites.push(undefined)
   }
   top = start

@@ -82,3 +82,27 @@ test.each(["({ ...t })", "t.lgo"])("a helper that is replaced during the search 
   const finding = explore({ init: [{ n: 0 }], actions: { Up }, always: { Small: (s) => s.n < 400 } })
   expect(await finding.then(({ verdict }) => verdict, String)).toMatch(/violated|"lgo" is not a variable/)
 })
+
+test.each([0, 150])("a closure that outlives call %i still reads that call's state", async (first) => {
+  const cache = new Map()
+  const isAt = (s) => {
+    if (!cache.has(s.n)) cache.set(s.n, (n) => s.copy === n)
+    return cache.get(s.n)
+  }
+  const finding = await explore<any>({
+    init: Array.from({ length: 200 }, (_, n) => ({ n, copy: n, bad: false })),
+    actions: { Break: (s) => isAt(s)(first) && { bad: true } },
+    always: { Cached: (s) => isAt(s) !== undefined, Safe: (s) => !s.bad }
+  }).catch(String)
+  expect(finding).toMatchObject({ verdict: "violated", property: "Safe" })
+})
+
+test("a function that reads through the closure of an earlier call counts as pure", async () => {
+  const cache = new Map()
+  const Up = (s) => {
+    if (!cache.has(s.key)) cache.set(s.key, () => s.limit)
+    return cache.get(s.key)() > s.n && { n: s.n + 1 }
+  }
+  const finding = await explore({ init: [{ key: 0, limit: 3, n: 0 }], actions: { Up }, always: { Any: () => true } })
+  expect(finding).toMatchObject({ verdict: "holds", counts: { states: 4 } })
+})

@@ -157,3 +157,16 @@ test.each([
   expect(() => numberOf(given, -1, "v")).toThrow(ProtocolError)
   expect(() => numberOf(given, -1, "v")).toThrow(message)
 })
+
+test("a borrowed object that is needed again and again stays", () => {
+  const n = numberOf({ borrowed: "recurring" })
+  const objects = [0, 1, 2, 3].map((round) => {
+    const object = borrow(n)
+    for (let k = 0; k < 50_000; k++) {
+      borrow(numberOf([round, k]))
+      releaseBorrowed()
+    }
+    return object
+  })
+  expect(objects.map((object) => object === borrow(n))).toEqual([false, false, true, true])
+})
