@@ -75,7 +75,7 @@ export const makeCore = Effect.fnUntraced(function*<State, Request, Reply>(
     random,
     (timer, epoch) => mailbox.put({ type: "timer", timer, epoch })
   )
-  const requests = new Requests<Request, Reply>(clock, server.settings.maxBatchBytes, approximateSize)
+  const requests = new Requests<Request, Reply>(clock, server.settings.maxBatchBytes, approximateSize, mailbox.wake)
   const steps: Steps<State> = new Steps({
     server,
     number,

@@ -79,16 +79,18 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
   const mailbox = yield* makeMailbox<Request, Reply>()
   const held = new HeldOutput(persistent(stored.server), sendsWhileSaving(configuration))
   const core = yield* makeCore({ machine, configuration, stored, mailbox, mail, held })
+  const { batching, patience } = core.requests
   const refusals = new Refusals(core)
   const loop = new Loop(core, refusals)
   const rounds = yield* makeReadRounds(core, mail, mailbox.wake)
 
   // The writer persists the steps, and sends their messages and replies.
   const disk = new DiskWatch({ id, clock, timeoutMs: 2 * configuration.electionTimeout.max, onStall: refusals.onStall })
-  const onSaved = (): void => {
+  const onSaved = (milliseconds: number): void => {
+    batching.saved(milliseconds)
     if (loop.commitsBySave) mailbox.wake()
   }
-  const writer = new Writer({ held, storage, transport, observer, disk, onSaved })
+  const writer = new Writer({ held, storage, transport, observer, disk, clock, onSaved })
   const output = makeOutput(core, { configuration, observer, transport, writer })
   const stage = (data: ReadonlyArray<string>) => disk.watch(snapshotSize({ data }), storage.stage(data))
 
@@ -101,7 +103,7 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
 
   // Timers, snapshots and peers fill the mailbox. Clients do so through the interface.
   const supervisor = new Supervisor(() => loop.halt())
-  for (const timer of [...core.timers.run, core.requests.patience.run, disk.run]) yield* Effect.forkScoped(timer)
+  for (const timer of [...core.timers.run, patience.run, batching.run, disk.run]) yield* Effect.forkScoped(timer)
   yield* supervisor.fork(writer.run)
   yield* supervisor.fork(core.snapshots.run({ stage }, (index, pieces) => mailbox.put({ type: "made", index, pieces })))
   const looping = yield* supervisor.fork(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step() {} }))

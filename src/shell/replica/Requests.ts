@@ -7,7 +7,7 @@ import type { Answer } from "../../client/Servers.ts"
 import type { Entry, Index, ServerId, Term } from "../../raft/Server.ts"
 import { makeReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
 import type { ReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
-import { now } from "../../wire/Timer.ts"
+import { Batching } from "./Batching.ts"
 
 /** A reply that is computed but not yet delivered. Calling the function delivers it. */
 export type PreparedReply = () => void
@@ -23,45 +23,33 @@ export interface PendingRequest<Request, Reply> {
   readonly answers: Array<Deferred.Deferred<Answer<Reply>>>
 }
 
-/**
- * Batching: while requests are in flight, new ones are queued until the queue is as long as the number in flight. Two
- * batches of about half of the clients then alternate: the disks save one while the leader builds the next. A single
- * client never waits for another. A queue is also taken at once when it has this many requests, or fills a message.
- */
-const maxQueued = 1024
-/**
- * A batch costs CPU time on every server, however few requests it has. So while reads outnumber the queued requests,
- * batches do not run back to back. The pause is `factor` times the duration of the latest batch, and at most `maxMs`.
- * Reads are served and more requests accumulate meanwhile.
- */
-const pauseForReads = { factor: 2, maxMs: 20 }
+const isFromClient = <Request, Reply>({ answers }: PendingRequest<Request, Reply>): boolean => answers.length > 0
 
 export class Requests<Request, Reply> {
   readonly patience: ReplyTimeouts<Deferred.Deferred<Answer<Reply>>>
+  readonly batching: Batching
   readonly #maxBatchBytes: number
   readonly #sizeOf: (request: Request) => number
-  readonly #clock: Clock.Clock
-  /** The times at which the latest batch was proposed, and at which its last request was applied. */
-  #batchStartedAt = 0
-  #batchEndedAt = 0
   /** The requests that are not yet proposed. */
   #queued: Array<PendingRequest<Request, Reply>> = []
   /** Their estimated size in the log, in bytes. */
   #queuedBytes = 0
   /** The proposed requests by log index, each with the term of its entry. */
   readonly #inFlight = new Map<Index, { readonly term: Term; readonly pending: PendingRequest<Request, Reply> }>()
+  /** How many of those came from clients. The others are pulses. */
+  #clientsInFlight = 0
   /** The requests that have an id, until their replies are known. */
   readonly #byId = new Map<string, PendingRequest<Request, Reply>>()
 
-  /** `sizeOf`: the estimated size of a request in the log, in bytes. */
-  constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number) {
+  /** `sizeOf`: the estimated size of a request in the log, in bytes. `wake` schedules a turn of the loop. */
+  constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number, wake: () => void) {
     this.patience = makeReplyTimeouts(
       clock,
       (caller, milliseconds) => Deferred.doneUnsafe(caller, Effect.succeed(silent(milliseconds)))
     )
     this.#maxBatchBytes = maxBatchBytes
     this.#sizeOf = sizeOf
-    this.#clock = clock
+    this.batching = new Batching(clock, wake)
   }
 
   /** The number of pending requests. */
@@ -88,6 +76,7 @@ export class Requests<Request, Reply> {
     this.#queued.push(pending)
     this.#queuedBytes += this.#sizeOf(request)
     if (id !== undefined) this.#byId.set(id, pending)
+    this.batching.queued(this.#clientsInFlight + this.#queued.length)
   }
 
   /** Prepares the reply to all current callers of the request. A later retry does not get this reply. */
@@ -100,11 +89,8 @@ export class Requests<Request, Reply> {
 
   /** Whether the queued requests should be proposed now, given the number of pending reads. */
   isDue(reads: number): boolean {
-    if (this.#queued.length === 0) return false
-    if (this.#queued.length >= maxQueued || this.#queuedBytes >= this.#maxBatchBytes) return true
-    if (this.#queued.length >= this.#inFlight.size + reads) return true
-    const pauseMs = Math.min(pauseForReads.factor * (this.#batchEndedAt - this.#batchStartedAt), pauseForReads.maxMs)
-    return this.#inFlight.size === 0 && now(this.#clock) >= this.#batchEndedAt + pauseMs
+    const fillsMessage = this.#queuedBytes >= this.#maxBatchBytes
+    return this.batching.isDue({ queued: this.#queued.length, fillsMessage, inFlight: this.#inFlight.size, reads })
   }
 
   /** Removes and returns the queued requests, without those whose callers have all given up. */
@@ -121,8 +107,10 @@ export class Requests<Request, Reply> {
 
   /** Records that the requests are in the log from index `first` on, and wait for their entries to be applied. */
   proposed(batch: ReadonlyArray<PendingRequest<Request, Reply>>, first: Index, term: Term): void {
-    this.#batchStartedAt = now(this.#clock)
     for (const [n, pending] of batch.entries()) this.#inFlight.set(first + n, { term, pending })
+    const clients = batch.filter(isFromClient).length
+    this.#clientsInFlight += clients
+    this.batching.proposed(clients, this.#clientsInFlight)
   }
 
   /** Prepares the reply to the request that waited at the index of an applied entry. */
@@ -130,7 +118,8 @@ export class Requests<Request, Reply> {
     const client = this.#inFlight.get(index)
     if (client === undefined) return noReplies
     this.#inFlight.delete(index)
-    if (this.#inFlight.size === 0) this.#batchEndedAt = now(this.#clock)
+    if (isFromClient(client.pending)) this.#clientsInFlight--
+    if (this.#inFlight.size === 0) this.batching.drained()
     // If the terms differ, another leader's entry has replaced that of the request.
     const decided = client.term === entry.term && reply !== undefined
     return [this.answer(client.pending, decided ? { type: "replied", reply } : { type: "notLeader", leader })]
@@ -141,9 +130,11 @@ export class Requests<Request, Reply> {
    * (6.2).
    */
   dismiss(leader: ServerId | null): ReadonlyArray<PreparedReply> {
+    this.batching.stopGathering()
     if (this.#inFlight.size === 0) return noReplies
     const all = [...this.#inFlight.values()].map(({ pending }) => this.answer(pending, { type: "notLeader", leader }))
     this.#inFlight.clear()
+    this.#clientsInFlight = 0
     return all
   }
 }

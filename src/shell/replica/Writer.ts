@@ -2,9 +2,11 @@
  * The writer saves the accumulated steps with one fsync, and sends the messages and client replies that `HeldOutput`
  * releases. Each of the two jobs has a fiber, so output that is free to leave never waits for a running fsync.
  */
+import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { Size } from "../../raft/Server.ts"
+import { now } from "../../wire/Timer.ts"
 import { Histogram, startTime } from "../Histogram.ts"
 import type { Persistent, Storage, StorageError, StorageRecord } from "../Storage.ts"
 import type { Transport } from "../Transport.ts"
@@ -26,8 +28,9 @@ export interface WriterOptions {
   readonly transport: Transport["Service"]
   readonly observer: Watching
   readonly disk: DiskWatch
-  /** Runs after each save. */
-  readonly onSaved: () => void
+  readonly clock: Clock.Clock
+  /** Runs after each save, with its duration on `clock`. */
+  readonly onSaved: (milliseconds: number) => void
 }
 
 /** About how many bytes the record writes. A snapshot rewrites the log. */
@@ -89,17 +92,19 @@ export class Writer {
   }
 
   readonly #save = Effect.fnUntraced({ self: this }, function*() {
-    const { disk, held, onSaved, storage } = this.#options
+    const { clock, disk, held, onSaved, storage } = this.#options
     const { latest, saved } = held
     const record = recordBetween(saved.state, latest.state, latest.sequence)
     if (record === undefined) return
     const start = startTime()
+    const startedAt = now(clock)
     yield* disk.watch(bytesOf(record, held), storage.save(record))
     this.count.saves++
     this.fsync.observeSince(start)
+    const milliseconds = now(clock) - startedAt
     held.saved = latest
     this.#toSend.openUnsafe()
-    onSaved()
+    onSaved(milliseconds)
   })
 
   /** Client replies come last, because a client that gets one continues at once. */

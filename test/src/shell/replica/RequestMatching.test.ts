@@ -22,7 +22,7 @@ test("each client hears what became of its own request", () => {
   const met = new Set<string>()
   for (let seed = 0; seed < 40; seed++) {
     const random = new Random(seed)
-    const requests = new Requests<string, string>(clock, 1000, () => 1)
+    const requests = new Requests<string, string>(clock, 1000, () => 1, () => {})
     const clients: Array<Client> = []
     /** The requests that are not in the log yet, and the entries that are not applied yet. */
     let queued: Array<string> = []

@@ -10,7 +10,7 @@ const make = () => {
   let ms = 0
   let last = 0
   const clock = { monotonicTimeNanosUnsafe: () => BigInt(ms * 1e6) } as unknown as Clock.Clock
-  const requests = new Requests<string, string>(clock, 1000, ({ length }) => length)
+  const requests = new Requests<string, string>(clock, 1000, ({ length }) => length, () => {})
   const ask = (count: number, value = "") => {
     for (let n = 0; n < count; n++) requests.ask(value, Deferred.makeUnsafe())
   }
@@ -84,4 +84,46 @@ it("who asks again is told what becomes of the first copy, and until then there 
   expect(isTaken("1 1", answers[4]!)).toBe(true)
   for (const tell of requests.dismiss(null)) tell()
   expect(requests.take()).toHaveLength(2)
+})
+
+/** Requests on a disk whose saves take 10 ms. */
+const onSlowDisk = (): ReturnType<typeof make> => {
+  const made = make()
+  for (let n = 0; n < 8; n++) made.requests.batching.saved(10)
+  return made
+}
+
+it.each<readonly [string, (made: ReturnType<typeof make>) => unknown]>([
+  ["the queue fills a message", ({ ask }) => ask(1, "v".repeat(1000))],
+  ["the queue has 1,024 requests", ({ ask }) => ask(1023)],
+  ["the batch in flight has taken four fsyncs", ({ pass }) => pass(40)],
+  ["the leader is deposed", ({ requests }) => requests.dismiss(null)]
+])("gathering ends when %s", (_, event) => {
+  const made = onSlowDisk()
+  made.ask(1)
+  made.take()
+  made.ask(1)
+  expect(made.requests.isDue(0)).toBe(false)
+  event(made)
+  expect(made.requests.isDue(0)).toBe(true)
+})
+
+it("one long save does not make a disk slow", () => {
+  const { ask, requests, take } = onSlowDisk()
+  for (const ms of [1, 1000]) requests.batching.saved(ms)
+  ask(1)
+  take()
+  ask(1)
+  expect(requests.isDue(0)).toBe(true)
+})
+
+it("gathering does not take a pulse for a client", () => {
+  const { apply, ask, pass, requests, take } = onSlowDisk()
+  ask(1)
+  take()
+  requests.proposed([{ request: "", id: undefined, answers: [] }], 2, 1)
+  pass(10)
+  apply(1)
+  ask(1)
+  expect(requests.isDue(0)).toBe(true)
 })
