@@ -11,7 +11,7 @@ import type { Step } from "../../raft/Message.ts"
 import { Handle } from "../../raft/Raft.ts"
 import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../raft/Replication.ts"
 import { entryAt, lastIndex, lastTerm, termAt } from "../../raft/Server.ts"
-import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
+import type { Index, Log, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { CountSaved } from "../../raft/Unsaved.ts"
 import { receiveAction } from "../../raft/World.ts"
@@ -85,6 +85,11 @@ export class Loop<State, Request, Reply> {
   stopping = false
   stopped = false
   #isHalted = false
+  /**
+   * Whether the latest turn left committed entries to the next one, so that a follower applies them during the fsync of
+   * its new entries. No two turns in a row do so.
+   */
+  #savesFirst = false
 
   constructor(core: Core<State, Request, Reply>, refusals: Refusals<State, Request, Reply>) {
     this.#refusals = refusals
@@ -128,12 +133,14 @@ export class Loop<State, Request, Reply> {
       for (const input of inputs) this.#refusals.refuse(input, steps.server.log.lastIncludedIndex, false)
       return false
     }
+    const { log } = steps.server
     steps.take("CountSavedAction", this.#countSaved())
     for (const input of inputs) this.#handle(input)
     if (steps.isRestoring) this.#restore()
+    this.#savesFirst = !this.#savesFirst && this.#maySaveFirst(log)
     if (!steps.isRestoring) {
       if (this.#pendingReads.length > 0) steps.aside(...this.#pendingReads.splice(0).map((read) => read()))
-      this.#applyCommitted()
+      if (!this.#savesFirst) this.#applyCommitted()
     }
     changes.proceed()
     // If a batch of requests is due, the read round starts now: it would otherwise wait behind that batch.
@@ -144,6 +151,13 @@ export class Loop<State, Request, Reply> {
       if (requests.isDue(reads.size) && !mustWait(steps)) this.#propose(requests.take())
     }
     return steps.isRestoring || steps.server.lastApplied < steps.server.commitIndex
+  }
+
+  /** Whether a follower has entries both to save and to apply. A former leader first replies to its last clients. */
+  #maySaveFirst(before: Log): boolean {
+    const { requests, steps: { server: { commitIndex, lastApplied, log, role } } } = this.#core
+    if (role !== "follower" || requests.size > 0 || this.stopped) return false
+    return lastIndex(log) > lastIndex(before) && lastApplied < commitIndex
   }
 
   /** Decodes more of an installed snapshot; all of it in the last turn, since callers may still ask for the state. */

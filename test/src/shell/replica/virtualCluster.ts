@@ -26,6 +26,8 @@ export interface Member<State> {
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
   saveMs: number
+  /** Runs when a save starts. */
+  onSave: () => void
   /** Milliseconds that a message takes to this server. `Infinity` loses it, and with 0 it needs no virtual time. */
   delay: (parcel: Parcel) => number
   readonly lines: Array<string>
@@ -64,7 +66,14 @@ export const onVirtualCluster = <State, A>(
   const start = Effect.fnUntraced(function*(id: string) {
     const inbox = yield* Queue.unbounded<Parcel>()
     inboxes.set(id, inbox)
-    const member = { id, disk: Latch.makeUnsafe(true), saveMs: 1, delay: () => 1, lines: [] as Array<string> }
+    const member = {
+      id,
+      disk: Latch.makeUnsafe(true),
+      saveMs: 1,
+      onSave() {},
+      delay: () => 1,
+      lines: [] as Array<string>
+    }
     const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
     const slowly = <E>(write: Effect.Effect<void, E>) =>
       member.disk.await.pipe(
@@ -79,7 +88,7 @@ export const onVirtualCluster = <State, A>(
     const replica = yield* replicate(machine, id, own).pipe(
       Effect.provideService(Storage, {
         ...storage,
-        save: (record) => slowly(storage.save(record)),
+        save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
         stage: (data) => slowly(storage.stage(data))
       }),
       Effect.provideService(Transport, {
