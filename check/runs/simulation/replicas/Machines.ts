@@ -52,6 +52,8 @@ export interface MachinesOptions {
   readonly skews?: ReadonlyArray<number>
   /** By place of the server: at what speed its clock runs. */
   readonly speeds?: ReadonlyArray<number>
+  /** Milliseconds that are added to each fsync. */
+  readonly syncDelayMs?: number
   /** Hears of what happens, by name. */
   readonly count?: (what: string) => void
 }
@@ -131,17 +133,19 @@ export abstract class Machines<Program extends Serving> {
   readonly #lives = new Map<ServerId, Life<Program>>()
   /** Clients, and whoever tells the story. */
   readonly #outside: Host
+  readonly #syncDelayMs: number
   readonly #count: (what: string) => void
   readonly #log: Array<{ readonly at: number; readonly who: string; readonly what: () => string }> = []
   #clients = 0
 
   constructor(
     ids: ReadonlyArray<ServerId>,
-    { chance, choices, conditions = calm, count = () => {}, skews = [], speeds = [] }: MachinesOptions
+    { chance, choices, conditions = calm, count = () => {}, skews = [], speeds = [], syncDelayMs = 0 }: MachinesOptions
   ) {
     this.ids = ids
     this.chance = chance
     this.#count = count
+    this.#syncDelayMs = syncDelayMs
     this.simulator = new Simulator(choices)
     this.network = new Network(this.simulator.clock, chance.branch(), conditions, count)
     this.#hosts = new Map(ids.map((id, n) => [id, new Host(this.simulator, chance.branch(), skews[n], speeds[n])]))
@@ -523,7 +527,7 @@ export abstract class Machines<Program extends Serving> {
     const host = this.#hosts.get(id)!
     const latency = Effect.suspend(() => {
       const kind = life.crashesInSync
-      if (kind === undefined) return host.takes(host.chance.between(...syncTimes))
+      if (kind === undefined) return host.takes(this.#syncDelayMs + host.chance.between(...syncTimes))
       return Effect.map(host.takes(host.chance.between(...slowSyncTimes)), () => {
         if (!life.over && life.crashesInSync !== undefined) this.crash(id, kind)
       })

@@ -21,6 +21,8 @@ export interface Plan {
   readonly identified: boolean
   /** The places of the servers that run without `sendWhileSaving`. */
   readonly savingFirst?: ReadonlyArray<number>
+  /** Milliseconds that are added to each fsync. */
+  readonly syncDelayMs?: number
   readonly network: Conditions
   /** At the same time. */
   readonly clients: number
@@ -104,10 +106,15 @@ const withSavingFirst = (plan: Plan, chance: Chance): Plan => ({
   savingFirst: Array.from({ length: plan.servers }, (_, n) => n).filter(() => chance.percent(20))
 })
 
+/** One cluster in four has disks so slow that its leader gathers batches. */
+const withSlowDisks = (plan: Plan, chance: Chance): Plan => ({ ...plan, syncDelayMs: chance.percent(25) ? 5 : 0 })
+
 /** Plans for runs of so many servers, each of so many milliseconds; `weather`: the only one, by its name. */
 export const plans = (servers: number, duration: number, weather?: string): Plans => {
   const all = weathers.filter(({ name }) => weather === undefined || name === weather)
-  return new Plans((chance) => withSavingFirst(withLeases(planOf(servers, duration, chance, all), chance), chance), ["tape", "faults", "tape"])
+  const make = (chance: Chance): Plan =>
+    withSlowDisks(withSavingFirst(withLeases(planOf(servers, duration, chance, all), chance), chance), chance)
+  return new Plans(make, ["tape", "faults", "tape"])
 }
 
 /** First the usual course, a calm network, few clients; then without some faults, and without some departures. */

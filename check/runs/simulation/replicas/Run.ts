@@ -66,6 +66,7 @@ export const runPlan = (plan: Plan): FinishedRun => {
     choices: new Choices(plan.tape),
     chance: chance.branch(),
     conditions: plan.network,
+    syncDelayMs: plan.syncDelayMs ?? 0,
     skews,
     speeds,
     mayBeOld,
