@@ -21,6 +21,9 @@ import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkF
 import { defaultMemoryMb } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
+/** Each thread loads the user's file, and has its own tables. */
+const mostWorkers = 16
+
 const workers = Flag.Int("workers").pipe(
   Flag.withDescription("number of threads; several help from about a million states (default 1)"),
   Flag.optional
@@ -45,19 +48,23 @@ const model = modelOr("a .ts or .js file whose default export is your protocol")
 
 export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, audit, ...walkFlags, ...findingFlags }, (flags) =>
   Effect.gen(function*() {
+    const threads = Option.getOrElse(flags.workers, () => 1)
+    if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
     if (isFile(flags.model)) {
-      yield* onlyFor(builtInModel, { ...flags.bounds, workers: flags.workers, liveness: flags.liveness })
+      yield* onlyFor(builtInModel, { ...flags.bounds, liveness: flags.liveness })
       const { deadlock, fingerprints } = flags
       const options = { deadlock, fingerprints, audit: Option.getOrUndefined(flags.audit), ...yield* walkOptions(flags) }
-      return yield* checkFiles({ tool: "explore", file: flags.model, options }, flags)
+      if (threads > mostWorkers) return yield* badInput(`--workers ${threads}: expected at most ${mostWorkers}`)
+      if (fingerprints || options.walks !== undefined) {
+        yield* onlyFor("the exact search, and not to --fingerprints or --walks", { workers: flags.workers })
+      }
+      return yield* checkFiles({ tool: "explore", file: flags.model, options, workers: threads }, flags)
     }
     const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks } = flags
     yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
-    const threads = Option.getOrElse(flags.workers, () => 1)
     const memory = Option.getOrElse(flags.memory, () => defaultMemoryMb)
-    if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
     const broken = brokenOpening(spec, modelOf)
     if (broken !== undefined) return yield* badInput(`model ${spec.name}: with these rules, ${broken.reason}`)

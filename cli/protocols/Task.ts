@@ -18,7 +18,7 @@ export interface ModuleFiles {
 
 /** `file` is the twin, the driver or the log. */
 export type Task =
-  | { readonly tool: "explore"; readonly file: string; readonly options: ExploreOptions }
+  | { readonly tool: "explore"; readonly workers?: number; readonly file: string; readonly options: ExploreOptions }
   | { readonly tool: "tlc"; readonly spec: ModuleFiles; readonly options: TlcOptions }
   | { readonly tool: "twin"; readonly spec: ModuleFiles }
   | Against<"equal", EqualOptions<object>>

@@ -4,6 +4,7 @@
  */
 import module from "node:module"
 import { parentPort, workerData } from "node:worker_threads"
+import type { MessagePort } from "node:worker_threads"
 import { boundMemory, wasTableRefused } from "../../check/tools/support/memory.ts"
 import { defaultMemoryMb } from "./Task.ts"
 import type { Message, Task, TaskLimits } from "./Task.ts"
@@ -18,7 +19,11 @@ module.registerHooks({
     specifier === "lockstep/protocol" ? { url: library, shortCircuit: true } : next(specifier, context)
 })
 
-const { limits, task } = workerData as { readonly task: Task; readonly limits: TaskLimits }
+const { jobs, limits, task } = workerData as {
+  readonly jobs?: MessagePort
+  readonly task: Task
+  readonly limits: TaskLimits
+}
 const port = parentPort!
 const send = (message: Message): void => port.postMessage(message)
 const interruption = new AbortController()
@@ -29,6 +34,10 @@ port.unref()
 const { perform } = await import("./perform.ts")
 // The limit of `tlc` is that of Java's heap.
 if (task.tool !== "tlc") boundMemory((limits.memoryMb ?? defaultMemoryMb) * 2 ** 20)
+if (jobs !== undefined && task.tool === "explore") {
+  await (await import("./helpers.ts")).help(task, jobs)
+  process.exit()
+}
 const outcome = await perform(task, {
   ...limits,
   signal: interruption.signal,

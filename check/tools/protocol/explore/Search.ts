@@ -12,6 +12,7 @@ import type { Violation } from "../large/violations.ts"
 import { Thrown } from "../twin/index.ts"
 import type { Check, Protocol, Twin } from "../twin/index.ts"
 import { ProtocolError } from "../values/index.ts"
+import type { Done, Lookahead } from "./Lookahead.ts"
 import { Symmetry } from "./Symmetry.ts"
 
 /** The steps that change the state. Those of node n are the edges `first[n]` … `first[n + 1] - 1`. */
@@ -27,6 +28,9 @@ export class Search<S extends object> {
   /** Kept only for liveness. */
   readonly edges: Edges | undefined
   readonly symmetry: Symmetry<S> | undefined
+  /** The predicates that are evaluated in each new state. */
+  readonly ofStates: ReadonlyArray<Check>
+  lookahead: Lookahead<S> | undefined
   /** Assumptions that the verdict rests on. */
   readonly notes: Array<string> = []
   /** The number of nodes outside `within`. */
@@ -66,12 +70,12 @@ export class Search<S extends object> {
     this.stepProperties = checks("everyStep")
     this.goals = checks("sometimes")
     this.within = protocol.within && this.twin.check("within", protocol.within)
+    this.ofStates = [...this.invariants, ...this.goals, ...(this.within === undefined ? [] : [this.within])]
     const hasLiveness = Object.keys(protocol.leadsTo ?? {}).length > 0
     this.edges = hasLiveness ? { first: new Ints(), to: new Ints(), labels: new Ints() } : undefined
     if (protocol.symmetry === undefined) return
     if (hasLiveness) throw new ProtocolError("leadsTo cannot be checked under symmetry: remove one of the two")
-    const ofStates = [...this.invariants, ...this.goals, ...(this.within === undefined ? [] : [this.within])]
-    this.symmetry = new Symmetry(this.twin, protocol.symmetry, ofStates, this.stepProperties)
+    this.symmetry = new Symmetry(this.twin, protocol.symmetry, this.ofStates, this.stepProperties)
   }
 
   get nodes(): number {
@@ -107,7 +111,7 @@ export class Search<S extends object> {
     return this.isOutside(node) || (this.isCutOff && node >= this.levelStart)
   }
 
-  private isOutside(node: number): boolean {
+  isOutside(node: number): boolean {
     return this.within !== undefined && this.outside.items[node] === 1
   }
 
@@ -133,10 +137,12 @@ export class Search<S extends object> {
       this.levelStart = node
       this.levelEnd = this.nodes
     }
+    let done: Done = "nothing"
     if (!this.isOutside(node)) {
       const before = this.generated
       try {
-        this.twin.next(this.stateOf(node), this.take)
+        done = this.lookahead?.expand(node, this.take) ?? done
+        if (done === "nothing") this.twin.next(this.stateOf(node), this.take)
       } catch (error) {
         if (!(error instanceof Thrown)) throw error
         throw this.violation(violations.inAction(error), this.behaviourTo(node))
@@ -145,7 +151,8 @@ export class Search<S extends object> {
         throw this.violation(violations.deadlock(), this.behaviourTo(node))
       }
     }
-    this.symmetry?.audit(node, !this.isOpen(node))
+    if (done === "audit") this.symmetry!.dropSteps()
+    else this.symmetry?.audit(node, !this.isOpen(node))
     this.edges?.first.push(this.edges.to.length)
   }
 
@@ -198,16 +205,17 @@ export class Search<S extends object> {
   }
 
   /** Evaluates a predicate. An exception in it is a violation. */
-  test({ holds, name }: Check, node: number): boolean {
+  test(check: Check, node: number): boolean {
+    const state = this.stateOf(node)
     try {
-      return holds(this.stateOf(node))
+      return this.lookahead?.truthOf(check, state) ?? check.holds(state)
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
-      throw this.violation(violations.inPredicate(name, error), this.behaviourTo(node))
+      throw this.violation(violations.inPredicate(check.name, error), this.behaviourTo(node))
     }
   }
 
-  private stateOf(node: number): number {
+  stateOf(node: number): number {
     return this.symmetry === undefined ? node : this.symmetry.stateOf(node)
   }
 

@@ -29,7 +29,7 @@ export class Symmetry<S extends object> {
   private readonly renamed: Int32Array
   private audits = 0
   /** Whether a member of a class has been left out. */
-  private isSampled = false
+  isSampled = false
   /** The renamings that have changed a state. */
   private readonly effective = new Set<number>()
 
@@ -87,8 +87,18 @@ export class Symmetry<S extends object> {
   audit(node: number, withSteps: boolean): void {
     const first = this.stateOf(node)
     if (!this.isSampled) this.compareClass(first, withSteps)
+    if (this.isSampled) this.auditOne(node, first, withSteps)
+    else this.dropSteps()
+  }
+
+  /** The audit with a single renaming, which depends only on the node. */
+  auditOne(node: number, state: number, withSteps: boolean): void {
     const isSkipped = this.twin.states.audit === "quick" && node % classesPerQuickAudit !== 0
-    if (this.isSampled && !isSkipped) this.compare(first, this.renamings.shuffle(node), withSteps, this.steps)
+    if (!isSkipped) this.compare(state, this.renamings.shuffle(node), withSteps, this.steps)
+    this.dropSteps()
+  }
+
+  dropSteps(): void {
     this.steps = []
   }
 

@@ -10,10 +10,15 @@ import { FingerprintSearch } from "../large/FingerprintSearch.ts"
 import { violations } from "../large/violations.ts"
 import { takeWalks } from "../large/walks.ts"
 import { isOutOfMemory, withTwin } from "../twin/index.ts"
-import type { Plain, Protocol, Twin } from "../twin/index.ts"
+import type { Plain, Protocol } from "../twin/index.ts"
+import { PlainTwin } from "../twin/PlainTwin.ts"
+import { Twin } from "../twin/Twin.ts"
 import { concluded } from "../twin/withTwin.ts"
 import { ProtocolError, show } from "../values/index.ts"
+import { Helper } from "./Helper.ts"
 import { checkLiveness } from "./liveness.ts"
+import { Lookahead } from "./Lookahead.ts"
+import type { Port } from "./Lookahead.ts"
 import { methodOf } from "./method.ts"
 import type { SearchOptions } from "./method.ts"
 import { Search } from "./Search.ts"
@@ -99,11 +104,27 @@ const findingOf = async <S extends object>(
   return { ...finding, ...detail, ...(witnesses.length === 0 ? {} : { witnesses }), notes }
 }
 
-const exactly = <S extends object>(protocol: Protocol<S>, watch: Watch, options: ExploreOptions): Promise<Finding> => {
+const searchOf = <S extends object>(protocol: Protocol<S>, twin: Twin<S>, options: ExploreOptions): Search<S> => {
+  twin.states.audit = options.audit ?? "standard"
+  return new Search(protocol, twin, options.deadlock ?? false, options.maxDepth)
+}
+
+/** @internal The other end of a port of `exploreWith`. */
+export const helperOf = <S extends object>(protocol: Protocol<S>, options: ExploreOptions): Helper<S> =>
+  new Helper(searchOf(protocol, new Twin(protocol), options))
+
+const exactly = <S extends object>(
+  protocol: Protocol<S>,
+  watch: Watch,
+  options: ExploreOptions,
+  ports: ReadonlyArray<Port>
+): Promise<Finding> => {
   const run = async (twin: Twin<S>): Promise<Finding> => {
-    twin.states.audit = options.audit ?? "standard"
-    const search = new Search(protocol, twin, options.deadlock ?? false, options.maxDepth)
+    const search = searchOf(protocol, twin, options)
+    // The user's own objects cannot leave their thread.
+    if (ports.length > 0 && !(twin instanceof PlainTwin)) search.lookahead = new Lookahead(search, ports)
     const finding = await findingOf(protocol, search, twin.plain, watch, options)
+    if (finding.behaviour === undefined && finding.limit === undefined) search.lookahead?.refuseFailure()
     const { isComplete, isCutOff, symmetry } = search
     const idleGroups = isComplete && !isCutOff && finding.behaviour === undefined ? symmetry?.idleGroups ?? [] : []
     const notes = [
@@ -112,7 +133,8 @@ const exactly = <S extends object>(protocol: Protocol<S>, watch: Watch, options:
       ...idleGroups.map((group) =>
         `\`symmetry\` has the group ${show(group)}, whose renamings change no state: check its names`
       ),
-      ...finding.notes!
+      ...finding.notes!,
+      ...ports.length === 0 ? [] : [`further threads expanded ${amount(search.lookahead?.used ?? 0, "state")}`]
     ]
     const isUnfinished = finding.limit !== undefined && finding.limit !== "signal"
       && (!isComplete || finding.limit === "maxStates")
@@ -176,9 +198,14 @@ const walking = async <S extends object>(
  * Except on a walk, a violated invariant or step property comes with a shortest behaviour. Bad input rejects with a
  * ProtocolError.
  */
-export const explore = async <S extends object>(
+export const explore = <S extends object>(protocol: Protocol<S>, options: ExploreOptions = {}): Promise<Finding> =>
+  exploreWith([], protocol, options)
+
+/** @internal As `explore`. The exact search shares its work with the helpers at these ports. */
+export const exploreWith = async <S extends object>(
+  ports: ReadonlyArray<Port>,
   protocol: Protocol<S>,
-  options: ExploreOptions = {}
+  options: ExploreOptions
 ): Promise<Finding> => {
   const ignored = checkOptions("explore", options)
   const { fingerprints, seed, walks } = options
@@ -190,7 +217,7 @@ export const explore = async <S extends object>(
   }
   if (seed !== undefined && walks === undefined) throw new ProtocolError("seed applies only to walks")
   const search = walks !== undefined ? walking : fingerprints ? withFingerprints : exactly
-  const { notes: own = [], ...finding } = await search(protocol, new Watch(options), options)
+  const { notes: own = [], ...finding } = await search(protocol, new Watch(options), options, ports)
   const notes = [...ignored, ...own]
   const method: Method = { ...methodOf(options), ...finding.method }
   const detail = finding.limit === "memoryMb"

@@ -83,6 +83,16 @@ export class Twin<S extends object> implements Machine<S> {
     this.stepCount += this.expand(from, take, this.paths)
   }
 
+  /** As `next`, with steps that another thread has found. They have the form of a row of `Steps.lists`. */
+  adopt(from: number, steps: Int32Array, take: Take): void {
+    releaseBorrowed()
+    this.paths.expand(from)
+    const batch = this.startBatch(from)
+    batch.add(steps, 0, steps.length)
+    this.stepCount += batch.finish(take, this.paths)
+    this.spare = batch
+  }
+
   /** The steps of a state, without making them part of any path. */
   peek(from: number, take: Take): void {
     this.expand(from, take, undefined)
@@ -138,10 +148,7 @@ export class Twin<S extends object> implements Machine<S> {
 
   /** Calls `take` for each step, and returns their number. */
   protected expand(from: number, take: Take, paths: Paths | undefined): number {
-    // `take` may call `next`, which then needs a batch of its own.
-    const batch = this.spare ?? new Batch(this.states)
-    this.spare = undefined
-    batch.start(from)
+    const batch = this.startBatch(from)
     for (const action of this.actions) {
       const list = action.at(from)
       const { lists } = action
@@ -186,6 +193,14 @@ export class Twin<S extends object> implements Machine<S> {
     if (this.kept(state) !== undefined) return
     if (this.objects.size === keptObjects) [this.olderObjects, this.objects] = [this.objects, new Map()]
     this.objects.set(state, plain)
+  }
+
+  private startBatch(from: number): Batch {
+    // `take` may call `next`, which then needs a batch of its own.
+    const batch = this.spare ?? new Batch(this.states)
+    this.spare = undefined
+    batch.start(from)
+    return batch
   }
 
   private kept(state: number): PlainState<S> | undefined {

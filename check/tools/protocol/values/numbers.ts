@@ -314,12 +314,20 @@ export const numberOf = (value: unknown, like = -1, name = "", copy?: object): n
 }
 
 /** The number of the composite value `n` after each part, and each key, is replaced. Keys must stay distinct. */
-export const withParts = (n: number, replace: (part: number) => number): number => {
-  const { items } = rows
-  const [start, end, kind] = [top, rows.start(n + 1), items[rows.start(n)]!]
+export const withParts = (n: number, replace: (part: number) => number): number =>
+  numberOfRow(rows.items, rows.start(n), rows.start(n + 1), replace)
+
+/** As `withParts`, for the row `items[first]` … `items[end - 1]`. */
+export const numberOfRow = (
+  items: Int32Array,
+  first: number,
+  end: number,
+  replace: (part: number) => number
+): number => {
+  const [start, kind] = [top, items[first]!]
   push(kind)
   try {
-    for (let at = rows.start(n) + 1; at < end; at++) {
+    for (let at = first + 1; at < end; at++) {
       if (kind === array || kind === set) push(replace(items[at]!))
       else insert(start, replace(items[at]!), replace(items[++at]!))
     }
