@@ -30,6 +30,10 @@ export interface ProtocolFigures {
   readonly commandSeconds: number
   /** The same with `--audit quick`. */
   readonly quickSeconds: number
+  /** The command's wall time with one thread, divided by that with two. */
+  readonly speedUp: number
+  /** The model's own functions in plain Node, for as many calls as `explore` makes. */
+  readonly ownSeconds: number
   readonly bytesPerState: number
   /** The command `lockstep equal`, which is measured on two-phase commit only. */
   readonly equalSeconds?: number
@@ -58,10 +62,10 @@ const byLockstep = (directory: string, ...args: ReadonlyArray<string>): Run => {
   return { states: (JSON.parse(stdout) as Finding).counts["states"]!, seconds }
 }
 
-/** The call of `explore` alone, in a new process. */
-const byLibrary = (module: string, quick: boolean): Run & { readonly bytesPerState: number } => {
-  const args = [pathOf("protocol/explore.ts"), module, ...quick ? ["--quick"] : []]
-  return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" })) as ReturnType<typeof byLibrary>
+/** The result of a script in `protocol/`, from a new process. */
+const byScript = <R extends Run>(script: string, module: string, quick: boolean): R => {
+  const args = [pathOf(`protocol/${script}`), module, ...quick ? ["--quick"] : []]
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" })) as R
 }
 
 const writeModel = (directory: string, module: string, config: string, quick: boolean): void => {
@@ -89,7 +93,12 @@ export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<Pr
         if (states !== tlc.states) throw new Error(`${title}: Lockstep finds ${states} states, and TLC ${tlc.states}`)
         return seconds
       }
-      const call = byLibrary(module, quick)
+      const wallTimeWith = (workers: number): number => {
+        const start = performance.now()
+        secondsOf(byLockstep(directory, "explore", "twin.mjs", "--workers", String(workers)))
+        return performance.now() - start
+      }
+      const call = byScript<Run & { readonly bytesPerState: number }>("explore.ts", module, quick)
       return {
         model: title,
         shape,
@@ -98,6 +107,8 @@ export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<Pr
         callSeconds: secondsOf(call),
         commandSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs")),
         quickSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs", "--audit", "quick")),
+        speedUp: wallTimeWith(1) / wallTimeWith(2),
+        ownSeconds: secondsOf(byScript("functions.ts", module, quick)),
         bytesPerState: call.bytesPerState,
         ...module === "Commit" && { equalSeconds: secondsOf(byLockstep(directory, "equal", "Commit.tla", "twin.mjs")) }
       }
@@ -121,6 +132,8 @@ const textOf = (figures: ProtocolFigures): string => {
     line("explore(), without startup", callSeconds),
     line("lockstep explore", commandSeconds),
     line("with --audit quick", figures.quickSeconds),
+    line("the model's functions alone", figures.ownSeconds),
+    `  ${"with --workers 2".padEnd(28)}${figures.speedUp.toFixed(2)}× as fast as one thread, by wall time`,
     ...equalSeconds === undefined ? [] : [line("lockstep equal", equalSeconds)]
   ].join("\n")
 }

@@ -3,13 +3,11 @@
  * call has added for each state. Run `node bench/protocol/explore.ts MODULE [--quick]`.
  */
 import { explore, holds } from "../../check/tools/protocol/index.ts"
-import { modelsOf } from "./models.ts"
+import { chosenTwin } from "./models.ts"
 
-const models = modelsOf(process.argv.includes("--quick"))
-const model = models[process.argv[2] ?? ""]
-if (model === undefined) throw new Error(`the module must be one of ${Object.keys(models).join(", ")}`)
+const twin = chosenTwin()
 const [before, bytesBefore] = [process.cpuUsage(), process.memoryUsage.rss()]
-const finding = await explore(model.twin)
+const finding = await explore(twin)
 const { system, user } = process.cpuUsage(before)
 await holds(finding)
 const states = finding.counts["states"]!

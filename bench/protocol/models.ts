@@ -60,3 +60,11 @@ export const modelsOf = (quick: boolean): Readonly<Record<string, Model>> => {
     }
   }
 }
+
+/** The twin that the process's arguments name: `MODULE [--quick]`. */
+export const chosenTwin = (): Protocol<object> => {
+  const models = modelsOf(process.argv.includes("--quick"))
+  const model = models[process.argv[2] ?? ""]
+  if (model === undefined) throw new Error(`the module must be one of ${Object.keys(models).join(", ")}`)
+  return model.twin
+}

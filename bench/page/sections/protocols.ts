@@ -17,7 +17,8 @@ export const protocols: Section = {
         "`lockstep explore`",
         "ratio",
         "with `--audit quick`",
-        "the call alone",
+        "the model's functions",
+        "`--workers 2`",
         "states",
         "bytes a state",
         "state"
@@ -27,7 +28,8 @@ export const protocols: Section = {
           one.model,
           { theirs: [one.tlcSeconds], ours: [one.commandSeconds] },
           `${duration(one.quickSeconds)}, ${times({ ratio: one.tlcSeconds / one.quickSeconds })}`,
-          duration(one.callSeconds),
+          duration(one.ownSeconds),
+          times({ ratio: one.speedUp }),
           grouped(one.states),
           figure(one.bytesPerState),
           one.shape
