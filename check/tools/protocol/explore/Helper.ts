@@ -23,6 +23,7 @@ export interface Job {
   readonly rows: Int32Array
   /** Whether each node gets the audit of one renamed copy. */
   readonly auditsSymmetry: boolean
+  readonly suspicions: ReadonlyArray<number>
 }
 
 export interface Expansions {
@@ -34,6 +35,7 @@ export interface Expansions {
   readonly ends: ReadonlyArray<number>
   readonly actions: ReadonlyArray<{ readonly wasEnabled: boolean; readonly returnedUndefined: boolean }>
   readonly hasSkippedAudits: boolean
+  readonly suspicions: ReadonlyArray<number>
 }
 
 /** A helper's last reply. An exception of the protocol needs no details, because the search meets it itself. */
@@ -67,9 +69,10 @@ export class Helper<S extends object> {
     }
   }
 
-  private expand({ auditsSymmetry, nodes, rows, values }: Job): Expansions {
+  private expand({ auditsSymmetry, nodes, rows, suspicions, values }: Job): Expansions {
     const { channel, evaluator: { symmetry, twin, twin: { states } } } = this
     const [flags, steps] = [new Ints(), new Ints()]
+    states.suspicions.merge(suspicions)
     channel.learn(values)
     const own = rows.map(channel.receive)
     const ends = nodes.map((node, k) => {
@@ -95,7 +98,8 @@ export class Helper<S extends object> {
       steps: steps.items.slice(0, steps.length),
       ends,
       actions: twin.callers.map(({ returnedUndefined, wasEnabled }) => ({ returnedUndefined, wasEnabled })),
-      hasSkippedAudits: states.hasSkippedAudits
+      hasSkippedAudits: states.hasSkippedAudits,
+      suspicions: states.suspicions.bits
     }
   }
 

@@ -31,10 +31,10 @@ interface Link {
 
 /** A node's part of a reply. */
 interface Expansion {
+  readonly job: Job
   readonly reply: Expansions
   readonly index: number
   readonly flagsAt: number
-  readonly isAudited: boolean
 }
 
 /** What a helper has done for a node: nothing, its steps, or also its audit for symmetry. */
@@ -71,8 +71,10 @@ export class Lookahead<S extends object> {
     const expansion = this.ready.get(node)
     if (expansion === undefined) return "nothing"
     this.ready.delete(node)
-    const { flagsAt, index, reply: { ends, flags, steps } } = expansion
-    const { twin, twin: { states: { notable } } } = this.queue
+    const { flagsAt, index, job, reply: { ends, flags, steps } } = expansion
+    const { twin, twin: { states: { notable, suspicions } } } = this.queue
+    // The job was not audited for a suspicion that has arisen since.
+    if (job.suspicions !== suspicions.bits) return "nothing"
     const from = this.queue.stateOf(node)
     // The first node of each job is also expanded here.
     const taken: Array<number> | undefined = index === 0 ? [] : undefined
@@ -80,7 +82,7 @@ export class Lookahead<S extends object> {
     let at = flagsAt + 2
     twin.adopt(from, steps.subarray(index === 0 ? 0 : ends[index - 1], ends[index]), (label, to) => {
       this.target = to
-      this.flags = flags[at++]!
+      this.flags = job.suspicions === suspicions.bits ? flags[at++]! : 0
       if (this.flags & isNotable) notable.add(to)
       taken?.push(label, to)
       if (taken !== undefined) this.compareTruths(to)
@@ -88,7 +90,7 @@ export class Lookahead<S extends object> {
     })
     if (taken !== undefined) this.compareSteps(from, taken)
     this.used++
-    return expansion.isAudited ? "audit" : "steps"
+    return job.auditsSymmetry ? "audit" : "steps"
   }
 
   /** A predicate's truth in a state that the search has just reached, if a helper has evaluated it. */
@@ -143,14 +145,15 @@ export class Lookahead<S extends object> {
       const state = queue.stateOf(node)
       for (let place = 0; place < width; place++) rows[k * width + place] = channel.send(states.part(state, place))
     })
-    const job = { values: channel.flush(), nodes, rows, auditsSymmetry: queue.symmetry?.isSampled ?? false }
+    const auditsSymmetry = queue.symmetry?.isSampled ?? false
+    const job = { values: channel.flush(), nodes, rows, auditsSymmetry, suspicions: states.suspicions.bits }
     pending.push(job)
     port.send(job)
     this.firstUnassigned = first + nodesPerJob
   }
 
   private accept({ channel, pending }: Link, reply: Expansions, head: number): void {
-    const { auditsSymmetry: isAudited, nodes } = pending.shift()!
+    const job = pending.shift()!
     const { actions, flags, steps } = reply
     const { callers, states } = this.queue.twin
     if (actions.length !== callers.length) throw differs()
@@ -164,11 +167,12 @@ export class Lookahead<S extends object> {
       caller.returnedUndefined ||= actions[k]!.returnedUndefined
     })
     states.hasSkippedAudits ||= reply.hasSkippedAudits
+    states.suspicions.merge(reply.suspicions)
     // A late reply is of no use without its first node, which is the one that is compared.
-    if (nodes[0]! < head) return
+    if (job.nodes[0]! < head) return
     let flagsAt = 0
-    nodes.forEach((node, index) => {
-      this.ready.set(node, { reply, index, flagsAt, isAudited })
+    job.nodes.forEach((node, index) => {
+      this.ready.set(node, { job, reply, index, flagsAt })
       flagsAt += 2 + flags[flagsAt + 1]!
     })
   }

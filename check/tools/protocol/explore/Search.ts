@@ -28,7 +28,7 @@ export class Search<S extends object> {
   /** Kept only for liveness. */
   readonly edges: Edges | undefined
   readonly symmetry: Symmetry<S> | undefined
-  /** The predicates that are evaluated in each new state. */
+  /** The predicates that are evaluated in each new state. A goal is not, once it is reached. */
   readonly ofStates: ReadonlyArray<Check>
   lookahead: Lookahead<S> | undefined
   /** Assumptions that the verdict rests on. */
@@ -70,12 +70,17 @@ export class Search<S extends object> {
     this.stepProperties = checks("everyStep")
     this.goals = checks("sometimes")
     this.within = protocol.within && this.twin.check("within", protocol.within)
-    this.ofStates = [...this.invariants, ...this.goals, ...(this.within === undefined ? [] : [this.within])]
+    this.ofStates = [...this.invariants, ...(this.within === undefined ? [] : [this.within])]
     const hasLiveness = Object.keys(protocol.leadsTo ?? {}).length > 0
     this.edges = hasLiveness ? { first: new Ints(), to: new Ints(), labels: new Ints() } : undefined
     if (protocol.symmetry === undefined) return
     if (hasLiveness) throw new ProtocolError("leadsTo cannot be checked under symmetry: remove one of the two")
-    this.symmetry = new Symmetry(this.twin, protocol.symmetry, this.ofStates, this.stepProperties)
+    this.symmetry = new Symmetry(
+      this.twin,
+      protocol.symmetry,
+      this.ofStates.toSpliced(this.invariants.length, 0, ...this.goals),
+      this.stepProperties
+    )
   }
 
   get nodes(): number {

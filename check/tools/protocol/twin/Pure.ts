@@ -14,6 +14,7 @@ import { isOutOfMemory, NeedsPlainObjects, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
 import { refuseWrongSizes } from "./sizes.ts"
 import type { States } from "./States.ts"
+import { mayMiscount, mayMiss, mayWrite } from "./Suspicions.ts"
 import { Reads, Watched } from "./Watched.ts"
 
 /** The first calls are all audited; later one call in `callsPerAudit`, and one remembered result in `hitsPerAudit`. */
@@ -60,10 +61,8 @@ export class Pure<S extends object> {
   private readonly behaviours = new Map<number, number>()
   private notable = 0
   private repeated = 0
-  /** The function looks up new records by identity: every call is audited for missed lookups. */
-  private risky = false
-  /** The function reads the size of a collection with new records: every call is audited for a wrong size. */
-  private counts = false
+  /** The function's index in `Suspicions`. */
+  private readonly index: number
   /** The function has passed the state to a copy of `structuredClone` that refuses a proxy. */
   private clones = false
 
@@ -73,9 +72,11 @@ export class Pure<S extends object> {
     this.memo = new Memo(states)
     this.reads = new Reads(states.width)
     this.values = new Int32Array(2 * states.width)
+    this.index = states.suspicions.register(() => this.memo &&= new Memo(states))
+    const onSloppy = (): void => states.suspicions.add(this.index, mayWrite)
     this.watched = [
-      new Watched(states, this.reads, 0, subject.readsByName(0)),
-      new Watched(states, this.reads, states.width, subject.readsByName(1))
+      new Watched(states, this.reads, 0, subject.readsByName(0), onSloppy),
+      new Watched(states, this.reads, states.width, subject.readsByName(1), onSloppy)
     ]
   }
 
@@ -102,19 +103,17 @@ export class Pure<S extends object> {
     this.isNew = false
     lookupsByValue.count = 0
     const result = this.run(state, after, false)
-    const { reads } = this
+    const { index, reads, states: { suspicions } } = this
     if (this.memo?.set(state, after, reads, result) === false) throw impure(this.subject.name)
     if (++this.calls > trialCalls && this.hits < this.calls / 2) this.memo = undefined
     if (this.notable < notableStates) this.noteBehaviour(state, result)
     const suspect = this.isNew || this.calls <= firstAudits || this.calls % callsPerAudit === 0
-    if (suspect || this.risky) {
+    if (suspect || suspicions.has(index, mayMiss)) {
       const repeat = (): void => withoutRarerChance(() => this.repeat(state, after, result))
-      withCheckedLookups(repeat, () => this.risky = true)
+      withCheckedLookups(repeat, () => suspicions.add(index, mayMiss))
     }
-    if (suspect || this.counts) this.refuseWrongSizes(state, after)
-    // Outside strict mode, a write to a frozen value fails silently.
-    const isSloppy = this.watched[0].isSloppy || this.watched[1].isSloppy
-    if (suspect || isSloppy || this.clones) this.refuseWrites(state, after)
+    if (suspect || suspicions.has(index, mayMiscount)) this.refuseWrongSizes(state, after)
+    if (suspect || suspicions.has(index, mayWrite) || this.clones) this.refuseWrites(state, after)
     const isSampled = this.callsApart < firstApart || this.isNew || this.calls % callsPerApart === 0
     if (isSampled || this.states.audit !== "quick") this.compareApart(state, after, result)
     else this.states.hasSkippedAudits = true
@@ -191,7 +190,7 @@ export class Pure<S extends object> {
   private refuseWrongSizes(state: number, after: number): void {
     const objects = this.objects(state, after)
     try {
-      refuseWrongSizes(() => this.subject.call(...objects), () => this.counts = true)
+      refuseWrongSizes(() => this.subject.call(...objects), () => this.states.suspicions.add(this.index, mayMiscount))
     } catch (error) {
       throw refusalIn(this.subject.name, error as ProtocolError)
     }

@@ -6,6 +6,7 @@ import { borrow } from "../values/numbers.ts"
 import { refuse } from "../values/refusal.ts"
 import { Rows } from "../values/Rows.ts"
 import type { Audit } from "../finding/Audit.ts"
+import { Suspicions } from "./Suspicions.ts"
 
 /** Names that the language and common libraries probe on any object, such as `$$typeof`. */
 const isProbed = (name: string): boolean => name in Object.prototype || /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
@@ -18,6 +19,7 @@ export class States<S extends object> {
   readonly rows: Rows
   /** The states in which a function has behaved in a new way. The replay of a sample includes them. */
   readonly notable = new Set<number>()
+  readonly suspicions = new Suspicions()
   audit: Audit = "standard"
   /** Whether a call that reads two equal values has not been repeated on separate objects. */
   hasSkippedAudits = false

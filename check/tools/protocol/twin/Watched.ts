@@ -55,8 +55,6 @@ const compileGetters = <S>(variables: ReadonlyArray<string>): Getters<S> => {
 const classes = new WeakMap<object, Getters<object>>()
 
 export class Watched<S extends object> {
-  /** The function is outside strict mode. */
-  isSloppy = false
   private readonly states: States<S>
   private readonly reads: Reads
   private readonly offset: number
@@ -67,19 +65,18 @@ export class Watched<S extends object> {
   private readonly auditedGetters: object = {}
 
   /** The places of the variables that a call reads, plus `offset`, are added to `reads`. */
-  constructor(states: States<S>, reads: Reads, offset: number, readsByName: boolean) {
+  constructor(states: States<S>, reads: Reads, offset: number, readsByName: boolean, onSloppy: () => void) {
     this.states = states
     this.reads = reads
     this.offset = offset
     this.watcher = this.handler(this.get)
-    const report = (): boolean => this.isSloppy = true
-    this.auditor = this.handler(reportingSloppy(this.get, report))
+    this.auditor = this.handler(reportingSloppy(this.get, onSloppy))
     // After a single proxy, Node no longer inlines the getters. So the audits have getters too.
     if (!readsByName) return
     if (!classes.has(states)) classes.set(states, compileGetters(states.variables))
     this.getters = classes.get(states) as Getters<S>
     states.variables.forEach((name, place) => {
-      const get = reportingSloppy((object) => this.read((object as Audited)[ownState], place), report)
+      const get = reportingSloppy((object) => this.read((object as Audited)[ownState], place), onSloppy)
       const set = (): never => write(this, name)
       Object.defineProperty(this.auditedGetters, name, { get, set })
     })

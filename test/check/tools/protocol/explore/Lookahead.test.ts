@@ -78,3 +78,20 @@ test.each<[string, object]>([
 ])("a helper whose protocol has %s is refused", async (_, more) => {
   await expect(exploreWith([portTo(wide(more))], wide(), {})).rejects.toThrow("each must load the same pure protocol")
 })
+
+test("a goal that is reached is not evaluated again", async () => {
+  const twin = wide({ sometimes: { P: (s) => [false, true][s.n] } })
+  expect(await exploreWith([portTo(twin)], twin, {})).toMatchObject({ verdict: "holds" })
+})
+
+test.each<[string, (pair, k) => boolean]>([
+  ["misses an equal value", (pair, k) => !pair.includes([k])],
+  ["counts [0] twice", (pair, k) => new Set([pair[0], [k]]).size > 0]
+])("a function that the search audits in every call is audited so by a helper: %s", async (message, risk) => {
+  // Only the search sees the harmless call, after it has sent the job. It ends before the replay.
+  const P = ({ id, n, pair }) => n !== 1 || id !== 0 && id !== 900 || risk(pair, id === 0 ? 1 : 0)
+  const twin = wide({ always: { P: (s) => s.n === 0 || P(s) } })
+  const options = { maxStates: 2500 }
+  await expect(explore(twin, options)).rejects.toThrow(message)
+  await expect(exploreWith([portTo(twin)], twin, options)).rejects.toThrow(message)
+})
