@@ -30,6 +30,15 @@ func (s *monotonicStore) StoreLogs(entries []*raft.Log) error {
 	return s.InmemStore.StoreLogs(entries)
 }
 
+// DeleteRange gets the range 0 to 0 when a snapshot replaces an empty log. InmemStore's last index would underflow,
+// and its next deletion would never end.
+func (s *monotonicStore) DeleteRange(first, last uint64) error {
+	if last == 0 {
+		return nil
+	}
+	return s.InmemStore.DeleteRange(first, last)
+}
+
 func await(what string, holds func() bool) {
 	for deadline := time.Now().Add(2 * time.Minute); !holds(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
@@ -40,6 +49,12 @@ func await(what string, holds func() bool) {
 
 // catchUp makes a follower install a snapshot, restart with an empty log, and append entries again.
 func (c cluster) catchUp(folder string) {
+	empty := monotonicStore{InmemStore: raft.NewInmemStore()}
+	must(empty.DeleteRange(0, 0))
+	if last, _ := empty.LastIndex(); last != 0 {
+		log.Fatal("clearing an empty log has moved its last index to ", last)
+	}
+
 	follower, others := c[0], c[1:]
 	writeUntil := func(what string, holds func() bool) {
 		await(what, func() bool {
