@@ -14,11 +14,11 @@ import { cutIn, restore as restoreOne } from "../../src/shell/backup/restore.ts"
 import { configsIn, whyMissing } from "../../src/shell/backup/cutCompleteness.ts"
 import { readClusterFile, readStoreFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
-import { caveatsOf, originText } from "../common/backupCommand.ts"
+import { caveatsOf, originText } from "../admin/backupCommand.ts"
 import { badInput } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
-import { verifyBackup } from "../common/verifyBackup.ts"
+import { verifyBackup } from "../admin/verifyBackup.ts"
 
 const file = Argument.String("file").pipe(Argument.withDescription("backup file written by lockstep admin backup"))
 const cluster = Flag.String("cluster").pipe(

@@ -1,7 +1,7 @@
 // Goal: what can't be written ends at once, and leaves nothing that keeps the program from ending.
 import * as Effect from "effect/Effect"
 import { afterEach, expect, test, vi } from "vitest"
-import { download } from "../../cli/common/download.ts"
+import { download } from "../../cli/admin/download.ts"
 
 afterEach(() => void vi.useRealTimers())
 

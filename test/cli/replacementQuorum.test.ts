@@ -1,8 +1,8 @@
 // Goal: who wants to replace a disk hears what a group needs first, before anything is changed. Method: groups of all sorts, as their servers
 // tell of themselves.
 import { expect, test } from "vitest"
-import type { Found } from "../../cli/common/discovery.ts"
-import { replacementBlocker, quorumLossAdvice } from "../../cli/common/replacementQuorum.ts"
+import type { Found } from "../../cli/admin/discovery.ts"
+import { replacementBlocker, quorumLossAdvice } from "../../cli/admin/replacementQuorum.ts"
 import { blank } from "../../src/shell/operating/AwaitingAdmission.ts"
 
 type Health = "well" | "lost" | "away"

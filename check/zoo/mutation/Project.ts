@@ -52,7 +52,7 @@ const areas: ReadonlyArray<Area> = [
   { name: "salvage", sources: ["src/shell/backup/salvage.ts", "src/shell/replica/survivorState.ts"], tests: backups },
   {
     name: "directories",
-    sources: ["cli/common/survivorBackup.ts", "src/shell/operating/StoppedData.ts", "src/shell/storage/readStopped.ts"],
+    sources: ["cli/admin/survivorBackup.ts", "src/shell/operating/StoppedData.ts", "src/shell/storage/readStopped.ts"],
     tests: backups
   },
   {

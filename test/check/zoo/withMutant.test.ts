@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
-import type { CoreOptions } from "../../../check/runs/driver/coreAdapter.ts"
+import type { CoreOptions } from "../runs/driver/coreAdapter.ts"
 import { drive } from "../../../check/tools/driver/campaign/drive.ts"
-import { withMutant } from "../../../check/zoo/withMutant.ts"
+import { withMutant } from "./withMutant.ts"
 import { stepsToLoss } from "../tools/driver/scenarios/playing.ts"
 
 /** The options change a core with PreVote, stickiness, pipelining and no-op entries, on datagrams. */

@@ -44,10 +44,6 @@ export interface TargetClient {
   readonly delete?: (key: string) => Promise<unknown>
 }
 
-/** Whether the error of a rejected operation rules out any effect. */
-export const hadNoEffect = (error: unknown): boolean =>
-  (error as { readonly applied?: unknown } | undefined)?.applied === false
-
 export interface Target {
   readonly name: string
   /** The program and its arguments that start `server`, one of `servers`. */

@@ -16,7 +16,7 @@ import type { FaultLoopOptions } from "../FaultLoop.ts"
 import { processes, ServerProcess } from "../Processes.ts"
 import { Watch } from "../Watch.ts"
 import type { Watched } from "../Watch.ts"
-import { hadNoEffect } from "./Target.ts"
+import { hadNoEffect } from "../../../tools/record/Database.ts"
 import type { Place, Reads, Target, TargetClient } from "./Target.ts"
 
 export interface TargetOptions extends FaultLoopOptions {

@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
 import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
-import { temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
+import { temporaryRuns } from "./testRuns.ts"
 
 const { fileOf } = temporaryRuns()
 const folder = join(import.meta.dirname, "../../../../check/runs/conformance/traces")

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { coreAdapter } from "../../../../check/runs/driver/coreAdapter.ts"
+import { coreAdapter } from "./coreAdapter.ts"
 import { drive } from "../../../../check/tools/driver/campaign/drive.ts"
 
 const always = ["acked", "snapshotsTaken", "snapshotsInstalled", "truncations", "restarts", "lost"] as const

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
-import { controls } from "../../../../check/zoo/labs/controls.ts"
+import { controls } from "../../zoo/labs/controls.ts"
 import { distribution, progress, progressRun } from "../../../../check/runs/labs/Progress.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-progress-"))

@@ -1,7 +1,7 @@
 /** What TLC must say of which trace: good ones, and ones that differ from them in one thing each. */
 import type { Trace, TraceStep } from "../../../../check/runs/trace/Format.ts"
-import { altered, read, without } from "../../../../check/runs/trace/alter.ts"
-import type { Json } from "../../../../check/runs/trace/alter.ts"
+import { altered, read, without } from "./alter.ts"
+import type { Json } from "./alter.ts"
 import { plain, samples, story } from "../../../../check/runs/trace/samples.ts"
 import { traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 import { acceptedTails, rejectedTails } from "./lostTails.ts"

@@ -1,8 +1,8 @@
 /** Traces of a leader that sends while it saves: those that TLC must accept, and those that it must reject. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { altered, read } from "../../../../check/runs/trace/alter.ts"
-import type { Json } from "../../../../check/runs/trace/alter.ts"
+import { altered, read } from "./alter.ts"
+import type { Json } from "./alter.ts"
 import type { Trace } from "../../../../check/runs/trace/Format.ts"
 import { plain } from "../../../../check/runs/trace/samples.ts"
 import { ScriptedRun } from "../../../../check/runs/trace/ScriptedRun.ts"

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
 import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
-import { begun, see, start, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
+import { begun, see, start, temporaryRuns } from "../../runs/conformance/testRuns.ts"
 
 const { fileOf, folder, found } = temporaryRuns()
 

@@ -12,7 +12,7 @@ import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
 import { begin, rules, take } from "../../../../check/tools/conformance/Observed.ts"
 import type { RuleName } from "../../../../check/tools/conformance/Observed.ts"
 import { verdictPicture, verdictText } from "../../../../check/tools/conformance/report.ts"
-import { begun, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
+import { begun, temporaryRuns } from "../../runs/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()
 const ids = ["s1", "s2", "s3"]

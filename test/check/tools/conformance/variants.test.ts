@@ -3,8 +3,8 @@
 import { describe, expect, it } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
 import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
-import { begun, see, start, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
-import type { Lines } from "../../../../check/tools/conformance/testRuns.ts"
+import { begun, see, start, temporaryRuns } from "../../runs/conformance/testRuns.ts"
+import type { Lines } from "../../runs/conformance/testRuns.ts"
 
 const { fileOf, found } = temporaryRuns()
 const ids = ["s1", "s2", "s3"]

@@ -1,11 +1,11 @@
 // Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and stories for
-// what those do not draw. `node check/zoo/simulation/findMutants.ts` searches for all bugs of the first kind.
+// what those do not draw. `node test/check/zoo/simulation/findMutants.ts` searches for all bugs of the first kind.
 import { describe, expect, it } from "vitest"
 import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
 import { source } from "../../../../check/zoo/mutants/Workshop.ts"
-import { searchFor } from "../../../../check/zoo/simulation/findMutants.ts"
-import { replicaMistakes } from "../../../../check/zoo/simulation/replicaMutants.ts"
-import { runMutated } from "../../../../check/zoo/simulation/runMutated.ts"
+import { searchFor } from "./findMutants.ts"
+import { replicaMistakes } from "./replicaMutants.ts"
+import { runMutated } from "./runMutated.ts"
 import { stories } from "./replicaStories.ts"
 
 const slow = { timeout: 600_000 }

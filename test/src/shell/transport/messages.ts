@@ -3,7 +3,7 @@ import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Settings } from "../../../../src/raft/Server.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { randomRun } from "../../../../check/runs/trace/randomRun.ts"
+import { randomRun } from "../../../check/runs/trace/randomRun.ts"
 
 const settings: ReadonlyArray<Settings> = [
   { ...figure2, maxBatchBytes: 20 },

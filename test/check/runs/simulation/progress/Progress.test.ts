@@ -1,9 +1,9 @@
 // Goal: without faults, no request under a steady load is refused or starves, and the paths that ensure it are linearizable.
 // Method: whole servers on virtual time; every command of the table on every server, and a checked history.
 import { expect, test } from "vitest"
-import { runContention } from "../../../../../check/runs/simulation/progress/Contention.ts"
-import { probes, unprobed } from "../../../../../check/runs/simulation/progress/Probes.ts"
-import { runProgress } from "../../../../../check/runs/simulation/progress/Progress.ts"
+import { runContention } from "./Contention.ts"
+import { probes, unprobed } from "./Probes.ts"
+import { runProgress } from "./Progress.ts"
 
 const timeout = 120_000
 

@@ -17,7 +17,7 @@ import { duration } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
 import type { RuntimeFuzzResult } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
 import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { fuzzShards } from "../../../../../check/runs/simulation/shards/Fuzz.ts"
-import { mistakes } from "../../../../../check/zoo/simulation/shardMutants.ts"
+import { mistakes } from "../../../zoo/simulation/shardMutants.ts"
 import { shardedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
 import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/CoverageGates.ts"
 import type { ShardedRunResult } from "../../../../../check/runs/simulation/shards/Run.ts"
@@ -92,7 +92,11 @@ describe("A mistake is found", () => {
     it(title, () => {
       const ran = spawnSync(
         process.execPath,
-        ["--import", join(project, "check/zoo/hooks.ts"), join(project, "check/runs/simulation/shards/unshrunk.ts")],
+        [
+          "--import",
+          join(project, "check/zoo/hooks.ts"),
+          join(project, "test/check/runs/simulation/shards/unshrunk.ts")
+        ],
         {
           encoding: "utf8",
           env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(folder, String(n)), title, edits) }

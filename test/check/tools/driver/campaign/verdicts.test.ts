@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdapter.ts"
+import { coreAdapter, variants } from "../../../runs/driver/coreAdapter.ts"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import type { Reply, Request } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { drive } from "../../../../../check/tools/driver/campaign/drive.ts"

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
-import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdapter.ts"
-import { electionTimeoutMs } from "../../../../../check/runs/driver/CoreServer.ts"
+import { coreAdapter, variants } from "../../../runs/driver/coreAdapter.ts"
+import { electionTimeoutMs } from "../../../runs/driver/CoreServer.ts"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import { type Reply, type Request, transports } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"

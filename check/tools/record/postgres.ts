@@ -1,0 +1,140 @@
+/** Transactions on a PostgreSQL table that exists only for one recording. All SQL of the recorder is here. */
+import { randomBytes } from "node:crypto"
+import { setTimeout as sleep } from "node:timers/promises"
+import type { Level } from "../transactions/levels.ts"
+import { Connection } from "./Connection.ts"
+import type { Server } from "./Connection.ts"
+import { DatabaseError } from "./Database.ts"
+import type { Connect } from "./Database.ts"
+import type { Step, Workload } from "./workloads.ts"
+
+/** SQL's isolation levels, and the level that PostgreSQL's manual describes for each. */
+export const promises = {
+  "read-uncommitted": "read-committed",
+  "read-committed": "read-committed",
+  "repeatable-read": "snapshot-isolation",
+  serializable: "serializable"
+} as const satisfies Readonly<Record<string, Level>>
+export type SqlIsolation = keyof typeof promises
+
+/** Class 40 is "transaction rollback", except for 40003, "statement completion unknown". */
+export const isRollback = (state: string | undefined): boolean => state?.startsWith("40") === true && state !== "40003"
+
+const dropAttempts = 5
+const dropPauseMs = 500
+
+export class PostgresTable {
+  readonly name = `lockstep_${randomBytes(8).toString("hex")}`
+  readonly #server: Server
+  readonly #isolation: string
+  #mayExist = false
+
+  constructor(server: Server, isolation: SqlIsolation) {
+    this.#server = server
+    this.#isolation = isolation.replace("-", " ")
+  }
+
+  /** Creates the table, and returns the server's version. Call `drop` even if this method rejects. */
+  async create(signal: AbortSignal): Promise<string> {
+    const opening = new AbortController()
+    const interrupt = (): void => opening.abort()
+    signal.addEventListener("abort", interrupt)
+    // Only the attempt to connect is interrupted: an abandoned CREATE could take effect after the DROP.
+    const connection = await Connection.open(this.#server, opening.signal)
+      .finally(() => signal.removeEventListener("abort", interrupt))
+    try {
+      const { rows } = await connection.query("SHOW server_version")
+      this.#mayExist = true
+      await connection.query(`CREATE TABLE ${this.name} (id text PRIMARY KEY, list integer[], register integer)`)
+        .catch((error: DatabaseError) => {
+          // The server refused: it is read-only (25), or lacks the schema (3F), the privilege or the free name (42).
+          if (/^(25|3F|42)/.test(error.state ?? "")) this.#mayExist = false
+          throw error
+        })
+      return String(rows[0]?.["server_version"])
+    } finally {
+      connection.close()
+    }
+  }
+
+  /** Drops the table on a new connection, if it was created. A server that restarts gets several attempts. */
+  async drop(): Promise<void> {
+    if (!this.#mayExist) return
+    // The locks of an abandoned transaction last for up to one timeout.
+    const server = { ...this.#server, timeoutMs: 1.5 * this.#server.timeoutMs }
+    const end = performance.now() + server.timeoutMs
+    for (let attempt = 1;; attempt++) {
+      try {
+        const connection = await Connection.open(server)
+        await connection.query(`DROP TABLE IF EXISTS ${this.name}`).finally(() => connection.close())
+        return
+      } catch (error) {
+        if (attempt === dropAttempts || performance.now() + dropPauseMs >= end) throw error
+        await sleep(dropPauseMs)
+      }
+    }
+  }
+
+  /** A session is refused unless it sees the table, and its transactions have the requested isolation. */
+  readonly connect: Connect = async (workload, signal) => {
+    const connection = await Connection.open(this.#server, signal)
+    try {
+      await this.#begin(connection)
+      const actual = (await connection.query("SHOW transaction_isolation")).rows[0]?.["transaction_isolation"]
+      if (actual !== this.#isolation) {
+        throw new DatabaseError(`the server runs a transaction at ${String(actual)} instead of ${this.#isolation}`)
+      }
+      await connection.query(`SELECT id FROM ${this.name} LIMIT 0`)
+      await connection.query("ROLLBACK")
+    } catch (error) {
+      connection.close()
+      throw error
+    }
+    return { transact: (steps) => this.#transact(connection, workload, steps), isOpen: () => connection.isOpen }
+  }
+
+  /** The server ends a transaction whose client has vanished, so that its locks do not block the DROP. */
+  #begin(connection: Connection): Promise<unknown> {
+    const limit = `SET LOCAL idle_in_transaction_session_timeout = ${Math.ceil(this.#server.timeoutMs)}`
+    return connection.query(`BEGIN ISOLATION LEVEL ${this.#isolation}; ${limit}`)
+  }
+
+  async #transact(connection: Connection, workload: Workload, steps: ReadonlyArray<Step>): Promise<Array<Step>> {
+    let isCommitting = false
+    try {
+      await this.#begin(connection)
+      const results: Array<Step> = []
+      for (const step of steps) results.push(await this.#run(connection, workload, step))
+      isCommitting = true
+      const { command } = await connection.query("COMMIT")
+      if (command === "COMMIT") return results
+      throw new DatabaseError(
+        `the server answered COMMIT with ${command}`,
+        command === "ROLLBACK" ? "40000" : undefined
+      )
+    } catch (error) {
+      if (!(error instanceof DatabaseError)) throw error
+      if (!isCommitting || isRollback(error.state)) error.applied = false
+      // Only a rollback leaves the session in a known state.
+      if (!isRollback(error.state)) connection.close()
+      else if (!isCommitting) await connection.query("ROLLBACK").catch(() => connection.close())
+      throw error
+    }
+  }
+
+  async #run(connection: Connection, workload: Workload, step: Step): Promise<Step> {
+    const [f, key, value] = step
+    const column = workload === "list-append" ? "list" : "register"
+    const id = `${column} ${key}`
+    if (f === "r") {
+      const { rows } = await connection.query(`SELECT ${column} FROM ${this.name} WHERE id = $1`, [id])
+      return [f, key, (rows[0]?.[column] ?? null) as Step[2]]
+    }
+    await connection.query(
+      `INSERT INTO ${this.name} AS stored (id, ${column}) VALUES ($1, $2) ON CONFLICT (id) `
+        + `DO UPDATE SET ${column} = ${f === "append" ? "stored.list || " : ""}excluded.${column}`,
+      [id, f === "append" ? [value] : value]
+    )
+    return step
+  }
+}

@@ -1,0 +1,77 @@
+/** `lockstep admin alone`: lets one of two servers continue without the other, which has lost its disk. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { existsSync } from "node:fs"
+import type { ServerId } from "../../src/raft/Server.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { namesIn, qualifiedName } from "../../src/shell/machineName.ts"
+import { forceSingleVoter } from "../../src/shell/operating/forceSingleVoter.ts"
+import { folderOf, layerData } from "../../src/shell/operating/DataDirectory.ts"
+import { openFolder } from "../../src/shell/operating/GroupData.ts"
+import { isFor, ownerOf, presentId } from "../../src/shell/operating/Identity.ts"
+import { controllerName } from "../../src/shell/GroupMembership.ts"
+import type { Storage } from "../../src/shell/Storage.ts"
+import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
+import { clusterFlag } from "../common/clusterFlag.ts"
+import { badInput } from "../common/Ending.ts"
+import { json, result } from "../common/results.ts"
+
+const cluster = clusterFlag("cluster file")
+const data = Flag.String("data").pipe(
+  Flag.withDescription("data directory of the surviving server, which must be stopped")
+)
+const group = Flag.String("group").pipe(
+  Flag.withDescription("in a sharded cluster, the group that lost the other server: a number, or controller"),
+  Flag.optional
+)
+const server = Argument.String("server").pipe(Argument.withDescription("ID of the server that still has its disk"))
+
+/** The first servers of the group that is meant, and its data. */
+const opened = Effect.fnUntraced(function*(file: ClusterFile, folder: string, id: ServerId, group: string | undefined) {
+  const { cluster, configuration, sharing, storage } = file
+  if (sharing === undefined) {
+    yield* isFor(folder, "one")
+    // The command reads no state, so it serves whichever machine the directory has.
+    const { machine } = namesIn((yield* ownerOf(folder))?.cluster ?? cluster)
+    const own: Context.Context<Storage> = yield* Layer.build(
+      layerData({ cluster: qualifiedName(cluster, machine), id, folder, storage })
+    )
+    return { first: configuration.servers, own }
+  }
+  const first = group === controllerName ? sharing.controller : sharing.groups.get(Number(group))
+  if (first === undefined)
+    return yield* badInput(
+      `--group is required: name the group that lost the other server (there are ${
+        [...sharing.groups.keys(), controllerName].join(", ")
+      })`
+    )
+  const all = yield* openFolder({ file, folder, id })
+  if (!existsSync(folderOf(folder, group!))) return yield* badInput(`${folder}: ${id} has no data of group ${group}`)
+  return { first, own: (yield* all.open(group!)).storage }
+})
+
+export const alone = Command.make("alone", { cluster, data, group, json, server }, (flags) =>
+  Effect.gen(function*() {
+    const file = yield* readClusterFile(flags.cluster)
+    if (!existsSync(flags.data)) return yield* badInput(`${flags.data}: no such directory`)
+    const id = yield* presentId(flags.data, flags.server)
+    const { first, own } = yield* opened(file, flags.data, id, Option.getOrUndefined(flags.group))
+    const beginning = { first: id === serverNameOf(id) ? first : [], settings: file.configuration.settings }
+    const found: Effect.Success<ReturnType<typeof forceSingleVoter>> = yield* forceSingleVoter(id, beginning).pipe(
+      Effect.provideContext(own)
+    )
+    if (typeof found === "string") return yield* badInput(`${flags.data}: ${found}`)
+    const others = found.learners.map(serverNameOf)
+    const next = `start it, and ${others.join(", ")} with an empty data directory; then ${
+      ["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")
+    }`
+    yield* result(flags.json, found, `${id} votes alone: ${next}`)
+  }).pipe(Effect.scoped)).pipe(
+    Command.withDescription("Continue with one of two servers after the other lost its disk; keeps acknowledged writes")
+  )

@@ -1,0 +1,53 @@
+/**
+ * Prints the first failure among the runs of `simulate` on a correct machine as JSON, without shrinking it:
+ * `replicaBatch.ts OPTIONS`. For a process that has loaded a mutant.
+ */
+import * as Schema from "effect/Schema"
+import fc from "fast-check"
+import { defineMachine } from "../../../../src/replica/defineMachine.ts"
+import { Audit } from "../../../../check/runs/machine/Audit.ts"
+import type { AnyMachine } from "../../../../check/runs/machine/Audit.ts"
+import { Finding } from "../../../../check/runs/machine/Finding.ts"
+import { Model } from "../../../../check/runs/machine/Model.ts"
+import { machinePlans } from "../../../../check/runs/machine/plans.ts"
+import type { MachinePlan } from "../../../../check/runs/machine/plans.ts"
+import { runOnCluster } from "../../../../check/runs/machine/runs.ts"
+
+const { runs, seed, upgrades } = JSON.parse(process.argv[2]!) as { runs: number; seed: number; upgrades: boolean }
+
+/** Each command changes the state, so a stale read cannot look fresh. */
+const counter = (version: number, command: Schema.Codec<string>): Audit =>
+  new Audit(defineMachine({
+    name: "counter",
+    version,
+    state: Schema.Int,
+    command,
+    initial: 0,
+    apply: (count) => [count + 1, count]
+  }) as AnyMachine)
+
+const subject = {
+  current: counter(2, Schema.Literals(["old", "new"])),
+  previous: upgrades ? counter(1, Schema.Literal("old")) : undefined
+}
+
+const findingIn = (plan: MachinePlan): Finding | undefined => {
+  try {
+    runOnCluster(subject, plan, new Model(subject), () => {})
+    return undefined
+  } catch (error) {
+    if (error instanceof Finding) return error
+    throw error
+  }
+}
+
+const plans = machinePlans(fc.constantFrom("old", "new"), upgrades ? fc.constant("old") : undefined, 50)
+let finding: Finding | undefined
+const { counterexample, numRuns } = fc.check(
+  fc.property(plans, (plan) => (finding = findingIn(plan)) === undefined),
+  { seed, numRuns: runs, endOnFailure: true }
+)
+const again = counterexample && findingIn(counterexample[0])
+const failure = finding
+  && { property: finding.property, detail: finding.message, isReproducible: again?.message === finding.message }
+console.log(JSON.stringify({ runs: numRuns, failure }))

@@ -1,0 +1,370 @@
+/** Bugs that the served code once had, and their kin, as textual mutants. The simulation must find each of them. */
+import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
+import { watchMutants } from "../../../../check/zoo/mutants/watch.ts"
+import type { Profile } from "../../../../check/runs/simulation/system/Plan.ts"
+
+export interface Mistake {
+  readonly title: string
+  /** The profile in which it is searched for. */
+  readonly profile: Profile
+  /** The verdicts that count as finding it. */
+  readonly properties: ReadonlyArray<string>
+  readonly edits: ReadonlyArray<Edit>
+}
+
+const lockProtocol = "src/client/LockProtocol.ts"
+const intents = "src/shards/Intents.ts"
+const logTime = "src/kv/LogTime.ts"
+const firstStart = "src/shell/backup/firstStart.ts"
+const epochs = "src/kv/Epochs.ts"
+const transactions = "src/shards/Transactions.ts"
+const transfer = "src/shell/shards/ShardTransfer.ts"
+const cut = "src/shell/backup/BackupCoordinator.ts"
+const writer = "src/shell/replica/Writer.ts"
+const limits = "src/kv/Limits.ts"
+const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const comparisons = "src/shell/digests/Comparisons.ts"
+const salvage = "src/shell/backup/salvage.ts"
+const prefixView = "src/client/PrefixView.ts"
+const backlog = "src/shell/watch/Backlog.ts"
+
+/** A lost write of a key with a TTL looks like an early expiry. */
+const wrongReply = ["Linearizability", "NeverEarly"]
+const late = ["NeverLate", "EventuallyGone"]
+
+const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
+
+const ofWatch = (title: string, properties: ReadonlyArray<string>, ...edits: ReadonlyArray<Edit>): Mistake => ({
+  title,
+  profile: "watch",
+  properties,
+  edits
+})
+
+/** A mutant of the rule, which the model rejects too. */
+const ofWatchRule = (id: string, ...properties: ReadonlyArray<string>): Mistake => {
+  const { edits, title } = watchMutants.find((mutant) => mutant.id === id)!
+  return ofWatch(title, properties, ...edits)
+}
+
+export const mistakes: Readonly<Record<string, Mistake>> = {
+  "torn-locks": {
+    title: "an interrupted transaction frees its locks without reading the record",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "const committed = record !== null", "const committed = abortAt > 0 && record !== null")]
+  },
+  "torn-intents": {
+    title: "an interrupted coordinator aborts after it has sent decide",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
+  },
+  "keepttl-locks": {
+    title: "the lock protocol treats an absent key with KEEPTTL as expired",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "before.get(key) === null || !given.has(key)", "!given.has(key)")]
+  },
+  "keepttl-intents": {
+    title: "a commit treats an absent key with KEEPTTL as expired",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [
+      edit(intents, "to: intent.to, lives: intent.lives })!", "to: intent.to.filter(isKept), lives })!"),
+      edit(
+        intents,
+        "return swapped(Abort(store, id)",
+        `const isKept = ([key]) => new Map(intent.lives).get(key) !== null || valueOf(store.kv.data, key) !== null
+        const lives = intent.lives.filter(isKept)
+        return swapped(Abort(store, id)`
+      )
+    ]
+  },
+  "pexpire-locks": {
+    title: "a locked key expires although the transaction has given it a new TTL",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "if (life !== null) given.set(key, value)", "if (life !== null) continue")]
+  },
+  "pexpire-intents": {
+    title: "a key with an intent expires although the transaction has given it a new TTL",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [
+      edit(intents, "withEnds(store.kv, keys.reduce((rest, key) => Table.remove(rest, key), ends))", "store.kv"),
+      edit(intents, "if (end !== null) ends =", "if (end !== null && valueOf(store.kv.data, key) !== null) ends ="),
+      edit(intents, "lives: intent.lives })!", "lives: intent.lives }) ?? Abort(store, id)")
+    ]
+  },
+  "clock-ahead": {
+    title: "a server keeps a reading that is ahead of the log, and locks expire early when it leads",
+    profile: "failover",
+    properties: ["NeverEarly"],
+    edits: [edit(logTime, "entry.term !== led ? Reset", "ReadingAt(anchor, clock) < time ? Reset")]
+  },
+  "no-carry": {
+    title: "a shard migrates with the time of its last entry",
+    profile: "idle",
+    properties: late,
+    edits: [edit("src/shards/Expiry.ts", "if (!departure.frozen) return departure", "return departure")]
+  },
+  "no-pulse": {
+    title: "keys expire only when a client sends a request",
+    profile: "idle",
+    properties: late,
+    edits: [edit(logTime, "expiries.slice(0, 1) : overdue", "[] : []")]
+  },
+  "no-checkpoint": {
+    title: "a restart loses all the time since the last request",
+    profile: "idle",
+    properties: late,
+    edits: [edit(logTime, "expiries.slice(0, 1) : overdue", "[] : overdue")]
+  },
+  "no-epoch": {
+    title: "session ids start again from the backup after a restore",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "0")]
+  },
+  "fixed-epoch": {
+    title: "two restores of one backup have the same epoch",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "1e9")]
+  },
+  "token-repeats": {
+    title: "fencing tokens start again from the backup after a restore",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(epochs, "isToken(value) ? Number(value) : 0", "0")]
+  },
+  "stale-file": {
+    title: "a backup includes only the groups in the administrator's cluster file",
+    profile: "restore",
+    properties: ["Linearizability", "MigrationsEnd", "Available"],
+    edits: [
+      edit(cut, "if (missing !== undefined) return", "if (false) return"),
+      edit(cut, "whyCutIsNotWhole(cut) ?? cut", "cut")
+    ]
+  },
+  "left-group": {
+    title: "a backup needs a group that has left and stopped",
+    profile: "restore",
+    properties: ["BackupsSucceed"],
+    edits: [edit(
+      "src/shell/backup/cutCompleteness.ts",
+      "[...latest?.groups ?? [],",
+      "[...configs.flatMap(({ groups }) => groups),"
+    )]
+  },
+  survivor: {
+    title: "the backup of a survivor has only what it knows to be committed",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [
+      edit("src/shell/replica/survivorState.ts", "let { state } = applied", "return applied\n  let { state } = applied")
+    ]
+  },
+  "quota-locks": {
+    title: "the quota refuses the request that frees a lock",
+    profile: "quota",
+    properties: ["Available", "NoIntentStays", "QuotaSparesReadsAndDeletes"],
+    edits: [edit(
+      transactions,
+      "operation.to.some((said) => isLock(said) && said[1] === null)",
+      "operation.to.every(([name, value]) => value === null || name.startsWith(recordPrefix))"
+    )]
+  },
+  "quota-intents": {
+    title: "the quota refuses the commit of an intent",
+    profile: "quota",
+    properties: ["Available", "NoIntentStays"],
+    edits: [edit(
+      "src/shards/Machine.ts",
+      `return "swap" in entry.request &&`,
+      `return entry.request.type === "commit" || "swap" in entry.request &&`
+    )]
+  },
+  "quota-reads": {
+    title: "the quota refuses the locks of a cross-shard read",
+    profile: "quota",
+    properties: ["QuotaSparesReadsAndDeletes"],
+    edits: [edit(transactions, "isLock(said) && storesNothing(said[1]!)", "false")]
+  },
+  "reserved-key": {
+    title: "a client stores a malformed lock, and a listing of the keys parses it",
+    profile: "contention",
+    properties: ["Exception", "RepliesFit"],
+    edits: [
+      edit(transactions, "return !isReserved(operation.key)", "return true"),
+      edit(transactions, "|| !isLockText(text) ? []", "? []")
+    ]
+  },
+  oversized: {
+    title: "EXEC runs a transaction of which a command was too large",
+    profile: "unsharded",
+    properties: ["AllOrNothing"],
+    edits: [edit(
+      "src/shell/resp/Conversation.ts",
+      "if (transaction !== undefined &&",
+      "if (transaction !== undefined && command !== tooLarge &&"
+    )]
+  },
+  "block-comment": {
+    title: "a block comment in a script hides the rest of its line",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [edit(
+      "src/shell/resp/Scripts.ts",
+      "luaFingerprint(script)",
+      `luaFingerprint(script.replaceAll(/--.*/g, " "))`
+    )]
+  },
+  "float-digits": {
+    title: "INCRBYFLOAT keeps 15 digits",
+    profile: "unsharded",
+    properties: ["Linearizability"],
+    edits: [edit(
+      "src/shell/resp/NumberCommands.ts",
+      "LongDouble.format(sum)",
+      "String(Number(Number(LongDouble.format(sum)).toPrecision(15)))"
+    )]
+  },
+  "float-exponent": {
+    title: "INCRBYFLOAT strips the zeros of an exponent",
+    profile: "unsharded",
+    properties: ["Linearizability"],
+    edits: [edit(
+      "src/shell/resp/NumberCommands.ts",
+      "LongDouble.format(sum)",
+      `String(Number(LongDouble.format(sum))).replace(/(e.*?)0+$/, "$1")`
+    )]
+  },
+  "extend-race": {
+    title: "the script that extends a lock compares the value only",
+    profile: "unsharded",
+    properties: ["NeverEarly"],
+    edits: [edit("src/shell/resp/TransactionView.ts", "this.#until.set(key, end)", "")]
+  },
+  "endless-rounds": {
+    title: "a migration begins new rounds of its copy while chunks are unacknowledged",
+    profile: "migration",
+    properties: ["MigrationsEnd"],
+    edits: [
+      edit(transfer, "this.#chunks.length > 0 || now <", "now <"),
+      edit(transfer, "if (this.#isNear) this.#next", "if (this.isNear) this.#next"),
+      edit(transfer, "return this.#isNear", "return !this.#isProbing && this.#copy.isNear(this.#acknowledged)"),
+      // The bug needs the fixed retransmission timeout that it came with.
+      edit(transfer, "this.#options.timeout.after(this.#retries)", "1000")
+    ]
+  },
+  "recreated-group": {
+    title: "a group that restarts empty takes the shards of the former group with its number",
+    profile: "recreation",
+    properties: [...wrongReply, "NeverAgain", "MigrationsEnd"],
+    edits: [edit("src/shards/GroupIdentity.ts", "!joins(g.config, config, i) || owner === identity", "true")]
+  },
+  "endless-lease": {
+    title: "a lease of any length is accepted, and its expiry time makes the snapshot unreadable",
+    profile: "limits",
+    properties: ["Exception"],
+    edits: [
+      edit("src/client/Lock.ts", "Math.min(asked, maxDurationMs)", "asked"),
+      edit("src/client/swapArguments.ts", "Math.min(number, maxDurationMs)", "number"),
+      edit(limits, "isNatural(ms) && ms <= maxDurationMs", "isNatural(ms)"),
+      edit("src/kv/Netstrings.ts", `this.#pieces !== undefined && end === " " ? this.word() : ""`, `""`)
+    ]
+  },
+  "dropped-ttl": {
+    title: "any refusal of a write that keeps a TTL triggers the fallback for earlier versions, which drops the TTL",
+    profile: "quota",
+    properties: wrongReply,
+    edits: [edit(optimistic, "isVersionRefusal(refusal) && deadline", `refusal._tag === "Unavailable" && deadline`)]
+  },
+  "oversized-entry": {
+    title: "a log entry has no size limit",
+    profile: "limits",
+    properties: ["FramesFit"],
+    edits: [edit(limits, "entry: frame - Math.max(512, Math.floor(frame / 1024)),", "entry: Infinity,")]
+  },
+  "stalled-leader": {
+    title: "a leader whose disk stalls keeps sending heartbeats",
+    profile: "stall",
+    properties: ["StallIsSurvived"],
+    edits: [edit(writer, "|| disk.isStalled", ""), edit(writer, "outgoing = disk.isStalled", "outgoing = false")]
+  },
+  "longest-log": {
+    title: "a salvage takes the longest log of a group, whatever its last term",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(salvage, "(log.lastTerm - best.lastTerm || log.index - best.index)", "log.index - best.index")]
+  },
+  "frozen-lost": {
+    title: "a salvage loses a shard that is in flight",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(salvage, "leaving.filter((l) => l.shard === shard)", "leaving.slice(0, 0)")]
+  },
+  "digest-too-early": {
+    title: "a server hashes the state that it has when it learns the index of a comparison",
+    profile: "contention",
+    properties: ["NoFalseAlarm"],
+    edits: [edit(comparisons, "steps.server.lastApplied !== index ||", "steps.server.lastApplied > index ||")]
+  },
+  "snapshot-drifts": {
+    title: "a loaded snapshot adds a millisecond to each session's last use, which no client notices",
+    profile: "contention",
+    properties: ["NoFalseAlarm"],
+    edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
+  },
+  "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
+  "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack", "NoEventIsMissed"),
+  "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp", "NoEventIsMissed"),
+  // The library also leaves a server that sends no keepalives, so only a subscriber notices this one.
+  "ignored-probe": ofWatchRule("WA4", "NoEventIsMissed"),
+  "local-probe": ofWatchRule("WA5", "ViewCatchesUp"),
+  "early-listing": {
+    ...ofWatch(
+      "a listing does not wait for the intents of a committed transaction",
+      wrongReply,
+      edit(backlog, "backlog.intents.push(id)", "void id")
+    ),
+    profile: "contention"
+  },
+  "shown-locks": ofWatch(
+    "a view has the reserved keys of the lock protocol",
+    ["ViewIsReal", "RepliesFit"],
+    edit("src/shell/watch/View.ts", "if (isReserved(key))", "if (false)")
+  ),
+  "torn-view": ofWatch(
+    "the library shows each part as a view",
+    ["ViewIsReal"],
+    edit("src/client/ShardWatch.ts", "if (!isLast) return", "if (!isLast && changes.length === 0) return")
+  ),
+  "quiet-restore": ofWatch(
+    "the library does not say restored",
+    ["ViewNeverBack"],
+    edit(prefixView, "this.#isRestored = true", "void 0")
+  ),
+  "lost-changes": ofWatch(
+    "an update reports only one of its changes",
+    ["UpdatesFit"],
+    edit(prefixView, "changes, restored }", "changes: isFirst ? changes : changes.slice(-1), restored }")
+  ),
+  "no-resume": ofWatch(
+    "a server forgets a watcher whose connection was full",
+    ["ViewCatchesUp"],
+    edit("src/shell/watch/serveWatches.ts", "hub.resume(watcher)", "")
+  ),
+  "endless-silence": ofWatch(
+    "the library waits for ever for a server that was stopped",
+    ["ViewCatchesUp"],
+    edit("src/client/RemoteWatches.ts", "silentIntervals >= maxSilentIntervals", "false")
+  ),
+  "silent-gap": ofWatch(
+    "a subscriber's connection stays open when its watch ends",
+    ["NoEventIsMissed"],
+    edit("src/shell/resp/Subscriptions.ts", "end: () => this.#connection.pushes.close()", "end: () => {}")
+  )
+}
