@@ -24,13 +24,23 @@ setup:
 check *ARGS: setup
     @node cli/main.ts check "$@"
 
-# The type checker, the linter, the formatter's check and the quick tests. With --all, every test; with a path, the tests there.
+# The static checks and the quick tests. With --all, every tier; with a path, every tier there; --smoke runs only that tier.
 test *ARGS: setup
-    @tsc -p . && tsc -p check/tools/pages/browser && tsc -p check/playground/page
-    @oxlint --ignore-path=.oxlintignore
-    @dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npx --yes rust-just format"' >&2; exit 1; }
-    @node test/support/Program.ts
-    @case "${1-}" in "") vitest run --mode quick;; --all) shift; vitest run "$@";; *) vitest run "$@";; esac
+    #!/bin/sh
+    status=0
+    if [ "${1-}" != --smoke ]; then
+      for project in . check/tools/pages/browser check/playground/page; do tsc -p $project || status=1; done
+      oxlint --ignore-path=.oxlintignore || status=1
+      dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npx --yes rust-just format"' >&2; status=1; }
+    fi
+    case "${1-}" in
+      "") set -- --project 'quick*';;
+      --smoke) shift; set -- --project 'smoke*' "$@";;
+      --all) shift;;
+    esac
+    node test/support/Program.ts || status=1
+    vitest run "$@" || status=1
+    exit $status
 
 # Format the code. The files in .oxlintignore stay as they are.
 format: setup

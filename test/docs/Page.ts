@@ -4,7 +4,7 @@
  * A block `ts` is a module of its own. Where it has comments `// => text`, it prints these lines, one for each comment. A block
  * `sh` is one command a line, run one after the other; `# exits 1` at the end of a line says so where it isn't 0. What has
  * more behind `sh` isn't run: a block `sh long` takes minutes or starts processes, one `sh broken` is for a rule that is.
- * A block `sh saved` needs files that the reader saves; tutorials.test.ts runs it.
+ * A block `sh saved` needs files that the reader saves; tutorials.slow.test.ts runs it.
  */
 import { spawn } from "node:child_process"
 import { chmodSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"

@@ -36,14 +36,17 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
     })
   )
 
-const simulations = ["test/check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
+const simulations = [
+  "test/check/runs/simulation/shards/*.test.ts",
+  "test/check/runs/simulation/system/Fuzz.slow.test.ts"
+]
 const sharding = ["test/src/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
 const backups = [
   "test/src/shell/backup/*.test.ts",
   "test/src/shell/replica/survivorState.test.ts",
-  "test/cli/*Backup.test.ts",
-  "test/src/shell/operating/{BackupHttp,backup,backupCompleteness,recovery,shardedBackup}.test.ts",
+  "test/cli/*Backup.slow.test.ts",
+  "test/src/shell/operating/{BackupHttp,backup.slow,backupCompleteness.slow,recovery.slow,shardedBackup.slow}.test.ts",
   ...simulations
 ]
 const commands = ["test/src/shell/resp/*.test.ts", "test/src/shell/resp/redis/*.test.ts"]
@@ -69,9 +72,9 @@ const areas: ReadonlyArray<Area> = [
       "src/wire/ReplyTimeouts.ts"
     ],
     tests: [
-      "test/src/client/{Re*,ServerConnection,ServerSideReads}.test.ts",
+      "test/src/client/{Re*,ServerConnection.slow,ServerSideReads}.test.ts",
       "test/src/shell/replica/{Request*,Read*}.test.ts",
-      "test/src/shell/resp/{Conversation*,commandDetails,Fuzz,RespServer}.test.ts",
+      "test/src/shell/resp/{Conversation*,commandDetails,Fuzz.slow,RespServer.slow}.test.ts",
       "test/src/shell/operating/LocalRouting.test.ts",
       "test/src/wire/ReplyTimeouts.test.ts",
       ...simulations
@@ -96,8 +99,8 @@ const areas: ReadonlyArray<Area> = [
       "test/src/shell/shards/Rout*.test.ts",
       "test/src/shards/{Ledger,KeyListing}.test.ts",
       "test/src/client/Transactions.test.ts",
-      "test/src/shell/operating/{UnshardedFront,reads}.test.ts",
-      "test/check/runs/simulation/replicas/{Fuzz,World}.test.ts",
+      "test/src/shell/operating/{UnshardedFront,reads.slow}.test.ts",
+      "test/check/runs/simulation/replicas/{Fuzz.slow,World}.test.ts",
       ...simulations
     ]
   },
@@ -113,7 +116,7 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "routing",
     sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/operating/LocalRouting.ts"],
-    tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding}.test.ts"]
+    tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding.slow}.test.ts"]
   },
   { name: "backup", sources: ["src/shell/backup/*.ts", "src/shell/operating/BackupHttp.ts"], tests: backups },
   {

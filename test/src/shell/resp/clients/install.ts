@@ -1,5 +1,5 @@
 /**
- * The third-party Redis clients that `Clients.test.ts` runs: their list, locations and start commands.
+ * The third-party Redis clients that `Clients.slow.test.ts` runs: their list, locations and start commands.
  *
  *     node test/src/shell/resp/clients/install.ts
  *

@@ -1,4 +1,4 @@
-// Libraries of npm for locks and for limits of rates as they come, on ioredis. See Clients.test.ts.
+// Libraries of npm for locks and for limits of rates as they come, on ioredis. See Clients.slow.test.ts.
 import { createRequire } from "node:module"
 import { say } from "./trials.mjs"
 

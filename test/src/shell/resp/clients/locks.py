@@ -1,4 +1,4 @@
-# Libraries of PyPI for locks and for limits of rates as they come, on redis-py. See Clients.test.ts.
+# Libraries of PyPI for locks and for limits of rates as they come, on redis-py. See Clients.slow.test.ts.
 import sys
 import redis
 

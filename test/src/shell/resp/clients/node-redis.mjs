@@ -1,4 +1,4 @@
-// node-redis as it comes. See Clients.test.ts.
+// node-redis as it comes. See Clients.slow.test.ts.
 import { createRequire } from "node:module"
 import { say, trials } from "./trials.mjs"
 

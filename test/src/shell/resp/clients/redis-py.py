@@ -1,4 +1,4 @@
-# redis-py as it comes. See Clients.test.ts.
+# redis-py as it comes. See Clients.slow.test.ts.
 import os
 import sys
 import time

@@ -1,4 +1,4 @@
-// go-redis as it comes. See ../Clients.test.ts.
+// go-redis as it comes. See ../Clients.slow.test.ts.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Jedis as it comes. See ../Clients.test.ts.
+// Jedis as it comes. See ../Clients.slow.test.ts.
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

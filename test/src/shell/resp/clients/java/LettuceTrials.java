@@ -1,4 +1,4 @@
-// Lettuce as it comes. See ../Clients.test.ts.
+// Lettuce as it comes. See ../Clients.slow.test.ts.
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScanArgs;

@@ -1,4 +1,4 @@
-// What is tried with both clients in Java. See ../Clients.test.ts.
+// What is tried with both clients in Java. See ../Clients.slow.test.ts.
 import static java.util.Arrays.asList;
 
 import java.util.HashMap;

@@ -1,5 +1,5 @@
 // Goal: what was acknowledged is never lost with the folder of one group, nor by an older one; the server's other groups go on. Method:
-// processes, as in `diskLoss.test.ts`; the write that counts is on two servers, one of which loses what it has of the group that took it.
+// processes, as in `diskLoss.slow.test.ts`; the write that counts is on two servers, one of which loses what it has of the group that took it.
 import { cpSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"

@@ -57,7 +57,7 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   prove: ["--workers", "1"]
 }
 
-/** These shut down gracefully: see localCluster.test.ts, lock.test.ts and record.test.ts. */
+/** These shut down gracefully: see localCluster.slow.test.ts, lock.slow.test.ts and record.slow.test.ts. */
 const graceful = ["serve", "lock", "record"]
 
 /** The exit code as a shell reports it. `block` is code that the main thread runs just before the signal. */

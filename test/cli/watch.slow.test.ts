@@ -63,7 +63,7 @@ describe("lockstep watch", () => {
     await until("the listing", () => output.stdout !== "")
     await client.put("cli/é", "2")
     await until("the change", () => output.stdout.endsWith("2\n"))
-    // Only the full command line takes --log-level. asking.test.ts covers the quick one.
+    // Only the full command line takes --log-level. asking.slow.test.ts covers the quick one.
     expect((await start("put", "cli/é", "2", "--ttl", "0.05", "--log-level=none", ...toServer).ended).status).toBe(0)
     await until("the expiry", () => output.stdout.includes("delete"))
     child.stdout.destroy()
