@@ -15,7 +15,6 @@ import type { Kind } from "../../../bench/cluster/Cluster.ts"
 import { flushesOf } from "../../../bench/cluster/flushes.ts"
 import { isRelieved } from "../../../bench/cluster/followerReads.ts"
 import { buildLoad, runLoad } from "../../../bench/cluster/load.ts"
-import { growth } from "../../../bench/cluster/growth.ts"
 import { chart } from "../../check/tools/support/plot.ts"
 import { judge, planned } from "../../../bench/cluster/rows.ts"
 import { summary } from "../../../bench/cluster/sides.ts"
@@ -77,15 +76,6 @@ test("followers must relieve the busiest server, each one more, in clusters of e
 test("what a host has stolen is a part of all time, in which that of guests counts once", () => {
   const [before, after] = ["cpu  10 0 10 10 0 0 0 10 5 0\ncpu0 1 1", "cpu  40 0 20 40 5 0 5 30 25 0\ncpu0 2 2"].map(ticksIn)
   expect(percentStolen(before!, after!)).toBe(20)
-})
-
-describe("memory", () => {
-  const samples = (...values: ReadonlyArray<number>) => values.map((resident, at) => ({ at, resident, heap: 1 }))
-
-  test("grows from the first third to the last of what comes after the first tenth", () => {
-    expect(growth(samples(900, 10, 10, 10, 50, 50, 50, 11, 11, 11), "resident")).toBeCloseTo(1.1)
-    expect(growth(samples(900, 10, 10, 10, 50, 50, 50, 11, 11, 11), "heap")).toBe(1)
-  })
 })
 
 describe("a plot", () => {

@@ -1,0 +1,10 @@
+import { spawnSync } from "node:child_process"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { findProgram } from "../../check/tools/support/findProgram.ts"
+
+test.skipIf(findProgram(["actionlint"]) === undefined)("the GitHub workflow is valid (needs actionlint)", () => {
+  const options = { cwd: join(import.meta.dirname, "../.."), encoding: "utf8", timeout: 60_000 } as const
+  const { status, stdout } = spawnSync("actionlint", [".github/workflows/ci.yml"], options)
+  expect({ status, stdout }).toEqual({ status: 0, stdout: "" })
+})
