@@ -1,4 +1,4 @@
-/** Writes spec/pins.json. */
+/** Writes spec/pins.json, with one line for each model. */
 import * as Effect from "effect/Effect"
 import { fileURLToPath } from "node:url"
 import { loadModels, loadPins, pinsFile } from "../../check/models/table/load.ts"
@@ -11,6 +11,7 @@ export const savePins = (model: string, renewed: ModelPins): Effect.Effect<void,
   Effect.suspend(() => {
     const saved = loadPins()
     const pins = { ...saved, [model]: { ...saved[model], ...renewed } }
-    const ordered = Object.fromEntries(loadModels().map(({ name }) => [name, pins[name]]))
-    return replaceFile(fileURLToPath(pinsFile), `${JSON.stringify(ordered, null, 2)}\n`)
+    const lines = loadModels().filter(({ name }) => Object.hasOwn(pins, name))
+      .map(({ name }) => `  ${JSON.stringify(name)}: ${JSON.stringify(pins[name])}`)
+    return replaceFile(fileURLToPath(pinsFile), `{\n${lines.join(",\n")}\n}\n`)
   })

@@ -23,8 +23,7 @@ export const compileOracle = async () => {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  const entries = Object.entries(await compileOracle())
-    .map(([name, bytes]) => `  "${name}": \`\n${bytes.replace(/.{1,116}/g, "$&\n")}\``)
+  const entries = Object.entries(await compileOracle()).map(([name, bytes]) => `  "${name}": "${bytes}"`)
   writeFileSync(
     join(spec, "oracleClasses.ts"),
     `/**
