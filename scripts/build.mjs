@@ -51,6 +51,9 @@ const callers = readdirSync("src", { recursive: true })
 for (const path of ["src/raft", "src/kv", "check/models/proof", ...callers]) {
   cpSync(path, `dist/sources/${path}`, { recursive: true })
 }
+// The pins of the models cover the code that compares state graphs.
+const digest = "(await import('./check/models/table/checkerDigest.ts')).checkerDigest()"
+run(node, "--input-type=module", "-e", `fs.writeFileSync("dist/sources/checker.sha256", ${digest})`)
 for (const name of readdirSync("check/tools/pages/browser"))
   if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)

@@ -8,6 +8,7 @@ import * as FileSystem from "effect/FileSystem"
 import * as Runtime from "effect/Runtime"
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { importsOf } from "../../tools/protocol/spec/readable.ts"
 import { fileURLToPath } from "node:url"
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { specDirectory } from "../../models/table/load.ts"
@@ -45,7 +46,7 @@ export const sourcesOf = (folder: string, module: string): ReadonlyMap<string, S
     if (sources.has(name) || !existsSync(file)) return
     const source = new Source(name, readFileSync(file, "utf8"))
     sources.set(name, source)
-    for (const extended of /^EXTENDS(.*)$/m.exec(source.text)?.[1]?.split(",") ?? []) read(extended.trim())
+    for (const { text } of importsOf(source.text, { instances: false })) read(text)
   }
   read(module)
   return sources

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { digestOf } from "../../../check/models/compare/GraphDigest.ts"
 import { layerOf, modelOf } from "../../../check/models/compare/Layer.ts"
+import { checkerDigest, checkerDigestIn } from "../../../check/models/table/checkerDigest.ts"
 import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
 import type { ModelSpec } from "../../../check/models/table/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
@@ -67,10 +68,65 @@ describe("What TLC reads of a model", () => {
     expect(tlcInputsDigest(module, usualJar.replace("f", "0"))).not.toBe(usual)
   })
 
+  test.each([
+    "EXTENDS Intents, Coordinator \\* a comment",
+    "EXTENDS Intents,\n        Coordinator",
+    "  EXTENDS Intents (* a comment *), Coordinator",
+    "EXTENDS Intents\nINSTANCE (* a comment *)\n  Coordinator"
+  ])("include the modules of %j", (line) => {
+    const modules = modulesOf({ ...module, tla: `---- MODULE M ----\n${line}\n====` })
+    expect([...modules.keys()]).toEqual(expect.arrayContaining(["Intents", "Coordinator"]))
+  })
+
+  test("include a definition after a line that only looks like a comment", () => {
+    const withValue = (n: number) => edited("Election.tla", "\n\\* ", `\n(*\n\\* *) Hidden == ${n}\n\\* `)
+    expect(withValue(1)).not.toBe(withValue(2))
+  })
+
+  test("include the columns, which decide where a conjunction ends", () => {
+    expect(edited("World.tla", "\n  /\\ ", "\n /\\ ")).not.toBe(usual)
+  })
+
+  test.each(["Election.class", "Bags.tla"])("include %s, which would replace definitions", (file) => {
+    writeFileSync(join(folder, file), "---- MODULE Bags ----\n====")
+    const digest = edited("Election.tla", "", "")
+    rmSync(join(folder, file))
+    expect(digest).not.toBe(usual)
+  })
+
   test("a comment in other words, and a module that it doesn't read, are not", () => {
     expect(edited("Election.tla", "\n\\* ", "\n\\* In other words: ")).toBe(usual)
     expect(edited("Election.tla", "IN \\* ", "IN \\* In other words: ")).toBe(usual)
     expect(edited("KV.tla", "EXTENDS Map", "EXTENDS Map, Naturals")).toBe(usual)
+  })
+})
+
+describe("The digest of the checker", () => {
+  const root = join(import.meta.dirname, "../../..")
+  const copy = mkdtempSync(join(tmpdir(), "lockstep-checker-"))
+  afterAll(() => rmSync(copy, { recursive: true }))
+  for (const path of ["check/models", "check/tools"]) cpSync(join(root, path), join(copy, path), { recursive: true })
+
+  const withLine = (file: string, line: string) => {
+    writeFileSync(join(copy, file), `${readFileSync(join(root, file), "utf8")}${line}\n`)
+    const digest = checkerDigestIn(copy)
+    cpSync(join(root, file), join(copy, file))
+    return digest
+  }
+
+  test.each([
+    "check/tools/tlc/memoClass.ts",
+    "check/tools/tlc/Mend.java",
+    "check/tools/protocol/spec/oracleClasses.ts",
+    "check/tools/protocol/equal/Matcher.ts",
+    "check/models/compare/compareGraphs.ts"
+  ])("covers the code of %s, and not its comments", (file) => {
+    expect(withLine(file, "/* a */ code() /* b */")).not.toBe(checkerDigest())
+    expect(withLine(file, "\n/**\n * a\n */\n  // b")).toBe(checkerDigest())
+  })
+
+  test("is refused if sources are missing", () => {
+    expect(() => checkerDigestIn(join(copy, "check"))).toThrow("no file matches")
   })
 })
 

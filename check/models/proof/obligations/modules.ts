@@ -1,4 +1,5 @@
 /** Loads the modules of a proof, and reads the lists that they define. */
+import { importsOf } from "../../../tools/protocol/spec/readable.ts"
 import { Modules, operandsOf, refuse } from "../tla/index.ts"
 import type { Definition, Node } from "../tla/index.ts"
 import type { Sources } from "./Obligation.ts"
@@ -18,8 +19,8 @@ export const textsOf = (sources: Sources, root = "Safety", own = safetyModules):
   for (const name of names) {
     const path = own.includes(name) ? `spec/proof/${name}.tla` : `spec/${name}.tla`
     texts[path] = sources.read(path)
-    const extended = /^EXTENDS\s+(\w+(?:\s*,\s*\w+)*)/m.exec(texts[path])?.[1]?.match(/\w+/g) ?? []
-    for (const other of extended) if (!standardModules.has(other)) names.add(other)
+    const extended = importsOf(texts[path], { instances: false })
+    for (const { text } of extended) if (!standardModules.has(text)) names.add(text)
   }
   return texts
 }

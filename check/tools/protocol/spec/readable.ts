@@ -22,7 +22,7 @@ export const proofLibraries: ReadonlyMap<string, string> = new Map([
 ])
 
 /** Those in the pinned jar. */
-const standardModules = new Set([
+export const standardModules: ReadonlySet<string> = new Set([
   "Bags",
   "FiniteSets",
   "Integers",
