@@ -1,4 +1,4 @@
-/** Measures one section, and sends its table or its error to the parent: see measureApart.ts. */
+/** Measures one section, and sends its table or its error to the parent: see main.ts. */
 import { sections } from "./sections/index.ts"
 
 const [name, size] = process.argv.slice(2)

@@ -2,6 +2,8 @@
  * `just bench` measures every figure of docs/reference/benchmarks.md, and writes them into that page and the README.
  * bench/README.md describes the flags and the exit codes.
  */
+import { fork } from "node:child_process"
+import { once } from "node:events"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { Missing, program, progress } from "../cluster/commandLine.ts"
@@ -10,11 +12,10 @@ import type { Tool } from "../cluster/tools.ts"
 import { columns } from "../columns.ts"
 import { fsyncMs, machine, ownVersions } from "./machine.ts"
 import { pageWith, readmeWith } from "./markdown.ts"
-import { measureApart } from "./measureApart.ts"
 import { isMeasured, plan } from "./Run.ts"
 import type { Outcome, Request, Run } from "./Run.ts"
 import { sections } from "./sections/index.ts"
-import type { Section } from "./sections/Section.ts"
+import type { Section, Table } from "./sections/Section.ts"
 
 const root = join(import.meta.dirname, "../..")
 const savedFile = join(root, ".cache/bench/run.json")
@@ -42,6 +43,38 @@ const isMissing = (tool: Tool): boolean => {
     console.error((error as Error).message)
     return true
   }
+}
+
+/**
+ * Runs a section in a process group of its own, so that a crash or a hang costs no other section. Throws if the section
+ * fails, takes far too long, or has no row.
+ */
+const measureApart = async ({ name, seconds }: Section, quick: boolean): Promise<Table> => {
+  const child = fork(new URL("child.ts", import.meta.url), [name, quick ? "quick" : "full"], { detached: true })
+  let reply: { readonly table?: Table; readonly error?: string } = {}
+  child.on("message", (message: typeof reply) => reply = message)
+  const stop = (): void => {
+    try {
+      process.kill(-child.pid!, "SIGTERM")
+    } catch {
+      // The group has no process left.
+    }
+  }
+  // The two minutes are for the first build of a Go program, or the download of TLC.
+  const limit = 2 * seconds + 120
+  const timer = setTimeout(() => {
+    reply = { error: `no result within ${limit} s` }
+    stop()
+  }, 1000 * limit)
+  process.on("exit", stop)
+  const [code, signal] = await once(child, "close")
+  clearTimeout(timer)
+  process.off("exit", stop)
+  stop()
+  if (reply.table === undefined)
+    throw new Error(reply.error ?? `the process ended with ${signal ?? `exit code ${code}`}`)
+  if (reply.table.rows.length === 0) throw new Error("nothing was measured")
+  return reply.table
 }
 
 const outcomeOf = async (section: Section, quick: boolean): Promise<Outcome> => {

@@ -1,12 +1,42 @@
 /** Runs the two counters in turns, with 64 submitters and with one. */
+import { writeFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { buildGo } from "../cluster/buildGo.ts"
 import { Cluster } from "../cluster/Cluster.ts"
+import type { Kind } from "../cluster/Cluster.ts"
 import { progress } from "../cluster/commandLine.ts"
-import { hashicorpCounter, lockstepCounter } from "./kinds.ts"
+import { clusterFile } from "../cluster/kinds.ts"
 import { turn } from "./turn.ts"
 import type { Figures } from "./turn.ts"
 
 export type Round = readonly [theirs: Figures, ours: Figures]
+
+/** `applied` is the counter's value. Neither program counts its fsyncs. */
+const control: Pick<Kind, "metrics" | "metricsPort"> = {
+  metricsPort: ({ clients }) => clients,
+  metrics: { leads: "leads", led: "led", syncs: "syncs", elections: "term", applied: "total" }
+}
+
+const hashicorpCounter = (program: string): Kind => ({
+  name: "hashicorp",
+  command: ({ clients, id }, all, _, data) => {
+    const peers = all.map((member) => `${member.id}=127.0.0.1:${member.peers}`)
+    return [program, id, data, `127.0.0.1:${clients}`, ...peers]
+  },
+  ...control
+})
+
+/** The default settings. */
+const lockstepCounter: Kind = {
+  name: "lockstep",
+  command: (me, all, folder, data) => {
+    const servers = Object.fromEntries(all.map(({ id, peers }) => [id, { peers: `127.0.0.1:${peers}` }]))
+    if (me === all[0]) writeFileSync(clusterFile(folder), JSON.stringify({ cluster: "bench", servers }))
+    const program = fileURLToPath(new URL("counter.ts", import.meta.url))
+    return [process.execPath, program, me.id, data, `${me.clients}`, clusterFile(folder)]
+  },
+  ...control
+}
 
 export const measureCounters = async (
   count: number,

@@ -1,16 +1,17 @@
 /** `lockstep playground`: opens the playground in a browser, or writes it to a file. */
-import * as Effect from "effect/Effect"
-import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { spawn } from "node:child_process"
 import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
-import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
+import { pathToFileURL } from "node:url"
 import { mutantOf, openScenarios } from "../../check/models/scenario/Stepper.ts"
+import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
 import { badInput } from "../common/Ending.ts"
-import { openInBrowser } from "../common/openInBrowser.ts"
 import { readFile } from "../common/readFile.ts"
 import { json, result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
@@ -41,6 +42,32 @@ const temporaryFile = Effect.try({
   try: () => join(mkdtempSync(join(tmpdir(), "lockstep-")), "playground.html"),
   catch: (error) => badInput(`${tmpdir()}: cannot be written: ${(error as Error).message}; use --html FILE`)
 })
+
+/** The program that opens a URL, with its first arguments; none without a display. */
+const opener = (): ReadonlyArray<string> => {
+  const { BROWSER, DISPLAY, WAYLAND_DISPLAY } = process.env
+  if (BROWSER) return [BROWSER]
+  if (process.platform === "darwin") return ["open"]
+  if (process.platform === "win32") return ["rundll32", "url.dll,FileProtocolHandler"]
+  return DISPLAY || WAYLAND_DISPLAY ? ["xdg-open"] : []
+}
+
+/**
+ * Opens a file in the user's browser. Resolves to whether a browser started. A program that still runs after a second
+ * counts as one.
+ */
+const openInBrowser = (file: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const [program, ...args] = opener()
+    if (program === undefined) return resolve(false)
+    const child = spawn(program, [...args, pathToFileURL(file).href], { detached: true, stdio: "ignore" })
+    const timer = setTimeout(resolve, 1000, true)
+    const end = (code: unknown): void => {
+      clearTimeout(timer)
+      resolve(code === 0)
+    }
+    child.on("error", end).on("exit", end).unref()
+  })
 
 export const playground = Command.make("playground", { scenario, html, json }, (flags) =>
   Effect.gen(function*() {

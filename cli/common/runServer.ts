@@ -4,23 +4,26 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
 import * as Option from "effect/Option"
+import type * as Scope from "effect/Scope"
 import * as path from "node:path"
 import packageJson from "../../package.json" with { type: "json" }
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readStoreFile } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { Standing } from "../../src/shell/identity/IdentityService.ts"
+import { reloadCertificates } from "../../src/shell/operating/CertificateReload.ts"
 import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
 import { presentId } from "../../src/shell/operating/Identity.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
 import type { ShardedServerOptions } from "../../src/shell/operating/ShardedServer.ts"
-import { Standing } from "../../src/shell/identity/IdentityService.ts"
 import { Replica } from "../../src/shell/replica/Replica.ts"
+import { RenewableCertificates } from "../../src/shell/transport/RenewableCertificates.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
-import { badInput, Ending } from "./Ending.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import type { Ports } from "./addressFromFlags.ts"
+import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
-import { reloadOnHangUp } from "./reloadOnHangUp.ts"
 
 export interface ServingFlags extends Ports {
   readonly cluster: string
@@ -86,6 +89,22 @@ type How = { readonly type: "stopped" } | { readonly type: "removed" } | {
   readonly type: "adopted"
   readonly id: ServerId
 }
+
+/** Returns the cluster file with certificates that each SIGHUP renews, until the scope closes. */
+const reloadOnHangUp = Effect.fnUntraced(function*(
+  file: ClusterFile,
+  id: ServerId
+): Effect.fn.Return<ClusterFile, never, Scope.Scope> {
+  const certificates = file.certificates && new RenewableCertificates(file.certificates)
+  const reload = certificates === undefined || file.certificatePaths === undefined
+    ? Effect.logInfo("SIGHUP is ignored: the server has no certificates to reload")
+    : reloadCertificates(certificates, file.certificatePaths, id)
+  const run = Effect.runForkWith(yield* Effect.context())
+  const listener = (): void => void run(Effect.annotateLogs(reload, { server: id }))
+  process.on("SIGHUP", listener)
+  yield* Effect.addFinalizer(() => Effect.sync(() => process.off("SIGHUP", listener)))
+  return certificates === undefined ? file : { ...file, certificates }
+})
 
 export const serving = (flags: ServingFlags) =>
   Effect.gen(function*() {

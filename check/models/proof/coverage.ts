@@ -1,10 +1,13 @@
 /** Checks that the obligations leave out no rule: each export of src/raft is proved, or is listed in unproved.ts. */
-import { codeOf, exportsOf, importsOf, moduleAt, nameIn, refuseAt } from "./code/index.ts"
-import type { Mention } from "./code/index.ts"
-import { checkMessageTypes } from "./messageTypes.ts"
-import { operatorsFromCode } from "./obligations/index.ts"
+import { codeOf, exportsOf, importsOf, moduleAt, nameIn, refuseAt, rulesOf } from "./code/index.ts"
+import type { Code, Mention } from "./code/index.ts"
+import { FALSE, TRUE } from "./logic/index.ts"
+import { anyMessage, anyServer, operatorsFromCode, rulesOfNext, Theory } from "./obligations/index.ts"
 import type { Sources } from "./obligations/index.ts"
 import { filesIn } from "./projectSources.ts"
+import { asSet, isRecord } from "./symbolic/index.ts"
+import type { Operator } from "./symbolic/index.ts"
+import { Untranslatable } from "./tla/index.ts"
 import { ofModels, ofUnprovedRules, unprovedRules, utilities } from "./unproved.ts"
 
 const isRules = (path: string): boolean => path.startsWith("src/raft/")
@@ -16,6 +19,40 @@ export const servedIn = (sources: Sources, files: ReadonlyArray<string> = source
   files.flatMap((path) => isRules(path) ? [] : importsOf(sources, path))
 
 const remedy = "give it an action in Next, or list it in check/models/proof/unproved.ts"
+
+/** The words in quotes, also in types, but not in comments. */
+const wordsIn = (text: string): ReadonlyArray<string> =>
+  text.replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, "").match(/(?<=["'])[\w-]+(?=["'])/g) ?? []
+
+const mayTakeStep = (handler: Operator, type: string): boolean => {
+  try {
+    const results = asSet(handler(() => anyServer("s"), () => anyMessage(type)))
+    return results.all((result) => isRecord(result) && "server" in result.fields ? FALSE : TRUE) !== TRUE
+  } catch (error) {
+    if (error instanceof Untranslatable && error.reason.startsWith("the code always throws")) return false
+    throw error
+  }
+}
+
+/**
+ * A handler is proved once for each type of message in `Next`. This check shows that it handles no other type. It
+ * tries each word of the code as the type of a message, except the roles and the types of entries in Server.ts.
+ */
+const checkMessageTypes = (sources: Sources, { exported, references }: Code): void => {
+  const theory = new Theory({ sources, source: "code", wanted: () => true }, "Safety")
+  const rules = rulesOfNext(theory).filter(({ type }) => type !== undefined)
+  const handlers = rulesOf(sources)(theory.evaluator)
+  const others = wordsIn(sources.read("src/raft/Server.ts"))
+  const paths = new Set([...references.keys()].map(({ value }) => value.loc!.source!))
+  const words = new Set([...paths].flatMap((path) => wordsIn(sources.read(path))))
+  for (const name of new Set(rules.map(({ operator }) => operator).filter((operator) => exported.has(operator)))) {
+    const proved = rules.filter(({ operator }) => operator === name).map(({ type }) => type)
+    for (const type of words) {
+      if (proved.includes(type) || others.includes(type) || !mayTakeStep(handlers[name]!, type)) continue
+      refuseAt(exported.get(name)!.value, `${name} handles messages of the type ${type}: give them an action in Next`)
+    }
+  }
+}
 
 /** Throws `Untranslatable` for the first function that is left out. */
 export const checkCoverage = (sources: Sources, files: ReadonlyArray<string> = sourceFiles()): void => {

@@ -8,14 +8,13 @@ import { CheckerDialog } from "./checker/index.ts"
 import { ClusterRow } from "./cluster/ClusterRow.tsx"
 import { Figure2Panel } from "./figure2/index.ts"
 import { Area } from "./frame/Area.tsx"
-import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
 import { useModelPlay } from "./frame/useModelPlay.ts"
 import { Inspector } from "./inspector/Inspector.tsx"
 import { ModelView } from "./layers/ModelView.tsx"
 import { LessonBar, sceneOf } from "./lessons/index.ts"
-import { useSession } from "./session/session.ts"
+import { fail, useSession } from "./session/session.ts"
 import { SimpleView } from "./stage/SimpleView.tsx"
 import { Invariants } from "./why/Invariants.tsx"
 import { WhyPanel } from "./why/WhyPanel.tsx"
@@ -40,6 +39,17 @@ const FullView = (): JSX.Element => {
         </Area>
       )}
     </>
+  )
+}
+
+const ErrorLine = (): JSX.Element | null => {
+  const { error } = useSession()
+  if (error === undefined) return null
+  return (
+    <div class="error-line">
+      <span role="alert">{error}</span>
+      <button onClick={() => fail(undefined)}>Dismiss</button>
+    </div>
   )
 }
 

@@ -6,6 +6,7 @@ import { decodeCommand, encodeCommand } from "../../../src/replica/machine/comma
 import { reasonOf } from "../../../src/replica/machine/reasons.ts"
 import { decodeResponse, succeeded } from "../../../src/replica/machine/responses.ts"
 import { freeze, isChangeInPlace } from "../../../src/replica/state/freeze.ts"
+import { isPlain } from "../../../src/replica/state/objects.ts"
 import { stateCodec } from "../../../src/replica/state/stateCodec.ts"
 import type { StateCodec } from "../../../src/replica/state/stateCodec.ts"
 import { difference, show } from "./difference.ts"
@@ -14,7 +15,6 @@ import { Finding, orFinding } from "./Finding.ts"
 import { outcomeDifference, outcomeOf } from "./outcome.ts"
 import type { Outcome } from "./outcome.ts"
 import { opposite, usual } from "./surroundings.ts"
-import { thawed } from "./thawed.ts"
 
 export type AnyMachine = StateMachine<unknown, unknown, unknown>
 
@@ -43,6 +43,21 @@ const checkUnchanged = (name: "state" | "command", before: unknown, after: unkno
   if (found === undefined) return
   const change = `${found.path} was ${found.left} and is ${found.right} afterwards`
   throw new Finding("Immutable", `apply changes its ${name} in place: ${change}. Change a copy instead`)
+}
+
+/**
+ * A writable copy of a frozen state. A change in such a copy shows where it is, also outside strict mode. Instances of
+ * other classes stay as they are.
+ */
+const thawed = (value: unknown): unknown => {
+  if (typeof value !== "object" || value === null) return value
+  if (Array.isArray(value)) return value.map(thawed)
+  if (value instanceof Date) return new Date(value)
+  if (value instanceof Set) return new Set(Array.from(value, thawed))
+  if (value instanceof Map) return new Map(Array.from(value, ([key, entry]) => [key, thawed(entry)]))
+  if (!isPlain(value)) return value
+  const fields = Object.fromEntries(Object.entries(value).map(([key, field]) => [key, thawed(field)]))
+  return Object.setPrototypeOf(fields, Object.getPrototypeOf(value))
 }
 
 export class Audit {

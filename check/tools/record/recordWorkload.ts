@@ -1,12 +1,12 @@
 /** Runs one workload with concurrent clients, and writes its history. */
 import { setMaxListeners } from "node:events"
+import { appendFileSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../support/Random.ts"
 import { DatabaseError, hadNoEffect } from "./Database.ts"
 import type { Connect, Session } from "./Database.ts"
-import { HistoryFile } from "./HistoryFile.ts"
 import { transactionsOf } from "./workloads.ts"
-import type { Workload } from "./workloads.ts"
+import type { Step, Workload } from "./workloads.ts"
 
 export interface Recording {
   readonly workload: Workload
@@ -31,6 +31,41 @@ export interface RecordOptions {
 
 const reconnectMs = 100
 const progressMs = 250
+
+type EventType = "invoke" | "ok" | "fail" | "info"
+
+const eventsPerWrite = 1000
+
+const edn = (value: Step[2]): string =>
+  value === null ? "nil" : typeof value === "number" ? `${value}` : `[${value.map(edn).join(" ")}]`
+
+/** Writes the events of transactions in Jepsen's EDN, which Elle reads too. */
+class HistoryFile {
+  readonly #path: string
+  readonly #start = process.hrtime.bigint()
+  readonly #lines: Array<string> = []
+  #index = 0
+
+  /** Creates the file, which must not exist. */
+  constructor(path: string) {
+    this.#path = path
+    writeFileSync(path, "", { flag: "wx" })
+  }
+
+  add(type: EventType, client: number, steps: ReadonlyArray<Step>, error?: string): void {
+    const time = process.hrtime.bigint() - this.#start
+    const value = steps.map(([f, key, value]) => `[:${f} ${key} ${edn(value)}]`).join(" ")
+    this.#lines.push(
+      `{:index ${this.#index++}, :time ${time}, :type :${type}, :process ${client}, :f :txn, :value [${value}]`
+        + `${error === undefined ? "" : `, :error ${JSON.stringify(error)}`}}\n`
+    )
+    if (this.#lines.length >= eventsPerWrite) this.flush()
+  }
+
+  flush(): void {
+    appendFileSync(this.#path, this.#lines.splice(0).join(""))
+  }
+}
 
 /** Rejects if a client cannot connect at the start, or if the file cannot be written. */
 export const recordWorkload = async (

@@ -13,7 +13,6 @@ import * as Schema from "effect/Schema"
 import { completed } from "../../raft/Machine.ts"
 import type { Sliced } from "../../raft/Machine.ts"
 import { isPlain } from "./objects.ts"
-import { isFirstVisit } from "./visits.ts"
 
 /** Methods that throw, in place of those that change a built-in object. `Object.freeze` does not stop those. */
 const refusals = (
@@ -43,6 +42,37 @@ interface HashNode {
   readonly entries?: ReadonlyArray<readonly [unknown, unknown]>
   readonly key?: unknown
   readonly value?: unknown
+}
+
+/** A constructor that returns its argument, which then gets the private fields of a subclass. */
+const Itself = function(object: object) {
+  return object
+} as unknown as new(object: object) => object
+
+class Visited extends Itself {
+  readonly #isVisited = true
+
+  static has(object: object): boolean {
+    return #isVisited in object && object.#isVisited
+  }
+}
+
+/** For an engine that adds no private field to a frozen object. */
+const unmarked = new WeakSet<object>()
+
+/**
+ * Remembers objects by adding a private field to them, which no other code can see. A WeakSet with millions of members
+ * would slow down every garbage collection, and a frozen object may still hold one that is not frozen. True once for
+ * each object.
+ */
+const isFirstVisit = (object: object): boolean => {
+  if (Visited.has(object) || unmarked.has(object)) return false
+  try {
+    void new Visited(object)
+  } catch {
+    unmarked.add(object)
+  }
+  return true
 }
 
 function* entriesBelow(root: HashNode): Generator<unknown> {

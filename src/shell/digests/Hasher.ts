@@ -5,7 +5,6 @@ import * as Latch from "effect/Latch"
 import type { Digest, Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
-import { HashBudget } from "./HashBudget.ts"
 
 export interface HasherOptions<State> {
   readonly clock: Clock.Clock
@@ -15,6 +14,25 @@ export interface HasherOptions<State> {
   /** The last index that the latest snapshot covers. */
   readonly snapshotIndex: () => Index
   readonly onHashed: (index: Index, digest: string, milliseconds: number) => void
+}
+
+/** The share of a server's time, in the long run. */
+const hashShare = 0.01
+/** The milliseconds of hashing that a group can save up, so that a small state is compared without a pause. */
+const burstMs = 100
+
+/** Limits the time that a group spends on hashing its state. */
+class HashBudget {
+  /** The time at which all hashing so far is within the share. */
+  #paidAt = -Infinity
+
+  spend(time: number, milliseconds: number): void {
+    this.#paidAt = Math.max(this.#paidAt, time - burstMs / hashShare) + milliseconds / hashShare
+  }
+
+  allows(time: number): boolean {
+    return time >= this.#paidAt
+  }
 }
 
 export class Hasher<State> {

@@ -2,10 +2,9 @@
  * Watchers that have been sent the same of a shard. They share one comparison of two states, whatever their prefixes,
  * and those with the same prefix share each part. A listing is a comparison with the empty state.
  */
-import type { ViewPart } from "../../client/WatchEvents.ts"
+import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison, Progress, Visitor } from "./Comparison.ts"
-import { Draft } from "./Draft.ts"
 import { PrefixIndex } from "./PrefixIndex.ts"
 import { changeOf } from "./View.ts"
 import type { View } from "./View.ts"
@@ -16,6 +15,33 @@ import type { Task } from "./Worker.ts"
 
 /** The bytes that count as one unit of cost, so that a slice adds at most 64 KiB and one more change to a part. */
 const bytesPerUnit = 16
+
+/** A draft is ready when one of its parts has this many bytes, or all of them together have this many changes. */
+const partBytes = 16_384
+const maxChanges = 131_072
+
+/** The bytes of a change on the wire, roughly. */
+const sizeOf = ([key, value]: KeyChange): number => 16 + key.length + (value?.length ?? 0)
+
+/** The changes that a cohort collects for each prefix before it sends them. A part costs far more than a change. */
+class Draft {
+  readonly parts = new Map<string, { readonly changes: Array<KeyChange>; bytes: number }>()
+  isReady = false
+  #changes = 0
+
+  /** Gives the prefix a part, which may stay empty. */
+  include(prefix: string): void {
+    if (!this.parts.has(prefix)) this.parts.set(prefix, { changes: [], bytes: 0 })
+  }
+
+  add(prefix: string, change: KeyChange): void {
+    this.include(prefix)
+    const part = this.parts.get(prefix)!
+    part.changes.push(change)
+    part.bytes += sizeOf(change)
+    if (++this.#changes >= maxChanges || part.bytes >= partBytes) this.isReady = true
+  }
+}
 
 export class Cohort {
   readonly watchers = new PrefixIndex<Watcher>()

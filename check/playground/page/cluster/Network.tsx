@@ -1,10 +1,9 @@
 /** The picture of the cluster: servers with their timers, links, and the messages on them. */
-import type { JSX } from "preact"
+import type { JSX, SVGAttributes } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { inspectServer } from "../session/inspected.ts"
-import { inspectable } from "./inspectable.ts"
+import { inspectMessage, inspectServer } from "../session/inspected.ts"
 import { select, useSession } from "../session/session.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
 import type { Engine } from "./Engine.ts"
@@ -93,6 +92,22 @@ const Links = ({ m, places }: { m: RaftMoment; places: ReadonlyMap<ServerId, Poi
 
 /** The groups of a partition are also named, since many cut links are hard to tell apart. */
 const groupsText = (m: RaftMoment): string => m.partition.map((group) => group.join(" ")).join("  |  ")
+
+/** Makes a message in a picture open the inspector, by mouse, touch or keyboard. */
+const inspectable = (m: RaftMoment, position: number): SVGAttributes<SVGGElement> => {
+  const message = m.sent[position]!
+  return {
+    "aria-label": `Inspect ${messageLabel(message).name} from ${message.source} to ${message.dest}`,
+    role: "button",
+    tabindex: 0,
+    onClick: () => inspectMessage(position),
+    onKeyDown: (event: KeyboardEvent): void => {
+      if (event.key !== "Enter" && event.key !== " ") return
+      event.preventDefault()
+      inspectMessage(position)
+    }
+  }
+}
 
 export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Element => {
   const { engine, selected } = useSession()

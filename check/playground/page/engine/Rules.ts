@@ -3,9 +3,8 @@ import { mutate } from "../../../zoo/mutants/Mutant.ts"
 import type { Data, Texts } from "../../Data.ts"
 import { modelLoader, ruleFiles } from "../../ruleFiles.ts"
 import type { Change } from "../../search/Search.ts"
-import { changesIn } from "./changes.ts"
 import { compile } from "./compile.ts"
-import type { Compiled, Sites } from "./compile.ts"
+import type { Compiled, Range, Sites } from "./compile.ts"
 import { link, tracer } from "./link.ts"
 import type { Engine, Tracer } from "./link.ts"
 import { refuseImpure } from "./refuseImpure.ts"
@@ -53,6 +52,39 @@ const mutated = ({ mutants, texts }: Data, id: string): Texts => {
   if (mutant === undefined) throw new Error(`the playground has no mutant ${id}`)
   const edits = [mutant.given?.code, mutant.given?.spec, mutant.edits, mutant.spec].flatMap((some) => some ?? [])
   return Object.fromEntries(mutate(id, edits.filter(({ file }) => file in texts), (file) => texts[file] ?? ""))
+}
+
+interface Version extends Sites {
+  readonly text: string
+}
+
+const textOf = ({ text }: Version, range: Range | undefined): string => text.slice(range?.start ?? 0, range?.end ?? 0)
+
+/**
+ * Finds the places at which a rule file differs from its correct version: each changed rule, and in it each site that
+ * is new or holds the first difference. A deletion makes no new site.
+ */
+const changesIn = (file: string, correct: Version, changed: Version): ReadonlyArray<Change> => {
+  const lineAt = (position: number): number => changed.text.slice(0, position).split("\n").length
+  return Object.keys({ ...correct.functions, ...changed.functions }).flatMap((rule): Array<Change> => {
+    const range = changed.functions[rule]
+    // A rule that is no longer an arrow function has no probes, so no search can show that it ran.
+    if (range === undefined) {
+      const position = changed.text.search(new RegExp(`\\b(const|function) ${rule}\\b`))
+      return position < 0 ? [] : [{ file, rule, line: lineAt(position) }]
+    }
+    const [old, now] = [textOf(correct, correct.functions[rule]), textOf(changed, range)]
+    if (old === now) return []
+    const difference = range.start + now.split("").findIndex((character, n) => character !== old[n])
+    const own = changed.sites.filter(({ end, start }) => range.start <= start && end <= range.end)
+    const [innermost] = own.filter(({ end, start }) => start <= difference && difference < end)
+      .toSorted((a, b) => a.end - a.start - (b.end - b.start))
+    const sites = own.filter((site) => site === innermost || !old.includes(textOf(changed, site)))
+    return [
+      { file, rule, line: lineAt(range.start) },
+      ...sites.map((site) => ({ file, rule, line: lineAt(site.start), site: changed.sites.indexOf(site) }))
+    ]
+  })
 }
 
 /** Throws a one-line error if the mutant is unknown or an edit cannot be parsed or is not pure. */

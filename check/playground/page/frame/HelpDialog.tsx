@@ -1,5 +1,7 @@
 import type { JSX } from "preact"
-import { ResetProgress } from "../lessons/ResetProgress.tsx"
+import { firstLesson, openLesson } from "../lessons/parts.ts"
+import { noProgress } from "../progress/Progress.ts"
+import { updateProgress } from "../progress/store.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { shortcutButtons, shortcuts } from "./keyboard.ts"
 
@@ -25,6 +27,14 @@ const Rows = ({ rows }: { readonly rows: typeof shortcuts }): JSX.Element => (
     ))}
   </dl>
 )
+
+const confirmReset = (): void => {
+  if (!confirm("Clear the marks of all chapters and challenges, and return to the first lesson?")) return
+  updateProgress(noProgress)
+  openLesson(firstLesson)
+}
+
+const ResetProgress = (): JSX.Element => <button onClick={confirmReset}>Reset progress</button>
 
 export const HelpDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
   const buttons = shortcutButtons()

@@ -6,9 +6,19 @@ import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"
 import { ModelSettings } from "./ModelSettings.tsx"
 import { ShardsPicture } from "./ShardsPicture.tsx"
-import { StateLines } from "./StateLines.tsx"
 import { StepList } from "./StepList.tsx"
 import { TransactionPicture } from "./TransactionPicture.tsx"
+
+/** The state of a model without a picture of its own: its text, with the last step's changes marked. */
+const StateLines = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
+  const { engine } = useSession()
+  const { added } = engine.changesOf(moment)
+  return (
+    <ul class="model-lines" tabIndex={0}>
+      {engine.stateLinesOf(moment).map((line) => <li class={added.includes(line) ? "changed" : undefined}>{line}</li>)}
+    </ul>
+  )
+}
 
 const pictureOf = (moment: ModelMoment): readonly [title: string, JSX.Element] => {
   const { spec } = moment

@@ -2,7 +2,6 @@
 import type { ServerId, Traits } from "../adapter/protocol.ts"
 import { patience, tickOf } from "../run/healthy.ts"
 import type { Message, Run } from "../run/Run.ts"
-import { hasBlockedCall } from "./blockedCalls.ts"
 
 export interface Calm {
   /** All servers, or a bare majority. The others are cut off. */
@@ -40,6 +39,33 @@ export const limitOf = (traits: Traits): number => traits.recoveryMs ?? patience
 
 /** The first step of the last quarter of a phase. That quarter is long enough for a server that backs off. */
 export const lastQuarterOf = (run: Run, from: number): number => Math.floor((from + 3 * run.transcript.length) / 4)
+
+/**
+ * Whether one of the servers still waits for the reply to a call that another one received before the step `before`.
+ * The driver can fail a call only before its delivery. A real transport may also give up on a handler that blocks.
+ */
+const hasBlockedCall = (
+  { traits, transcript }: Run,
+  servers: ReadonlyArray<ServerId>,
+  before: number
+): boolean => {
+  if (traits.transport !== "calls") return false
+  const blocked = new Map<number, Message>()
+  let namesReplies = false
+  for (const [at, { message, outcome, step }] of transcript.entries()) {
+    if (step.op === "deliver" && message!.replyTo === undefined && at < before) blocked.set(step.id, message!)
+    if (step.op === "start") {
+      for (const { from, id, to } of blocked.values())
+        if (from === step.server || to === step.server) blocked.delete(id)
+    }
+    for (const { replyTo } of outcome.sent) {
+      if (replyTo === undefined) continue
+      namesReplies = true
+      blocked.delete(replyTo)
+    }
+  }
+  return namesReplies && blocked.values().some(({ from, to }) => servers.includes(from) && servers.includes(to))
+}
 
 export class Phase {
   #ms = 0

@@ -1,12 +1,11 @@
 /** A report in sentences and stories. The text and the page lay out the same account. */
 import { amount, grouped } from "../../pages/text.ts"
+import { isStuck } from "../calm/Stuck.ts"
 import type { AdapterFailure, FailingRun, Finding, Report, Summary } from "../campaign/Report.ts"
-import { driverRuleTexts, lossRules } from "../run/Violation.ts"
-import type { Violation } from "../run/Violation.ts"
+import { driverRuleTexts, lossRules, nameOf, type Violation } from "../run/Violation.ts"
 import { metLines, unjudgedLines } from "./coverage.ts"
-import { storyOf } from "./story.ts"
+import { stateText, storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
-import { stuckLists } from "./stuck.ts"
 
 export interface ReportOptions {
   /** The words of the command that shows the finding or the failure again. */
@@ -142,6 +141,26 @@ export const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArra
 }
 
 export const countsText = ({ runs, steps }: Summary): string => `${amount(runs, "run")}, ${amount(steps, "step")}`
+
+const shownMessages = 16
+
+/** The end of a calm phase in which a cluster is stuck, in a few lines. */
+const stuckLists = (violation: Violation): ReadonlyArray<List> => {
+  if (!isStuck(violation)) return []
+  const { calm: { losesAll, servers }, cycle, states, step } = violation
+  const messages = cycle.slice(-shownMessages).map(({ from, text, to }) => `${nameOf(from)} → ${nameOf(to)}  ${text}`)
+  return [
+    {
+      heading: `The states after the calm phase, which follows step ${step + 1}`
+        + (losesAll ? " and first loses every message in flight" : ""),
+      lines: states.map((state, n) => {
+        const role = state.leader ? "leader" : state.vote === servers[n] ? "candidate" : "follower"
+        return `${nameOf(servers[n]!)}: ${stateText(role, state)}`
+      })
+    },
+    { heading: "The last cycle of messages", lines: messages.length === 0 ? ["none"] : messages }
+  ]
+}
 
 export const accountOf = (report: Report, isReplay: boolean): Account => {
   const { seed, summary, verdict } = report

@@ -2,6 +2,7 @@
  * Reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
  * spec/Sessions.tla. The state is one that was never restored from a backup.
  */
+import { and, eq, symbol } from "../../logic/index.ts"
 import { field } from "../../symbolic/index.ts"
 import type { Operator, Scope, Value } from "../../symbolic/index.ts"
 import { refuse, withPlace } from "../../tla/index.ts"
@@ -9,10 +10,9 @@ import { argumentsOf } from "../parameters.ts"
 import type { Sources } from "../Program.ts"
 import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
 import type { AnyNode } from "../syntax.ts"
-import { objectOf, toValue } from "./data.ts"
-import type { Datum } from "./data.ts"
+import { Contents, objectOf, toTerm, toValue } from "./data.ts"
+import type { Callable, Datum } from "./data.ts"
 import { Interpreter } from "./Interpreter.ts"
-import { anyMachine, machineInCode } from "./machines.ts"
 import { onAllPaths } from "./paths.ts"
 import type { Decide } from "./paths.ts"
 import { fromCode, toCode } from "./states.ts"
@@ -65,6 +65,25 @@ const definitionsOf = (sources: Sources): (id: string) => Datum => {
     () => refuse("a constant may not branch")
   )
   return definition
+}
+
+/** Any function of a state's time, data and expiry times, and of an operation. */
+const anyMachine: Operator = (kv, operation) => {
+  const args = [...["time", "data", "ends"].map((name) => toTerm(field(kv(), name))), toTerm(operation())]
+  return objectOf({
+    data: symbol("machine.data", args, Contents),
+    ends: symbol("machine.ends", args, Contents),
+    response: symbol("machine.response", args, "Id")
+  })
+}
+
+/** A machine of the specification, as the code calls it. It may leave out expiry times that it does not change. */
+const machineInCode = (machine: Operator): Callable => ([state, operation], decide) => {
+  const kv = fromCode(state)
+  const done = machine(() => kv, () => toValue(operation))
+  const keepsEnds = eq(toTerm(field(done, "ends")), toTerm(field(kv, "ends")))
+  const isAbsent = and(keepsEnds, symbol("machine.omitsEnds", [], "Bool"))
+  return decide(isAbsent) ? objectOf({ data: field(done, "data"), response: field(done, "response") }) : done
 }
 
 export const sessionRulesOf = (sources: Sources): Scope => {
