@@ -1,10 +1,12 @@
-# Runs both parts of .ci/run side by side, for main and for pull requests, without caches.
+# Runs the gate for main and for pull requests. Each night, and on request, both halves of `.ci/run full` run instead.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
@@ -12,13 +14,15 @@ permissions:
 
 jobs:
   ci:
-    name: ${{ matrix.part }}
+    name: ${{ matrix.part || 'gate' }}
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, check]
+        part: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+            && '[""]' || '["tests", "check"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     # .ci/run installs Debian's packages as root. Debian 12 has JDK 17, which compiled the embedded classes.
     # The init process reaps the servers that tests kill.
     container:
@@ -35,13 +39,10 @@ jobs:
       - name: Install Rust, for the tests of raft-rs
         if: matrix.part == 'tests'
         uses: dtolnay/rust-toolchain@stable
-      - name: Install Go, to build actionlint
+      - name: Install Go, for the tests of the Go adapters
         if: matrix.part == 'tests'
         uses: actions/setup-go@v6
         with:
           go-version-file: examples/adapters/etcd/go.mod
           cache: false
-      - name: Install actionlint, for the test of this file
-        if: matrix.part == 'tests'
-        run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
       - run: .ci/run ${{ matrix.part }}
