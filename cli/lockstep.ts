@@ -33,7 +33,7 @@ const group = async <Commands extends ReadonlyArray<Promise<Command.Command.Any>
 const subcommands = await Promise.all([
   group(
     "ALL CHECKS",
-    command("check", "Run every kind of check and print a summary table", async () =>
+    command("check", "Run the model checker, the proof and random executions", async () =>
       (await import("./commands/check.ts")).check)
   ),
   group(

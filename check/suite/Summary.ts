@@ -1,71 +1,88 @@
-/** The human-readable summary at the end of `lockstep check`. */
-import { seconds, table, wrap } from "../tools/pages/text.ts"
-import { verdicts } from "./rows/Row.ts"
-import type { Row } from "./rows/Row.ts"
+/** The text of `lockstep check`: a line for each layer, then the failures and the limits of the run. */
+import { amount, grouped, seconds, wrap } from "../tools/pages/text.ts"
+import { nameOf, verdicts } from "./rows/Row.ts"
+import type { Row, Status } from "./rows/Row.ts"
 
-/** Columns of text next to what was found, and between them. */
-const whatWidth = 26
-const gap = 2
-/** Lines of what was found; the rest is told below the table, where something is wrong, and with `--json`. */
-const mostLines = 2
+export const width = 100
 
-/** The rows of each section together, the section named once. A cell that is too long goes on in the next line. */
-const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyArray<string>> => {
-  const longest = (texts: ReadonlyArray<string>) => Math.max(...texts.map((text) => text.length))
-  const [sectionWidth, verdictWidth] = [longest(rows.map(({ section }) => section)), longest(Object.values(verdicts))]
-  const timeWidth = longest(rows.map((row) => seconds(row.seconds)))
-  const foundWidth = width - sectionWidth - whatWidth - verdictWidth - timeWidth - 4 * gap
-  return [...Map.groupBy(rows, ({ section }) => section)].flatMap(([section, group]) =>
-    group.flatMap((row, n) => {
-      const what = wrap(row.check.split(" "), whatWidth)
-      const whole = wrap(row.found.split(" "), foundWidth - 1)
-      const found = whole.length <= mostLines ? whole : [...whole.slice(0, mostLines - 1), `${whole[mostLines - 1]!}…`]
-      return Array.from({ length: Math.max(what.length, found.length, 1) }, (_, k) => [
-        n + k === 0 ? section : "",
-        what[k] ?? "",
-        k === 0 ? verdicts[row.status] : "",
-        k === 0 ? seconds(row.seconds) : "",
-        found[k] ?? ""
-      ])
+const paragraph = (text: string, columns: number = width): ReadonlyArray<string> => wrap(text.split(" "), columns)
+
+const withStatus = (rows: ReadonlyArray<Row>, ...statuses: ReadonlyArray<Status>): ReadonlyArray<Row> =>
+  rows.filter(({ status }) => statuses.includes(status))
+
+const listOf = (rows: ReadonlyArray<Row>, most = 6): string =>
+  rows.slice(0, most).map(({ check }) => check).join(", ")
+  + (rows.length > most ? ` and ${rows.length - most} more` : "")
+
+/** For example, `7 of 9 rows held, 2 violated`. */
+const tally = (rows: ReadonlyArray<Row>): string =>
+  [
+    `${withStatus(rows, "ran", "pinned").length} of ${amount(rows.length, "row")} held`,
+    ...(["failed", "undecided", "stopped", "skipped"] as const).flatMap((status) => {
+      const { length } = withStatus(rows, status)
+      return length === 0 ? [] : [`${length} ${status === "stopped" ? "interrupted" : verdicts[status]}`]
     })
-  )
+  ].join(", ")
+
+const figuresOf = (rows: ReadonlyArray<Row>): string => {
+  if (withStatus(rows, "ran", "pinned").length < rows.length) return tally(rows)
+  if (rows.length === 1) return rows[0]!.found
+  const sums = new Map<string, number>()
+  for (const [noun, n] of rows.flatMap(({ totals = {} }) => Object.entries(totals))) {
+    sums.set(noun, (sums.get(noun) ?? 0) + n)
+  }
+  return [amount(rows.length, "row"), ...[...sums].map(([noun, n]) => `${grouped(n)} ${noun}`)].join(", ")
 }
 
-const pinnedMeaning = ({ reused, section }: Row): string =>
-  reused
-    ? 'as pinned, "earlier": the check did not run. It held in its last run, and no input has changed since: '
-      + "the code, the checks, the specification and the dependencies. `check --require-tlc` runs these checks, and so "
-      + "does `check` with another --seed."
-    : section === "proof"
-    ? "proof as pinned: Z3 did not run. Its last run proved every obligation, and the specification, the rules, the "
-      + "translator and Z3's version are unchanged. `lockstep prove` and `check --require-tlc` run the whole proof."
-    : "as pinned: TLC did not run on this model. The TypeScript still has the state graph that TLC found in its last "
-      + "run, and the specification and TLC are unchanged. `check --require-tlc` runs TLC on all models but "
-      + "the few that `check --deep` adds."
+/** The line of one layer, with the worst result of its rows. */
+export const layerLine = (rows: ReadonlyArray<Row>): string => {
+  const worst = (["failed", "undecided", "stopped", "ran", "pinned", "skipped"] as const)
+    .find((status) => withStatus(rows, status).length > 0)!
+  const time = seconds(rows.reduce((sum, row) => sum + row.seconds, 0))
+  const head = `${rows[0]!.section.padEnd(17)}  ${verdicts[worst].padEnd(9)} ${time.padStart(8)}  `
+  return head + paragraph(figuresOf(rows), width - head.length).join(`\n${" ".repeat(head.length)}`)
+}
 
-/** The summary's text. `width` is the maximum number of columns in a line of the table. */
-export const summary = (rows: ReadonlyArray<Row>, total: number, width: number): string => {
-  const of = (...statuses: ReadonlyArray<Row["status"]>) => rows.filter(({ status }) => statuses.includes(status))
-  const open = of("undecided")
-  const count = (n: number, words: string) => n === 0 ? [] : [`${n} ${words}`]
+/** Rows with the same finding share one entry. */
+const findings = (rows: ReadonlyArray<Row>): ReadonlyArray<string> =>
+  [...Map.groupBy(rows, ({ found, section }) => `${section} ${found}`).values()].flatMap((same) => {
+    const { detail, found, section, status } = same[0]!
+    const title = `${verdicts[status].toUpperCase()} ${section}: ${listOf(same)}: ${found}`
+    return detail === undefined ? [title, ""] : [title, detail, ""]
+  })
+
+/** States how far each model was compared with its specification. */
+const comparisons = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
+  const byTlc = withStatus(rows, "ran").filter(({ compared }) => compared === "edges")
+  const pinned = withStatus(rows, "pinned")
+  const counted = Map.groupBy(rows.filter(({ compared }) => compared === "counts"), ({ section }) => section)
   return [
-    "",
-    ...rows.length === 0 ? [] : [table(["section", "check", "result", "time", "details"], lines(rows, width))],
-    ...[...new Set(of("pinned").map(pinnedMeaning))].flatMap((text) => ["", ...wrap(text.split(" "), width)]),
-    ...[...of("failed"), ...open].flatMap((r) => [
-      "",
-      `${verdicts[r.status].toUpperCase()} ${r.section}: ${r.check}: ${r.found}`,
-      ...r.detail === undefined ? [] : [r.detail]
-    ]),
-    "",
-    [
-      `${of("ran", "pinned").length} of ${rows.length} hold`,
-      ...count(of("pinned").length, "of them as pinned"),
-      ...count(of("failed").length, "violated"),
-      ...count(open.length, "undecided"),
-      ...count(of("stopped").length, "interrupted"),
-      ...count(of("skipped").length, "skipped")
-    ].join(", "),
-    `in ${seconds(total)}`
-  ].join("\n")
+    ...byTlc.length === 0 ? [] : [`TLC compared every edge of ${listOf(byTlc)}.`],
+    ...pinned.length === 0
+      ? []
+      : [`The explorer compared ${amount(pinned.length, "model")} with the pinned results of TLC's earlier runs.`],
+    ...[...counted].map(([layer, some]) => `Only counts were compared with TLC in ${layer}: ${listOf(some)}.`)
+  ].flatMap((sentence) => paragraph(sentence))
 }
+
+/** The line that names the rows that did not run, if there are any. */
+const notRun = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
+  const layers = [...new Set(withStatus(rows, "omitted").map(({ section }) => section))]
+  const partly = layers.filter((layer) => rows.some(({ section, status }) => section === layer && status !== "omitted"))
+  const parts = [
+    ...withStatus(rows, "skipped").map(nameOf),
+    layers.filter((layer) => !partly.includes(layer)).join(", "),
+    partly.length === 0 ? "" : `parts of ${partly.join(", ")}`
+  ].filter((part) => part !== "")
+  return parts.length === 0 ? [] : [`Not run: ${parts.join("; ")}${layers.length === 0 ? "" : " (see --all)"}.`]
+}
+
+/** The text that follows the layers' lines. `total` is the wall time in seconds. */
+export const summary = (rows: ReadonlyArray<Row>, total: number): string =>
+  [
+    "",
+    ...(["failed", "undecided", "skipped"] as const).flatMap((status) => findings(withStatus(rows, status))),
+    ...comparisons(rows),
+    `${tally(rows.filter(({ status }) => status !== "omitted"))}, in ${seconds(total)}.`,
+    ...notRun(rows)
+  ].join("\n")

@@ -10,12 +10,7 @@ let controller = new AbortController()
 
 const work = async ({ task, ...options }: Job): Promise<void> => {
   controller = new AbortController()
-  const { run } = checkOf(task, {
-    ...options,
-    signal: controller.signal,
-    onProgress: (line) => tell({ line }),
-    onRow: () => {}
-  })
+  const { run } = checkOf(task, { ...options, signal: controller.signal, onProgress: (line) => tell({ line }) })
   tell({ row: await Effect.runPromise(run) })
 }
 

@@ -1,71 +1,79 @@
 /** `lockstep check`: the main job. */
 import * as Effect from "effect/Effect"
+import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { fileURLToPath } from "node:url"
-import { pinFile, pinText } from "../../check/models/proof/pin.ts"
-import type { Pinned } from "../../check/models/table/Table.ts"
-import { rowPinsFile } from "../../check/suite/rows/RowPins.ts"
-import { summary } from "../../check/suite/Summary.ts"
-import { verdicts } from "../../check/suite/rows/Row.ts"
-import { runSuite, tlcAvailable } from "../../check/suite/Suite.ts"
+import { nameOf, verdicts } from "../../check/suite/rows/Row.ts"
+import { suiteOf, tlcAvailable } from "../../check/suite/Suite.ts"
+import { layerLine, summary, width } from "../../check/suite/Summary.ts"
 import { honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
-import { replaceFile } from "../common/replaceFile.ts"
 import { json, result } from "../common/results.ts"
-import { savePins } from "../common/savePins.ts"
-import { seconds } from "../../check/tools/pages/text.ts"
 
-const deep = Flag.Boolean("deep").pipe(
-  Flag.withDescription("run all checks at full size, which takes hours"),
-  Flag.withDefault(false)
-)
-const requireTlc = Flag.Boolean("require-tlc").pipe(
-  Flag.withDescription(
-    "run the proof, and TLC on all models except those of --deep, even if pinned; fail without Java or TLC"
+const toggle = (name: string, description: string): Flag.Flag<boolean> =>
+  Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(false))
+
+const parameters = {
+  names: Argument.String("name").pipe(
+    Argument.withDescription("layers or rows to run, such as labs or election (default: quick, about two minutes)"),
+    Argument.variadic()
   ),
-  Flag.withDefault(false)
-)
-const seed = Flag.Int("seed").pipe(
-  Flag.withDescription("seed of the random executions (default 1)"),
-  Flag.withDefault(1)
-)
+  all: toggle("all", "run every row"),
+  deep: toggle("deep", "run every row, or the named ones, at full size, which takes hours"),
+  requireTlc: toggle(
+    "require-tlc",
+    "run every row, or the named ones, with TLC on all models except those of --deep; fail without Java or TLC"
+  ),
+  list: toggle("list", "list every row, or the named ones, and run nothing"),
+  seed: Flag.Int("seed").pipe(Flag.withDescription("seed of the random executions (default 1)"), Flag.withDefault(1)),
+  json
+}
 
-/** So that the next time takes minutes again. Where the file can't be written, the result is shown all the same. */
-const orWarn = Effect.catch(({ message }: Error) => Effect.sync(() => process.stderr.write(`not pinned: ${message}\n`)))
+const logIntervalMs = 30_000
 
-const writePin = (file: URL, text: string) => orWarn(replaceFile(fileURLToPath(file), text))
+/** Shows progress in one line of a terminal. A log file gets a new line at intervals. */
+const progressReporter = (): (line: string) => void => {
+  let logged = performance.now()
+  return (line) => {
+    const cut = line.length < width ? line : `${line.slice(0, width - 2)}…`
+    if (process.stderr.isTTY || performance.now() - logged < logIntervalMs) return progress(cut)
+    logged = performance.now()
+    process.stderr.write(`${cut}\n`)
+  }
+}
 
-const pin = (model: string, safety: Pinned) => orWarn(savePins(model, { safety }))
-
-/** A terminal's line. */
-const width = 100
-
-export const check = Command.make("check", { deep, requireTlc, seed, json }, (flags) =>
-  Effect.gen(function*() {
-    if (flags.requireTlc) yield* tlcAvailable.pipe(Effect.mapError((error) => missingTool(error.message)))
-    const started = performance.now()
-    const { value: rows, wasInterrupted } = yield* honouringInterrupts((signal) =>
-      runSuite({
-        deep: flags.deep,
-        requireTlc: flags.requireTlc,
-        seed: flags.seed,
-        signal,
-        onProgress: (line) => progress(line.length < width ? line : `${line.slice(0, width - 2)}…`),
-        onRow: (r, done, of) => {
+export const check = Command.make(
+  "check",
+  parameters,
+  ({ all, deep, json, list, names, requireTlc, seed }) =>
+    Effect.gen(function*() {
+      if (requireTlc) yield* tlcAvailable.pipe(Effect.mapError((error) => missingTool(error.message)))
+      const started = performance.now()
+      const byDefault = deep || requireTlc || list ? "all" : "quick"
+      const wanted = all ? ["all", ...names] : names.length > 0 ? names : [byDefault]
+      const output = json ? process.stderr : process.stdout
+      const suite = (signal: AbortSignal) =>
+        suiteOf(wanted, { deep, requireTlc, seed, signal, onProgress: progressReporter() }, (layer) => {
           progress("")
-          const count = `${done} of ${of}`.padEnd(`${of} of ${of}`.length)
-          process.stderr.write(`${count}  ${verdicts[r.status].padEnd(9)}  ${r.section}: ${r.check} (${seconds(r.seconds)})\n`)
-        },
-        onPinned: pin,
-        onProofPinned: (proved) => writePin(pinFile, pinText(proved)),
-        onRowsPinned: (pins) => writePin(rowPinsFile, `${JSON.stringify(pins, null, 2)}\n`)
-      })
-    )
-    const total = (performance.now() - started) / 1000
-    const told = rows.map((r) => ({ ...r, verdict: verdicts[r.status] }))
-    yield* result(flags.json, { rows: told, seconds: total }, summary(rows, total, width))
-    if (rows.some((r) => r.status === "failed")) return yield* violated
-    if (wasInterrupted) return yield* interrupted
-    if (rows.some((r) => r.status === "undecided")) return yield* undecided
-  }))
+          output.write(`${layerLine(layer)}\n`)
+        })
+      if (list) {
+        const { checks } = yield* suite(AbortSignal.abort())
+        const rows = checks.map(({ check, section }) => ({ section, check }))
+        return yield* result(json, { rows }, rows.map(nameOf).sort().join("\n"))
+      }
+      const { value: rows, wasInterrupted } = yield* honouringInterrupts((signal) =>
+        Effect.flatMap(suite(signal), ({ run }) => run)
+      )
+      progress("")
+      const seconds = (performance.now() - started) / 1000
+      const withVerdicts = rows.map((row) => ({ ...row, verdict: verdicts[row.status] }))
+      yield* result(json, { rows: withVerdicts, seconds }, summary(rows, seconds))
+      if (rows.some(({ status }) => status === "failed")) return yield* violated
+      if (wasInterrupted) return yield* interrupted
+      if (rows.some(({ status }) => status === "undecided")) return yield* undecided
+      if (!rows.some(({ status }) => status === "ran" || status === "pinned")) {
+        return yield* missingTool("nothing was checked: every selected row was skipped")
+      }
+    })
+)

@@ -4,14 +4,14 @@ import { comparePinned, fits } from "../../check/models/compare/checkModel.ts"
 import { hasStaleLivenessPin, hasStaleSafetyPin, livenessInputsDigest } from "../../check/models/compare/stalePins.ts"
 import { projectJar } from "../../check/models/compare/TlcModel.ts"
 import type { ModelPins, ModelSpec, RaftSpec } from "../../check/models/table/Table.ts"
-import { modelRow } from "../../check/suite/rows/models.ts"
+import { tlcRow } from "../../check/suite/rows/models.ts"
 import type { SuiteOptions } from "../../check/suite/rows/Options.ts"
 import { progressRow } from "../../check/suite/rows/progress.ts"
 import { verdicts } from "../../check/suite/rows/Row.ts"
 import type { Row } from "../../check/suite/rows/Row.ts"
 import { summary } from "../../check/suite/Summary.ts"
 import { amount, seconds } from "../../check/tools/pages/text.ts"
-import { checksumOf, findJava } from "../../check/tools/tlc/Jar.ts"
+import { findJava } from "../../check/tools/tlc/Jar.ts"
 import { honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
 import { progress } from "./progress.ts"
 import { result } from "./results.ts"
@@ -28,28 +28,18 @@ type Stale =
   | { readonly kind: "safety"; readonly spec: ModelSpec }
   | { readonly kind: "liveness"; readonly spec: RaftSpec }
 
-const width = 100
-
 const report = (line: string): void => {
   progress("")
   process.stderr.write(`${line}\n`)
 }
 
 /** Runs TLC and the explorer for one pin. The result has the new pin if they agree. */
-const compare = Effect.fnUntraced(function*({ kind, spec }: Stale, jar: string, signal: AbortSignal) {
+const compare = Effect.fnUntraced(function*({ kind, spec }: Stale, signal: AbortSignal) {
   const found: { renewed?: ModelPins } = {}
   const keep = (pins: ModelPins) => Effect.sync(() => found.renewed = pins)
-  // As in `check --deep`: TLC always runs, and every result that holds is reported.
-  const options: SuiteOptions = {
-    deep: true,
-    requireTlc: true,
-    seed: 1,
-    signal,
-    onProgress: progress,
-    onRow: () => {},
-    onPinned: (_, safety) => keep({ safety })
-  }
-  if (kind === "safety") return { row: yield* modelRow(spec, options, jar).run, ...found }
+  // As in `check --deep`, the old pin is ignored.
+  const options: SuiteOptions = { deep: true, requireTlc: true, seed: 1, signal, onProgress: progress }
+  if (kind === "safety") return { row: yield* tlcRow(spec, options, (safety) => keep({ safety })).run, ...found }
   const reads = livenessInputsDigest(spec)
   return { row: yield* progressRow(spec, options, (distinct) => keep({ liveness: { distinct, reads } })).run, ...found }
 })
@@ -69,7 +59,7 @@ const withChangedGraphs = Effect.fnUntraced(function*(models: ReadonlyArray<Mode
 /** Each pin is saved as soon as its comparison holds, so an interrupted run loses at most one comparison. */
 export const equalStale = Effect.fnUntraced(function*(models: ReadonlyArray<ModelSpec>, flags: Flags) {
   yield* findJava()
-  const jar = yield* checksumOf(yield* projectJar)
+  yield* projectJar
   const started = performance.now()
   const rows: Array<Row & { readonly verdict: string; readonly renewed: boolean }> = []
 
@@ -77,7 +67,7 @@ export const equalStale = Effect.fnUntraced(function*(models: ReadonlyArray<Mode
     if (!signal.aborted) report(`${amount(pins.length, "stale pin")} ${cause}`)
     for (const [n, stale] of pins.entries()) {
       if (signal.aborted) return
-      const { renewed, row } = yield* compare(stale, jar, signal)
+      const { renewed, row } = yield* compare(stale, signal)
       const saves = flags.pin && renewed !== undefined
       if (saves) yield* savePins(stale.spec.name, renewed)
       const verdict = verdicts[row.status]
@@ -106,7 +96,7 @@ export const equalStale = Effect.fnUntraced(function*(models: ReadonlyArray<Mode
 
   const total = (performance.now() - started) / 1000
   const isFresh = rows.length === 0 && !wasInterrupted
-  yield* result(flags.json, { rows, seconds: total }, isFresh ? "no pin is stale" : summary(rows, total, width))
+  yield* result(flags.json, { rows, seconds: total }, isFresh ? "no pin is stale" : summary(rows, total))
   if (rows.some(({ status }) => status === "failed")) return yield* violated
   if (wasInterrupted) return yield* interrupted
   if (rows.some(({ status }) => status !== "ran")) return yield* undecided

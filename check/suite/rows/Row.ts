@@ -6,8 +6,9 @@ import { isTheMachines } from "../../tools/support/environmentErrors.ts"
 /**
  * `pinned`: compared with what was found earlier; `skipped`: needs a tool that isn't here; `stopped`: interrupted;
  * `undecided`: time, memory or the machine didn't suffice, which says nothing about what was checked.
+ * `omitted`: the row was not selected, or an interrupt came first.
  */
-export type Status = "ran" | "pinned" | "skipped" | "stopped" | "undecided" | "failed"
+export type Status = "ran" | "pinned" | "skipped" | "stopped" | "undecided" | "failed" | "omitted"
 
 /** What a status says of what was checked, in the words of the summary. */
 export const verdicts = {
@@ -16,7 +17,8 @@ export const verdicts = {
   skipped: "skipped",
   stopped: "undecided",
   undecided: "undecided",
-  failed: "violated"
+  failed: "violated",
+  omitted: "not run"
 } as const satisfies Readonly<Record<Status, string>>
 
 export interface Row {
@@ -28,8 +30,10 @@ export interface Row {
   readonly found: string
   /** Of a failure: everything there is to see. */
   readonly detail?: string
-  /** Nothing ran: `found` is the result of an earlier run with the same inputs (RowPins.ts). */
-  readonly reused?: true
+  /** The figures that the line of the layer adds up, by their plural nouns. */
+  readonly totals?: Readonly<Record<string, number>>
+  /** The extent of a comparison with TLC that held, in this run or in the pinned one. */
+  readonly compared?: "edges" | "counts"
   readonly seconds: number
 }
 
@@ -37,6 +41,8 @@ export interface Row {
 export interface Check<R> extends Pick<Row, "section" | "check"> {
   readonly run: Effect.Effect<Row, never, R>
 }
+
+export const nameOf = ({ check, section }: Pick<Row, "section" | "check">): string => `${section}: ${check}`
 
 export type Outcome = Omit<Row, "section" | "check" | "seconds">
 

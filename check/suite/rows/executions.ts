@@ -32,7 +32,7 @@ const statusOf = (failure: Violation) => isUndecided(failure) ? "undecided" as c
 export const fuzzRow = (servers: number, runs: number, traces: Array<Trace>, options: SuiteOptions) =>
   row("random executions", `${servers} servers`, Effect.promise(async () => {
     let lines = 0
-    const { events, eventsPerSecond, failure, interrupted, richness } = await fuzz({
+    const { events, eventsPerSecond, failure, interrupted, richness, runs: finished } = await fuzz({
       servers,
       runs,
       seed: options.seed,
@@ -56,7 +56,8 @@ export const fuzzRow = (servers: number, runs: number, traces: Array<Trace>, opt
     const rich = countsText(richness, ["leaderChanges", "truncations", "crashes", "committed", "answered", "unknown", "sessionsExpired"])
     return {
       status: interrupted ? "stopped" as const : "ran" as const,
-      found: `${grouped(events)} events, ${grouped(eventsPerSecond)}/s; ${rich}`
+      found: `${grouped(events)} events, ${grouped(eventsPerSecond)}/s; ${rich}`,
+      totals: { events, "linearizable histories": finished }
     }
   }))
 
@@ -76,7 +77,8 @@ const rowOf = (
   return {
     status: interrupted ? "stopped" as const : "ran" as const,
     found: `${grouped(runs)} runs, ${grouped(Math.round(virtualSeconds))} s of virtual time, ${grouped(steps)} steps, `
-      + `${grouped(stepsPerSecond)}/s; ${rich}`
+      + `${grouped(stepsPerSecond)}/s; ${rich}`,
+    totals: { runs, steps }
   }
 }
 

@@ -4,15 +4,22 @@ import { compareModel, comparePinned, differencesFromPinned, fits, holds, pinned
 import type { Comparison } from "../../models/compare/checkModel.ts"
 import { renewCommand } from "../../models/compare/stalePins.ts"
 import type { ModelSpec, Pinned } from "../../models/table/Table.ts"
-import { usualJar } from "../../tools/tlc/Jar.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import type { Outcome } from "./Row.ts"
 import type { Scale, SuiteOptions } from "./Options.ts"
 import { grouped, numbers } from "../../tools/support/figures.ts"
 
-/** Steps that TLC generates in seconds: `check` lets it do so on these models, and takes its pinned result on others. */
+/** Steps that TLC generates in seconds: `check --all` lets it do so on these models, and takes its pinned result on others. */
 const quickly = 1_000
+
+/** Even plain `check` runs TLC on one model each of Raft, the store, shards and transactions. */
+export const alwaysByTlc: ReadonlyArray<string> = ["request-restart", "kv-retry", "shards-gain", "transactions-chain"]
+
+const extentOf = ({ typescript }: Comparison, edges: boolean): Pick<Outcome, "compared" | "totals"> => ({
+  compared: edges ? "edges" : "counts",
+  totals: { states: typescript.distinct, transitions: typescript.generated }
+})
 
 const violatedBy = ({ tlc, typescript }: Comparison): ReadonlyArray<string> => [
   ...typescript.violations.map((v) => v.name),
@@ -31,7 +38,9 @@ const faultOf = (comparison: Comparison): Outcome | undefined => {
 
 const compared = (comparison: Comparison): Outcome => {
   const { edges, typescript } = comparison
-  if (holds(comparison)) return { status: "ran", found: `${numbers(typescript)}; same ${edges ? "states and edges" : "numbers"}` }
+  if (holds(comparison)) {
+    return { status: "ran", found: `${numbers(typescript)}; same ${edges ? "states and edges" : "numbers"}`, ...extentOf(comparison, edges) }
+  }
   return faultOf(comparison)
     ?? { status: "undecided", found: typescript.complete ? "TLC was stopped" : `the explorer was stopped: ${typescript.stopped ?? ""}` }
 }
@@ -43,7 +52,7 @@ const compared = (comparison: Comparison): Outcome => {
 const asPinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned) {
   const comparison = yield* comparePinned(spec, pinned)
   if (fits(comparison, pinned) && holds(comparison)) {
-    return { status: "pinned", found: numbers(comparison.typescript) } satisfies Outcome
+    return { status: "pinned", found: numbers(comparison.typescript), ...extentOf(comparison, pinned.edges) } satisfies Outcome
   }
   const isOfThisSpecification = comparison.made.reads === pinned.reads
   return isOfThisSpecification || comparison.typescript.violations.length > 0 ? faultOf(comparison) : undefined
@@ -57,29 +66,30 @@ export const explorerRow = (spec: ModelSpec) =>
   }))
 
 /** Whether TLC explores the model even where its last result would do. */
-export const isForTlc = ({ pinned, scope }: ModelSpec, { deep, requireTlc }: Scale): boolean =>
-  deep || (scope === "check" && (requireTlc || (pinned !== undefined && pinned.generated <= quickly)))
+export const isForTlc = ({ name, pinned, scope }: ModelSpec, { deep, requireTlc }: Scale): boolean =>
+  deep || (scope === "check" && (requireTlc || alwaysByTlc.includes(name) || (pinned !== undefined && pinned.generated <= quickly)))
 
-/** `jar`: the SHA-256 of the jar that TLC is in; undefined: it can't run here. */
-export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | undefined, byExplorer = explorerRow(spec)) =>
+/** TLC and the explorer, compared. `onEqual` gets the new pin if they agree. */
+export const tlcRow = (spec: ModelSpec, { deep, onProgress, signal }: SuiteOptions, onEqual?: (pin: Pinned) => Effect.Effect<unknown>) =>
   row("models", spec.name, Effect.gen(function*() {
-    const { deep, onPinned, onProgress, signal } = options
     const { pinned } = spec
-    if (jar === undefined || !isForTlc(spec, options)) {
-      const outcome = yield* byExplorer.run
-      if (jar === undefined || outcome.status !== "undecided") return outcome
-    }
     const comparison = yield* compareModel(spec, spec.edges, {
       stop: aborted(signal),
       onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on ${spec.name}: ${grouped(distinct)} states`))
     })
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
-    // A pin of the same specification must have the numbers that were just found. `--deep` renews every pin.
+    // A pin of the same specification must have the numbers that were just found. `--deep` ignores the pins.
     if (!deep && holds(comparison) && pinned?.reads === comparison.made.reads) {
       const fault = faultOf({ ...comparison, differences: differencesFromPinned(comparison.typescript, pinned) })
       if (fault !== undefined) return fault
     }
-    const isNews = jar === usualJar && (deep || pinned === undefined || !fits(comparison, pinned))
-    if (onPinned !== undefined && isNews && holds(comparison)) yield* onPinned(spec.name, pinnedFrom(comparison))
+    if (onEqual !== undefined && holds(comparison)) yield* onEqual(pinnedFrom(comparison))
     return compared(comparison)
+  }))
+
+/** The model's row where TLC is available. TLC also decides a model without a current pin. */
+export const modelRow = (spec: ModelSpec, options: SuiteOptions, byExplorer = explorerRow(spec)) =>
+  row("models", spec.name, Effect.gen(function*() {
+    const outcome = isForTlc(spec, options) ? undefined : yield* byExplorer.run
+    return outcome === undefined || outcome.status === "undecided" ? yield* tlcRow(spec, options).run : outcome
   }))

@@ -38,7 +38,7 @@ export const progressRow = (
     const [fault] = livenessFaults(comparison)
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
     if (fault === undefined && onEqual !== undefined) yield* onEqual(comparison.tlc.distinct)
-    if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; TLC agrees` }
+    if (fault === undefined) return { status: "ran", compared: "counts", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; TLC agrees` }
     const undecided = !complete || comparison.tlc.outcome === "stopped"
     return { status: undecided ? "undecided" : "failed", found: fault, detail: `lockstep equal ${spec.name} --liveness` }
   }))

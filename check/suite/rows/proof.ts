@@ -10,30 +10,33 @@ import { amount } from "../../tools/pages/text.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { row } from "./Row.ts"
-import type { Outcome } from "./Row.ts"
+import type { Check, Outcome } from "./Row.ts"
 
-const found = (obligations: number): string =>
-  `${amount(obligations, "obligation")}, from the specification and the code`
-
-/** Plain `check` accepts a pin of today's inputs. In all other cases the whole proof runs. */
-export const proofRow = (options: SuiteOptions, pin: ProofPin | undefined = loadPin(), run = checkProof) =>
+/** The proof of the code alone, or of both the specification and the code. */
+export const proofRow = (
+  of: "code" | "both",
+  options: SuiteOptions,
+  pin: ProofPin | undefined = loadPin(),
+  run = checkProof
+): Check<never> =>
   row(
     "proof",
-    "safety without bounds",
+    of === "code" ? "safety of the code without bounds" : "safety without bounds",
     Effect.gen(function*() {
-      const { onProgress, onProofPinned, signal } = options
-      const inputs = inputsDigest()
-      if (pin?.inputs === inputs && scaled(options, true, false, false)) {
-        return { status: "pinned", found: found(pin.obligations) } satisfies Outcome
-      }
+      const { onProgress, signal } = options
+      const from = of === "code" ? [of] : undefined
       const report = yield* Effect.promise(() =>
-        run({ workers: 1, signal, onProgress: (line) => onProgress(`proof: ${line}`) }).catch((error: unknown) => {
-          if (error instanceof SolverMissing) return error
-          throw error
-        })
+        run({ from, workers: 1, signal, onProgress: (line) => onProgress(`proof: ${line}`) }).catch(
+          (error: unknown) => {
+            if (error instanceof SolverMissing) return error
+            throw error
+          }
+        )
       )
       if (report instanceof SolverMissing) {
-        return { status: "undecided", found: withInstallLine(report) } satisfies Outcome
+        // Z3 is an optional dependency, so a user who has changed nothing gets no error.
+        const maySkip = scaled(options, true, false, false) && pin?.inputs === inputsDigest()
+        return { status: maySkip ? "skipped" : "undecided", found: withInstallLine(report) } satisfies Outcome
       }
       if (report.interrupted) return { status: "stopped", found: "interrupted" } satisfies Outcome
       if (report.verdict !== "proved") {
@@ -44,9 +47,8 @@ export const proofRow = (options: SuiteOptions, pin: ProofPin | undefined = load
           detail: reportText(report)
         } satisfies Outcome
       }
-      const obligations = report.obligations.length
-      const isNew = pin?.inputs !== inputs && inputs === inputsDigest()
-      if (onProofPinned !== undefined && isNew) yield* onProofPinned({ inputs, obligations })
-      return { status: "ran", found: found(obligations) } satisfies Outcome
+      const sources = of === "code" ? "the code" : "the specification and the code"
+      const found = `${amount(report.obligations.length, "obligation")}, from ${sources}`
+      return { status: "ran", found } satisfies Outcome
     })
   )

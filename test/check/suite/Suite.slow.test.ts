@@ -38,7 +38,7 @@ test("a check by a thread of its own says what came of it, and ends when it is t
     lines.push(line)
     controller.abort()
   }
-  const options = { deep: true, requireTlc: false, seed: 1, signal: controller.signal, onProgress, onRow: () => {} }
+  const options = { deep: true, requireTlc: false, seed: 1, signal: controller.signal, onProgress }
   const threads = new Threads()
   // Also one that has done another check before.
   for (const name of ["rules", "replicas"] as const) {
@@ -50,7 +50,7 @@ test("a check by a thread of its own says what came of it, and ends when it is t
 
 test("a thread explores a model, and compares it with the pin that it is given", async () => {
   const spec = raftModels().find(({ name }) => name === "one-server")!
-  const options = { deep: false, requireTlc: false, seed: 1, signal: new AbortController().signal, onProgress: () => {}, onRow: () => {} }
+  const options = { deep: false, requireTlc: false, seed: 1, signal: new AbortController().signal, onProgress: () => {} }
   const threads = new Threads()
   for (const [change, status] of [[{}, "pinned"], [{ distinct: 1 }, "failed"], [{ reads: "0" }, "undecided"]] as const) {
     const pinned = { ...spec.pinned!, ...change }

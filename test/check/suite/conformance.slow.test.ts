@@ -20,8 +20,7 @@ it("random runs of the rules and of real replicas are a Raft's; one with a vote 
     requireTlc: false,
     seed: 7,
     signal: new AbortController().signal,
-    onProgress: () => {},
-    onRow: () => {}
+    onProgress: () => {}
   }
   await Effect.runPromise(fuzzRow(3, 20, traces, options).run)
   await Effect.runPromise(runtimeRow(3, 10, traces, options).run)

@@ -11,7 +11,7 @@ import { modelRow } from "../../../check/suite/rows/models.ts"
 import { compareModel } from "../../../check/models/compare/checkModel.ts"
 import { loadModels, pinsFile } from "../../../check/models/table/load.ts"
 import { tlcModel } from "../../../check/models/compare/TlcModel.ts"
-import { checksumOf, findJar } from "../../../check/tools/tlc/Jar.ts"
+import { findJar } from "../../../check/tools/tlc/Jar.ts"
 import { mutatedSpec, swapTwoActions } from "../models/mutatedSpec.ts"
 
 const root = join(import.meta.dirname, "../../..")
@@ -43,12 +43,10 @@ describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_J
     expect(differences).toMatchObject([{ what: expect.stringContaining("TimeoutAction_s1") }])
   })
 
-  test("check pins nothing", async () => {
-    const onPinned = vi.fn(() => Effect.void)
-    const options = { deep: true, onPinned, onProgress: () => {}, signal: new AbortController().signal }
-    const row = modelRow(spec, options as unknown as SuiteOptions, await run(checksumOf(jar)))
+  test("check compares a model", async () => {
+    const options = { deep: true, onProgress: () => {}, signal: new AbortController().signal }
+    const row = modelRow(spec, options as unknown as SuiteOptions)
     expect(await run(row.run)).toMatchObject({ status: "ran", found: expect.stringContaining("states and edges") })
-    expect(onPinned).not.toHaveBeenCalled()
   })
 
   test("equal --pin is refused", () => {

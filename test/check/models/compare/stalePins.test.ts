@@ -55,7 +55,7 @@ test("check is undecided on a stale liveness pin, and names the command", async 
       spec === conflict ? { ...spec, liveness: { scope: "check", distinct: 1, reads: "0" } } : spec
     )
   const signal = new AbortController().signal
-  const options = { deep: false, requireTlc: false, seed: 1, signal, onProgress: () => {}, onRow: () => {} }
+  const options = { deep: false, requireTlc: false, seed: 1, signal, onProgress: () => {} }
   expect(await Effect.runPromise(progressAloneRow(specs, options).run))
     .toMatchObject({ status: "undecided", found: expect.stringContaining("conflict"), detail: renewCommand })
 })
