@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os"
-import { defaultExclude, defineConfig } from "vitest/config"
+import { configDefaults, defaultExclude, defineConfig } from "vitest/config"
 import type { TestProjectInlineConfiguration } from "vitest/config"
+import { Summary } from "./test/support/summary.ts"
 
 /** A file's name states its tier. The tiers run in this order, and only the quick tier runs files side by side. */
 const tiers = [
@@ -19,7 +20,8 @@ const reloading: Record<string, Array<string>> = {
 const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|cli|bench)/(?!.*\\.test\\.ts$)`)
 
 const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Array<TestProjectInlineConfiguration> => {
-  const tier = { maxWorkers, testTimeout: timeoutMs, hookTimeout: timeoutMs, sequence: { groupOrder: n + 1 } }
+  const env = { LOCKSTEP_HANG_LIMIT_MS: String(timeoutMs) }
+  const tier = { env, maxWorkers, testTimeout: timeoutMs, hookTimeout: timeoutMs, sequence: { groupOrder: n + 1 } }
   const inVite = reloading[name] ?? []
   const server = { deps: { external: [sources] } }
   return [
@@ -38,6 +40,8 @@ export default defineConfig({
   },
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**"],
+    setupFiles: ["test/support/setup.ts"],
+    reporters: [...configDefaults.reporters, new Summary()],
     // A shared server would give one project the modules that it has prepared for another.
     sharedViteServer: false,
     projects,

@@ -1,10 +1,10 @@
 /** Lockstep's checker and Porcupine on the same histories, and what is remembered of Porcupine's failures. */
-import { execFileSync } from "node:child_process"
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { fileOf } from "../check/runs/histories/shapes.ts"
 import type { Shape } from "../check/runs/histories/shapes.ts"
+import { execFileSync } from "../check/tools/support/childProcess.ts"
 import { Checker, compare, isDecided } from "./Checker.ts"
 import type { Answer, Request } from "./Checker.ts"
 

@@ -1,5 +1,4 @@
 /** The rows of `just bench-verify` on ordinary files, whose reading takes longer than their check. */
-import { execFileSync, spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,6 +7,7 @@ import { inFormat } from "../check/runs/histories/eventFormats.ts"
 import { writeHistory } from "../check/runs/histories/generate.ts"
 import { simulate } from "../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../check/runs/histories/objects/simulate.ts"
+import { execFileSync, spawnSync } from "../check/tools/support/childProcess.ts"
 import type { Contest } from "./Contest.ts"
 import type { Row } from "./rows.ts"
 

@@ -4,7 +4,6 @@
  */
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { execFileSync } from "node:child_process"
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -12,6 +11,7 @@ import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import { projectJar } from "../check/models/compare/TlcModel.ts"
 import type { Finding } from "../check/tools/protocol/index.ts"
+import { execFileSync } from "../check/tools/support/childProcess.ts"
 import { grouped } from "../check/tools/support/figures.ts"
 import { modelsOf } from "./protocol/models.ts"
 

@@ -11,7 +11,8 @@ if (process.argv.includes("--prepare") && !process.env.npm_package_resolved) pro
 
 process.chdir(fileURLToPath(new URL("../", import.meta.url)))
 
-const run = (program, ...args) => execFileSync(program, args, { stdio: ["ignore", 2, 2] })
+const run = (program, ...args) =>
+  execFileSync(program, args, { stdio: ["ignore", 2, 2], timeout: 1_800_000, killSignal: "SIGKILL" })
 const copy = (path) => cpSync(path, `dist/${path}`, { recursive: true })
 
 // `npm pack` in a fresh clone installs nothing.
@@ -31,7 +32,11 @@ const tsc = "node_modules/typescript/bin/tsc"
 rmSync("dist", { recursive: true, force: true })
 run(node, tsc, "-p", "tsconfig.build.json")
 run(node, tsc, "-p", "check/tools/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
-execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], { stdio: ["ignore", "ignore", 2] })
+execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], {
+  stdio: ["ignore", "ignore", 2],
+  timeout: 1_800_000,
+  killSignal: "SIGKILL"
+})
 run(node, "scripts/prune.mjs")
 mkdirSync("dist/check/playground", { recursive: true })
 run(node, "check/playground/build/main.ts", "dist/check/playground/playground.html")

@@ -1,6 +1,7 @@
 /** What has no other side: Redis' own benchmark tool, what reads leave in the log and take at the least, and how long the command line takes to start. */
-import { execFile, execFileSync } from "node:child_process"
+import { execFile } from "node:child_process"
 import { promisify } from "node:util"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { wholeProcess } from "../wholeProcess.ts"
 import { relayBaseline } from "./relayBaseline.ts"
 import type { Cluster } from "./Cluster.ts"

@@ -1,5 +1,5 @@
 /** The programs that the benchmarks need, and their versions. */
-import { spawnSync } from "node:child_process"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { Missing } from "./commandLine.ts"
 
 const tools = {

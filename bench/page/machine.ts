@@ -1,8 +1,8 @@
 /** Describes this machine and this checkout. */
-import { spawnSync } from "node:child_process"
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from "node:fs"
 import { availableParallelism, cpus, tmpdir, totalmem, type } from "node:os"
 import { join } from "node:path"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { median } from "../../check/tools/support/statistics.ts"
 
 export const machine = (): string =>

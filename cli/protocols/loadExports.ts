@@ -28,7 +28,8 @@ const placeOf = (file: string, error: unknown): string | undefined => {
   if (!(error instanceof Error)) return undefined
   const place = placeIn(error.stack ?? "")
   if (place !== undefined || !(error instanceof SyntaxError) || !/\.m?js$/.test(file)) return place
-  return placeIn(spawnSync(process.execPath, ["--check", realpathSync(file)], { encoding: "utf8" }).stderr ?? "")
+  const options = { encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" } as const
+  return placeIn(spawnSync(process.execPath, ["--check", realpathSync(file)], options).stderr ?? "")
 }
 
 const reasonOf = (error: unknown): string => {

@@ -22,7 +22,7 @@ const judge = (file: string, lines: ReadonlyArray<object>): void => {
     string,
     ...Array<string>
   ]
-  console.log(spawnSync(program, args, { encoding: "utf8" }).stdout)
+  console.log(spawnSync(program, args, { encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" }).stdout)
 }
 
 const demo = async (servers: ReadonlyArray<string>): Promise<void> => {

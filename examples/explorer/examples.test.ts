@@ -5,7 +5,11 @@ import { expect, test } from "vitest"
 import { explore, modelOfStates, violationText } from "../../check/tools/explorer/index.ts"
 
 test("lostUpdate.ts finds the shortest way to lose an update", () => {
-  const text = execFileSync(process.execPath, [join(import.meta.dirname, "lostUpdate.ts")], { encoding: "utf8" })
+  const text = execFileSync(process.execPath, [join(import.meta.dirname, "lostUpdate.ts")], {
+    encoding: "utf8",
+    timeout: 60_000,
+    killSignal: "SIGKILL"
+  })
   expect(text.split("\n").filter((line) => !line.startsWith(" "))).toEqual([
     "NoUpdateIsLost is violated",
     "at first",

@@ -6,16 +6,16 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Command from "effect/cli/Command"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { admin } from "../../cli/commands/admin.ts"
 import { exitCodeOf } from "../../cli/common/exitCodeOf.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { shardedStatus } from "./shardedStatusReply.ts"
 
 /** The body for each path, as JSON or as text, with the status code if it is not 200. */
@@ -27,7 +27,7 @@ const run = async (args: string, replies: Replies, isSharded = false) => {
     response.writeHead(replies.code ?? 200).end(typeof body === "string" ? body : JSON.stringify(body))
   }).listen(0, "127.0.0.1")
   await once(server, "listening")
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-replies-"))
+  const folder = temporaryDirectory()
   const lines: Array<string> = []
   const spies = (["log", "error"] as const).map((name) =>
     vi.spyOn(console, name).mockImplementation((text: string) => void lines.push(...text.split("\n")))
@@ -35,7 +35,6 @@ const run = async (args: string, replies: Replies, isSharded = false) => {
   onTestFinished(() => {
     for (const spy of spies) spy.mockRestore()
     server.close()
-    rmSync(folder, { recursive: true })
   })
   const file = join(folder, "cluster.json")
   const http = `127.0.0.1:${(server.address() as AddressInfo).port}`

@@ -1,21 +1,20 @@
 // Goal: get, put, append, cas and delete end as their help says, and the quick way and the other say the same. Method: run
 // them against servers without Raft (RespCluster.ts).
 import { spawn } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest"
+import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import { tableOf } from "../../src/kv/Table.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { startSharded } from "../src/client/ShardedCluster.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
 import { asked } from "../../cli/askingQuickly.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-asking-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 let cluster: RespCluster
 beforeEach(async () => {

@@ -1,16 +1,16 @@
 // Goal: whatever a user gets wrong ends in one clear line and a documented exit code. Method: run the command line.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { interrupted } from "./interrupted.ts"
 import { hasJava } from "../support/hasJava.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
-const dir = mkdtempSync(join(tmpdir(), "lockstep-cli-"))
+const dir = temporaryDirectory()
 const file = (name: string, text: string): string => {
   writeFileSync(join(dir, name), text)
   return join(dir, name)

@@ -2,22 +2,21 @@
 // server of this process that answers, refuses or hangs up.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { main } from "../support/Program.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 const config = { num: 3, groups: [1, 2], holder: [1, 2] }
 
 /** How `admin ARGS` ends in a cluster of one server, with this http address, if it has one. */
 const run = async (args: string, http?: string) => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-wishing-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const file = join(folder, "cluster.json")
   const s1 = { peers: "127.0.0.1:1", clients: "127.0.0.1:2", http }
   writeFileSync(file, JSON.stringify({ cluster: "c", shards: 2, servers: { s1 }, groups: { 1: ["s1"], 2: ["s1"] } }))

@@ -1,16 +1,16 @@
 // Goal: `lockstep drive` ends as its page says. Method: the program, with the example adapter and with broken ones.
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { until } from "../../check/tools/support/until.ts"
 import { runCommand } from "../docs/Page.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-drive-"))
-afterAll(() => rmSync(cwd, { recursive: true }))
+const cwd = temporaryDirectory()
 
 const lockstep = (...args: ReadonlyArray<string>) =>
   spawnSync(process.execPath, [main(), ...args], { cwd, encoding: "utf8" })

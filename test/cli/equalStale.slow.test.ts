@@ -1,11 +1,11 @@
 // Goal: one command renews exactly the stale pins. Method: run it in a copy of the project with three small models.
-import { spawnSync } from "node:child_process"
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { beforeAll, describe, expect, test } from "vitest"
 import { loadModels, loadPins, modelsFile, modelsIn, pinsIn } from "../../check/models/table/load.ts"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { hasJava } from "../support/hasJava.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 const root = join(import.meta.dirname, "../..")
 const equal = (project: string, ...args: Array<string>) =>
@@ -26,13 +26,12 @@ describe.skipIf(!hasJava)("equal --stale (needs Java)", () => {
   const read = (file: string) => readFileSync(join(copy, "spec", file), "utf8")
 
   beforeAll(() => {
-    copy = mkdtempSync(join(tmpdir(), "lockstep-equal-stale-"))
+    copy = temporaryDirectory()
     for (const path of ["check", "cli", "spec", "src", "package.json"]) {
       cpSync(join(root, path), join(copy, path), { recursive: true })
     }
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))
   })
-  afterAll(() => rmSync(copy, { recursive: true }))
 
   test("with --pin, stale inputs and a stale graph are renewed, and the other pins stay", () => {
     // The pins of conflict are in the table. The model called deleted is not.

@@ -1,6 +1,6 @@
 // Goal: the fast path of `explore` takes only arguments that mean the same to the full command line.
-import { spawnSync } from "node:child_process"
 import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { taskOf } from "../../cli/exploreFastPath.ts"
 
 test("the flags become options", () => {
@@ -30,4 +30,4 @@ test.each([
     return { status: ended.status, text: ended.stdout || ended.stderr }
   })
   expect([fast, fast!.status]).toEqual([full, status])
-}, 120_000)
+})

@@ -1,14 +1,13 @@
 // Goal: `explore FILE --workers` gives the result of one thread, with real threads whose tables of values differ.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 /** The search waits until the helper calls `release`, so the test does not depend on their speeds. */
 const explored = (inHelper: string) => {
-  const cwd = mkdtempSync(join(tmpdir(), "lockstep-workers-"))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const cwd = temporaryDirectory()
   writeFileSync(
     join(cwd, "twin.mjs"),
     `import { existsSync, writeFileSync } from "node:fs"

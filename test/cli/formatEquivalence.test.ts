@@ -1,17 +1,16 @@
 // Goal: a history has the same verdict as plain operations and as transactions of one step, in every format.
 // Method: random histories of registers with failed and unknown outcomes, written in each way and given to the command.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import type { VerifyFlags } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import type { Json } from "../../check/tools/linearizability/index.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-one-reader-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 interface Call {
   readonly process: number

@@ -8,13 +8,12 @@ import * as Logger from "effect/Logger"
 import * as Scope from "effect/Scope"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { mkdtempSync, statSync, writeFileSync } from "node:fs"
 import * as http from "node:http"
 import * as https from "node:https"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest"
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest"
 import { download } from "../../cli/admin/download.ts"
 import { request } from "../../cli/admin/adminHttp.ts"
 import { statusReply } from "../../cli/admin/adminReplies.ts"
@@ -26,14 +25,14 @@ import { layerShardedServer } from "../../src/shell/operating/ShardedServer.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { certificates, hasOpenssl } from "../src/shell/transport/certificates.ts"
 import { HowToCertificates } from "../src/shell/operating/howToCertificates.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 /** Other test files in this process must not inherit the cluster file that was read last. */
 const current = {}
 const runCommand = <A, E>(effect: Effect.Effect<A, E>): Promise<A> =>
   Effect.runPromise(Effect.provideService(effect, CurrentCluster, current))
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-access-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const fileWith = async (fields: object, httpAt?: string): Promise<ClusterFile> => {
   const [peers, clients, free] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)

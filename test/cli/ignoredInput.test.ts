@@ -1,16 +1,15 @@
 // Goal: no part of a file and no flag is dropped without a word. Method: small files, given to the command.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import type { Checkable } from "../../check/tools/linearizability/files/read.ts"
 import { readHistories } from "../../check/tools/linearizability/index.ts"
 import { TransactionEvents } from "../../check/tools/transactions/events.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-dropped-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 /** The command's output, or its reason to refuse the file. */
 const verify = async (lines: ReadonlyArray<string>, ...flags: ReadonlyArray<string>): Promise<string> => {

@@ -1,24 +1,24 @@
 // Goal: a first cluster needs no flags. Method: run the commands in an empty directory. The only server that is contacted
 // listens on ports that the operating system chose for it.
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest"
+import { beforeEach, expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { makeClerk } from "../../src/client/Clerk.ts"
 import { layerBytes } from "../../src/client/RemoteServers.ts"
 import { noCluster } from "../../cli/common/localCluster.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import { main } from "../support/Program.ts"
 import { until } from "../../check/tools/support/until.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 let cwd = ""
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), "lockstep-local-"))
+  cwd = temporaryDirectory()
 })
-afterEach(() => rmSync(cwd, { recursive: true }))
 
 /** The output has one character a byte. */
 const lockstep = (line: string): { status: number | null; stdout: string; stderr: string } => {

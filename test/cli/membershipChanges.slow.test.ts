@@ -2,10 +2,9 @@
 // this process that does what it is told, refuses, or hangs up.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import type { Configuration } from "../../src/raft/Server.ts"
@@ -13,6 +12,7 @@ import type { Answered } from "../../src/shell/operating/MembersHttp.ts"
 import type { Wish } from "../../src/shell/replica/MembershipStatus.ts"
 import { main } from "../support/Program.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 /**
  * What a leader says to one change after the other. `done`: it has made it; `lost`: it has, and hangs up instead of saying so;
@@ -57,11 +57,8 @@ const adminOf = async (
     })
   }).listen(0, "127.0.0.1")
   await once(server, "listening")
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-changing-"))
-  onTestFinished(() => {
-    server.close()
-    rmSync(folder, { recursive: true })
-  })
+  const folder = temporaryDirectory()
+  onTestFinished(() => void server.close())
   const file = join(folder, "cluster.json")
   const { port } = server.address() as AddressInfo
   const servers = first.voters[0]!.map((

@@ -1,6 +1,6 @@
-import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
 import { loadModels } from "../../check/models/table/load.ts"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 
 const output = execFileSync(process.execPath, [main(), "models"], { encoding: "utf8" })

@@ -1,11 +1,10 @@
 // Goal: a backup from data directories has their data, changes none of their bytes, and can be verified. Method: the
 // directories that earlier versions have left, with both kinds of storage.
 import * as Effect from "effect/Effect"
-import { execFileSync } from "node:child_process"
 import * as fs from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { describe, expect, onTestFinished, test, vi } from "vitest"
+import { describe, expect, test, vi } from "vitest"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { backupOfSurvivors } from "../../cli/admin/survivorBackup.ts"
 import { verifyBackup } from "../../cli/admin/verifyBackup.ts"
 import { mapMachine } from "../../src/kv/Machine.ts"
@@ -15,10 +14,10 @@ import { openFolder } from "../../src/shell/operating/GroupData.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import { claim } from "../../src/shell/storage/Claim.ts"
 import { fingerprints } from "../src/shell/storage/fingerprints.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 const unpacked = (archive: string): string => {
-  const root = fs.mkdtempSync(join(tmpdir(), "lockstep-stopped-"))
-  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const root = temporaryDirectory()
   execFileSync("tar", ["xzf", join(import.meta.dirname, "../src/shell", archive), "-C", root])
   return root
 }

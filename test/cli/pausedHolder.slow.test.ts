@@ -1,22 +1,19 @@
 // Goal: what the demonstration of locks shows is so, each time. Method: its processes, against servers without Raft, and the checkers' verdicts.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { pausedHolder } from "../../examples/demos/PausedHolder.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-holder-"))
+const folder = temporaryDirectory()
 let cluster: RespCluster
 beforeAll(async () => {
   cluster = await RespCluster.start()
 })
-afterAll(async () => {
-  await cluster.stop()
-  rmSync(folder, { recursive: true })
-})
+afterAll(() => cluster.stop())
 
 /** What `lockstep verify` says of them. */
 const judged = async (name: string, lines: ReadonlyArray<object>): Promise<string> => {

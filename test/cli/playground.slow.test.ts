@@ -1,14 +1,13 @@
-import { spawnSync } from "node:child_process"
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import type { Opened } from "../../check/playground/Data.ts"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-playground-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const file = (name: string, text: string): string => {
   writeFileSync(join(directory, name), text, { mode: 0o755 })

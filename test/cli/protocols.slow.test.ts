@@ -1,16 +1,16 @@
 // Goal: the commands for a user's own protocol give the right verdict, output and exit code, whatever the user's code
 // does. Method: run the bundled command line in a directory that has no installed package.
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 import { hasJava } from "../support/hasJava.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-protocols-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const twinWith = (fields: string, before = ""): string =>
   `${before}\nexport default { init: [{ n: 0 }], actions: { Add: (s) => s.n < 3 && { n: s.n + 1 } }, ${fields} }`

@@ -1,13 +1,12 @@
 // Goal: `lockstep prove` exits as documented, and claims no more than it proved. Method: run it on one lemma.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-prove-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const prove = (args: ReadonlyArray<string>, node: ReadonlyArray<string> = []) =>
   spawnSync(process.execPath, [...node, main(), "prove", ...args], { encoding: "utf8" })

@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { interrupted } from "./interrupted.ts"
 import { flagsOf, options } from "../../cli/quickly.ts"
 import { defaults } from "../../cli/common/verifying.ts"
@@ -29,7 +29,7 @@ describe("lockstep verify, at once", () => {
   })
 
   it("takes a bound for stale reads, or none at all, and tells all three verdicts by its exit code", () => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-stale-"))
+    const folder = temporaryDirectory()
     const file = join(folder, "h.jsonl")
     const put = { client: 1, op: "put", key: "x", value: "a", call: 0, return: 10, output: null }
     const get = { client: 2, op: "get", key: "x", value: null, call: 15, return: 20, output: null, stale: true }
@@ -44,7 +44,6 @@ describe("lockstep verify, at once", () => {
     expect(of("--stale-bound", "-1")).toEqual([2, "--stale-bound: expected a whole number, at least 0, or unbounded\n"])
     writeFileSync(file, JSON.stringify({ ...get, return: null }))
     expect(of("--stale-bound", "5")).toEqual([3, "unknown", "bounded staleness of 5"])
-    rmSync(folder, { recursive: true })
   })
 
   it("leaves all that is to be explained to the other command line", () => {
@@ -70,7 +69,7 @@ describe("lockstep verify, at once", () => {
   })
 
   it("is undecided when its memory is used up, and never crashes: exit code 3", () => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-memory-"))
+    const folder = temporaryDirectory()
     // Every order of forty additions is a state of its own, and states are large.
     const add = (value: number) => ({ client: value, op: "add", key: "x", value, call: value, return: 1000 + value, output: null })
     const seen = { client: 99, op: "seen", key: "x", value: null, call: 2000, return: 2001, output: true }
@@ -84,6 +83,5 @@ describe("lockstep verify, at once", () => {
       const { status, stdout } = spawnSync(process.execPath, [`--max-old-space-size=${heap}`, ...args, "--memory", memory], { encoding: "utf8" })
       expect([status, stdout.includes("key x is undecided: memory")]).toEqual([3, true])
     }
-    rmSync(folder, { recursive: true })
   })
 })

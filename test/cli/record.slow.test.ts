@@ -3,8 +3,7 @@
 import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { globSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest"
 import { loadPg } from "../../check/tools/record/Connection.ts"
@@ -21,9 +20,9 @@ import type { Postgres } from "../support/Postgres.ts"
 import { isCommit, postgresProxy } from "../support/postgresProxy.ts"
 import type { Interference } from "../support/postgresProxy.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-record-test-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 interface Report {
   readonly verdict: string

@@ -1,7 +1,7 @@
 // Goal: a server that starts quickly is the one that the command line explains. Method: the flags of both.
 import * as Option from "effect/Option"
-import { spawnSync } from "node:child_process"
 import { expect, it } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 import { options, servingFlags } from "../../cli/serveFastPath.ts"
 

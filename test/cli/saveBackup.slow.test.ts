@@ -8,7 +8,6 @@ import { once } from "node:events"
 import * as fs from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { backup } from "../../cli/admin/backupCommand.ts"
@@ -21,6 +20,7 @@ import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { restore } from "../../src/shell/backup/restore.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { shardedStatus } from "./shardedStatusReply.ts"
 import { lockstep } from "../support/Program.ts"
 
@@ -33,8 +33,7 @@ const bytesOf = (pieces: Iterable<string>, more?: Partial<BackupMetadata>): Buff
 
 /** A directory with the file `backup`, which has the text `earlier`. */
 const withEarlierFile = () => {
-  const root = fs.mkdtempSync(join(tmpdir(), "lockstep-save-"))
-  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const root = temporaryDirectory()
   const file = join(root, "backup")
   fs.writeFileSync(file, "earlier")
   return { root, file, names: () => fs.readdirSync(root).filter((name) => name.startsWith("backup")) }

@@ -1,13 +1,12 @@
 // Goal: the flags of `lockstep scenario` do what docs/reference/scenarios.md says. Method: run the command line.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-scenario-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const scenario = (text: string, ...flags: ReadonlyArray<string>) => {
   writeFileSync(join(directory, "s.txt"), text)

@@ -4,9 +4,8 @@ import { execFile, spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { X509Certificate } from "node:crypto"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import * as net from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as tls from "node:tls"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
@@ -16,6 +15,7 @@ import type { Certificates } from "../../src/wire/Certificates.ts"
 import { Authority, install } from "../src/shell/transport/Authority.ts"
 import { hasOpenssl } from "../src/shell/transport/certificates.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 const host = "127.0.0.1"
 let directory: string
@@ -27,11 +27,10 @@ const kill = async (child: ChildProcess): Promise<void> => {
   if (!hasEnded(child) && child.kill("SIGKILL")) await once(child, "exit")
 }
 
-beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "lockstep-process-"))))
+beforeEach(() => void (directory = temporaryDirectory()))
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy()
   await Promise.all(children.splice(0).map(kill))
-  rmSync(directory, { recursive: true })
 })
 
 type Ports = Readonly<Record<"peers" | "clients" | "http", number>>

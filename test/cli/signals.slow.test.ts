@@ -1,16 +1,16 @@
 // Goal: every command ends on SIGINT and SIGTERM, whatever its main thread is doing. Method: a preloaded module reports
 // when the command listens for signals, and can then block the main thread.
-import { execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync } from "node:fs"
-import { constants, tmpdir } from "node:os"
+import { constants } from "node:os"
 import { join } from "node:path"
-import { afterAll, expect, it } from "vitest"
+import { expect, it } from "vitest"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-signals-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 /** Nothing ever writes to this named pipe. */
 const pipe = join(directory, "pipe")

@@ -1,17 +1,17 @@
 // Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
-import { spawnSync } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { silenceIn } from "../../cli/admin/discovery.ts"
 import { statusOf } from "../../cli/admin/status.ts"
 import { error, warning } from "../../src/shell/operating/Health.ts"
 import { status } from "../src/shell/resp/fakes.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 test("when one of two has lost its disk, nobody leads, and the way out is named", () => {
   const configuration = { voters: [["s1", "s2"]], learners: [] }
@@ -82,11 +82,8 @@ test("a cluster is unavailable if its leader refuses writes", () => {
 test("--timeout sets the time after which a silent server is unreachable", async () => {
   const silent = createServer((socket) => socket.on("error", () => {}).resume()).listen(0, "127.0.0.1")
   await once(silent, "listening")
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-status-"))
-  onTestFinished(() => {
-    silent.close()
-    rmSync(directory, { recursive: true })
-  })
+  const directory = temporaryDirectory()
+  onTestFinished(() => void silent.close())
   const at = `127.0.0.1:${(silent.address() as AddressInfo).port}`
   writeFileSync(
     join(directory, "lockstep.json"),

@@ -5,7 +5,6 @@ import { once } from "node:events"
 import * as fs from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { backupOfSurvivors } from "../../cli/admin/survivorBackup.ts"
@@ -27,6 +26,7 @@ import type { Sharding } from "../../src/shell/Sharding.ts"
 import { Storage } from "../../src/shell/Storage.ts"
 import { defaultGroup } from "../../src/shell/Transport.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { shardedStatus } from "./shardedStatusReply.ts"
 
 const config: Config = { num: 1, groups: [1, 2], holder: [1, 2] }
@@ -74,8 +74,7 @@ interface Running {
 }
 
 const scene = (sharing?: Sharding) => {
-  const root = fs.mkdtempSync(join(tmpdir(), "lockstep-survivors-"))
-  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const root = temporaryDirectory()
   const addresses = new Map<string, { peers: never; clients: never; http: { host: string; port: number } }>()
   const running = new Map<number, readonly [string, Running]>()
 

@@ -2,21 +2,21 @@
 // with the jar alone.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { spawn, spawnSync } from "node:child_process"
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { spawn } from "node:child_process"
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { loadModels } from "../../check/models/table/load.ts"
 import { projectJar } from "../../check/models/compare/TlcModel.ts"
 import { hasJava } from "../support/hasJava.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
-const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-command-"))
-afterAll(() => rmSync(dir, { recursive: true }))
+const dir = temporaryDirectory()
 
 const pinned = (name: string) => loadModels().find((model) => model.name === name)!.pinned!
 

@@ -1,18 +1,17 @@
 // Goal: an explanation of plain operations names processes as the file does, and shows the part of a long value that
 // matters. Method: files with a long read that has one wrong element in its middle.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { defaults, verifyHistories } from "../../cli/common/verifying.ts"
 import type { VerifyFlags } from "../../cli/common/verifying.ts"
 import { historyPicture } from "../../check/tools/linearizability/pictures/HistoryPicture.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 type Call = readonly [process: string | number, f: string, value: unknown, output?: unknown]
 
 const verify = (calls: ReadonlyArray<Call>, flags: Partial<VerifyFlags> = {}) => {
-  const directory = mkdtempSync(join(tmpdir(), "causes-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const file = join(directory, "history.jsonl")
   const events = calls.flatMap(
     (

@@ -1,15 +1,14 @@
 // Goal: `verify` gives each run of a Maelstrom store one verdict, on what the run promised. Method: small stores.
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs"
 import { join, relative } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import type { Verified } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-store-"))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = temporaryDirectory()
 
 const START = "20250304T050607.089+0100"
 

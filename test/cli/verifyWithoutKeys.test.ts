@@ -1,14 +1,13 @@
 // Goal: the report on a history without keys has no gap where a key would stand. Method: one stale read.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 
 test("a report names the object of operations that omit their key", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-keyless-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const file = join(directory, "history.jsonl")
   const operations = [{ op: "add", value: 4, call: 0, return: 1 }, { op: "read", call: 2, return: 3, output: 0 }]
   writeFileSync(file, operations.map((x) => JSON.stringify(x)).join("\n"))

@@ -1,8 +1,8 @@
 // Goal: whoever follows a reference of a page or a comment arrives. Method: find references in the texts, and look.
-import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { globSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, expect, test } from "vitest"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { root, texts, thisProject } from "./dangling.ts"
 import { commandsWithout, file as commandsPage, withFlags } from "./flags.ts"
 import { findDangling } from "./References.ts"
@@ -19,37 +19,33 @@ test("what pages and comments refer to is there", () => {
 })
 
 test("a reference to what isn't there is noticed, with its line", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-references-"))
-  try {
-    const page = [
-      "# A page",
-      "## One's `own` heading",
-      "[right](#ones-own-heading) [wrong](#another)",
-      "[right](b.ts) [wrong](c.md) [right](b.ts#L2) [wrong](b.ts#L3)",
-      "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts",
-      "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
-      "```",
-      "npx --yes rust-just test",
-      "npx --yes rust-just wrong",
-      "```"
-    ]
-    writeFileSync(join(folder, "a.md"), page.join("\n"))
-    writeFileSync(join(folder, "b.ts"), '// See a.md and docs/a.md#another.\nconst path = "src/wrong.ts"\n')
-    const find = findDangling({ ...project, root: folder, files: ["a.md", "b.ts", "src/b.ts"] })
-    expect([...find("a.md"), ...find("b.ts")].map(({ line, reference }) => `${line}: ${reference}`)).toEqual([
-      "3: #another",
-      "4: c.md",
-      "4: b.ts#L3",
-      "5: src/c.ts",
-      "5: c.ts",
-      "6: `lockstep explore --wrong",
-      "6: `lockstep wrong",
-      "9: rust-just wrong",
-      "1: docs/a.md#another"
-    ])
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const folder = temporaryDirectory()
+  const page = [
+    "# A page",
+    "## One's `own` heading",
+    "[right](#ones-own-heading) [wrong](#another)",
+    "[right](b.ts) [wrong](c.md) [right](b.ts#L2) [wrong](b.ts#L3)",
+    "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts",
+    "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
+    "```",
+    "npx --yes rust-just test",
+    "npx --yes rust-just wrong",
+    "```"
+  ]
+  writeFileSync(join(folder, "a.md"), page.join("\n"))
+  writeFileSync(join(folder, "b.ts"), '// See a.md and docs/a.md#another.\nconst path = "src/wrong.ts"\n')
+  const find = findDangling({ ...project, root: folder, files: ["a.md", "b.ts", "src/b.ts"] })
+  expect([...find("a.md"), ...find("b.ts")].map(({ line, reference }) => `${line}: ${reference}`)).toEqual([
+    "3: #another",
+    "4: c.md",
+    "4: b.ts#L3",
+    "5: src/c.ts",
+    "5: c.ts",
+    "6: `lockstep explore --wrong",
+    "6: `lockstep wrong",
+    "9: rust-just wrong",
+    "1: docs/a.md#another"
+  ])
 })
 
 test("docs/README.md lists every page, layout.md every directory, and specification.md every module", () => {

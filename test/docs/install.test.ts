@@ -1,8 +1,8 @@
 // Goal: a clone's `lockstep` works in any directory, as docs/how-to/install.md says. Method: run bin/lockstep in a shell.
-import { spawnSync } from "node:child_process"
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { folder, root } from "./Page.ts"
 
 test("a link to the launcher resolves paths in the caller's directory, and ignores the caller's Node", () => {

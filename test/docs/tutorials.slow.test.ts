@@ -1,10 +1,10 @@
 // Goal: a reader who follows a tutorial or an exercise sees what the page says. Method: inject the same bugs into a
 // copy of the sources; save the same files and run the same commands; compare quoted code with its source.
-import { spawnSync } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { makeMutant } from "../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
 import { runScenario } from "../../check/models/scenario/Scenario.ts"

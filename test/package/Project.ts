@@ -1,11 +1,12 @@
 /** An npm project of a user's, outside the checkout, into which the package is installed. */
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 

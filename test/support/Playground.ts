@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url"
 import type { Page } from "playwright-core"
 import type { Opened } from "../../check/playground/Data.ts"
 import { playgroundPage } from "../../check/playground/playgroundPage.ts"
+import { waitLimitMs } from "../../check/tools/support/timeLimits.ts"
 import { findChromium, goToDrawn, openChromium } from "./Chromium.ts"
 
 export const chromium = findChromium()
@@ -35,7 +36,7 @@ export const startPlayground = async (): Promise<Playground> => {
   if (chromium === undefined) throw new Error("Chromium is not on the PATH")
   const browser = await openChromium(chromium, { viewport: { width: 1366, height: 768 } })
   // The timeout is for what hangs: a busy machine may take minutes.
-  browser.context.setDefaultTimeout(600_000)
+  browser.context.setDefaultTimeout(waitLimitMs())
   const directory = mkdtempSync(join(tmpdir(), "lockstep-playground-"))
   const problems: Array<string> = []
   let page: Page | undefined

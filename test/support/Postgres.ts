@@ -1,10 +1,11 @@
 /** A PostgreSQL server for tests: on loopback, in a temporary directory, and with a password. */
-import { execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { Connection, loadPg } from "../../check/tools/record/Connection.ts"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../check/tools/support/findProgram.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"

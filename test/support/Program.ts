@@ -2,10 +2,10 @@
  * `lockstep` as tests start it: bundled into a few files, like the installed package. A start from hundreds of source
  * files takes three times the CPU time, and tests start the program hundreds of times.
  */
-import { execFileSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import { existsSync, globSync, readdirSync, renameSync, rmSync, statSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 
 const root = join(import.meta.dirname, "../..")
 

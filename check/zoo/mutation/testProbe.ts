@@ -1,4 +1,5 @@
 /** A setup file of Vitest: skips the tests that the job does not name, and records the coverage of each test. */
+import fc from "fast-check"
 import { readFileSync, writeFileSync } from "node:fs"
 import { flushCompileCache } from "node:module"
 import { join } from "node:path"
@@ -11,6 +12,7 @@ const job = JSON.parse(readFileSync(join(directory, jobFiles.job), "utf8")) as J
 const stryker = strykerState()
 const tests: Record<string, Coverage> = {}
 
+fc.configureGlobal({ seed: 1 })
 process.env["NODE_OPTIONS"] = `--import=${new URL("processProbe.ts", import.meta.url).href}`
 
 beforeEach(({ onTestFinished, skip, task }) => {

@@ -1,9 +1,9 @@
 // Goal: the benchmark on a slow disk delays the fsyncs of the servers, and fails if a side escapes the delay.
-import { spawnSync } from "node:child_process"
 import { expect, test } from "vitest"
 import { Cluster } from "../../../bench/cluster/Cluster.ts"
 import type { Kind } from "../../../bench/cluster/Cluster.ts"
 import { checkDelay, DELAY_MS, delayedSyncs, withSlowDisk } from "../../../bench/cluster/slowDisk.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 
 /** Makes four fsyncs in other threads, and reports the shortest, in milliseconds, as its metric `syncs`. */
 const script = `

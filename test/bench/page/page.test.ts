@@ -1,5 +1,4 @@
 // Goal: the pages state what one run on one machine has measured, and nothing else.
-import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -8,6 +7,7 @@ import { plan } from "../../../bench/page/Run.ts"
 import type { Measured, Run } from "../../../bench/page/Run.ts"
 import { compareRates, compareTimes, figure, tableOf } from "../../../bench/page/sections/cells.ts"
 import { sections } from "../../../bench/page/sections/index.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 
 const root = join(import.meta.dirname, "../../..")
 const read = (page: string): string => readFileSync(join(root, page), "utf8")

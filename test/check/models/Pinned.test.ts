@@ -1,9 +1,8 @@
 // Goal: nothing that changes hides behind a pinned result. Method: change a little of each thing that it was made for.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { digestOf } from "../../../check/models/compare/GraphDigest.ts"
 import { layerOf, modelOf } from "../../../check/models/compare/Layer.ts"
@@ -12,13 +11,13 @@ import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
 import type { ModelSpec } from "../../../check/models/table/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
 import { modulesOf, tlcInputsDigest } from "../../../check/models/table/TlcInputs.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 
 const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
 const raft = named("conflict")
 
 describe("What TLC reads of a model", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-reads-"))
-  afterAll(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const { module } = layerOf(raft)
   const usual = tlcInputsDigest(module, usualJar)
 

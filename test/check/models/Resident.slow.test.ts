@@ -5,20 +5,19 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { until } from "../../../check/tools/support/until.ts"
 import { layerOf } from "../../../check/models/compare/Layer.ts"
 import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
 import { projectJar } from "../../../check/models/compare/TlcModel.ts"
 import { runTlc } from "../../../check/tools/tlc/Tlc.ts"
 import { hasJava } from "../../support/hasJava.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 
-const dir = mkdtempSync(join(tmpdir(), "lockstep-resident-test-"))
-afterAll(() => rmSync(dir, { recursive: true }))
+const dir = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))

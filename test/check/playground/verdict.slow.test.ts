@@ -1,11 +1,11 @@
 // The page's model checker gives the verdict of `lockstep explore`, and approves only what it has run.
-import { spawnSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { link, tracer } from "../../../check/playground/page/engine/link.ts"
 import { compileRules, linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { ruleFiles } from "../../../check/playground/ruleFiles.ts"
 import type { Outcome, Request } from "../../../check/playground/search/Search.ts"
 import { stoppedOutcome } from "../../../check/playground/search/verdict.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 import type { Edit } from "../../../check/zoo/mutants/Mutant.ts"
 import { playgroundData } from "../../support/Playground.ts"
 import { edit, editsOf, neverVote, oneCampaign, reordered, strictlyLonger, voteIf } from "./edits.ts"

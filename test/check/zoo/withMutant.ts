@@ -1,8 +1,7 @@
 /** Mutants of the Raft core as adapters for `lockstep drive`. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { temporaryDirectory } from "../../support/temporary.ts"
 import type { CoreOptions } from "../runs/driver/coreAdapter.ts"
 import type { Adapter } from "../../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../../check/tools/driver/adapter/spawnAdapter.ts"
@@ -21,14 +20,10 @@ export const withMutant = async <A>(
 ): Promise<A> => {
   const mutant = mutants.find((mutant) => mutant.id === id)
   if (mutant === undefined) throw new MutantError(`The zoo has no mutant ${id}.`)
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-drive-"))
-  try {
-    const file = makeMutant(join(directory, id), id, mutant.edits, mutant.given?.code)
-    const adapter = spawnAdapter(process.execPath, ["--import", hooks, serveCore, JSON.stringify(options)], {
-      env: { ...process.env, LOCKSTEP_MUTANT: file }
-    })
-    return await use(adapter).finally(() => adapter.close())
-  } finally {
-    rmSync(directory, { recursive: true, force: true })
-  }
+  const directory = temporaryDirectory()
+  const file = makeMutant(join(directory, id), id, mutant.edits, mutant.given?.code)
+  const adapter = spawnAdapter(process.execPath, ["--import", hooks, serveCore, JSON.stringify(options)], {
+    env: { ...process.env, LOCKSTEP_MUTANT: file }
+  })
+  return await use(adapter).finally(() => adapter.close())
 }

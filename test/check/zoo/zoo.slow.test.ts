@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, test } from "vitest"
@@ -9,6 +8,7 @@ import { inCheck, mutants } from "../../../check/zoo/mutants/mutants.ts"
 import { vacuous, watchers } from "../../../check/zoo/watchers.ts"
 import { makeMutant, source } from "../../../check/zoo/mutants/Workshop.ts"
 import { gated, runZoo } from "../../../check/zoo/Zoo.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 
 const commit = "src/raft/Commit.ts"
 const ids = (all: ReadonlyArray<{ readonly id: string }>) => all.map(({ id }) => id)
@@ -93,21 +93,17 @@ test("each property that check counts is one that a pair is to violate which che
 })
 
 test("a mutated specification is a copy, and the checkers are pointed at it", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-zoo-test-"))
-  try {
-    const c01 = mutants.find(({ id }) => id === "C01")!
-    const file = makeMutant(join(folder, "C01"), c01.id, [...c01.edits, ...c01.spec!])
-    const spec = join(folder, "C01/spec")
-    const texts = JSON.parse(readFileSync(file, "utf8")) as Record<string, string>
-    const text = (of: string) => texts[new URL(`../../../${of}`, import.meta.url).href]
-    expect(readFileSync(join(spec, "Commit.tla"), "utf8")).not.toBe(source("spec/Commit.tla"))
-    expect(readFileSync(join(spec, "Raft.tla"), "utf8")).toBe(source("spec/Raft.tla"))
-    expect(text(commit)).not.toBe(source(commit))
-    expect(text("check/models/table/load.ts")).toContain(`new URL("${pathToFileURL(spec).href}/")`)
-    expect(text("check/runs/trace/validate.ts")).toContain(`const library = "${spec}"`)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const folder = temporaryDirectory()
+  const c01 = mutants.find(({ id }) => id === "C01")!
+  const file = makeMutant(join(folder, "C01"), c01.id, [...c01.edits, ...c01.spec!])
+  const spec = join(folder, "C01/spec")
+  const texts = JSON.parse(readFileSync(file, "utf8")) as Record<string, string>
+  const text = (of: string) => texts[new URL(`../../../${of}`, import.meta.url).href]
+  expect(readFileSync(join(spec, "Commit.tla"), "utf8")).not.toBe(source("spec/Commit.tla"))
+  expect(readFileSync(join(spec, "Raft.tla"), "utf8")).toBe(source("spec/Raft.tla"))
+  expect(text(commit)).not.toBe(source(commit))
+  expect(text("check/models/table/load.ts")).toContain(`new URL("${pathToFileURL(spec).href}/")`)
+  expect(text("check/runs/trace/validate.ts")).toContain(`const library = "${spec}"`)
 })
 
 describe("who notices", () => {

@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { spawnAdapter } from "../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../../check/tools/driver/campaign/drive.ts"
 import { checkAdapter } from "../../../check/tools/driver/run/checkAdapter.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 import { createAdapter } from "../../../examples/adapters/typescript/adapter.ts"
 import { BUGS } from "../../../examples/adapters/typescript/raft.ts"
 

@@ -1,18 +1,17 @@
 // Goal: the library does what its documentation says. Method: its examples, and what a user may do wrong, against servers
 // without Raft (RespCluster.ts).
 import { spawn } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest"
+import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import { connect, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { until } from "../../../check/tools/support/until.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 import { RespCluster } from "./RespCluster.ts"
 
 const root = new URL("../../../", import.meta.url)
-const folder = mkdtempSync(join(tmpdir(), "lockstep-client-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 let cluster: RespCluster
 const addresses = () => cluster.servers.map(({ address }) => address)

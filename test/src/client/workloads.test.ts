@@ -2,15 +2,15 @@
 // workloads of the nemesis on virtual time, also with clients that lock nothing, or whose writes don't say the token of their lock.
 import * as Clock from "effect/Clock"
 import { Effect, Exit, Fiber } from "effect"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
 import { checkLinearizable } from "../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../check/tools/linearizability/history/History.ts"
 import { kv } from "../../../check/tools/linearizability/models/kv.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 import { onVirtualTime } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 import { Random } from "../../../check/tools/support/Random.ts"
@@ -21,8 +21,7 @@ import { workloads } from "../../../check/runs/nemesis/workloads.ts"
 import type { WorkloadName } from "../../../check/runs/nemesis/workloads.ts"
 
 const newFolder = () => {
-  const folder = mkdtempSync(join(tmpdir(), "nemesis-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   return folder
 }
 

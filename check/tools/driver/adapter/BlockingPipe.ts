@@ -36,7 +36,8 @@ export class BlockingPipe {
     try {
       directory = mkdtempSync(join(tmpdir(), "lockstep-drive-"))
       const path = join(directory, "stdout")
-      return spawnSync("mkfifo", [path]).status === 0 ? new BlockingPipe(path) : undefined
+      const { status } = spawnSync("mkfifo", [path], { timeout: 60_000, killSignal: "SIGKILL" })
+      return status === 0 ? new BlockingPipe(path) : undefined
     } catch {
       return undefined
     } finally {

@@ -1,17 +1,14 @@
 // Goal: a change in the specification is found through TLC's evaluator, whatever its JVM has evaluated before.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { compareModel, holds } from "../../../../check/models/compare/checkModel.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { mutatedSpec, swapTwoActions } from "../mutatedSpec.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-edges-test-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const spec = loadModels().find(({ name }) => name === "one-server")!
 const compare = (options: Parameters<typeof compareModel>[2]) =>

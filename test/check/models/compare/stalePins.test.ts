@@ -1,22 +1,20 @@
 // Goal: a changed input makes exactly its pins stale. Method: edit a copy of the specification.
 import * as Effect from "effect/Effect"
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { pathToFileURL } from "node:url"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { hasStaleLivenessPin, hasStaleSafetyPin, renewCommand } from "../../../../check/models/compare/stalePins.ts"
 import { loadModels, raftModels, specDirectory } from "../../../../check/models/table/load.ts"
 import type { RaftSpec } from "../../../../check/models/table/Table.ts"
 import { progressAloneRow } from "../../../../check/suite/rows/progress.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const live = raftModels().filter(({ liveness }) => liveness !== undefined)
 const conflict = live.find(({ name }) => name === "conflict")!
 
 /** A copy of the specification in which one module has one more line. */
 const withLine = (module: string, line: string): URL => {
-  const directory = pathToFileURL(`${mkdtempSync(join(tmpdir(), "lockstep-stale-"))}/`)
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = pathToFileURL(`${temporaryDirectory()}/`)
   cpSync(specDirectory, directory, { recursive: true })
   const file = new URL(module, directory)
   writeFileSync(file, readFileSync(file, "utf8").replace(/^====/m, `${line}\n====`))

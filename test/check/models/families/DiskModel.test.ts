@@ -2,11 +2,10 @@
 // compared; mistakes made in either, each found by the property that is about it.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { functions, operators } from "../../../correspondence/Correspondence.ts"
 import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
@@ -16,10 +15,10 @@ import { compareModel, holds } from "../../../../check/models/compare/checkModel
 import { diskModel } from "../../../../check/models/families/DiskModel.ts"
 import { loadModels, specDirectory } from "../../../../check/models/table/load.ts"
 import { tlcModel } from "../../../../check/models/compare/TlcModel.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const spec = loadModels().filter((model) => model.layer === "disk")[0]!
-const folder = mkdtempSync(join(tmpdir(), "lockstep-disk-test-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))

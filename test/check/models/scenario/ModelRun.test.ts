@@ -52,7 +52,7 @@ describe.each([...Map.groupBy(models, ({ layer }) => layer)])("the models of lay
       const text = scenarioOfBehaviour(spec, moments.map(({ world }) => world))
       expect(textOf(run(...text.trim().split("\n")).world)).toBe(textOf(moments.at(-1)!.world))
     }
-  }, 60_000)
+  })
 })
 
 it("every action of the layers without a wording of their own has a sentence", () => {

@@ -1,7 +1,6 @@
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
@@ -12,6 +11,7 @@ import { runScenario } from "../../../../check/models/scenario/Scenario.ts"
 import type { Course } from "../../../../check/models/scenario/Scenario.ts"
 import { replayInTlc } from "../../../../check/models/scenario/TlcReplay.ts"
 import { hasJava } from "../../../support/hasJava.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
@@ -44,22 +44,18 @@ test.skipIf(!hasJava)("TLC gets stuck where a story says something else than the
 })
 
 test.skipIf(!hasJava)("what is violated is said of the story in which it is, and of no other", async () => {
-  const library = mkdtempSync(join(tmpdir(), "lockstep-replay-test-"))
-  try {
-    cpSync(fileURLToPath(specDirectory), library, { recursive: true })
-    const file = join(library, "Properties.tla")
-    const text = readFileSync(file, "utf8")
-    const false_ = text.replace(/^ElectionSafety ==\n/m, 'ElectionSafety ==\n  servers["s3"].role # "candidate" /\\\n')
-    expect(false_).not.toBe(text)
-    writeFileSync(file, false_)
-    // In the first s3 is a follower all the time; the second begins with its campaign.
-    const [other] = told("append-inside-the-snapshot.txt").courses
-    const [course] = told("install-over-a-conflict.txt").courses
-    const wrong = { step: 1, reason: "ElectionSafety" }
-    expect(await replay([course!, other!, course!], library)).toEqual([{ course: 0, ...wrong }, { course: 2, ...wrong }])
-  } finally {
-    rmSync(library, { recursive: true })
-  }
+  const library = temporaryDirectory()
+  cpSync(fileURLToPath(specDirectory), library, { recursive: true })
+  const file = join(library, "Properties.tla")
+  const text = readFileSync(file, "utf8")
+  const false_ = text.replace(/^ElectionSafety ==\n/m, 'ElectionSafety ==\n  servers["s3"].role # "candidate" /\\\n')
+  expect(false_).not.toBe(text)
+  writeFileSync(file, false_)
+  // In the first s3 is a follower all the time; the second begins with its campaign.
+  const [other] = told("append-inside-the-snapshot.txt").courses
+  const [course] = told("install-over-a-conflict.txt").courses
+  const wrong = { step: 1, reason: "ElectionSafety" }
+  expect(await replay([course!, other!, course!], library)).toEqual([{ course: 0, ...wrong }, { course: 2, ...wrong }])
 })
 
 test("Leader Completeness with the term in which an entry was written is false on the way, and Raft is right", () => {

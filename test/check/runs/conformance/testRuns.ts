@@ -1,11 +1,10 @@
 /** Small runs for tests: lines, and temporary files of them. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
 import type { Options } from "../../../../check/tools/conformance/judge.ts"
 import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 export type Lines = ReadonlyArray<Fields | string>
 
@@ -30,8 +29,7 @@ export const begun = [
 
 /** Call it once in a test file: the folder is removed after that file's tests. */
 export const temporaryRuns = () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-conformance-"))
-  afterAll(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   let files = 0
 
   /** Texts are written as they are, without a line break. */

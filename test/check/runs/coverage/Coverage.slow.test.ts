@@ -2,11 +2,10 @@
 // TLC; V8's ranges as it gives them.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, Result } from "effect"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { beforeAll, describe, expect, test } from "vitest"
 import { raftModels, specDirectory } from "../../../../check/models/table/load.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
@@ -15,6 +14,7 @@ import { faults, unexecuted } from "../../../../check/runs/coverage/CodeCoverage
 import { guardsOf, Source } from "../../../../check/runs/coverage/Guards.ts"
 import { evaluate, missingFrom, sourcesOf } from "../../../../check/runs/coverage/SpecCoverage.ts"
 import { hasJava } from "../../../support/hasJava.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 type Services = NodeServices.NodeServices
 const run = <A, E>(effect: Effect.Effect<A, E, Services>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
@@ -43,11 +43,10 @@ Spec == Init /\\ [][Next]_<<x, y>>
 
 describe.skipIf(!hasJava)(`guards${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   let jar = ""
-  const dir = mkdtempSync(join(tmpdir(), "lockstep-coverage-"))
+  const dir = temporaryDirectory()
   beforeAll(async () => {
     jar = await run(projectJar)
   })
-  afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
   test("are true and false as often as TLC's counts of what follows them say", async () => {
     writeFileSync(join(dir, "Toy.tla"), toy)

@@ -1,13 +1,11 @@
 // Goal: verdicts that are kept for settings stay true. Method: the bytes are pinned; what has no fault is linearizable by
 // trying all orders, and every fault of every object shows in some history.
-import { spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { gunzipSync } from "node:zlib"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { cas, counter, fencedLock, History, kvEmpty, lock, mutex, queue, register, set, shard } from "../../../../check/tools/linearizability/index.ts"
 import type { Model, Operation } from "../../../../check/tools/linearizability/index.ts"
@@ -18,9 +16,10 @@ import type { Fault } from "../../../../check/runs/histories/objects/SimulatedOb
 import { medium } from "../../../../check/runs/histories/shapes.ts"
 import { simulate } from "../../../../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../../../../check/runs/histories/objects/simulate.ts"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-generate-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 const textOf = (settings: Partial<Settings>): string => [...simulate(settings)].map((x) => `${JSON.stringify(x)}\n`).join("")
 const digest = (text: string | Buffer): string => createHash("sha256").update(text).digest("hex").slice(0, 16)

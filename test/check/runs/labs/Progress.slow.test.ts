@@ -1,15 +1,13 @@
-import { execFileSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { controls } from "../../zoo/labs/controls.ts"
 import { distribution, progress, progressRun } from "../../../../check/runs/labs/Progress.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-progress-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 /** As many as `check` runs. */
 const runs = 300

@@ -1,10 +1,9 @@
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
 import { mutants } from "../../../../check/zoo/mutants/mutants.ts"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
@@ -12,6 +11,7 @@ import { scenario } from "../../../../check/runs/labs/Lab.ts"
 import type { Lab } from "../../../../check/runs/labs/Lab.ts"
 import { labs, runLabs } from "../../../../check/runs/labs/run.ts"
 import { service } from "../../../../check/runs/labs/Service.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 describe("A scenario", () => {
   test("is the same run again with the same seed, and another with another", () => {
@@ -134,8 +134,7 @@ describe("A scenario with clients", () => {
 })
 
 describe("A mistake in the core", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-labs-"))
-  afterAll(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
 
   /** `lockstep labs` in a process that has loaded the mutant. */
   const labsWith = (id: string, ...flags: ReadonlyArray<string>) => {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { runLeaderKills } from "../../../../check/runs/leaderKills/run.ts"
 import { tickets, violationsOf } from "../../../../check/runs/leaderKills/tickets.ts"
 
-test("600 commands are applied once through a leader kill", { timeout: 300_000 }, async ({ signal }) => {
+test("600 commands are applied once through a leader kill", async ({ signal }) => {
   const { kills, violations } = await runLeaderKills({ commands: 600, kills: 1, signal })
   expect(violations).toEqual([])
   expect(kills.map(({ inFlight }) => inFlight > 0)).toEqual([true])

@@ -2,10 +2,9 @@
 // Method: deadlines on virtual time; and a cluster that is only told of, which stands still when it is struck.
 import { Duration, Effect, Fiber } from "effect"
 import * as TestClock from "effect/testing/TestClock"
-import { mkdtempSync, readdirSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readdirSync } from "node:fs"
 import { join } from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { Deadlines, keepsTime, serversNeeds } from "../../../../check/runs/nemesis/Deadlines.ts"
 import { all } from "../../../../check/runs/nemesis/Faults.ts"
@@ -15,10 +14,10 @@ import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
 import { Watch } from "../../../../check/runs/nemesis/Watch.ts"
 import type { Watched } from "../../../../check/runs/nemesis/Watch.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const newFolder = () => {
-  const folder = mkdtempSync(join(tmpdir(), "nemesis-deadlines-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   return folder
 }
 

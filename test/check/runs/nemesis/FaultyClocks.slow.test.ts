@@ -2,19 +2,16 @@
 // clocks keep to clockDrift. Method: the clock itself says that it lies; short runs. Skipped where faketime isn't installed.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { lockstep } from "../../../support/Program.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { clockFaults } from "../../../../check/runs/nemesis/clockFaults.ts"
 import { findFaketime } from "../../../../check/runs/nemesis/FaultyClocks.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 
 const runWith = async (...names: ReadonlyArray<string>) => {
-  const folder = mkdtempSync(join(tmpdir(), "nemesis-clocks-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const faults = clockFaults.filter(({ name }) => names.includes(name))
   const options = {
     servers: 3,

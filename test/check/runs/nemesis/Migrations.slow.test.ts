@@ -2,12 +2,10 @@
 // short run of real processes, and its report when nobody had asked for what moved.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
-import * as fs from "node:fs"
-import * as os from "node:os"
-import * as path from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import type { GroupStatus, ShardedStatus } from "../../../../src/shell/operating/ShardedHttp.ts"
 import { lockstep } from "../../../support/Program.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
@@ -17,8 +15,7 @@ import { ShardTimeline } from "../../../../check/runs/nemesis/ShardTimeline.ts"
 test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])(
   "shards that move while %s lose nothing, and every log is the specification's",
   async (_, name) => {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
-    onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+    const folder = temporaryDirectory()
     const faults = shardedFaults.filter((fault) => fault.name === name)
     const options = {
       servers: 3,

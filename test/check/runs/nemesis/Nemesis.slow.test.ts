@@ -6,7 +6,6 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import * as fs from "node:fs"
 import { connect } from "node:net"
-import * as os from "node:os"
 import * as path from "node:path"
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { addressOf } from "../../../../src/wire/Address.ts"
@@ -18,6 +17,7 @@ import type { Operation } from "../../../../check/tools/linearizability/history/
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import { page } from "../../../../check/tools/pages/Page.ts"
 import { lockstep, main } from "../../../support/Program.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Fault, Scene } from "../../../../check/runs/nemesis/Faults.ts"
@@ -27,7 +27,6 @@ import type { NemesisOptions, NemesisRun } from "../../../../check/runs/nemesis/
 import { nemesisPicture } from "../../../../check/runs/nemesis/picture.ts"
 import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
 
-const newFolder = () => fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
 const named = (...names: ReadonlyArray<string>) => names.map((name) => ownFaults.find((fault) => fault.name === name)!)
 
 /** Of a run's cluster file. */
@@ -56,9 +55,8 @@ describe("a leader that is killed while its clients write, and another that is c
   const seconds = 12
   let run: NemesisRun
   beforeAll(async () => {
-    const folder = newFolder()
+    const folder = temporaryDirectory()
     run = await runWith(asked, folder, seconds)
-    fs.rmSync(folder, { recursive: true })
   })
   const report = (altered: Partial<NemesisRun> = {}, verdict: Parameters<typeof reportOf>[1] = validated) =>
     reportOf({ ...run, ...altered }, verdict, asked, seconds)
@@ -119,8 +117,7 @@ describe("a leader that is killed while its clients write, and another that is c
 })
 
 test("a fault lasts until it is felt, and a run until one was", async () => {
-  const folder = newFolder()
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const start = performance.now()
   const slow: Fault = {
     name: "slow",
@@ -143,8 +140,7 @@ test("a fault lasts until it is felt, and a run until one was", async () => {
 })
 
 test("a thorough run goes on until nothing is missing: a fault that nobody felt strikes again", async () => {
-  const folder = newFolder()
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const [killLeader] = named("kill-leader") as [Fault]
   let strikes = 0
   const late: Fault = {
@@ -160,8 +156,7 @@ test("a thorough run goes on until nothing is missing: a fault that nobody felt 
 })
 
 test("a server whose disk is wiped, or older, or another one's, is refused by name, and takes part again once it is replaced", async () => {
-  const folder = newFolder()
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const asked = named("wipe", "restore", "swap")
   const run = await runWith(asked, folder, 18)
   const { felt, violations } = reportOf(run, validated, asked, 18)
@@ -178,8 +173,7 @@ test("a server whose disk is wiped, or older, or another one's, is refused by na
 })
 
 test("a cluster whose disks are taken away is found out", async () => {
-  const folder = newFolder()
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const [killAll] = named("kill-all") as [Fault]
   /** Of a key that no client writes: a write of theirs that gave up might explain, on one of their keys, what is missing. */
   const write = Effect.fnUntraced(function*({ clients, now }: Scene) {
@@ -206,8 +200,7 @@ test("a cluster whose disks are taken away is found out", async () => {
 })
 
 test("Ctrl-C ends all of its processes, and says so", async () => {
-  const folder = newFolder()
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const child = spawn(process.execPath, [main(), "nemesis", "--seconds", "60", "--data", folder], { stdio: ["ignore", "pipe", "pipe"] })
   let told = ""
   child.stderr.setEncoding("utf8").on("data", (text: string) => told += text)

@@ -1,18 +1,15 @@
 // Goal: transactions keep their promises whatever befalls the cluster. Method: a short run of real processes whose shards move.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { lockstep } from "../../../support/Program.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 
 test("transfers between shards that move while the leader is killed keep the total", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "nemesis-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   const faults = shardedFaults.slice(0, 1)
   const options = {
     servers: 3,

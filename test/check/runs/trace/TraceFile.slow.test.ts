@@ -2,9 +2,8 @@ import { Effect, Result } from "effect"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import * as fs from "node:fs"
-import * as os from "node:os"
 import * as path from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { decode } from "../../../../src/kv/Encoding.ts"
 import { Timeout } from "../../../../src/raft/Election.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
@@ -15,6 +14,7 @@ import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import type { Taken } from "../../../../check/models/cluster/Cluster.ts"
 import { runCommand } from "../../../../check/models/story/Script.ts"
 import { mergeTraces } from "../../../../check/runs/trace/merge.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { compacted, elected, settings, steppedDown, textOf } from "./lostTails.ts"
 import { firstWrong } from "./rules.ts"
 import { chunked, plain, samples } from "../../../../check/runs/trace/samples.ts"
@@ -24,8 +24,7 @@ import { readTrace } from "../../../../check/runs/trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 
 const newFolder = () => {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "trace-file-"))
-  onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryDirectory()
   return folder
 }
 

@@ -1,8 +1,7 @@
 // Goal: whoever opens a page sees what matters, can reach everything by mouse and by keys, and nothing that a client has
 // written can do harm. Method: pages in a real browser, from the disk; what is drawn is known from the texts that reach
 // the canvas, and where.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import type { Page } from "playwright-core"
@@ -22,6 +21,7 @@ import { firstBad, operation, simulated, staleRead } from "../../../support/fixt
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Annotation, Picture } from "../../../../check/tools/pages/Picture.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 interface Drawn {
   readonly text: string
@@ -45,7 +45,7 @@ const remember = `
   }`
 
 const chromium = findChromium()
-const folder = mkdtempSync(join(tmpdir(), "lockstep-page-"))
+const folder = temporaryDirectory()
 
 describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not run: no Chromium on the PATH)" : ""}`, () => {
   let browser: Awaited<ReturnType<typeof openChromium>>
@@ -56,10 +56,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     browser = await openChromium(chromium!)
     await browser.context.addInitScript({ content: remember })
   })
-  afterAll(async () => {
-    await browser?.close()
-    rmSync(folder, { recursive: true, force: true })
-  })
+  afterAll(() => browser?.close())
 
   let pages = 0
   const open = async (picture: Picture): Promise<Page> => {

@@ -1,7 +1,7 @@
 // Goal: no two clusters of tests get the same port, whenever their servers start. Method: ask for more before anybody listens, here and in a
 // process that looks at the same ports.
-import { execFileSync } from "node:child_process"
 import { expect, test } from "vitest"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 
 test("each port is given once, to this process or another", async () => {

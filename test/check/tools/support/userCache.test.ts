@@ -1,11 +1,10 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { cacheDirectories, userCache, writableCache } from "../../../../check/tools/support/userCache.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-cache-test-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 const fresh = (): string => mkdtempSync(join(folder, "d"))
 /** Not even root can create a directory under a file. */
 const unwritable = join(folder, "file")

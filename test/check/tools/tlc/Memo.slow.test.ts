@@ -1,20 +1,19 @@
 // Goal: TLC gets from Memo.java what spec/Memo.tla says. Method: assumptions that compare both, value by value.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { execFileSync, spawnSync } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
+import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
 import { memoClass } from "../../../../check/tools/tlc/memoClass.ts"
 import { residentClass } from "../../../../check/tools/tlc/residentClass.ts"
 import { hasJava } from "../../../support/hasJava.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const root = join(import.meta.dirname, "../../../..")
-const dir = mkdtempSync(join(tmpdir(), "lockstep-memo-test-"))
-afterAll(() => rmSync(dir, { recursive: true }))
+const dir = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))

@@ -1,10 +1,10 @@
 // Goal: the faults of the pinned TLC that Mend.java mends hide no violation.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
-import { execFileSync, spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
+import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { mendClass } from "../../../../check/tools/tlc/mendClass.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
 import { pinnedJar } from "../protocol/spec/jars.ts"

@@ -1,25 +1,23 @@
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
-import { spawnSync } from "node:child_process"
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findJar, findJava, mirrorOfCentral } from "../../../../check/tools/tlc/Jar.ts"
 import { sharedClasses } from "../../../../check/tools/tlc/SharedClasses.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
 import type { TlcRun } from "../../../../check/tools/tlc/Tlc.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const root = join(import.meta.dirname, "../../../..")
-const folder = mkdtempSync(join(tmpdir(), "lockstep-tlc-test-"))
+const folder = temporaryDirectory()
 // A temporary folder of its own: other test files run TLC at the same time.
 vi.stubEnv("TMPDIR", folder)
-afterAll(() => {
-  vi.unstubAllEnvs()
-  rmSync(folder, { recursive: true })
-})
+afterAll(() => void vi.unstubAllEnvs())
 
 type Services = NodeServices.NodeServices
 const run = <A, E>(effect: Effect.Effect<A, E, Services>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))

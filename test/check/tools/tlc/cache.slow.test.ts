@@ -2,19 +2,18 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { once } from "node:events"
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { beforeAll, describe, expect, test } from "vitest"
 import { JarName } from "../../../../check/tools/tlc/cache.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-jar-test-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 const fresh = (): string => mkdtempSync(join(folder, "d"))
 
 describe.skipIf(!hasJava)("The cache of the jar (needs Java)", () => {

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { parseVariables } from "../../../../check/tools/tlc/Counterexample.ts"
 import { readDump } from "../../../../check/tools/tlc/readDump.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-dump-test-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const read = (text: string) => {
   const file = join(directory, "graph.dot")

@@ -1,17 +1,16 @@
 // Goal: among transactions, a compare-and-set that answers false is illegal only if it must have found its value.
 // Method: small histories; and random ones, compared with the linearizability of the same plain operations.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
 import type { Level } from "../../../../check/tools/transactions/levels.ts"
 import { transactionsAt } from "../../../../check/tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../../../check/tools/transactions/verify.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-mismatches-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 const verify = async (lines: ReadonlyArray<string>, level: Level = "strict-serializable") => {
   const file = join(folder, "history.edn")

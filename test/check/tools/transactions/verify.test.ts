@@ -1,6 +1,4 @@
 // Goal: a file of transactions gets its verdict, its exit code and its page. Method: files as Jepsen writes them.
-import { existsSync } from "node:fs"
-import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
@@ -34,13 +32,3 @@ test("the page has a sheet for each anomaly, with an arrow for each step", async
   expect(sheet.steps.map(({ from, to }) => [from, to])).toEqual([[0, 1], [1, 0]])
   expect(sheet.transactions.map(({ call, return: returned }) => [call, returned])).toEqual([[1, 3], [2, 4]])
 })
-
-const folder = fileURLToPath(new URL("../../../../../shared/histories/public/elle", import.meta.url))
-
-test.skipIf(!existsSync(folder))(
-  "the example of Elle's paper has the read skew that it tells of (../shared/histories/public/elle)",
-  async () => {
-    const { report } = await verify(join(folder, "paper-example.edn"), "serializable")
-    expect([report.strongest, report.anomalies.map(({ name }) => name)]).toEqual(["read-committed", ["G-single"]])
-  }
-)

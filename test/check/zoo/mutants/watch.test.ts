@@ -1,12 +1,11 @@
 // Goal: the explorer rejects four simpler designs of a watch, as edits of the served rule. `lockstep zoo` adds TLC.
-import { execFileSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { modelNamed } from "../../../../check/zoo/models.ts"
 import { watchMutants } from "../../../../check/zoo/mutants/watch.ts"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const url = (path: string): string => new URL(`../../../../check/${path}`, import.meta.url).href
 
@@ -22,10 +21,9 @@ const script = `
   console.log(result.violations.map(({ name }) => name).join())`
 
 test.each(watchMutants.slice(0, 4))("the explorer finds that $title", ({ edits, expected, id }) => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-watch-"))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const directory = temporaryDirectory()
   const { model, name } = expected[0]!
   const env = { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(directory, id), id, edits) }
   const args = ["--import", url("zoo/hooks.ts"), "-e", script, JSON.stringify([modelNamed(model), name])]
   expect(execFileSync(process.execPath, args, { env, encoding: "utf8" })).toBe(`${name}\n`)
-}, 60_000)
+})

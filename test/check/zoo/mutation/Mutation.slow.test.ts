@@ -1,9 +1,8 @@
 // Goal: `just mutate` tells a kill from a survivor and from a timeout, and its sample outlasts unrelated edits.
 // Method: run it on a toy project whose verdicts are known.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it } from "vitest"
 import { runCampaign } from "../../../../check/zoo/mutation/Campaign.ts"
 import type { Options, Report } from "../../../../check/zoo/mutation/Campaign.ts"
 import { instrument, sample } from "../../../../check/zoo/mutation/Mutants.ts"
@@ -11,6 +10,7 @@ import { filesOf, lockstepProject, parseHarmless } from "../../../../check/zoo/m
 import type { Project } from "../../../../check/zoo/mutation/Project.ts"
 import { exitCodeOf } from "../../../../check/zoo/mutation/summary.ts"
 import { BaselineFailed } from "../../../../check/zoo/mutation/Tester.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const source = `export const isAdult = (age: number): boolean => age >= 18
 export const drain = (queue: Array<number>): void => {
@@ -36,8 +36,7 @@ const idOf = (original: string, replacement: string): string =>
   mutants.find((mutant) => mutant.original === original && mutant.replacement === replacement)!.id
 
 const toy = (testText: string, harmless: ReadonlyArray<string> = []): Project => {
-  const root = mkdtempSync(join(tmpdir(), "lockstep-toy-"))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = temporaryDirectory()
   const files = { "package.json": `{ "type": "module" }`, "src/toy.ts": source, "check/toy.test.ts": testText }
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, file)), { recursive: true })

@@ -5,19 +5,17 @@ import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import * as Tracer from "effect/Tracer"
 import { execFile } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
-import { afterAll, expect, it } from "vitest"
+import { expect, it } from "vitest"
 import { layer, start, StartError, Stopped } from "../../../../src/replica/index.ts"
 import type { EffectNode } from "../../../../src/replica/index.ts"
 import { closingOnFailure } from "../../../../src/replica/node/closingOnFailure.ts"
 import { promised } from "../../../../src/replica/node/promised.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { adder } from "./virtualNodes.ts"
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-node-"))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = temporaryDirectory()
 const options = (name: string) => ({ data: join(root, name), timeout: "10 minutes" as const })
 
 it("a node serves until it is closed, and a later one finds its state", async () => {

@@ -3,10 +3,9 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
 import { backupOf, checkBackup, joined, piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
@@ -16,11 +15,11 @@ import { Follows } from "../../../../src/shell/identity/DiskIdentity.ts"
 import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { realDisk } from "../../../../src/shell/storage/Disk.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const about = { cluster: "old", index: 7, term: 3, date: "2026-12-22T12:00:00.000Z" }
 const newFolder = () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-backup-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   return folder
 }
 

@@ -1,19 +1,18 @@
 // Goal: reading a backup accepts nothing after its end, and leaves no file open. Method: a small backup on disk.
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
-import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { appendFileSync, readdirSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { backupOf, checkBackup, storedPieces } from "../../../../src/shell/backup/BackupFile.ts"
 import { pack } from "../../../../src/shell/Packed.ts"
 import { frame, idIn } from "../../../../src/shell/storage/Frame.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const about = { cluster: "old", index: 7, term: 3, date: "2026-01-01T00:00:00.000Z" }
 
 const written = async () => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-backup-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const file = join(directory, "backup")
   const bytes = Buffer.concat(await Effect.runPromise(Stream.runCollect(backupOf(() => ["a", "b"], about))))
   writeFileSync(file, bytes)

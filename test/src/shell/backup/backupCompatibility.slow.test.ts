@@ -3,11 +3,10 @@
 // `without-group-2` is the sharded cluster again, backed up with a cluster file that lacked group 2.
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
-import { spawnSync } from "node:child_process"
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
@@ -17,12 +16,12 @@ import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { lockstep } from "../../../support/Program.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const recorded = (name: string): string => join(import.meta.dirname, "dcf1bf7", `${name}.backup`)
 
 const newDirectory = (): string => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-earlier-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   return directory
 }
 

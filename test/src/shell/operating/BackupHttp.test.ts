@@ -3,8 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
@@ -12,14 +11,14 @@ import { checkBackup, storedPieces } from "../../../../src/shell/backup/BackupFi
 import { backupRoute, momentRoutes, ownLog } from "../../../../src/shell/operating/BackupHttp.ts"
 import { SharedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { memoryReplica, status } from "../resp/fakes.ts"
 
 const date = expect.any(String)
 const url = (path: string): string => `http://localhost${path}`
 
 const backupIn = async (response: Response) => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-routes-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const file = join(directory, "backup")
   writeFileSync(file, await response.bytes())
   return { ...await Effect.runPromise(checkBackup(file)), text: [...storedPieces(file)()].join("") }

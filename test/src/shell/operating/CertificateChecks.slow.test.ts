@@ -4,14 +4,14 @@ import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import * as TestClock from "effect/testing/TestClock"
 import { generateKeyPairSync } from "node:crypto"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { rmSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { expiryProblems, inspectCertificates } from "../../../../src/shell/operating/CertificateChecks.ts"
 import { reloadCertificates } from "../../../../src/shell/operating/CertificateReload.ts"
 import { RenewableCertificates } from "../../../../src/shell/transport/RenewableCertificates.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { Authority, install } from "../transport/Authority.ts"
 import { hasOpenssl } from "../transport/certificates.ts"
 
@@ -36,8 +36,7 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
   const root = hasOpenssl ? new Authority("root", 1000) : undefined!
   const other = hasOpenssl ? new Authority("other", 5) : undefined!
   const good = root?.issue("s1", { usage: "serverAuth,clientAuth" })
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-reload-"))
-  afterAll(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
 
   const livesOf = (certificates: Certificates) => {
     const { defects, validities } = inspectCertificates(certificates, "s1.2")

@@ -1,15 +1,14 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Cause from "effect/Cause"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { readClusterFile, servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { ClusterFile, ClusterFileError } from "../../../../src/shell/ClusterFile.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-cluster-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 const read = (text: string): ClusterFile | string => {
   const file = join(folder, "cluster.json")

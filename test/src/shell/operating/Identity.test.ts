@@ -1,19 +1,18 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterEach, beforeEach, expect, test } from "vitest"
+import { beforeEach, expect, test } from "vitest"
 import { DivergenceError, OnDivergence } from "../../../../src/shell/digests/DivergenceError.ts"
 import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { identify, isFor } from "../../../../src/shell/operating/Identity.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 let folder = ""
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "lockstep-identity-"))))
-afterEach(() => rmSync(folder, { recursive: true }))
+beforeEach(() => void (folder = temporaryDirectory()))
 
 /** "": it is this one's data. */
 const open = async (cluster: string, id: string, work: Effect.Effect<unknown, unknown, Storage> = Effect.void) => {

@@ -1,13 +1,13 @@
 // Goal: the metrics report what happened, the reference and the alerts name exactly the metrics that exist, and the
 // examples work. Method: scrapes of real servers and of fixed statuses, and promtool where it is installed.
 import * as Effect from "effect/Effect"
-import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { connect } from "node:net"
 import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { InitShard } from "../../../../src/shards/Group.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"

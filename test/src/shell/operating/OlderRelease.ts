@@ -1,9 +1,9 @@
 /** Earlier releases: the server of 0.1.0, and the sources of dcf1bf7, the last one without intents, from the git history. */
-import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 

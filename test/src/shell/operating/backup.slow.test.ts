@@ -1,10 +1,10 @@
 // Goal: a backup brings the whole cluster back: one made while it serves; or a copy of a stopped server's folder with another owner, as
 // earlier versions had it. Method: with processes, as docs/how-to/back-up-and-restore.md says.
-import { spawnSync } from "node:child_process"
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

@@ -1,8 +1,8 @@
 // Goal: a cluster keeps all the data that an older version stored. Method: three servers open that version's
 // directories twice (format 4; s1 was killed, the others shut down cleanly).
-import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test.each(["file", "sqlite"])("folders of format 4, storage %s", async (storage) => {

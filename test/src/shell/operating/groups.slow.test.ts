@@ -3,8 +3,6 @@
 import { fork } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
@@ -12,6 +10,7 @@ import type { Answer } from "../../../../src/client/Servers.ts"
 import type { Reply, Request } from "../../../../src/kv/Sessions.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import type { GroupsOptions, Question } from "./groupsServer.ts"
 
 interface Statuses {
@@ -49,13 +48,12 @@ class Server {
 }
 
 test("two groups on three servers", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-groups-"))
+  const folder = temporaryDirectory()
   const ports = await freePorts(3)
   const start = (id: string) => new Server({ id, folder: join(folder, id), ports })
   const servers = new Map(["s1", "s2", "s3"].map((id) => [id, start(id)]))
   onTestFinished(async () => {
     for (const server of servers.values()) await server.kill()
-    rmSync(folder, { recursive: true })
   })
 
   /** Of whoever leads the group. It is asked once: the counter knows no sessions. */

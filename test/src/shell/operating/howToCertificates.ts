@@ -1,8 +1,8 @@
 /** The certificates of docs/how-to/tls.md, made by that page's script. */
-import { execFileSync } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
 import { blocksOf } from "../../../docs/Page.ts"
 

@@ -6,9 +6,9 @@
  *     node test/src/shell/operating/recordTransactions.ts
  */
 import assert from "node:assert/strict"
-import { execFileSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import { dirname } from "node:path"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import type { Swap } from "../../../../src/kv/Map.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { until } from "../../../../check/tools/support/until.ts"

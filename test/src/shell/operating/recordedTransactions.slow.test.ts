@@ -1,8 +1,8 @@
 // Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, before and after the
 // conversion to intents. Method: today's servers on what recordTransactions.ts recorded.
-import { execFileSync } from "node:child_process"
 import { dirname } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { lockstep } from "../../../support/Program.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

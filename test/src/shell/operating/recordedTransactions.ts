@@ -1,7 +1,7 @@
 /** What `recordTransactions.ts` left in the data directories and in the backup in `dcf1bf7/`. */
-import { execFileSync } from "node:child_process"
 import { dirname, join } from "node:path"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 import { shards } from "./sharded.ts"
 

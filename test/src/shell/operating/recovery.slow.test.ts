@@ -1,9 +1,9 @@
 // Goal: the data of a cluster that cannot start again, or has lost its quorum, reaches a new cluster. Method: real
 // processes, and the commands of docs/how-to/recover-from-quorum-loss.md.
-import { spawnSync } from "node:child_process"
 import { cpSync, readFileSync, renameSync, statSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { fingerprints, openToOthers } from "../storage/fingerprints.ts"

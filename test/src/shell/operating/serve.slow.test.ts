@@ -3,9 +3,8 @@
 import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import { connect, Unavailable } from "../../../../src/client/index.ts"
@@ -13,13 +12,14 @@ import type { Status } from "../../../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { main } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 let folder = ""
 let ports: ReadonlyArray<number> = []
 const children = new Set<ChildProcess>()
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-serve-"))
+  folder = temporaryDirectory()
   ports = await freePorts(3)
 })
 afterEach(async () => {
@@ -29,7 +29,6 @@ afterEach(async () => {
     await once(child, "exit")
   }))
   children.clear()
-  rmSync(folder, { recursive: true })
 })
 
 /** Of clients, in milliseconds: however busy the machine. */

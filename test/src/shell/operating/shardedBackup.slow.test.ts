@@ -1,10 +1,10 @@
 // Goal: a backup of a sharded cluster is a consistent cut: it has each migrating shard and cross-shard write once and
 // whole. Method: processes; transfers between accounts of all shards and migrations continue during the backup.
-import { spawnSync } from "node:child_process"
 import { readdirSync, rmSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

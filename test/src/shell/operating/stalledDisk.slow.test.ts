@@ -1,8 +1,8 @@
 // Goal: a cluster outlives a leader whose fsync hangs, and SIGTERM ends that server. Method: real processes with a blocked thread.
-import { execFileSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { lockstep, ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { connect } from "../../../../src/client/index.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

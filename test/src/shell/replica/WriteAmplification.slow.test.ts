@@ -2,10 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { Request } from "../../../../src/kv/Sessions.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
@@ -14,11 +11,11 @@ import { Storage } from "../../../../src/shell/Storage.ts"
 import { realDisk } from "../../../../src/shell/storage/Disk.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 /** Bytes written for each byte of 32 MB of new values, with snapshots from 1 MB of log on. */
 const cost = async (snapshotRatio: number): Promise<number> => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-amplification-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   let written = 0
   const storage = Layer.effect(
     Storage,

@@ -7,12 +7,12 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
-import { execFile, execFileSync, spawnSync } from "node:child_process"
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { execFile } from "node:child_process"
+import { existsSync, readFileSync } from "node:fs"
 import * as net from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, afterEach, describe, expect, test } from "vitest"
+import { afterEach, describe, expect, test } from "vitest"
+import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
@@ -26,6 +26,7 @@ import { bulk, nil, simple } from "../../../../src/wire/Resp.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 import { until } from "../../../../check/tools/support/until.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { layerFakes, memoryReplica, MemoryGateway } from "./fakes.ts"
 
 const scopes: Array<Scope.Closeable> = []
@@ -233,8 +234,7 @@ describe("a port that can't be served is one line", () => {
 })
 
 const openssl = spawnSync("openssl", ["version"]).status === 0
-const folder = mkdtempSync(join(tmpdir(), "lockstep-resp-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 const run = (...args: ReadonlyArray<string>) => execFileSync("openssl", args, { cwd: folder, stdio: "pipe" })
 const newKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout"]

@@ -3,10 +3,9 @@
 // library sends only LOCKSTEP.* commands, so these cover its route. LIMITS_SEED and LIMITS_RUNS select a longer search.
 import * as Effect from "effect/Effect"
 import fc from "fast-check"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { restoredEntry } from "../../../../src/kv/Epochs.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { Entry } from "../../../../src/raft/Server.ts"
@@ -19,6 +18,7 @@ import { table } from "../../../../src/shell/resp/Commands.ts"
 import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { bulk } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { counter, fullKeys, seq, session, usesOf } from "./edgeCommands.ts"
 import type { Words } from "./edgeCommands.ts"
 import { runSmall, smallLimits, startSmallServer, topologies } from "./SmallServer.ts"
@@ -27,8 +27,7 @@ import type { SmallServer, Topology } from "./SmallServer.ts"
 const seed = Number(process.env.LIMITS_SEED ?? 1)
 const numRuns = Number(process.env.LIMITS_RUNS ?? 1)
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-limits-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 /** The entry as a follower gets it, in a message with the largest numbers. */
 const replicated = (entry: Entry): Entry => {

@@ -1,19 +1,18 @@
 // Goal: what earlier programs have stored opens whole, as the data of the default group. Method: folders that they have left:
 // `format-4/file` after a kill (without the zeros behind its frames), `format-4/sqlite` after an orderly end.
 import * as Effect from "effect/Effect"
-import { cpSync, mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
 import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
 import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 test.each(["file", "sqlite"] as const)("format 4, %s", async (storage) => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-formats-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   cpSync(join(import.meta.dirname, "format-4", storage), folder, { recursive: true })
 
   const { log, snapshot } = (await Effect.runPromise(

@@ -7,16 +7,16 @@ import { DatabaseSync } from "node:sqlite"
 import * as os from "node:os"
 import * as path from "node:path"
 import { isDeepStrictEqual } from "node:util"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import type { Durable, StorageRecord } from "../../../../src/shell/Storage.ts"
 import { durable } from "../../../../src/shell/storage/Image.ts"
 import { openSqlite } from "../../../../src/shell/storage/SqliteStore.ts"
 import type { SqliteStore } from "../../../../src/shell/storage/SqliteStore.ts"
 import { after, command, nothing, plan, recordAfter, states } from "../../../../check/runs/simulation/disk/records.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 /** In memory, where there is such a folder: a sync of a disk takes longer than all else here. */
-const temporary = fs.mkdtempSync(path.join(fs.existsSync("/dev/shm") ? "/dev/shm" : os.tmpdir(), "sqlite-lives-"))
-afterAll(() => fs.rmSync(temporary, { recursive: true, force: true }))
+const temporary = temporaryDirectory("sqlite-lives-", fs.existsSync("/dev/shm") ? "/dev/shm" : os.tmpdir())
 const newFolder = () => fs.mkdtempSync(path.join(temporary, "one-"))
 const databaseIn = (folder: string) => path.join(folder, "raft.sqlite")
 const walIn = (folder: string) => path.join(folder, "raft.sqlite-wal")

@@ -2,19 +2,18 @@
 import { Effect, Fiber, Result } from "effect"
 import fc from "fast-check"
 import * as fs from "node:fs"
-import * as os from "node:os"
 import * as path from "node:path"
 import { DatabaseSync } from "node:sqlite"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { type Durable, type Fault, Storage, type StorageRecord } from "../../../../src/shell/Storage.ts"
 import { durable } from "../../../../src/shell/storage/Image.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { openSqlite, StoreFault } from "../../../../src/shell/storage/SqliteStore.ts"
 import { walFault } from "../../../../src/shell/storage/Wal.ts"
 import { command, compaction, states } from "../../../../check/runs/simulation/disk/records.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const temporary = fs.mkdtempSync(path.join(os.tmpdir(), "sqlite-"))
-afterAll(() => fs.rmSync(temporary, { recursive: true, force: true }))
+const temporary = temporaryDirectory()
 let folders = 0
 const newFolder = () => {
   const folder = path.join(temporary, String(++folders))

@@ -5,18 +5,17 @@ import fc from "fast-check"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import * as fs from "node:fs"
-import * as os from "node:os"
 import * as path from "node:path"
-import { afterAll, describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, onTestFinished, test } from "vitest"
 import { Storage, type StorageError, type StorageRecord } from "../../../../src/shell/Storage.ts"
 import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { logOf } from "../../../../check/models/raft/Log.ts"
 import { command, commands, compaction, eventful, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const temporary = fs.mkdtempSync(path.join(os.tmpdir(), "storage-"))
-afterAll(() => fs.rmSync(temporary, { recursive: true, force: true }))
+const temporary = temporaryDirectory()
 
 let places = 0
 const newFolder = () => path.join(temporary, String(++places))

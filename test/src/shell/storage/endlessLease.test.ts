@@ -2,23 +2,22 @@
 // could not read. Each has the lock `job` and the key `do` with endless TTLs in its snapshot, and the key `after` with
 // one in its log. The sharded one also has an intent on `do`, and a vote with a sequence number of 30 digits.
 import * as Effect from "effect/Effect"
-import { cpSync, mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { cpSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import { storedPieces } from "../../../../src/shell/backup/BackupFile.ts"
 import { logsIn } from "../../../../src/shell/operating/StoppedData.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const samples = join(import.meta.dirname, "endless-lease")
 
 /** A new snapshot of the state after the directory's snapshot and log. */
 const replayed = async (name: string, group?: string): Promise<ReadonlyArray<string>> => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-lease-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
   cpSync(join(samples, name), join(folder, name), { recursive: true })
   const logs = await Effect.runPromise(logsIn(join(folder, name), 1, folder))
   return [...logs.find((log) => group === undefined || log.group === group)!.pieces()]

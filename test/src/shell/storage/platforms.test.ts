@@ -1,7 +1,6 @@
 // Goal: storage is private to its owner, and uses what macOS and Windows need. Method: both kinds in real directories.
 import * as Effect from "effect/Effect"
 import fs from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { Storage } from "../../../../src/shell/Storage.ts"
@@ -10,14 +9,12 @@ import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { DatabaseSync } from "../../../../src/shell/storage/NodeSqlite.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { openSqlite } from "../../../../src/shell/storage/SqliteStore.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 import { openToOthers } from "./fingerprints.ts"
 
 const temporary = (): string => {
-  const directory = fs.mkdtempSync(join(tmpdir(), "lockstep-platforms-"))
-  onTestFinished(() => {
-    vi.restoreAllMocks()
-    fs.rmSync(directory, { recursive: true })
-  })
+  const directory = temporaryDirectory()
+  onTestFinished(() => void vi.restoreAllMocks())
   return directory
 }
 

@@ -1,29 +1,25 @@
 /** A certificate authority for tests, made by the `openssl` command. */
-import { execFileSync } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 type Pair = Omit<Certificates, "ca">
 
 const request = (name: string, days: number, extensions: ReadonlyArray<string>, issuer?: Pair): Pair => {
-  const cwd = mkdtempSync(join(tmpdir(), "lockstep-authority-"))
-  try {
-    if (issuer !== undefined) writeFileSync(join(cwd, "issuer"), issuer.cert + issuer.key)
-    execFileSync("openssl", [
-      ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out cert".split(" "),
-      "-days",
-      String(days),
-      "-subj",
-      `/CN=${name}`,
-      ...issuer === undefined ? [] : ["-CA", "issuer"],
-      ...extensions.flatMap((one) => ["-addext", one])
-    ], { cwd, stdio: "pipe" })
-    return { cert: readFileSync(join(cwd, "cert"), "utf8"), key: readFileSync(join(cwd, "key"), "utf8") }
-  } finally {
-    rmSync(cwd, { recursive: true })
-  }
+  const cwd = temporaryDirectory()
+  if (issuer !== undefined) writeFileSync(join(cwd, "issuer"), issuer.cert + issuer.key)
+  execFileSync("openssl", [
+    ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out cert".split(" "),
+    "-days",
+    String(days),
+    "-subj",
+    `/CN=${name}`,
+    ...issuer === undefined ? [] : ["-CA", "issuer"],
+    ...extensions.flatMap((one) => ["-addext", one])
+  ], { cwd, stdio: "pipe" })
+  return { cert: readFileSync(join(cwd, "cert"), "utf8"), key: readFileSync(join(cwd, "key"), "utf8") }
 }
 
 export class Authority {

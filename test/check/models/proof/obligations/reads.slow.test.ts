@@ -39,10 +39,10 @@ const expectBroken = async (name, source, edits) => {
 
 const inProof = (from, to) => ({ file: "spec/proof/Reads.tla", from, to })
 
-describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", { timeout: 120_000 }, () => {
+describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", () => {
   beforeAll(async () => {
     solver = await startSolver()
-  }, 120_000)
+  })
 
   it.each([
     ["Q01", "StaleIsOvertaken"],

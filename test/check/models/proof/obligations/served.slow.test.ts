@@ -116,7 +116,7 @@ describe.skipIf(!solver).each<Source>(["spec", "code"])(`served reads from %s${w
 
   test.each(chosen)("are not proved if %s", async (_, name, edit) => {
     expect(await isProved(name, source, [edit])).toBe(false)
-  }, 120_000)
+  })
 
   test.each([
     ["Q14", "ConfirmingIsSound"],
@@ -128,14 +128,14 @@ describe.skipIf(!solver).each<Source>(["spec", "code"])(`served reads from %s${w
     const { edits, spec } = readMutants.find((mutant) => mutant.id === id)!
     const own = (source === "spec" ? spec! : edits).map(({ file, from, to }): Edit => [file, from, to])
     expect(await isProved(name, source, own)).toBe(false)
-  }, 120_000)
+  })
 
   test("are proved if RoundIndex yields a higher index", async () => {
     const edit: Edit = source === "spec"
       ? ["spec/ReadRound.tla", "{round.read.index}", "{Max({round.read.index, s.commitIndex})}"]
       : ["src/raft/ReadRound.ts", "? round.read.index", "? Math.max(round.read.index, s.commitIndex)"]
     expect(await isProved("SoundIsFresh", source, [edit])).toBe(true)
-  }, 120_000)
+  })
 })
 
 describe.skipIf(!solver)(`the proof of served reads${withoutSolver}`, () => {
@@ -151,14 +151,14 @@ describe.skipIf(!solver)(`the proof of served reads${withoutSolver}`, () => {
     ["a step must end every round", "SoundStays", "IsSound(w, x.after, WithRoundOf(H, r))", "FALSE"]
   ])("fails if %s", async (_, name, from, to) => {
     expect(await isProved(name, "spec", [["spec/proof/Served.tla", from, to]])).toBe(false)
-  }, 120_000)
+  })
 
   test("fails if Vouched counts servers that have not replied", async () => {
     const name = "HearingConfirmationIsSound"
     expect(await isProved(name, "spec", [["spec/ReadRound.tla", "@ \\cup {j}", "Ids"]])).toBe(false)
     expect(() => queryFor(name, "code", [["src/raft/ReadRound.ts", "vouchers, j]", `vouchers, j, "s2"]`]]))
       .toThrow("expected Id, found Word")
-  }, 120_000)
+  })
 })
 
 test("a RoundIndex that yields null is refused, since the server would take null for an index", () => {

@@ -2,13 +2,12 @@
 // they do not. Method: a toy database with delayed replication, and etcd if it is installed.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
 import { checkBoundedStaleness } from "../../../../../check/tools/linearizability/weaker/staleness.ts"
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { main } from "../../../../support/Program.ts"
 import { faults } from "../../../../../check/runs/nemesis/Faults.ts"
@@ -17,10 +16,10 @@ import { target as example } from "../../../../../examples/nemesis-target/exampl
 import { loadTarget } from "../../../../../check/runs/nemesis/targets/index.ts"
 import type { Reads, Target } from "../../../../../check/runs/nemesis/targets/Target.ts"
 import { runTarget } from "../../../../../check/runs/nemesis/targets/runTarget.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const tormented = async (target: Target, reads: Reads, seconds: number, ...names: ReadonlyArray<string>) => {
-  const folder = mkdtempSync(join(tmpdir(), "nemesis-target-"))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
+  const folder = temporaryDirectory()
   const asked = names.map((name) => faults.find((fault) => fault.name === name)!)
   const run = await Effect.runPromise(
     runTarget({ target, reads, servers: 3, clients: 9, seconds, seed: 1, faults: asked, folder, onProgress: () => {} })

@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process"
 import { afterEach, expect, test, vi } from "vitest"
 import { AdapterError } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import type { Adapter, ProcessOptions } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../../check/tools/support/until.ts"
 
 const traits = `{"traits":{"electionTimeoutMs":300,"heartbeatMs":50,"transport":"datagrams","runsPerProcess":2}}`

@@ -1,11 +1,11 @@
 // Goal: a report tells what happened, and an adapter's text stays text. Method: reports about the example adapter.
-import { execFileSync } from "node:child_process"
 import { expect, test } from "vitest"
 import { drive, pageOf, textOf } from "../../../../../check/tools/driver/index.ts"
 import type { Adapter, Reply } from "../../../../../check/tools/driver/index.ts"
 import { commandLine } from "../../../../../check/tools/driver/report/quoted.ts"
 import { storyOf } from "../../../../../check/tools/driver/report/story.ts"
 import type { Exchange } from "../../../../../check/tools/driver/run/Run.ts"
+import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 

@@ -1,17 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import type { Entry, State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { puppet } from "./Puppet.ts"
 import type { Puppet } from "./Puppet.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-run-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 /** The rule and reason of `lockstep conform` on a run's lines. */
 const conform = async (run: Run): Promise<string | undefined> => {

@@ -1,13 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import { parseOutcome } from "../../../../../check/tools/driver/adapter/parseReply.ts"
 import type { Entry, Outcome, State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { drive } from "../../../../../check/tools/driver/campaign/drive.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import type { Request } from "../../../../../examples/adapters/typescript/adapter.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { puppet } from "./Puppet.ts"
 import type { Puppet } from "./Puppet.ts"
 
@@ -37,8 +37,7 @@ const replicated = async (commit: number, entries = log): Promise<Puppet> => {
 
 const ruleOf = ({ run }: Puppet): string => run.finish()?.rule ?? "none"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-disks-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 /** The rules that the driver and `lockstep conform` name. */
 const rulesOf = async (it: Puppet): Promise<ReadonlyArray<string>> => {

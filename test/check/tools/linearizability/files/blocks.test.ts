@@ -1,11 +1,11 @@
 // Goal: a folder may have more histories than a process may have open files. Method: the command, with few of them allowed.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { lockstep } from "../../../../support/Program.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const history = `{"client":1,"op":"put","key":"k","value":"a","call":1,"return":2,"output":null}
 {"client":1,"op":"get","key":"k","value":null,"call":3,"return":4,"output":"a"}\n`
@@ -13,8 +13,7 @@ const history = `{"client":1,"op":"put","key":"k","value":"a","call":1,"return":
 test.for(["jsonl", "jsonl.gz"])(
   "each of 300 files named *.%s is closed when its beginning has been looked at",
   (extension) => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-many-"))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = temporaryDirectory()
     for (let n = 0; n < 300; n++)
       writeFileSync(
         join(folder, `${n}.${extension}`),

@@ -1,16 +1,15 @@
 // Goal: `verify` drops no answer, rounds no number, and passes no history that shows nothing. Method: small logs and
 // EDN files of each model.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import { NO_UPDATE } from "../../../../../check/tools/linearizability/history/outcomes.ts"
 import { transactionsAt } from "../../../../../check/tools/transactions/verify.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-empty-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const verifyText = async (text: string, options: VerifyOptions = {}) => {
   const file = join(directory, "history")

@@ -1,10 +1,9 @@
 // Goal: a file from another tool gets the right verdict or is refused with the cause, and is never silently skipped.
 // Method: a small file of each kind, as its tool writes it.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import {
   beginningWith,
   checkLinearizable,
@@ -16,9 +15,9 @@ import {
 import type { Json } from "../../../../../check/tools/linearizability/index.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-brought-"))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory()
 
 /** The verdict on a file, with the model and whatever is said about it; or why it is refused, without the file's name. */
 const found = async (text: string | Uint8Array, options?: VerifyOptions): Promise<string> => {

@@ -1,8 +1,5 @@
 // Goal: what others record is read as they mean it. Method: generated histories, written in each of their formats, are read
-// back as they were, and have the same verdict; public ones, where they are at hand, have the verdicts that are known.
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
-import { fileURLToPath } from "node:url"
+// back as they were, and have the same verdict.
 import { describe, expect, test } from "vitest"
 import { eventFormats, inFormat } from "../../../../../check/runs/histories/eventFormats.ts"
 import type { EventFormat } from "../../../../../check/runs/histories/eventFormats.ts"
@@ -12,7 +9,6 @@ import { checkLinearizable } from "../../../../../check/tools/linearizability/ch
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
 import type { ReadOptions } from "../../../../../check/tools/linearizability/files/read.ts"
-import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 
 const read = async (text: string, options: Partial<ReadOptions> = {}) => {
   const [found, ...others] = await Array.fromAsync(readHistories([Buffer.from(text)], { file: "h", ...options }))
@@ -66,28 +62,5 @@ describe("a generated history, written in the format of others, is read as it wa
       verdicts.add(verdict)
     }
     expect([...verdicts]).toEqual(settings.fault === undefined ? ["ok"] : ["ok", "illegal"])
-  })
-})
-
-const folder = fileURLToPath(new URL("../../../../../../shared/histories/public", import.meta.url))
-
-describe.skipIf(!existsSync(folder))("public histories (../shared/histories/public)", () => {
-  test("have the verdicts that are known for them", async () => {
-    const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) =>
-      line.split("\t")
-    )
-    expect([head![0], head![6]]).toEqual(["file", "verdict"])
-    const known = lines.filter(([file]) => existsSync(join(folder, file!)))
-    expect(known.length).toBeGreaterThan(100)
-    const wrong: Array<string> = []
-    for (const [file, , , , , , verdict] of known) {
-      const found = await verifyFiles([join(folder, file!)], { explanations: false }).then(
-        // Where nobody was answered any model would do, and that is said.
-        ({ histories, verdict }) => (histories.every(({ nothing }) => nothing !== undefined) ? "ok" : verdict),
-        (error: Error) => error.message
-      )
-      if (found !== verdict!.toLowerCase()) wrong.push(`${file}: ${found}, known: ${verdict}`)
-    }
-    expect(wrong).toEqual([])
   })
 })

@@ -1,13 +1,12 @@
 // Goal: a field of the JSON lines format may be omitted exactly where that has one meaning. Method: small files.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-omissions-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const put = { client: 0, op: "put", key: "k", value: "a", call: 0, return: 1 }
 const get = { client: 1, op: "get", key: "k", call: 2, return: 3, output: "a" }

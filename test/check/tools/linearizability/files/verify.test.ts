@@ -1,18 +1,17 @@
-import { spawnSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { disagreements, fixtures } from "../../../../../check/tools/linearizability/fixtures.ts"
 import { HistoryError } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { HistoryReport, VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../../support/Program.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-verify-"))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = temporaryDirectory()
 
 const write = (name: string, content: string | Uint8Array): string => {
   const path = join(root, name)

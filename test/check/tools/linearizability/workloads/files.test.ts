@@ -1,13 +1,12 @@
 // Goal: the workloads are checked from files as their tools write them. Method: small files in each format.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
 import type { HistoryReport, VerifyOptions } from "../../../../../check/tools/linearizability/index.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-workloads-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 const example = (name: string): string =>
   readFileSync(new URL(`../../../../../examples/workloads/${name}`, import.meta.url), "utf8")

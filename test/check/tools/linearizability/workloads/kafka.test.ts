@@ -1,8 +1,7 @@
 // Goal: kafka histories get the verdict of the definition, with a true reason. Method: random histories, small files.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdtempSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import {
   checkLinearizable,
   checkWorkload,
@@ -11,6 +10,7 @@ import {
 } from "../../../../../check/tools/linearizability/index.ts"
 import type { HistoryReport, Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { kafkaDefinition, KEYS, OFFSETS } from "./kafkaDefinition.ts"
 import type { Call, Item, Step } from "./kafkaDefinition.ts"
 
@@ -127,8 +127,7 @@ test("the sequential object of kafka polls only what was sent before", () => {
   expect(checkLinearizable(inTurn({ poll: [item] }, { send: item }), kafka).verdict).toBe("illegal")
 })
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-kafka-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 type Written = readonly [process: number, f: string, value: string, reply: string, type?: string]
 

@@ -1,16 +1,15 @@
 // TLC on a user's files: each kind of violation, each cause of a refusal, runs that check nothing, and limits.
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { TlcEvaluationError, tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { ProtocolError } from "../../../../../check/tools/protocol/values/index.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const root = mkdtempSync(join(tmpdir(), "lockstep any module "))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = temporaryDirectory("lockstep any module ")
 
 /** `body` begins in line 6. */
 const counter = (body = "", imports = "Naturals, TLC") =>

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { textOf } from "../../../../../check/tools/protocol/finding/index.ts"
 import { follow } from "../../../../../check/tools/protocol/follow/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { calls, fakeSpec, randomTable, stateOf, tableSpec } from "../seen/fakeSpec.ts"
 
 /** A random walk, told in part, with a mistake now and then. */
@@ -140,8 +140,7 @@ test("the signal ends a log that waits for its next line", async () => {
 })
 
 describe("a file", () => {
-  const directory = mkdtempSync(join(tmpdir(), "follow-"))
-  afterAll(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const followed = (content, options) => {
     writeFileSync(join(directory, "log.ndjson"), content)
     return follow(spec, join(directory, "log.ndjson"), options)

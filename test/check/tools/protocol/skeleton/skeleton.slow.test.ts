@@ -1,19 +1,18 @@
 // Goal: a skeleton type-checks, loads, has the module's initial states, and fails `equal` at its first action.
 // Method: fake modules with every shape of value, one of them seeded random, and one run of the compiler.
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { equal } from "../../../../../check/tools/protocol/equal/index.ts"
 import { skeleton } from "../../../../../check/tools/protocol/skeleton/index.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { fakeSpec } from "../equal/fakeSpec.ts"
 
 const root = join(import.meta.dirname, "../../../../..")
 const from = join(root, "check/tools/protocol/twin/index.ts")
-const dir = mkdtempSync(join(tmpdir(), "lockstep-skeleton-"))
-afterAll(() => rmSync(dir, { recursive: true }))
+const dir = temporaryDirectory()
 
 const [ping, pong] = [{ type: "ping", to: "a" }, { type: "pong", n: 1 }]
 const empty = { bag: [], log: [], byName: [], from0: { 0: true }, pair: [1, "a"], sent: new Set(), default: null }

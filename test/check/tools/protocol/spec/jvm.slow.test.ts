@@ -1,11 +1,12 @@
 // Goal: the oracle's JVM ends on close, on abort and with its parent, and a missing tool has one message.
 // Method: a module whose step never finishes, and Node programs with their own environment.
-import { execFileSync, spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test, vi } from "vitest"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
+import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { moduleWriter } from "./modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 

@@ -1,12 +1,10 @@
 // Writes the tests' modules into a temporary directory.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll } from "vitest"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 export const moduleWriter = () => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-oracle-test-"))
-  afterAll(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   /** The body begins in line 2. */
   const write = (name, body, config = "INIT Init NEXT Next") => {
     writeFileSync(join(directory, `${name}.tla`), `---- MODULE ${name} ----${body}\n====\n`)

@@ -1,10 +1,10 @@
 // A module with a PlusCal algorithm means what its algorithm means, whatever translation its file has.
-import { execFileSync } from "node:child_process"
 import { readdirSync, readFileSync, rmSync } from "node:fs"
 import { crc32 } from "node:zlib"
 import { describe, expect, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
+import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 import { quickly } from "../../../../../check/tools/tlc/javaOptions.ts"
 import { pinnedJar } from "./jars.ts"
 import { moduleWriter } from "./modules.ts"

@@ -1,13 +1,12 @@
 // The copy that TLC reads has all of a module's meaning, at the same lines and columns.
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { withoutProofs } from "../../../../../check/tools/protocol/spec/proofs.ts"
 import { copyReadable, hasAssumption } from "../../../../../check/tools/protocol/spec/readable.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const root = mkdtempSync(join(tmpdir(), "lockstep-readable-"))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = temporaryDirectory()
 
 const module = (name: string, body: string) => `---- MODULE ${name} ----\n${body}\n====\n`
 

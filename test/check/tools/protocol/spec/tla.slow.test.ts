@@ -2,11 +2,11 @@
 // Method: small modules whose graphs are known; TLC's own search confirms the counts.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { spawnSync } from "node:child_process"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { EvaluationError, findTlc, refusal, tla } from "../../../../../check/tools/protocol/spec/index.ts"
 import { oracleClasses } from "../../../../../check/tools/protocol/spec/oracleClasses.ts"
 import { normal, numberOf, valueOf } from "../../../../../check/tools/protocol/values/index.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { runTlc } from "../../../../../check/tools/tlc/Tlc.ts"
 import { compileOracle } from "./compileOracle.ts"
 import { moduleWriter } from "./modules.ts"

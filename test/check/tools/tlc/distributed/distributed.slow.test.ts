@@ -1,16 +1,16 @@
 // Goal: TLC's distributed mode says what is violated, and is open to this machine only. Method: run it on a small module.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Fiber } from "effect"
-import { execFileSync, spawnSync } from "node:child_process"
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
+import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../../check/tools/support/freePorts.ts"
 import { exportedSetClass } from "../../../../../check/tools/tlc/distributed/exportedSetClass.ts"
 import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { pinnedJar } from "../../protocol/spec/jars.ts"
 import { classFile } from "../../../../../check/tools/tlc/distributed/classFile.ts"
 import { joinServer } from "../../../../../check/tools/tlc/distributed/Join.ts"
@@ -18,8 +18,7 @@ import { serveTlc } from "../../../../../check/tools/tlc/distributed/Serve.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
 const root = join(import.meta.dirname, "../../../../..")
-const dir = mkdtempSync(join(tmpdir(), "lockstep-distributed-test-"))
-afterAll(() => rmSync(dir, { recursive: true }))
+const dir = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))

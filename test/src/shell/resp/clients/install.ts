@@ -6,10 +6,10 @@
  * installs the clients with those of their package managers that are available, into a directory shared by all
  * checkouts (`$REDIS_CLIENTS`, or one in the user's cache). ioredis comes with the dependencies.
  */
-import { execFileSync } from "node:child_process"
 import { existsSync, mkdirSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
+import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 
 const here = import.meta.dirname
 const root = join(here, "../../../../..")

@@ -1,5 +1,5 @@
 /** A real Redis server and a raw client, for differential tests. */
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -7,6 +7,7 @@ import * as net from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { type Bytes, encodeCommand } from "../../../../../src/wire/Resp.ts"
 
 /** Says a command, and hears its answer, as it is written. */

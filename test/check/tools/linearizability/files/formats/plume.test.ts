@@ -1,16 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { readHistories } from "../../../../../../check/tools/linearizability/files/read.ts"
 import { verifyFiles } from "../../../../../../check/tools/linearizability/files/verify.ts"
 import type { Level } from "../../../../../../check/tools/transactions/levels.ts"
 import { transactionsAt } from "../../../../../../check/tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../../../../../check/tools/transactions/verify.ts"
+import { temporaryDirectory } from "../../../../../support/temporary.ts"
 import { generatePlume } from "../../../transactions/generatePlume.ts"
 
-const directory = mkdtempSync(join(tmpdir(), "lockstep-plume-"))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory()
 
 interface Options {
   readonly init?: number
