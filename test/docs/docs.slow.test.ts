@@ -1,21 +1,8 @@
 // Goal: what the pages show is so. Method: type-check and run their examples (Page.ts).
-import { globSync, readFileSync } from "node:fs"
-import { join } from "node:path"
+import { globSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
-import { loadModels } from "../../check/models/table/load.ts"
-import {
-  blocksIn,
-  blocksOf,
-  commandLines,
-  folder,
-  guides,
-  promised,
-  root,
-  runCommand,
-  runModule,
-  typeErrors
-} from "./Page.ts"
+import { blocksIn, blocksOf, commandLines, folder, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 
 const pages = ["README.md", ...globSync("docs/**/*.md", { cwd: root }).sort()]
@@ -71,19 +58,6 @@ describe("commands end as the page says", () => {
       expect({ command: line.command, status, ...(status === line.status ? {} : { stderr }) }).toEqual(line)
     }
   })
-})
-
-test("a model has the number of states that the tutorials and the guide to the code say", () => {
-  const text = guides.map((page) => readFileSync(join(root, page), "utf8")).join("\n")
-  const said = [
-    ...text.matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g),
-    ...text.matchAll(/^([\w-]+): ([\d,]+) distinct states.*\nall \d+ properties hold/gm)
-  ]
-  expect(said.map(([, model]) => model)).toEqual(
-    expect.arrayContaining(["election", "figure-8", "restart", "kv-expiry"])
-  )
-  const pinned = new Map(loadModels().map(({ name, pinned }) => [name, pinned?.distinct]))
-  for (const [text, model, states] of said) expect(Number(states!.replaceAll(",", "")), text).toBe(pinned.get(model!))
 })
 
 test("an example that prints something else than the page says is noticed", async () => {

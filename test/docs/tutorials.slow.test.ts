@@ -1,5 +1,5 @@
 // Goal: a reader who follows a tutorial or an exercise sees what the page says. Method: inject the same bugs into a
-// copy of the sources; save the same files and run the same commands; compare quoted code with its source.
+// copy of the sources; save the same files and run the same commands.
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -7,32 +7,39 @@ import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { makeMutant } from "../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
-import { runScenario } from "../../check/models/scenario/Scenario.ts"
 import { blocksOf, commandLines, folder, guides, root, runCommand } from "./Page.ts"
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
 const blocks = [...guides, "docs/reference/tla-primer.md"].flatMap(blocksOf)
 
-const rule = "&& termAt(s.log, n) === s.currentTerm"
-const vote = "s.votedFor === null || s.votedFor === m.source"
-const guard = "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})"
-
 test.for<readonly [command: string, violated: string, Edit]>([
-  ["explore figure-8", "LeaderCompleteness", { file: "src/raft/Commit.ts", from: rule, to: "" }],
-  ["scenario check/models/scenarios/figure-8.txt", "StateMachineSafety", {
+  ["explore figure-8", "LeaderCompleteness", {
     file: "src/raft/Commit.ts",
-    from: rule,
+    from: "&& termAt(s.log, n) === s.currentTerm",
     to: ""
   }],
-  ["explore election", "VoteOnce", { file: "src/raft/Election.ts", from: `voteFree = ${vote}`, to: "voteFree = true" }],
+  ["scenario check/models/scenarios/figure-8.txt", "StateMachineSafety", {
+    file: "src/raft/Commit.ts",
+    from: "&& termAt(s.log, n) === s.currentTerm",
+    to: ""
+  }],
+  ["explore election", "VoteOnce", {
+    file: "src/raft/Election.ts",
+    from: "voteFree = s.votedFor === null || s.votedFor === m.source",
+    to: "voteFree = true"
+  }],
   ["explore one-to-three", "CommittedIsDurable", {
     file: "src/raft/Server.ts",
     from: "InForce(s).voters.every(",
     to: "InForce(s).voters.some("
   }],
   ["explore read-new-leader", "ReadsAreFresh", { file: "src/raft/Read.ts", from: "|| !KnowsCommitted(s)", to: "" }],
-  ["explore locks", "OldTokensAreRefused", { file: "src/kv/Locks.ts", from: guard, to: "swap" }]
+  ["explore locks", "OldTokensAreRefused", {
+    file: "src/kv/Locks.ts",
+    from: "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})",
+    to: "swap"
+  }]
 ])("%s violates %s when the rule is broken", ([command, violated, edit]) => {
   using scratch = folder()
   const mutant = makeMutant(join(scratch.path, "mutant"), "exercise", [edit])
@@ -48,12 +55,6 @@ test.for<readonly [command: string, violated: string, Edit]>([
   expect(guides.filter(describes)).not.toEqual([])
 })
 
-test("the scenarios of the tutorials end in the states that they show", () => {
-  const scenarios = blocks.filter(({ info }) => info.endsWith(".txt"))
-  expect(scenarios).toHaveLength(2)
-  for (const { page, text } of scenarios) expect(runScenario(text, page).differences).toEqual([])
-})
-
 const withSavedFiles = blocks.filter(({ info }) => info === "saved")
 
 test.for(withSavedFiles)("commands on saved files exit as the page says: $page, line $line", async (block) => {
@@ -64,11 +65,4 @@ test.for(withSavedFiles)("commands on saved files exit as the page says: $page, 
   for (const line of commandLines(block)) {
     expect({ command: line.command, status: (await runCommand(line, root, scratch.path)).status }).toEqual(line)
   }
-})
-
-test("quoted code is in its source file, apart from comments and layout", () => {
-  const code = (text: string) => text.replace(/(\/\/|\\\*).*/g, "").replace(/\s+/g, " ").trim()
-  const quotes = blocks.filter(({ info }) => /^(src|spec)\//.test(info))
-  expect(quotes.length).toBeGreaterThan(0)
-  for (const { info, text } of quotes) expect(code(read(info))).toContain(code(text))
 })

@@ -64,7 +64,11 @@ describe("the page and `lockstep explore` agree", () => {
   it("that a rule must ignore the messages that `Dead` discards", async () => {
     const reply = "return { server: s0, sends: [], resetElectionTimer: false }"
     const guard = `s0.role !== "candidate" || !m.voteGranted)`
-    const change = edit("raft/Election", `${guard} return undefined`, `${guard} ${reply}`)
+    const change = edit(
+      "src/raft/Election.ts",
+      `s0.role !== "candidate" || !m.voteGranted) return undefined`,
+      `${guard} ${reply}`
+    )
     expect(command(change, "first-two")).toEqual({ status: 1, text: expect.stringContaining("Dead prunes a message") })
     expect(await searched(["first-two"], change))
       .toMatchObject({ verdict: "failed", explorations: [{ status: "wrongly ignored" }] })
@@ -97,7 +101,7 @@ describe("a broken opening", () => {
   })
 
   it("is explained by what the edited rules do, and not by the conditions of the correct ones", async () => {
-    const never = edit("raft/Election", `if (s.role === "leader" || !El`, "if (true || !El")
+    const never = edit("src/raft/Election.ts", `if (s.role === "leader" || !El`, "if (true || !El")
     expect(findingsOf(await searched(["lost-batch"], never))).toContain(`no rule lets s1 take the step "timeout s1"`)
   })
 
@@ -109,10 +113,16 @@ describe("a broken opening", () => {
 
 describe("a search without a finding", () => {
   it.each([
-    ["a rule that the model never calls", edit("raft/Election", "m.term === s.currentTerm && UpToDate(s, m)", "true")],
-    ["a rule whose action has no budget", edit("raft/Raft", "Term: s.currentTerm,", "Term: +s.currentTerm,")],
-    ["a branch that the model never takes", edit("raft/Election", `role: "preCandidate"`, `role: "leader"`)],
-    ["a deletion in such a branch", edit("raft/Election", "if (IsQuorum(c, c.votesGranted)) return Campaign(c)", "")]
+    [
+      "a rule that the model never calls",
+      edit("src/raft/Election.ts", "m.term === s.currentTerm && UpToDate(s, m)", "true")
+    ],
+    ["a rule whose action has no budget", edit("src/raft/Raft.ts", "Term: s.currentTerm,", "Term: +s.currentTerm,")],
+    ["a branch that the model never takes", edit("src/raft/Election.ts", `role: "preCandidate"`, `role: "leader"`)],
+    [
+      "a deletion in such a branch",
+      edit("src/raft/Election.ts", "if (IsQuorum(c, c.votesGranted)) return Campaign(c)", "")
+    ]
   ])("does not approve an edit of %s", async (_, change) => {
     const outcome = await searched(["lost-batch"], change)
     expect(outcome).toMatchObject({ verdict: "exhausted", isPartial: true })
@@ -156,7 +166,7 @@ describe("a rule that is not a pure function", () => {
   })
 
   it("is refused if it keeps state between calls", () => {
-    const counter = edit("raft/Election", "export const UpToDate", "let calls = 0\nexport const UpToDate")
+    const counter = edit("src/raft/Election.ts", "export const UpToDate", "let calls = 0\nexport const UpToDate")
     expect(() => searched([], counter)).toThrow("a rule keeps no state")
   })
 

@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest"
 import type { Edit, Mutant } from "../../../check/zoo/mutants/Mutant.ts"
 import { mutate, MutantError } from "../../../check/zoo/mutants/Mutant.ts"
 import { inCheck, mutants } from "../../../check/zoo/mutants/mutants.ts"
-import { vacuous, watchers } from "../../../check/zoo/watchers.ts"
 import { makeMutant, source } from "../../../check/zoo/mutants/Workshop.ts"
 import { gated, runZoo } from "../../../check/zoo/Zoo.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
@@ -38,16 +37,6 @@ describe("a mutant is made by edits that apply", () => {
   test("the zoo refuses to run with one that doesn't apply", async () => {
     await expect(subset(mutant("Z1", [{ file: commit, from: "no such text", to: "" }])))
       .rejects.toThrow(`${commit}: mutant Z1 replaces "no such text"`)
-  })
-
-  test("all of the zoo's apply to the sources, and their ids differ", () => {
-    const all = [...mutants, ...watchers, vacuous.code, vacuous.spec]
-    for (const each of all) {
-      const { given, spec = [] } = { given: undefined, spec: undefined, ...each }
-      const edits = [...given?.code ?? [], ...given?.spec ?? [], ...each.edits, ...spec]
-      expect(mutate(each.id, edits, source).size, each.id).toBeGreaterThan(0)
-    }
-    expect(new Set(ids(all)).size).toBe(all.length)
   })
 })
 

@@ -2,6 +2,7 @@ import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
 import { offeredBugs } from "../../../../check/playground/search/bugs.ts"
 import { playgroundData } from "../../../support/Playground.ts"
+import { voteLines } from "../edits.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 
 const data = await playgroundData()
@@ -89,7 +90,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
 
   it("finds the violation that an edit causes", async () => {
     const page = await open({ scenario: firstVote })
-    await applyEdit(page, /const voteFree = .*/, "const voteFree = true")
+    await applyEdit(page, voteLines.free, "const voteFree = true")
     await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
     await searchModel(page)
     expect(await text(page, ".checker-strip")).toMatch(/VoteOnce.*the bug acts.*votedFor is s\d instead of s\d/)
@@ -97,7 +98,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
 
   it("fails an edit that grants no vote, and shows a run without progress", async () => {
     const page = await open({ scenario: firstVote })
-    await applyEdit(page, /const voteGranted = termOk.*/, "const voteGranted = false")
+    await applyEdit(page, voteLines.granted, "const voteGranted = false")
     await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
     await searchModel(page, "first-term")
     expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Failed/)
@@ -130,7 +131,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     ["never returns from a built-in", "const voteFree = /^(a+)+$/.test('a'.repeat(99) + 'b')", /did not return/]
   ])("refuses an edit that %s, with its place, and goes on", async (_, line, reason) => {
     const page = await open({ scenario: firstVote })
-    const place = await applyEdit(page, /const voteFree = .*/, line)
+    const place = await applyEdit(page, voteLines.free, line)
     const error = await text(page, ".why-editor-actions [role=alert]")
     expect(error).toContain(`src/raft/Election.ts:${place}:`)
     expect(error).toMatch(reason)

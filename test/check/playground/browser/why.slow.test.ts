@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { invariantTexts } from "../../../../check/models/table/invariantTexts.ts"
 import { tlaSymbols } from "../../../../check/playground/page/why/tlaSymbols.ts"
 import { settled } from "../../../support/Chromium.ts"
+import { voteLines } from "../edits.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 
 const scenario = `servers 3
@@ -82,7 +83,7 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     const editor = page.getByRole("textbox", { name: "TypeScript of HandleRequestVoteRequest" })
     const rule = await editor.inputValue()
     const apply = async (voteFree: string): Promise<void> => {
-      await editor.fill(rule.replace(/const voteFree = .*/, `const voteFree = ${voteFree}`))
+      await editor.fill(rule.replace(voteLines.free, `const voteFree = ${voteFree}`))
       await page.getByRole("button", { name: "Apply and replay" }).click()
     }
     await apply(")")

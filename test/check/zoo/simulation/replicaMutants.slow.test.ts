@@ -1,8 +1,6 @@
 // Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and stories for
 // what those do not draw. `node test/check/zoo/simulation/findMutants.ts` searches for all bugs of the first kind.
 import { describe, expect, it } from "vitest"
-import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
-import { source } from "../../../../check/zoo/mutants/Workshop.ts"
 import { searchFor } from "./findMutants.ts"
 import { replicaMistakes } from "./replicaMutants.ts"
 import { runMutated } from "./runMutated.ts"
@@ -11,10 +9,6 @@ import { stories } from "./replicaStories.ts"
 const slow = { timeout: 600_000 }
 
 describe("A bug for simulate", () => {
-  it.each(Object.entries(replicaMistakes))("can be injected: %s", (name, { edits }) => {
-    for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
-  })
-
   it.each(["early-command", "renumbered-retry", "hasty-read"])("is found, and replays: %s", slow, (name) => {
     const { failure } = searchFor(name)
     expect(replicaMistakes[name]!.properties).toContain(failure?.property)

@@ -1,16 +1,10 @@
 // Goal: the list of known bugs still fits the served code, and the search for one works.
 // `node test/check/zoo/simulation/findMutants.ts` searches for all of them.
 import { describe, expect, it } from "vitest"
-import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
-import { source } from "../../../../check/zoo/mutants/Workshop.ts"
 import { searchFor } from "./findMutants.ts"
 import { mistakes } from "./systemMutants.ts"
 
 describe("A known bug", () => {
-  it.each(Object.entries(mistakes))("can be injected: %s", (name, { edits }) => {
-    for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
-  })
-
   const searched = [
     "clock-ahead",
     "no-carry",

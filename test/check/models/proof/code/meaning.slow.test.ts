@@ -2,10 +2,12 @@
 import { describe, expect, it } from "vitest"
 import { rulesOf } from "../../../../../check/models/proof/code/index.ts"
 import { prove } from "../../../../../check/models/proof/prove.ts"
+import { edited } from "../edited.ts"
 import { solver, withoutSolver } from "../solver.ts"
 import { compareWithCode, sampleSteps } from "../symbolic/faithful.ts"
 import { verdicts } from "./compared.ts"
-import { edited, newEvaluator, unchanged } from "./edited.ts"
+import { newEvaluator, unchanged } from "./edited.ts"
+import { refactored } from "./refactored.ts"
 
 const missing = "s.matchIndex[s.votedFor]"
 
@@ -82,63 +84,46 @@ const mistakes = [
   [
     "a vote that counts twice",
     "rule TimeoutAction / MayWin / Quorum",
-    "Election",
-    "votesGranted: [s.id],",
-    "votesGranted: [s.id, s.id],"
+    "src/raft/Election.ts",
+    "  votesGranted: [s.id],",
+    "  votesGranted: [s.id, s.id],"
   ],
-  ["an import under a false name", "rule TimeoutAction / Means", "Message", "lastTerm,", "lastIndex as lastTerm,"],
+  [
+    "an import under a false name",
+    "rule TimeoutAction / Means",
+    "src/raft/Message.ts",
+    "lastTerm,",
+    "lastIndex as lastTerm,"
+  ],
   [
     "a step that depends on a missing row",
     "rule ApplyAction / MayFollow",
-    "Commit",
+    "src/raft/Commit.ts",
     "{ ...s, lastApplied",
     "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"
   ],
   [
     "an index that may be NaN",
     "rule ApplyAction / Is / CommitFits",
-    "Commit",
+    "src/raft/Commit.ts",
     "lastApplied: s.lastApplied + 1",
     "lastApplied: Math.min(Math.max(s.lastApplied, s.answered[s.id]), s.commitIndex)"
   ],
   [
     "a vote that counts twice after a filter",
     "rule TimeoutAction / MayWin / Quorum",
-    "Election",
-    "votesGranted: [s.id],",
-    "votesGranted: [s.id, s.id].filter((j) => j === s.id),"
+    "src/raft/Election.ts",
+    "  votesGranted: [s.id],",
+    "  votesGranted: [s.id, s.id].filter((j) => j === s.id),"
   ],
   [
     "a configuration with a server twice",
     "rule ChangeAction / MayWrite / IsNextConfiguration",
-    "Membership",
+    "src/raft/Membership.ts",
     "const next = sorted(voters)",
     "const next = [...sorted(voters), s.id]"
   ]
 ]
-
-/** Another way to write `Timeout`, with a helper in a new module. */
-const refactored = {
-  "src/raft/Election.ts": (text) =>
-    text
-      .replace("import { AdvanceCommitIndex }", `import * as Steps from "./Steps.ts"\n$&`)
-      .replace(
-        /export const Timeout = .*?\n}/s,
-        `export function Timeout(s: Server): Step | undefined {
-      const { id, role, settings: { preVote } } = s
-      switch (role) { case "leader": return; default: if (!Eligible(s)) return }
-      let step: Step
-      if (preVote) {
-        const c: Server = { ...s, role: "preCandidate", votesGranted: [id], leaderContact: false }
-        step = IsQuorum(c, [id]) ? Campaign(c) : Steps.of(c, Electors(c).map((j) => RequestPreVote(c, j)))
-      } else step = Campaign(s)
-      return { ...step, resetElectionTimer: step.server.role !== "leader" }
-    }`
-      ),
-  "src/raft/Server.ts": (text) => text.replace(/2 \* (ids\.filter.*?\.length) >/, "$1 * 2 >"),
-  "src/raft/Steps.ts": () =>
-    "export function of(server, sends = []) { return { server, sends, resetElectionTimer: true } }"
-}
 
 const titled = (rows) => rows.map((row) => [row[0].replaceAll(/\s+/g, " ").slice(0, 80), row])
 
@@ -163,7 +148,7 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
         limit: 300_000
       })
     expect((await attempt(unchanged)).verdict).toBe("proved")
-    const { failed, refusal } = await attempt(edited(...edit).sources)
+    const { failed, refusal } = await attempt(edited(edit))
     expect(refusal).toBeUndefined()
     expect(failed).not.toEqual([])
   })

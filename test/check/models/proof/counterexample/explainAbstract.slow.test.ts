@@ -1,5 +1,4 @@
 /** Bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
-import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { findState } from "../../../../../check/models/proof/counterexample/findState.ts"
 import { counterexampleText, explain } from "../../../../../check/models/proof/counterexample/index.ts"
@@ -7,39 +6,29 @@ import { not } from "../../../../../check/models/proof/logic/index.ts"
 import { SolverMissing, startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
 import { obligations, queryOf } from "../../../../../check/models/proof/obligations/index.ts"
 import { attempt } from "../../../../../check/models/proof/prove.ts"
-import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
+import { edited, read } from "../edited.ts"
 
 const solver = await startSolver().catch((error) => error instanceof SolverMissing ? undefined : Promise.reject(error))
-const file = "spec/proof/Abstract.tla"
-const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
-
-const planted = (from, to) => {
-  const changed = mutate("planted", [{ file, from, to }], read)
-  return { read: (path) => changed.get(path) ?? read(path) }
-}
 
 const obligationOf = (sources, name) => obligations(sources, "spec", (topic) => topic === name).next().value
 
 const bugs = [
   {
     title: "a server votes twice in a term",
-    from: "/\\ HasVoteLeft(A, v, c) /\\",
-    to: "/\\",
+    edit: ["spec/proof/Abstract.tla", "/\\ HasVoteLeft(A, v, c) /\\", "/\\"],
     breaks: "action Votes keeps OneVote",
     shows: ({ history, values }) =>
       expect(history.join("\n")).toMatch(new RegExp(`${values.v}.* voted for (?!${values.c})`))
   },
   {
     title: "a vote is granted without comparing logs",
-    from: " /\\ IsUpToDate(b, A.log[v])",
-    to: "",
+    edit: ["spec/proof/Abstract.tla", " /\\ IsUpToDate(b, A.log[v])", ""],
     breaks: "action Votes keeps VotersPassOn",
     shows: ({ history, values }) => expect(history.join("\n")).toContain(`${values.v} acknowledged [t1`)
   },
   {
     title: "a follower truncates its log without a conflict",
-    from: "IF e \\preceq @ THEN @ ELSE e",
-    to: "e",
+    edit: ["spec/proof/Abstract.tla", "IF e \\preceq @ THEN @ ELSE e", "e"],
     breaks: "action Accepts keeps AckedIsKept",
     shows: ({ history, values }) =>
       expect([values.e, history]).toEqual([
@@ -49,8 +38,7 @@ const bugs = [
   },
   {
     title: "a crash loses an entry that the server has acknowledged",
-    from: " /\\ KeepsAcked(A, v, e)",
-    to: "",
+    edit: ["spec/proof/Abstract.tla", " /\\ KeepsAcked(A, v, e)", ""],
     breaks: "action Loses keeps AckedIsKept",
     shows: ({ history, values }) =>
       expect([values.e, history]).toEqual([
@@ -60,8 +48,7 @@ const bugs = [
   },
   {
     title: "an entry of an older term is committed by counting",
-    from: " /\\ IsOfOwnTerm(A, v, e)",
-    to: "",
+    edit: ["spec/proof/Abstract.tla", " /\\ IsOfOwnTerm(A, v, e)", ""],
     breaks: "action Commits keeps CountedHadAcks",
     shows: ({ servers, values }) =>
       expect([values.e, servers.join()]).toEqual([
@@ -71,23 +58,21 @@ const bugs = [
   },
   {
     title: "a membership change begins before the last one is committed",
-    from: "LastChangeIsOver(A, v) /\\ IsNext",
-    to: "IsNext",
+    edit: ["spec/proof/Abstract.tla", "LastChangeIsOver(A, v) /\\ IsNext", "IsNext"],
     breaks: "action Writes keeps PriorIsCommitted",
     shows: ({ values }) => expect(values.e).toMatch(/^(\[t1 \{[^\]]*\]){2}$/)
   },
   {
     title: "C_new follows C_old without a joint configuration",
-    from: " /\\ Old(e) = New(l)",
-    to: "",
+    edit: ["spec/proof/Abstract.tla", " /\\ Old(e) = New(l)", ""],
     breaks: "action Writes keeps ChangesOverlap",
     shows: ({ values }) => expect(values.e).toMatch(/\[t1 \{/)
   }
 ]
 
 describe.skipIf(solver === undefined)("a bug in the abstract Raft (needs z3-solver)", () => {
-  it.each(bugs)("has a counterexample: $title", async ({ breaks, from, shows, to }) => {
-    const sources = planted(from, to)
+  it.each(bugs)("has a counterexample: $title", async ({ breaks, edit, shows }) => {
+    const sources = edited(edit)
     const obligation = obligationOf(sources, breaks)
     expect((await attempt(solver, queryOf(obligation), { limit: 200_000 })).verdict).not.toBe("unsat")
     const found = await explain(sources, "spec", obligation, solver)
@@ -101,7 +86,11 @@ describe.skipIf(solver === undefined)("a bug in the abstract Raft (needs z3-solv
   })
 
   it("has a counterexample: a lemma claims too much", async () => {
-    const sources = planted("a \\preceq b => TermOf(a) <= TermOf(b)", "a \\preceq b => TermOf(a) = TermOf(b)")
+    const sources = edited([
+      "spec/proof/Abstract.tla",
+      "a \\preceq b => TermOf(a) <= TermOf(b)",
+      "a \\preceq b => TermOf(a) = TermOf(b)"
+    ])
     const found = await explain(sources, "spec", obligationOf(sources, "lemma TermsRise"), solver)
     expect(found.values).toEqual({ a: "[]", b: "[t1 a]", t: "1" })
     expect(counterexampleText(found)).toContain("this lemma is false in the state")

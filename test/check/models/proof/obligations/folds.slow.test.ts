@@ -51,23 +51,33 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     expect(await survives("spec", name, [{ file, from, to }])).toBe(false)
   })
 
-  const file = "src/kv/Sessions.ts"
   const executed = "{ ...kv, data: storeMachine(kv, entry.request.operation).data }"
 
   test.each([
     [
       "executes a retry",
       "sessions",
+      "src/kv/Sessions.ts",
       "become(kv.data, s.replies),\n",
       "become(machine(kv, operation).data, s.replies),\n"
     ],
-    ["leaves the shared rule", "sessions store", "applyOn(storeMachine, kv,", `applyOn(storeMachine, ${executed},`]
-  ])("code that %s breaks the obligations %s", async (_, topic, from, to) => {
+    [
+      "leaves the shared rule",
+      "sessions store",
+      "src/kv/Sessions.ts",
+      "applyOn(storeMachine, kv,",
+      `applyOn(storeMachine, ${executed},`
+    ]
+  ])("code that %s breaks the obligations %s", async (_, topic, file, from, to) => {
     expect(await survives("code", `${topic} command / AtMostOnce / SameData`, [{ file, from, to }])).toBe(false)
   })
 
   test("the shared rule may not look into an operation", () => {
-    const edit = { file, from: "known !== undefined", to: `known !== undefined && operation.op !== "get"` }
+    const edit = {
+      file: "src/kv/Sessions.ts",
+      from: "known !== undefined",
+      to: `known !== undefined && operation.op !== "get"`
+    }
     expect(() => obligationsOf("code", (topic) => topic === "sessions command", [edit]))
       .toThrow(/Sessions.ts:\d+: .*record/)
   })

@@ -37,8 +37,6 @@ const expectBroken = async (name, source, edits) => {
   expect(await isProved(name, source, edits)).toBe(false)
 }
 
-const inProof = (from, to) => ({ file: "spec/proof/Reads.tla", from, to })
-
 describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", () => {
   beforeAll(async () => {
     solver = await startSolver()
@@ -67,11 +65,11 @@ describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", () => {
     ]))
 
   it.each([
-    ["OwnCommitsStay", "=> HasOwnCommits(r, x.after)", '=> r.role # "leader"'],
-    ["OvertakenStays", "IsOvertaken(read, vouchers, x.after, WithRoundOf(H, r))", "FALSE"],
-    ["OvertakenLacksQuorum", "~ HasQuorumFor(s, read, vouchers, A)", 's.role # "leader"']
+    ["OwnCommitsStay", "spec/proof/Reads.tla", "=> HasOwnCommits(r, x.after)", '=> r.role # "leader"'],
+    ["OvertakenStays", "spec/proof/Reads.tla", "IsOvertaken(read, vouchers, x.after, WithRoundOf(H, r))", "FALSE"],
+    ["OvertakenLacksQuorum", "spec/proof/Reads.tla", "~ HasQuorumFor(s, read, vouchers, A)", 's.role # "leader"']
   ])(
     "does not prove a false conclusion from the premises of %s",
-    (name, from, to) => expectBroken(name, "spec", [inProof(from, to)])
+    (name, file, from, to) => expectBroken(name, "spec", [{ file, from, to }])
   )
 })

@@ -7,9 +7,9 @@ import { Modules } from "../../../../../check/models/proof/tla/index.ts"
 import { readMutants } from "../../../../../check/zoo/mutants/reads.ts"
 import { edited, read } from "../edited.ts"
 import { solver, withoutSolver } from "../solver.ts"
+import { servedBugs } from "./servedBugs.ts"
 
 type Edit = readonly [file: string, from: string, to: string]
-type Change = readonly [from: string, to: string]
 
 const isSweep = Boolean(process.env["LOCKSTEP_SWEEP"])
 
@@ -30,81 +30,8 @@ const isProved = async (name: string, source: Source, edits: ReadonlyArray<Edit>
   return (await attempt(solver, queryFor(name, source, edits), { limit })).verdict === "unsat"
 }
 
-/** By obligation: a bug, and its edits of spec/ReadRound.tla and of src/raft/ReadRound.ts. */
-const bugs: Readonly<Record<string, ReadonlyArray<readonly [title: string, spec: Change, code: Change]>>> = {
-  BeginningIsSound: [
-    ["BeginRound does not wait for a commit in the leader's term", [
-      "THEN ReadIndex(s)",
-      "THEN {[leader |-> s.id, term |-> s.currentTerm, index |-> s.commitIndex, round |-> s.round]}"
-    ], [
-      "ReadIndex(s) ?? null",
-      `s.role === "leader" ? { leader: s.id, term: s.currentTerm, index: s.commitIndex, round: s.round } : null`
-    ]],
-    ["BeginRound counts the members as confirmed", ["vouchers |-> {}", "vouchers |-> s.members"], [
-      "vouchers: []",
-      "vouchers: s.members"
-    ]],
-    ["BeginRound takes a follower's own commit index", ["told     |-> Nil", "told |-> s.commitIndex"], [
-      "told: null }",
-      "told: s.commitIndex }"
-    ]],
-    ["BeginRound gives every round the same number", ["number   |-> number", "number |-> 1"], [
-      "{ number, term",
-      "{ number: 1, term"
-    ]],
-    ["BeginRound confirms the leader of the previous term", [
-      "term     |-> s.currentTerm",
-      "term |-> s.currentTerm - 1"
-    ], ["term: s.currentTerm", "term: s.currentTerm - 1"]]
-  ],
-  HearingConfirmationIsSound: [
-    ["Vouched takes a reply from an earlier term", [" \\/ round.term # term", ""], [" || round.term !== term", ""]],
-    ["Vouched lowers the read index", ["@ \\cup {j}", "@ \\cup {j}, !.read.index = 0"], [
-      "{ ...round, vouchers",
-      "{ ...round, read: { ...round.read, index: 0 }, vouchers"
-    ]],
-    ["Vouched admits earlier heartbeats", ["@ \\cup {j}", "@ \\cup {j}, !.read.round = 0"], [
-      "{ ...round, vouchers",
-      "{ ...round, read: { ...round.read, round: 0 }, vouchers"
-    ]]
-  ],
-  HearingIndexIsSound: [
-    ["Told takes a reply to an earlier round", ["# Nil \\/ round.number # number", "# Nil \\/ round.number < number"], [
-      "!== null || round.number !== number",
-      "!== null || round.number < number"
-    ]],
-    ["Told stores a lower index", ["!.told = index", "!.told = index - 1"], ["told: index", "told: index - 1"]],
-    ["Told renumbers the round", ["!.told = index", "!.told = index, !.number = 0"], [
-      "told: index",
-      "told: index, number: 0"
-    ]]
-  ],
-  SoundIsFresh: [
-    ["RoundIndex needs no quorum", ["ConfirmedBy(s, round.read, round.vouchers)", `s.role = "leader"`], [
-      "ConfirmedBy(s, round.read, round.vouchers)",
-      `s.role === "leader"`
-    ]],
-    ["RoundIndex counts the servers that were active before the round", [
-      "round.read, round.vouchers)",
-      "round.read, s.recentActive)"
-    ], ["round.read, round.vouchers)", "round.read, s.recentActive)"]],
-    ["RoundIndex yields a lower index", ["{round.read.index}", "{round.read.index - 1}"], [
-      "? round.read.index",
-      "? round.read.index - 1"
-    ]],
-    ["RoundIndex yields the applied index", ["{round.read.index}", "{s.lastApplied}"], [
-      "? round.read.index",
-      "? s.lastApplied"
-    ]],
-    ["RoundIndex does not wait for the leader's reply", ["{round.told} \\ {Nil}", "{s.commitIndex}"], [
-      "round.told ?? undefined",
-      "round.told ?? s.commitIndex"
-    ]]
-  ]
-}
-
 describe.skipIf(!solver).each<Source>(["spec", "code"])(`served reads from %s${withoutSolver}`, (source) => {
-  const rows = Object.entries(bugs).flatMap(([name, list]) =>
+  const rows = Object.entries(servedBugs).flatMap(([name, list]) =>
     list.map(([title, spec, code]) => {
       const edit: Edit = source === "spec" ? ["spec/ReadRound.tla", ...spec] : ["src/raft/ReadRound.ts", ...code]
       return [title, name, edit] as const
@@ -143,14 +70,33 @@ describe.skipIf(!solver)(`the proof of served reads${withoutSolver}`, () => {
     [
       "a confirmation has the term and number of another round",
       "HearingConfirmationIsSound",
+      "spec/proof/Served.tla",
       " /\\ j \\notin w.confirmed",
       " /\\ FALSE"
     ],
-    ["an index has the number of another round", "HearingIndexIsSound", " /\\ index \\notin w.replied", " /\\ FALSE"],
-    ["a leader replies from a round that began earlier", "ReplyingAfterRoundIsSound", "own.began >= w.began /\\ ", ""],
-    ["a step must end every round", "SoundStays", "IsSound(w, x.after, WithRoundOf(H, r))", "FALSE"]
-  ])("fails if %s", async (_, name, from, to) => {
-    expect(await isProved(name, "spec", [["spec/proof/Served.tla", from, to]])).toBe(false)
+    [
+      "an index has the number of another round",
+      "HearingIndexIsSound",
+      "spec/proof/Served.tla",
+      " /\\ index \\notin w.replied",
+      " /\\ FALSE"
+    ],
+    [
+      "a leader replies from a round that began earlier",
+      "ReplyingAfterRoundIsSound",
+      "spec/proof/Served.tla",
+      "own.began >= w.began /\\ ",
+      ""
+    ],
+    [
+      "a step must end every round",
+      "SoundStays",
+      "spec/proof/Served.tla",
+      "IsSound(w, x.after, WithRoundOf(H, r))",
+      "FALSE"
+    ]
+  ])("fails if %s", async (_, name, ...edit) => {
+    expect(await isProved(name, "spec", [edit])).toBe(false)
   })
 
   test("fails if Vouched counts servers that have not replied", async () => {

@@ -7,8 +7,6 @@ import { attempt } from "../../../../../check/models/proof/prove.ts"
 import { edited, withAction } from "../edited.ts"
 import { solver, withoutSolver } from "../solver.ts"
 
-const files = { spec: "spec/Unsaved.tla", code: "src/raft/Unsaved.ts" }
-
 const queryFor = (name: string, source: Source, sources: Sources): string => {
   const wanted = (topic: string): boolean => topic === name.split(" / ")[0]
   return queryOf(tailObligations({ sources, source, wanted }).find((each) => each.name === name)!)
@@ -24,29 +22,41 @@ const expectBroken = async (name: string, source: Source, edit: ReadonlyArray<st
 describe.skipIf(!solver)(`the proof for leaders that send while they save fails${withoutSolver}`, () => {
   test.each(
     [
-      ["spec", "!.matchIndex[s.id] = s.matchIndex[s.id], ", ""],
-      ["code", "[s.id]: s.matchIndex[s.id]!", "[s.id]: lastIndex(l.log)"]
+      ["spec", "spec/Unsaved.tla", "!.matchIndex[s.id] = s.matchIndex[s.id], ", ""],
+      ["code", "src/raft/Unsaved.ts", "[s.id]: s.matchIndex[s.id]!", "[s.id]: lastIndex(l.log)"]
     ] as const
   )(
     "if Uncounted counts the new entries, in the %s",
-    (source, from, to) => expectBroken("tail rule UncountedClientRequestAction", source, [files[source], from, to])
+    (source, ...edit) => expectBroken("tail rule UncountedClientRequestAction", source, edit)
   )
 
   test("if CountSaved counts the whole log", () =>
-    expectBroken("tail rule CountSavedAction", "code", [files.code, "[s.id]: index", "[s.id]: lastIndex(s.log)"]))
+    expectBroken("tail rule CountSavedAction", "code", [
+      "src/raft/Unsaved.ts",
+      "[s.id]: index",
+      "[s.id]: lastIndex(s.log)"
+    ]))
 
   test("if a leader sends before its disk has an entry of its term", () =>
-    expectBroken("tail RemainingIsFallback", "spec", [files.spec, `"leader" /\\ term = s.currentTerm`, `"leader"`]))
+    expectBroken("tail RemainingIsFallback", "spec", [
+      "spec/Unsaved.tla",
+      `"leader" /\\ term = s.currentTerm`,
+      `"leader"`
+    ]))
 
   test("if Uncounted changes a step that appends nothing", () =>
-    expectBroken("tail OthersAreUnchanged", "code", [files.code, "lastIndex(l.log) <=", "lastIndex(l.log) <"]))
+    expectBroken("tail OthersAreUnchanged", "code", [
+      "src/raft/Unsaved.ts",
+      "lastIndex(l.log) <=",
+      "lastIndex(l.log) <"
+    ]))
 
   test.each([
-    ["tail FallbackStays", " /\\ lastIndex(d.log) >= saved"],
-    ["rule CrashAction / MayLose / KeepsAcked", " /\\ HasAllCounted(d.id, l, A)"]
+    ["tail FallbackStays", "spec/proof/Tails.tla", " /\\ lastIndex(d.log) >= saved", ""],
+    ["rule CrashAction / MayLose / KeepsAcked", "spec/proof/Tails.tla", " /\\ HasAllCounted(d.id, l, A)", ""]
   ])(
     "at %s if a crash may lose counted entries",
-    (name, from) => expectBroken(name, "spec", ["spec/proof/Tails.tla", from, ""])
+    (name, ...edit) => expectBroken(name, "spec", edit)
   )
 
   test("if a rule appends, and UncountedAction lacks it", async () => {

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs"
 import { beforeAll, describe, expect, test, vi } from "vitest"
 import { Theory } from "../../../../../check/models/proof/obligations/index.ts"
+import { edited } from "../edited.ts"
 import { solver, withoutSolver } from "../solver.ts"
 import { compareWithCode, sampleSteps } from "./faithful.ts"
 
@@ -24,11 +25,11 @@ describe.skipIf(!solver)(`The translated rules of spec${withoutSolver}`, () => {
   })
 
   test.each([
-    ["ApplyAction", "!.lastApplied = @ + 1", "!.lastApplied = @ + 2"],
-    ["TransferAction", "{TimeoutNow(s, j)}", "{}"],
-    ["ReceivePreVoteRequest", "{PreVote(s, m.source, m.term", "{PreVote(s, m.dest, m.term"]
-  ])("contradict the code if the rule of %s is changed", async (action, from, to) => {
-    const evaluator = evaluatorOf({ read: (path) => read(path).replace(from, to) })
+    ["ApplyAction", "spec/Commit.tla", "!.lastApplied = @ + 1", "!.lastApplied = @ + 2"],
+    ["TransferAction", "spec/Transfer.tla", "{TimeoutNow(s, j)}", "{}"],
+    ["ReceivePreVoteRequest", "spec/Election.tla", "{PreVote(s, m.source, m.term", "{PreVote(s, m.dest, m.term"]
+  ])("contradict the code if the rule of %s is changed", async (action, ...edit) => {
+    const evaluator = evaluatorOf(edited(edit))
     const step = steps.find((step) => step.action === action)
     expect((await compareWithCode({ evaluator, solver, steps: [step] })).wrong).toEqual([action])
   })

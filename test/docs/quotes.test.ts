@@ -1,0 +1,34 @@
+// Goal: the code, the scenarios and the numbers of states that the tutorials quote are current.
+import { expect, test } from "vitest"
+import { runScenario } from "../../check/models/scenario/Scenario.ts"
+import { loadModels } from "../../check/models/table/load.ts"
+import { source } from "../../check/zoo/mutants/Workshop.ts"
+import { blocksOf, guides } from "./Page.ts"
+
+const blocks = [...guides, "docs/reference/tla-primer.md"].flatMap(blocksOf)
+
+test("quoted code is in its source file, apart from comments and layout", () => {
+  const code = (text: string) => text.replace(/(\/\/|\\\*).*/g, "").replace(/\s+/g, " ").trim()
+  const quotes = blocks.filter(({ info }) => /^(src|spec)\//.test(info))
+  expect(quotes.length).toBeGreaterThan(0)
+  for (const { info, text } of quotes) expect(code(source(info))).toContain(code(text))
+})
+
+test("the scenarios of the tutorials end in the states that they show", () => {
+  const scenarios = blocks.filter(({ info }) => info.endsWith(".txt"))
+  expect(scenarios).toHaveLength(2)
+  for (const { page, text } of scenarios) expect(runScenario(text, page).differences).toEqual([])
+})
+
+test("a model has the number of states that the tutorials and the guide to the code say", () => {
+  const text = guides.map(source).join("\n")
+  const said = [
+    ...text.matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g),
+    ...text.matchAll(/^([\w-]+): ([\d,]+) distinct states.*\nall \d+ properties hold/gm)
+  ]
+  expect(said.map(([, model]) => model)).toEqual(
+    expect.arrayContaining(["election", "figure-8", "restart", "kv-expiry"])
+  )
+  const pinned = new Map(loadModels().map(({ name, pinned }) => [name, pinned?.distinct]))
+  for (const [text, model, states] of said) expect(Number(states!.replaceAll(",", "")), text).toBe(pinned.get(model!))
+})
