@@ -1,6 +1,7 @@
 /**
- * The fields of each message, for the checkers. The trace format, the rows that TLC reads and the conversions to and
- * from TLA+ values follow from this table. The compiler rejects a table that differs from `Message`.
+ * The fields of each message, for the checkers. The trace format, the rows that TLC reads, the conversions to and from
+ * TLA+ values and the optional fields of the playground's inspector follow from this table. The compiler rejects a table
+ * that differs from `Message`.
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Configuration, Entry, ServerId } from "../../../src/raft/Server.ts"
@@ -75,6 +76,19 @@ const table: FieldTable = {
     round: "optionalNumber"
   },
   TimeoutNowRequest: { ...envelope }
+}
+
+/** The names of the fields that have a constant default. */
+type DefaultedName = {
+  [Type in keyof FieldTable]: keyof {
+    [Name in keyof FieldTable[Type] as FieldTable[Type][Name] extends "optionalNumber" | "flag" ? Name : never]: true
+  }
+}[keyof FieldTable]
+
+/** The inspector's explanation of each such field. */
+export const meanings: Readonly<Record<DefaultedName, string>> = {
+  transfer: "the previous leader asked for this election",
+  round: "the round of heartbeats, with which a leader confirms reads"
 }
 
 export type Field = readonly [name: string, kind: FieldKind]

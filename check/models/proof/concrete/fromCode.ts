@@ -1,9 +1,10 @@
 /**
  * The values of src/raft as values of the specification. Nothing here calls src/raft, whose functions are under test.
- * Places are dropped, and settings are a constant; an absent round is 0, and an absent flag is false.
+ * Places are dropped, and settings are a constant; an absent field of a message has its default.
  */
 import type { Message, Step } from "../../../../src/raft/Message.ts"
 import type { Configuration, Entry, Log, Named, Server, ServerId, Settings } from "../../../../src/raft/Server.ts"
+import { messageDefaults } from "../../raft/MessageFields.ts"
 import type { Operator } from "./operators.ts"
 import { EvaluationError, FunctionValue, setOfDistinct, SetValue, tableOf } from "./values.ts"
 import type { RecordValue } from "./values.ts"
@@ -71,20 +72,16 @@ export const serverValue = cached((s: Server): RecordValue => ({
 }))
 
 export const messageValue = cached((m: Message): RecordValue => {
+  const defaults = messageDefaults.get(m.type)
   switch (m.type) {
-    case "RequestVoteRequest":
-      return { transfer: false, ...m }
     case "AppendEntriesRequest":
-      return { round: 0, ...m, entries: m.entries.map(entryValue) }
+      return { ...defaults, ...m, entries: m.entries.map(entryValue) }
     case "InstallSnapshotRequest": {
       const { members: _, ...fields } = m
-      return { round: 0, ...fields, configuration: namedValue(m) }
+      return { ...defaults, ...fields, configuration: namedValue(m) }
     }
-    case "AppendEntriesResponse":
-    case "InstallSnapshotResponse":
-      return { round: 0, ...m }
     default:
-      return { ...m }
+      return { ...defaults, ...m }
   }
 })
 

@@ -1,6 +1,7 @@
 /** The fields of messages and servers under the names of Figure 2, each with its value and its meaning. */
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { Entry, Index, Server, ServerId } from "../../../../src/raft/Server.ts"
+import { meanings } from "../../../models/raft/MessageFields.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { configurationLabel } from "../cluster/labels.ts"
 
@@ -82,13 +83,15 @@ const replyDetails = (m: Message): ReadonlyArray<Field> => {
   ]
 }
 
+const optionalFields = (m: Message): ReadonlyArray<Field> =>
+  Object.entries(meanings).flatMap(([name, meaning]) => {
+    const value = Reflect.get(m, name) as number | true | undefined
+    return value === undefined ? [] : [[name, value, meaning] as const]
+  })
+
 export const messageSections = (m: Message): ReadonlyArray<Section> => [
   { fields: [["term", m.term, `${m.source}'s currentTerm when it sent the message`], ...mainFields(m)] },
-  ...beyond([
-    ...replyDetails(m),
-    "transfer" in m && ["transfer", true, "the previous leader asked for this election"],
-    "round" in m && ["round", m.round ?? 0, "the round of heartbeats, with which a leader confirms reads"]
-  ])
+  ...beyond([...replyDetails(m), ...optionalFields(m)])
 ]
 
 const leaderFields = (s: Server): ReadonlyArray<Field> => {

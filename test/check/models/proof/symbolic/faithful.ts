@@ -23,6 +23,7 @@ import {
 } from "../../../../../check/models/proof/logic/index.ts"
 import { asSet, merge, record, sequence, setOf, tuple } from "../../../../../check/models/proof/symbolic/index.ts"
 import { parseExpression } from "../../../../../check/models/proof/tla/index.ts"
+import { messageDefaults } from "../../../../../check/models/raft/MessageFields.ts"
 import { fuzz } from "../../../../../check/runs/fuzz/Fuzz.ts"
 import * as raft from "../../../../../src/raft/index.ts"
 
@@ -130,12 +131,9 @@ const converter = () => {
       snapshot: () =>
         fields({ data: snapshot.data }, { configuration: () => configuration(raft.configurationOf(snapshot)) })
     })
-  // The code omits a flag that is false and a round that is 0.
-  const omitted = (type) =>
-    type === "RequestVoteRequest" ? { transfer: false } : /Vote|Timeout/.test(type) ? {} : { round: 0 }
   const message = ({ configuration: c, members, ...m }) =>
     fields(
-      { ...omitted(m.type), ...m },
+      { ...messageDefaults.get(m.type), ...m },
       members ? { configuration: () => configuration(raft.configurationOf({ configuration: c, members })) } : {}
     )
   return { premises, fields, words, server, message }
