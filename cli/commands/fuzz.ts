@@ -5,6 +5,7 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { mkdirSync } from "node:fs"
 import packageJson from "../../package.json" with { type: "json" }
+import { endOfRound, maxRounds } from "../../check/runs/fuzz/batch.ts"
 import { fuzz as runFuzz } from "../../check/runs/fuzz/Fuzz.ts"
 import type { FinishedRun } from "../../check/runs/fuzz/Fuzz.ts"
 import { replay as replayText } from "../../check/runs/fuzz/Replay.ts"
@@ -45,7 +46,9 @@ const servers = Flag.Int("servers").pipe(
   Flag.withDefault(3)
 )
 const runs = Flag.Int("runs").pipe(
-  Flag.withDescription("number of runs (default 500; at level system, 48)"),
+  Flag.withDescription(
+    `number of runs; up to ${maxRounds} times as many while a coverage gate is missed (default 500; at level system, 48)`
+  ),
   Flag.optional
 )
 const events = Flag.Int("events").pipe(
@@ -147,7 +150,7 @@ const core = ({ events, folder, path, runs, seed, servers }: Asked & { readonly 
     const found = await runFuzz({
       servers, runs, events, seed, path, signal,
       ...(folder === undefined ? {} : { onRun }),
-      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(runs)} runs, ${grouped(p.events)} events`)
+      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.events)} events`)
     })
     const { failure } = found
     return {
@@ -179,7 +182,7 @@ const simulated = <Run>(
     const found = await fuzz({
       servers, runs, seed, path, signal,
       ...(folder === undefined ? {} : { onRun: (run, number) => void saved.push(...filesOf(run, number, folder)) }),
-      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(runs)} runs, ${grouped(p.steps)} steps`)
+      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.steps)} steps`)
     })
     const { failure } = found
     return {

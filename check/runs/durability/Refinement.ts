@@ -12,6 +12,7 @@ import { crc32 } from "node:zlib"
 import { lastIndex, termAt } from "../../../src/raft/Server.ts"
 import { type Durable, type Storage, StorageError, type StorageRecord } from "../../../src/shell/Storage.ts"
 import { fileLog } from "../../../src/shell/storage/FileLog.ts"
+import { missedRates, runNumbers } from "../fuzz/batch.ts"
 import { chooser, ForgetfulDisk } from "../simulation/disk/ForgetfulDisk.ts"
 import type { Choose, DiskFault, Operation } from "../simulation/disk/ForgetfulDisk.ts"
 import { after, nothing } from "../simulation/disk/records.ts"
@@ -46,11 +47,7 @@ const gates: Counts = {
 }
 
 /** What happened too rarely for the runs to say something, in words. */
-export const enough = (counts: Counts, runs: number): ReadonlyArray<string> =>
-  Object.entries(gates).flatMap(([name, least]) => {
-    const found = (counts[name] ?? 0) / runs
-    return found < least ? [`${name}: ${found.toFixed(2)} per run, at least ${least} expected`] : []
-  })
+export const enough = (counts: Counts, runs: number): ReadonlyArray<string> => missedRates(gates, counts, runs, "run")
 
 /** Which operations only seem to be done: for tests, to see that noticed. */
 type Lie = (operation: Operation, name: string) => boolean
@@ -398,4 +395,26 @@ export const refine = async (
     }
   }
   return undefined
+}
+
+export interface RefinedBatch {
+  readonly runs: number
+  readonly counts: Counts
+  readonly violation: Awaited<ReturnType<typeof refine>>
+  readonly missed: ReadonlyArray<string>
+}
+
+/** A batch with the seeds from `seed` on, which continues while it misses a coverage gate. */
+export const refineBatch = async (seed: number, requested: number, signal?: AbortSignal): Promise<RefinedBatch> => {
+  const counts: Counts = {}
+  let runs = 0
+  const seeds = function*(): Generator<number> {
+    for (const run of runNumbers(requested, () => enough(counts, runs).length === 0)) {
+      if (signal?.aborted === true) return
+      runs++
+      yield seed + run
+    }
+  }
+  const violation = await refine(seeds(), counts)
+  return { runs, counts, violation, missed: enough(counts, runs) }
 }

@@ -15,6 +15,7 @@ import { Schedules } from "./Schedule.ts"
 export interface FuzzOptions {
   /** The cluster's size; the richness is asked for from 3 on. */
   readonly servers: number
+  /** A batch that misses a coverage gate makes up to `maxRounds` times as many; the result has the actual number. */
   readonly runs: number
   /** A whole number; the same seed gives the same runs. */
   readonly seed: number
@@ -86,8 +87,14 @@ export const fuzz = async (options: FuzzOptions): Promise<FuzzResult> => {
     both: nothingCounted()
   }
   let events = 0
+  let done = 0
+  // Fewer than three servers have no majority to lose.
+  const missedSoFar = (): ReadonlyArray<string> => servers < 3 ? [] : [
+    ...missedGates({ richness, runs: done, events }),
+    ...kinds.flatMap((kind) => missedGates(byKind[kind], kind))
+  ]
 
-  const { failure, interrupted, seconds, ...found } = await firstFailure({
+  const { failure, interrupted, seconds } = await firstFailure({
     plans: new Schedules(servers, options.events ?? 1000, (schedule) => planOf(schedule, parts)),
     run: (schedule) => {
       const taken: Array<Taken> = []
@@ -95,9 +102,11 @@ export const fuzz = async (options: FuzzOptions): Promise<FuzzResult> => {
       return { run, taken, violation: run.violation }
     },
     runs, seed, path, shrink, signal,
+    isCovered: () => missedSoFar().length === 0,
     onRun: ({ run, taken, violation }, number, { settings }) => {
       const { cluster, clients, counter } = run
       onRun?.({ number, ids: cluster.ids, settings, sent: cluster.sent, taken, history: clients.history, violation })
+      done++
       events += run.events
       add(richness, counter.counts)
       const kind = byKind[kindOf(settings)]
@@ -108,16 +117,12 @@ export const fuzz = async (options: FuzzOptions): Promise<FuzzResult> => {
     }
   })
   const eventsPerSecond = Math.round(events / Math.max(0.001, seconds))
-  const result = { servers, runs: found.runs, events, eventsPerSecond, richness, interrupted }
+  const result = { servers, runs: done, events, eventsPerSecond, richness, interrupted }
   if (failure !== undefined) {
     const { plan, ran: _, violation, ...how } = failure
     return { ...result, failure: { ...violation, seed, ...how, scenario: how.isReproducible ? record(plan, parts).scenario : "" } }
   }
-  // Fewer than three servers have no majority to lose.
-  const missed = servers < 3 ? [] : [
-    ...missedGates({ richness, runs: found.runs, events }),
-    ...kinds.flatMap((kind) => missedGates(byKind[kind], kind))
-  ]
+  const missed = interrupted ? [] : missedSoFar()
   return missed.length === 0
     ? result
     : { ...result, failure: { property: "Richness", detail: missed.join("; "), seed, isReproducible: true, scenario: "" } }

@@ -4,6 +4,7 @@ import { lastIndex } from "../../../src/raft/Server.ts"
 import type { Settings } from "../../../src/raft/Server.ts"
 import type { Cluster, Event } from "../../models/cluster/Cluster.ts"
 import type { Change } from "./Change.ts"
+import { missedRates } from "./batch.ts"
 import { becomesLeader } from "./StateProperties.ts"
 
 /** Counts by name; steps by the specification's actions, partitions by kind (`partition.ring`). */
@@ -147,13 +148,9 @@ const leastRuns = 20
 export const missedGates = ({ events, richness, runs }: Counted, kind?: Kind): ReadonlyArray<string> => {
   if (runs < leastRuns || events < leastEvents) return []
   const asked = kind === undefined
-    ? Object.entries(gates)
-    : Object.entries(gatesOfKinds).map(([name, least]) => [name, least[kinds.indexOf(kind)]!] as const)
-  return asked.flatMap(([name, least]) => {
-    const found = 1000 * (richness[name] ?? 0) / events
-    const where = kind === undefined ? "" : ` with ${kind}`
-    return found < least ? [`${name}${where}: ${found.toFixed(2)} per 1,000 events, at least ${least} expected`] : []
-  })
+    ? gates
+    : Object.fromEntries(Object.entries(gatesOfKinds).map(([name, least]) => [name, least[kinds.indexOf(kind)]!]))
+  return missedRates(asked, richness, events / 1000, "1,000 events", kind === undefined ? "" : ` with ${kind}`)
 }
 
 export const add = (into: Richness, more: Richness): void => {

@@ -1,11 +1,14 @@
 /** The search loop of all fuzzers: executes runs until the first violation, then shrinks the failing run. */
 import fc from "fast-check"
+import { maxRounds, runNumbers } from "./batch.ts"
 import type { Violation } from "./Run.ts"
 
 export interface Search<Plan, Ran> {
   readonly plans: fc.Arbitrary<Plan>
   readonly run: (plan: Plan) => Ran
   readonly runs: number
+  /** Whether the runs so far meet their coverage gates. Otherwise further runs follow: see `runNumbers`. */
+  readonly isCovered?: () => boolean
   /** A whole number; the same seed gives the same plans. */
   readonly seed: number
   /** Of a failure: straight to the shrunk run. */
@@ -42,18 +45,23 @@ export interface Found<Plan, Ran> {
 const runsPerTurn = 10
 
 export const firstFailure = async <Plan, Ran extends { readonly violation: Violation | undefined }>(
-  { onRun, path, plans, run, runs, seed, shrink, signal }: Search<Plan, Ran>
+  { isCovered = () => true, onRun, path, plans, run, runs, seed, shrink, signal }: Search<Plan, Ran>
 ): Promise<Found<Plan, Ran>> => {
   let tries = 0
   let done = 0
   let first: Violation | undefined
   /** The first plan that failed, where its violation doesn't come again: nothing of it could be shrunk. */
   let lost: Failure<Plan, Ran> | undefined
-  /** The run that the path leads to violates nothing: those after it weren't asked for. */
+  /** The batch, or the run that the path leads to, has ended without a violation. */
   let isWell = false
+  const numbers = runNumbers(runs, isCovered)
   const start = performance.now()
   let end = start
   const property = fc.asyncProperty(plans, async (plan) => {
+    if (first === undefined && numbers.next().done === true) {
+      isWell = true
+      throw new fc.PreconditionFailure(true)
+    }
     if (tries++ % runsPerTurn === 0) await new Promise(setImmediate)
     if (signal?.aborted === true) throw new fc.PreconditionFailure(true)
     const ran = run(plan)
@@ -78,7 +86,7 @@ export const firstFailure = async <Plan, Ran extends { readonly violation: Viola
   })
   const { counterexample, counterexamplePath, interrupted } = await fc.check(property, {
     seed,
-    numRuns: runs,
+    numRuns: maxRounds * runs,
     endOnFailure: shrink === false,
     ...(path === undefined ? {} : { path })
   })

@@ -1,8 +1,7 @@
 /** Durability: the log on disk against its specification, and crashes everywhere. */
 import * as Effect from "effect/Effect"
 import { crashPoints, crashSpec, whileSaving } from "../../runs/durability/CrashPoints.ts"
-import { enough, refine } from "../../runs/durability/Refinement.ts"
-import type { Counts } from "../../runs/durability/Refinement.ts"
+import { refineBatch } from "../../runs/durability/Refinement.ts"
 import { countsText } from "./countsText.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
@@ -11,20 +10,14 @@ import { grouped } from "../../tools/support/figures.ts"
 /** Of the log of our own on a disk that forgets. */
 export const refinementRow = ({ deep, seed, signal }: SuiteOptions) =>
   row("durability", "the file log refines Disk.tla", Effect.promise(async () => {
-    const runs = deep ? 20_000 : 2_000
-    const counts: Counts = {}
-    const seeds = function*() {
-      for (let k = 0; k < runs && !signal.aborted; k++) yield seed + k
-    }
-    const violation = await refine(seeds(), counts)
+    const { counts, missed: [missed], runs, violation } = await refineBatch(seed, deep ? 20_000 : 2_000, signal)
     if (violation !== undefined) {
       return { status: "failed" as const, found: `${violation.property} (seed ${violation.seed})`, detail: violation.detail }
     }
     if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
-    const [missed] = enough(counts, runs)
-    if (missed !== undefined) return { status: "failed" as const, found: missed }
+    if (missed !== undefined) return { status: "failed" as const, found: `${missed}, after ${grouped(runs)} runs` }
     const rich = countsText(counts, ["powerCuts", "kills", "unacknowledgedLost", "unacknowledgedKept", "refused"])
-    return { status: "ran" as const, found: `${grouped(counts["operations"]!)} disk operations, each a valid step; ${rich}` }
+    return { status: "ran" as const, found: `${grouped(counts["operations"]!)} disk operations in ${grouped(runs)} runs, each a valid step; ${rich}` }
   }))
 
 /** Events of the runs in which servers crash everywhere; one more makes them about twice as many. */

@@ -14,6 +14,7 @@ import type { FinishedRun } from "./Run.ts"
 export interface FuzzOptions<R> {
   /** The cluster's size; the richness is asked for from 3 on. */
   readonly servers: number
+  /** A batch that misses a coverage gate makes up to `maxRounds` times as many; the result has the actual number. */
   readonly runs: number
   /** A whole number; the same seed gives the same runs. */
   readonly seed: number
@@ -91,13 +92,16 @@ export const fuzzKind = async <P extends Plan, R extends Ran>(kind: Kind<P, R>, 
   const richness: Richness = {}
   let steps = 0
   let time = 0
+  let done = 0
 
-  const { failure, interrupted, seconds, runs: done } = await firstFailure({
+  const { failure, interrupted, seconds } = await firstFailure({
     plans: kind.plans(servers),
     run: kind.run,
     runs, seed, path, shrink, signal,
+    isCovered: () => kind.missed(richness, done, steps).length === 0,
     onRun: (run, number) => {
       onRun?.(run, number)
+      done++
       steps += kind.steps(run)
       time += run.time
       add(richness, run.counts)
@@ -111,7 +115,7 @@ export const fuzzKind = async <P extends Plan, R extends Ran>(kind: Kind<P, R>, 
     const story = how.isReproducible ? `${[...planText(plan), ...kind.more?.(plan) ?? []].join("\n")}\n\n${ran.story}` : ""
     return { ...result, failure: { ...violation, seed, ...how, story } }
   }
-  const missed = kind.missed(richness, done, steps)
+  const missed = interrupted ? [] : kind.missed(richness, done, steps)
   return missed.length === 0
     ? result
     : { ...result, failure: { property: "Richness", detail: missed.join("; "), seed, isReproducible: true, story: "" } }

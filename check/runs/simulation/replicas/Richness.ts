@@ -1,4 +1,5 @@
 /** What happens in runs at the least: a run in which little happens shows little. */
+import { missedRates } from "../../fuzz/batch.ts"
 
 /**
  * The fewest of each per 1,000 steps, in the runs of one cluster size: half of the least that any of 16 batches had (3 and
@@ -89,8 +90,5 @@ export const missedGates = (
   weather?: string
 ): ReadonlyArray<string> => {
   if (runs < leastRuns || steps < leastSteps) return []
-  return Object.entries(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}).flatMap(([name, least]) => {
-    const found = 1000 * (counts[name] ?? 0) / steps
-    return found < least ? [`${name}: ${found.toFixed(2)} per 1,000 steps, at least ${least} expected`] : []
-  })
+  return missedRates(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}, counts, steps / 1000, "1,000 steps")
 }

@@ -1,4 +1,5 @@
 /** The minimum event counts for runs of a sharded cluster: a run with few events is weak evidence. */
+import { missedRates } from "../../fuzz/batch.ts"
 
 /** The fewest of each per 1,000 steps, in the runs of groups of three servers: half or less of what any of 4 batches of 60 runs had. */
 export const gates: Readonly<Record<string, number>> = {
@@ -37,8 +38,5 @@ export const missedGates = (
   weather?: string
 ): ReadonlyArray<string> => {
   if (runs < leastRuns || steps < leastSteps) return []
-  return Object.entries(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}).flatMap(([name, least]) => {
-    const found = 1000 * (counts[name] ?? 0) / steps
-    return found < least ? [`${name}: ${found.toFixed(2)} per 1,000 steps, at least ${least} expected`] : []
-  })
+  return missedRates(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}, counts, steps / 1000, "1,000 steps")
 }

@@ -2,6 +2,7 @@
  * A batch of runs of the whole system: `fuzz --level system`. The runs take the profiles in turn, so that a small batch
  * has them all. The path of a failure is the run's number, followed by the numbers of the events that it does not need.
  */
+import { runNumbers } from "../../fuzz/batch.ts"
 import { add } from "../../fuzz/Richness.ts"
 import type { Richness } from "../../fuzz/Richness.ts"
 import { isUndecided } from "../../fuzz/Run.ts"
@@ -81,10 +82,12 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
   const undecided = (): RuntimeFuzzFailure | undefined =>
     firstUndecided
     && { ...firstUndecided, detail: `${firstUndecided.detail} in ${richness["undecidedRuns"]} of ${runs} runs` }
-  while (runs < options.runs) {
+  const missedSoFar = (): ReadonlyArray<string> =>
+    profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
+  for (const run of runNumbers(options.runs, () => missedSoFar().length === 0)) {
     await yieldToEventLoop()
     if (signal?.aborted === true) return result(undecided())
-    const run = runs++
+    runs++
     const ran = runAt(options, [run])
     onRun?.(ran, run)
     add(richness, ran.counts)
@@ -105,7 +108,7 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
         : failureAt(options, path, again)
     )
   }
-  const missed = profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
+  const missed = missedSoFar()
   if (missed.length === 0) return result(undecided())
   const detail = `never reached: ${missed.join(", ")}`
   return result({ property: "Richness", detail, seed, isReproducible: true, story: "" })
