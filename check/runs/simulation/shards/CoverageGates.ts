@@ -1,14 +1,17 @@
 /** The minimum event counts for runs of a sharded cluster: a run with few events is weak evidence. */
 import { missedRates } from "../../fuzz/batch.ts"
 
-/** The fewest of each per 1,000 steps, in the runs of groups of three servers: half or less of what any of 4 batches of 60 runs had. */
+/**
+ * The minimum of each event per 1,000 steps, with groups of three servers. Most are at most half of what any of 4 batches
+ * of 60 runs had. `crashesWhileShardsMove` is closer to its rate of about 0.4, so some batches need a further round.
+ */
 export const gates: Readonly<Record<string, number>> = {
   "wish.done": 1.1,
   shardsMoved: 0.8,
   shardsMovedUnderLoad: 0.3,
   askedElsewhere: 25,
   retriesAfterMove: 0.05,
-  crashesWhileShardsMove: 0.18,
+  crashesWhileShardsMove: 0.3,
   blackouts: 0.15,
   powerCuts: 0.3,
   kills: 0.25,
