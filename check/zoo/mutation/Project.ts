@@ -38,7 +38,8 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
 
 const simulations = [
   "test/check/runs/simulation/shards/*.test.ts",
-  "test/check/runs/simulation/system/Fuzz.slow.test.ts"
+  "test/check/runs/simulation/system/Fuzz.slow.test.ts",
+  "test/check/runs/simulation/system/batch.mutation.ts"
 ]
 const sharding = ["test/src/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 

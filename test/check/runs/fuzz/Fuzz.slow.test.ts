@@ -3,6 +3,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { maxRounds } from "../../../../check/runs/fuzz/batch.ts"
 import { planOf, runSchedule } from "../../../../check/runs/fuzz/Execution.ts"
 import {
   acknowledgesFirst,
@@ -34,7 +35,7 @@ import { add, gates, gatesOfKinds, kindOf, kinds, missedGates } from "../../../.
 import { realParts } from "../../../../check/runs/fuzz/Run.ts"
 import type { Parts } from "../../../../check/runs/fuzz/Run.ts"
 import { safeLease } from "../../../../check/runs/fuzz/LeaseClocks.ts"
-import { withLeases } from "../../../../check/runs/fuzz/Schedule.ts"
+import { Schedules, withLeases } from "../../../../check/runs/fuzz/Schedule.ts"
 import type { Schedule } from "../../../../check/runs/fuzz/Schedule.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import { violatedNow } from "../../../../check/runs/fuzz/StateProperties.ts"
@@ -50,20 +51,14 @@ const schedules = (servers: number, length: number): ReadonlyArray<Schedule> =>
   }))
 
 describe("the real thing", () => {
-  for (const servers of [3, 4, 5, 7]) {
-    it(`violates nothing with ${servers} servers, and every gate is passed, also of each kind of settings`, async () => {
-      const seen = new Map(kinds.map((kind) => [kind, 0]))
-      const { events, failure } = await fuzz({
-        servers,
-        runs: 200,
-        seed: 1,
-        onRun: ({ settings }) => seen.set(kindOf(settings), seen.get(kindOf(settings))! + 1)
-      })
-      expect(failure).toBeUndefined()
-      expect(events).toBeGreaterThan(120_000)
-      for (const runs of seen.values()) expect(runs).toBeGreaterThan(30)
-    })
-  }
+  // `lockstep check` runs the batches. Their gates apply only to a kind of settings with enough runs and events.
+  it.each([3, 4, 5, 7])("has enough runs of each kind of settings, and enough events, with %i servers", async (servers) => {
+    const drawn = fc.sample(new Schedules(servers, 1000, () => []), { seed: 1, numRuns: 200 })
+    for (const kind of kinds) expect(drawn.filter(({ settings }) => kindOf(settings) === kind).length).toBeGreaterThan(30)
+    const { events, failure, runs } = await fuzz({ servers, runs: 20, seed: 2 })
+    expect(failure).toBeUndefined()
+    expect(events / runs).toBeGreaterThan(600)
+  })
 
   it("does the same again with the same seed, and something else with another", async () => {
     const histories = async (seed: number) => {
@@ -278,7 +273,8 @@ describe("a fault is found, becomes short, and can be seen again", () => {
   })
 
   it("a network that never delivers twice misses its gate", async () => {
-    const { failure } = await fuzz({ servers: 3, runs: 40, seed: 1, parts: neverTwice })
+    const { failure, runs } = await fuzz({ servers: 3, runs: 40, seed: 1, parts: neverTwice })
+    expect(runs).toBe(maxRounds * 40)
     expect(failure).toMatchObject({ property: "Richness", detail: expect.stringMatching(/^duplicates: 0\.0\d per/) })
   })
 

@@ -1,6 +1,7 @@
 // Goal: no procedure is ever wrong. Method: random small histories, decided by brute force as well. These are a start;
 // `node check/runs/histories/linearizability/campaign.ts` does as many as one likes.
 import { describe, expect, test } from "vitest"
+import { runNumbers } from "../../../../../check/runs/fuzz/batch.ts"
 import { campaign } from "../../../../../check/runs/histories/linearizability/campaign.ts"
 import type { Attempt } from "../../../../../check/runs/histories/linearizability/procedures.ts"
 import { isQuick, isSlow, proceduresOf } from "../../../../../check/runs/histories/linearizability/procedures.ts"
@@ -26,16 +27,22 @@ const exercised: Readonly<Record<string, ReadonlyArray<string>>> = {
 
 describe("decided as by brute force, orders and evidence included:", () => {
   test.each(Object.keys(vocabularies))("%s", (model) => {
-    const quick = campaign({ model, histories: 20_000, seed: 1, procedures: proceduresOf(model, isQuick) })
-    expect(quick.disagreement).toBeUndefined()
-    expect(quick.illegal).toBeGreaterThan(quick.histories / 5)
-    expect(quick.ok).toBeGreaterThan(quick.histories / 3)
-    expect(quick.withUnknown).toBeGreaterThan(quick.histories / 3)
-    expect(quick.withTies).toBeGreaterThan(quick.histories / 3)
-    for (const name of exercised[model]!) {
-      const { illegal, ok } = quick.procedures[name]!
-      expect([name, ok > 300, illegal > 200]).toEqual([name, true, true])
+    // `lockstep check` runs the long campaign, with seed 1. This one ends once each procedure has had enough to decide.
+    const decided = exercised[model]!.map((name) => ({ name, ok: 0, illegal: 0 }))
+    const tooRare = () => decided.filter(({ illegal, ok }) => ok <= 300 || illegal <= 200)
+    for (const run of runNumbers(1, () => tooRare().length === 0)) {
+      const quick = campaign({ model, histories: 5_000, seed: 3 + run, procedures: proceduresOf(model, isQuick) })
+      expect(quick.disagreement).toBeUndefined()
+      expect(quick.illegal).toBeGreaterThan(quick.histories / 5)
+      expect(quick.ok).toBeGreaterThan(quick.histories / 3)
+      expect(quick.withUnknown).toBeGreaterThan(quick.histories / 3)
+      expect(quick.withTies).toBeGreaterThan(quick.histories / 3)
+      for (const sum of decided) {
+        sum.ok += quick.procedures[sum.name]!.ok
+        sum.illegal += quick.procedures[sum.name]!.illegal
+      }
     }
+    expect(tooRare()).toEqual([])
     const slow = campaign({ model, histories: 500, seed: 2, procedures: proceduresOf(model, isSlow) })
     expect(slow.disagreement).toBeUndefined()
     for (const name of ["depth", "breadth"]) expect(slow.procedures[name]!.none).toBe(0)

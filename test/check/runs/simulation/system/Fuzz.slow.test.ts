@@ -1,19 +1,12 @@
-// Goal: the served system violates nothing in a seeded batch that meets every kind of event, and each run replays.
+// Goal: each run of the served system replays, and a batch reports what it lacks. `lockstep check` runs a whole batch.
 // Mutation testing uses this file to kill mutants, so it has only runs of the unchanged code.
 import * as net from "node:net"
 import { describe, expect, it } from "vitest"
 import { fuzzSystem } from "../../../../../check/runs/simulation/system/Fuzz.ts"
-import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/system/EventCoverage.ts"
+import { gates, missedGates } from "../../../../../check/runs/simulation/system/EventCoverage.ts"
 import type { SystemRun } from "../../../../../check/runs/simulation/system/Run.ts"
 
 describe("The whole system in a simulation", () => {
-  it("violates nothing in two runs of each profile", { timeout: 900_000 }, async () => {
-    const { failure, richness, runs } = await fuzzSystem({ servers: 3, runs: leastRuns, seed: 1, shrink: false })
-    expect(failure).toBeUndefined()
-    expect(runs).toBe(leastRuns)
-    expect(missedGates(richness)).toEqual([])
-  })
-
   it("gives the same run for the same seed, and leaves the process as it was", { timeout: 300_000 }, async () => {
     const replaced = () => [net.connect, net.createServer, setTimeout, clearTimeout, queueMicrotask]
     const before = replaced()
