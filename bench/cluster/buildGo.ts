@@ -4,6 +4,7 @@ import { mkdirSync } from "node:fs"
 import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
+import { hangLimitMs } from "../../check/tools/support/timeLimits.ts"
 import { Missing } from "./commandLine.ts"
 
 /** Returns the path of the program built from `source`. `what` names the program in an error. */
@@ -13,7 +14,7 @@ export const buildGo = async (source: URL, what: string): Promise<string> => {
   const program = join(folder, basename(cwd))
   mkdirSync(folder, { recursive: true })
   try {
-    await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd })
+    await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd, timeout: hangLimitMs() })
     return program
   } catch (error) {
     const { code, stderr } = error as { readonly code?: string; readonly stderr?: string }

@@ -1,13 +1,12 @@
 /** What the programs of this folder say is so: their load against servers that are made for it, and their judgement. */
 import * as Effect from "effect/Effect"
-import { spawnSync } from "node:child_process"
 import { once } from "node:events"
 import { fdatasyncSync, openSync, rmSync, writeSync } from "node:fs"
 import { createServer } from "node:net"
 import type { AddressInfo, Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { afterAll, beforeEach, describe, expect, test } from "vitest"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { CommandParser, ProtocolError, tooLarge } from "../../../src/wire/Resp.ts"
 import { Cluster } from "../../../bench/cluster/Cluster.ts"
@@ -21,6 +20,8 @@ import { summary } from "../../../bench/cluster/sides.ts"
 import type { Figures } from "../../../bench/cluster/sides.ts"
 import { percentStolen, ticksIn } from "../../../bench/cluster/stealTime.ts"
 import { makeWriter } from "../../../bench/cluster/Writer.ts"
+import { findProgram } from "../../../check/tools/support/findProgram.ts"
+import { download } from "../../support/compile.ts"
 
 const figures: Figures = {
   perSecond: 1000,
@@ -179,12 +180,14 @@ test("a writer asks one server after the other for the same write, until one ack
   ])
 })
 
-const go = spawnSync("go", ["version"]).status === 0
+const go = findProgram(["go"]) !== undefined
 
 // Building etcd's client takes a minute where it has never been built.
 describe.skipIf(!go)(`the load${go ? "" : " (not run: no Go on the PATH)"}`, () => {
-  let program: string
-  beforeAll(async () => {
+  let program = ""
+  beforeEach(async ({ skip }) => {
+    if (program !== "") return
+    download("go", `${import.meta.dirname}/../../../bench/cluster/load`, skip)
     program = await buildLoad()
   })
 

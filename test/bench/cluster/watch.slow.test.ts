@@ -1,16 +1,17 @@
 // Goal: the watch benchmark measures what it says, and fails when a watcher is served wrongly. Method: its load program
 // against a server that pushes what each case chooses.
-import { spawnSync } from "node:child_process"
 import { once } from "node:events"
 import { createServer } from "node:net"
 import type { AddressInfo, Socket } from "node:net"
-import { beforeAll, describe, expect, it } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { buildLoad } from "../../../bench/cluster/load.ts"
 import { runWatchLoad } from "../../../bench/cluster/watchLoad.ts"
 import type { WatchLoad } from "../../../bench/cluster/watchLoad.ts"
 import type { KeyChange } from "../../../src/client/WatchEvents.ts"
 import { encodeEnd, encodePart } from "../../../src/client/watchPushes.ts"
 import { CommandParser } from "../../../src/wire/Resp.ts"
+import { findProgram } from "../../../check/tools/support/findProgram.ts"
+import { download } from "../../support/compile.ts"
 
 interface Watcher {
   readonly prefix: string
@@ -25,11 +26,13 @@ const send = ({ socket }: Watcher, changes: ReadonlyArray<KeyChange>, isLast = t
 
 const sendToAll: OnWrite = (change, watchers) => watchers.forEach((watcher) => send(watcher, [change]))
 
-const hasGo = spawnSync("go", ["version"]).status === 0
+const hasGo = findProgram(["go"]) !== undefined
 
 describe.skipIf(!hasGo)(`the load of the watch benchmark${hasGo ? "" : " (not run: no Go on the PATH)"}`, () => {
-  let program: string
-  beforeAll(async () => {
+  let program = ""
+  beforeEach(async ({ skip }) => {
+    if (program !== "") return
+    download("go", `${import.meta.dirname}/../../../bench/cluster/load`, skip)
     program = await buildLoad()
   })
 

@@ -1,10 +1,8 @@
 // Goal: a lab's Raft is driven without changes, whatever its year, and is judged rightly. Method: build the sample lab.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { buildSampleLab, labBugs } from "../../check/runs/driver/sampleLab.ts"
-import type { Edit } from "../../check/runs/driver/sampleLab.ts"
 import type { Adapter } from "../../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../../check/tools/driver/campaign/drive.ts"
@@ -13,6 +11,8 @@ import { Run } from "../../../check/tools/driver/run/Run.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
 import { labAdapter } from "../../../scripts/labAdapter.ts"
 import { blocksOf } from "../../docs/Page.ts"
+import type { Edit } from "../../support/compile.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 
 const read = (file: string): string =>
   readFileSync(join(import.meta.dirname, "../../../examples/adapters/lab", file), "utf8")
@@ -91,8 +91,7 @@ case 8: services[1] <- ApplyMsg{}
 
 describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", () => {
   let directory = ""
-  beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), "lockstep-lab-"))))
-  afterAll(() => rmSync(directory, { recursive: true }))
+  beforeAll(() => void (directory = temporaryDirectory()))
 
   const adapterWith = (edits: ReadonlyArray<Edit>): Adapter => {
     const adapter = spawnAdapter(buildSampleLab(directory, edits), [], { timeoutMs: 600_000 })

@@ -1,5 +1,5 @@
-// Goal: other people's correct Rafts raise no alarm, and mistakes planted in one do. Method: runs that campaign/record.ts has
-// recorded, with the verdicts that it found.
+// Goal: other people's correct Rafts raise no alarm, and mistakes planted in one do. Method: recorded runs,
+// with their verdicts.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"

@@ -1,29 +1,19 @@
 // Goal: the example adapter for etcd's raft passes, and bugs in the library show. Method: build it, and drive it.
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import type { TestContext } from "vitest"
-import { isOffline } from "../../../../check/runs/conformance/campaign/build.ts"
-import type { Mistake } from "../../../../check/runs/conformance/campaign/injectedBugs.ts"
-import { buildEtcd, figure8, unsavedVote } from "./buildEtcd.ts"
 import type { Adapter } from "../../../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../../../check/tools/driver/campaign/drive.ts"
 import { checkAdapter } from "../../../../check/tools/driver/run/checkAdapter.ts"
 import { findProgram } from "../../../../check/tools/support/findProgram.ts"
+import type { Edit } from "../../../support/compile.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
+import { buildEtcd, etcdBugs } from "./buildEtcd.ts"
 
-const adapterFor = ({ onTestFinished, skip }: TestContext, bug?: Mistake): Adapter => {
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-etcd-"))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  try {
-    const adapter = spawnAdapter(buildEtcd(directory, bug), [])
-    onTestFinished(() => adapter.close())
-    return adapter
-  } catch (error) {
-    if (isOffline(error)) skip("the module of etcd's raft can't be downloaded")
-    throw error
-  }
+const adapterFor = ({ onTestFinished, skip }: TestContext, bug?: Edit): Adapter => {
+  const adapter = spawnAdapter(buildEtcd(temporaryDirectory(), bug, skip), [])
+  onTestFinished(() => adapter.close())
+  return adapter
 }
 
 describe.skipIf(findProgram(["go"]) === undefined)("the adapter for etcd's raft (needs go)", () => {
@@ -39,11 +29,11 @@ describe.skipIf(findProgram(["go"]) === undefined)("the adapter for etcd's raft 
     }
   })
 
-  it.for([
-    { bug: unsavedVote, rule: "votedFor", steps: 500 },
-    { bug: figure8, rule: "Fig2.L4", steps: 5000 }
-  ])("is rejected with the bug $bug.name, and shows a loss", async ({ bug, rule, steps }, context) => {
-    const adapter = adapterFor(context, bug)
+  it.for<{ bug: keyof typeof etcdBugs; rule: string; steps: number }>([
+    { bug: "unsaved vote", rule: "votedFor", steps: 500 },
+    { bug: "Figure 8", rule: "Fig2.L4", steps: 5000 }
+  ])("is rejected with the bug $bug, and shows a loss", async ({ bug, rule, steps }, context) => {
+    const adapter = adapterFor(context, etcdBugs[bug])
     for (const seed of [1, 2, 3]) {
       const report = await drive(adapter, { seed })
       if (report.verdict !== "violated") expect.unreachable(`seed ${seed}: ${report.verdict}`)

@@ -1,12 +1,9 @@
 // Goal: random runs of real replicas violate nothing, are the same again from the same seed, in another process too, and
 // what they find comes down to what brings it about. Method: run some; and plant mistakes, by the zoo's means.
 import * as Result from "effect/Result"
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { readTrace } from "../../../../../check/runs/trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../../../../check/runs/trace/TraceWriter.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
@@ -16,6 +13,8 @@ import { fuzzRuntime } from "../../../../../check/runs/simulation/replicas/Fuzz.
 import type { RuntimeFuzzResult } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
 import { gates, missedGates } from "../../../../../check/runs/simulation/replicas/Richness.ts"
 import type { FinishedRun } from "../../../../../check/runs/simulation/replicas/Run.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))
 
@@ -77,8 +76,7 @@ const fuzzMutant = (folder: string, id: string, ...more: ReadonlyArray<string>) 
 }
 
 describe("A mistake that is planted", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-runtime-"))
-  afterAll(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
 
   it("is found, comes down to one fault in the usual schedule, and is found again there", () => {
     // A restart finds its snapshot, and forgets it.

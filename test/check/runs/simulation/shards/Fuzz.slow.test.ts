@@ -2,12 +2,9 @@
 // Method: run a few; and plant such mistakes, by the zoo's means.
 import * as Result from "effect/Result"
 import fc from "fast-check"
-import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { readModes } from "../../../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../../../src/client/ReadMode.ts"
 import { readTrace } from "../../../../../check/runs/trace/TraceReader.ts"
@@ -21,6 +18,8 @@ import { mistakes } from "../../../zoo/simulation/shardMutants.ts"
 import { shardedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
 import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/CoverageGates.ts"
 import type { ShardedRunResult } from "../../../../../check/runs/simulation/shards/Run.ts"
+import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))
 
@@ -85,8 +84,7 @@ describe("Plans of runs", () => {
 })
 
 describe("A mistake is found", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-shards-"))
-  afterAll(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory()
 
   for (const [n, [title, { edits, properties }]] of Object.entries(mistakes).entries()) {
     it(title, () => {

@@ -34,6 +34,9 @@ type Raft struct {
 	term      Term
 	votedTo   *int32
 	leads     bool
+	last      int64
+	lastTerm  Term
+	commit    int
 }
 
 func newNetwork() []*End {
@@ -49,7 +52,10 @@ func Make(peers []*End, me int, persisted string) *Raft {
 		rf.term, rf.votedTo = Term(term), new(int32)
 	}
 	rf.mu.observe(peers, me, rf.persister, func() conformState {
-		return conformState{Term: rf.term, Vote: rf.votedTo, Leader: rf.leads, LastIndex: int64(0), LastTerm: Term(0)}
+		return conformState{
+			Term: rf.term, Vote: rf.votedTo, Leader: rf.leads,
+			LastIndex: rf.last, LastTerm: rf.lastTerm, Commit: rf.commit, Applied: rf.commit,
+		}
 	})
 	rf.mu.RLock()
 	defer rf.mu.RUnlock()
@@ -72,6 +78,18 @@ func elect(peers []*End) []*Raft {
 	}
 	servers[0].vote(1, true, true)
 	return servers
+}
+
+// TestAgreement replicates entries. Each entry commits the previous one.
+func TestAgreement() {
+	servers := elect(newNetwork())
+	for commit := 0; commit < 10; commit++ {
+		for _, rf := range servers {
+			rf.mu.Lock()
+			rf.last, rf.lastTerm, rf.commit = rf.last+1, rf.term, commit
+			rf.mu.Unlock()
+		}
+	}
 }
 
 // TestRestart has a server that keeps running after its persister was copied, and after its restart.
@@ -105,6 +123,8 @@ func inProcesses(tester string) {
 
 func main() {
 	switch os.Args[1] {
+	case "agreement":
+		TestAgreement()
 	case "goroutines":
 		TestRestart()
 		TestLostVote()

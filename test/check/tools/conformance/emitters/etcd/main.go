@@ -1,9 +1,9 @@
-// A cluster of etcd's raft 3.6, whose messages are values and have no getters. In each round one server restarts and
-// another is elected. Server 3 is cut off at first, and catches up by a snapshot.
+// A cluster of etcd's raft 3.6 or 3.7. In each round one server restarts and another is elected. Server 3 is cut off at
+// first, and catches up by a snapshot.
 package main
 
 import (
-	"flag"
+	"encoding/json"
 	"io"
 	"log"
 	"os"
@@ -23,6 +23,13 @@ func must(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+// saveJSON decodes the argument of save, which is a value in raft 3.6 and a pointer in 3.7.
+func saveJSON[T any](save func(T) error, text string) {
+	var message T
+	must(json.Unmarshal([]byte(text), &message))
+	must(save(message))
 }
 
 func (s *server) start(out io.Writer, id int) {
@@ -54,8 +61,8 @@ func settle(servers []*server, cutOff uint64) {
 			s.emitter.Saved(rd)
 			s.node.Advance(rd)
 			for _, m := range rd.Messages {
-				if m.To != cutOff {
-					servers[m.To-1].node.Step(m)
+				if to := raftpbField[uint64](m, "To"); to != cutOff {
+					servers[to-1].node.Step(m)
 				}
 			}
 		}
@@ -63,25 +70,21 @@ func settle(servers []*server, cutOff uint64) {
 }
 
 func main() {
-	rounds := flag.Int("rounds", 10, "")
-	folder := flag.String("out", ".", "directory of the file")
-	flag.Parse()
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
-	out, err := os.Create(filepath.Join(*folder, "run.ndjson"))
+	out, err := os.Create(filepath.Join(os.Getenv("CONFORM"), "run.ndjson"))
 	must(err)
 	members := raftpb.ConfState{Voters: []uint64{1, 2, 3}}
 	var servers []*server
 	for n := range members.Voters {
 		s := &server{disk: raft.NewMemoryStorage()}
-		first := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: members}
-		must(s.disk.ApplySnapshot(raftpb.Snapshot{Metadata: first}))
-		must(s.disk.SetHardState(raftpb.HardState{Term: 1, Commit: 1}))
+		saveJSON(s.disk.ApplySnapshot, `{"metadata": {"index": 1, "term": 1, "conf_state": {"voters": [1, 2, 3]}}}`)
+		saveJSON(s.disk.SetHardState, `{"term": 1, "commit": 1}`)
 		s.start(out, n+1)
 		servers = append(servers, s)
 	}
-	for round := range *rounds {
+	for round := range 10 {
 		cutOff := uint64(0)
-		if round < *rounds/2 {
+		if round < 5 {
 			cutOff = 3
 		}
 		leader, former := servers[round%2], 1-round%2
@@ -90,7 +93,7 @@ func main() {
 		settle(servers, cutOff)
 		must(leader.node.Propose([]byte{byte(round)}))
 		settle(servers, cutOff)
-		commit := leader.node.Status().Commit
+		commit := leader.node.Status().Applied
 		_, err := leader.disk.CreateSnapshot(commit, &members, nil)
 		must(err)
 		must(leader.disk.Compact(commit))

@@ -1,3 +1,0 @@
-module lockstep/conformance/lab
-
-go 1.26
