@@ -13,12 +13,16 @@ export const buildGo = async (source: URL, what: string): Promise<string> => {
   const cwd = fileURLToPath(source)
   const program = join(folder, basename(cwd))
   mkdirSync(folder, { recursive: true })
+  const go = (...args: ReadonlyArray<string>): Promise<unknown> =>
+    promisify(execFile)("go", args, { cwd, timeout: hangLimitMs() })
   try {
-    await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd, timeout: hangLimitMs() })
-    return program
+    await go("mod", "download")
   } catch (error) {
     const { code, stderr } = error as { readonly code?: string; readonly stderr?: string }
     const reason = code === "ENOENT" ? "go is not installed" : String(stderr).trim().split("\n").at(-1)
     throw new Missing(`${what} can't be built: ${reason}`)
   }
+  // A compiler error is not a missing tool, whose exit code would skip a test.
+  await go("build", "-buildvcs=false", "-o", program, ".")
+  return program
 }

@@ -26,10 +26,10 @@ afterEach(() => void vi.unstubAllEnvs())
 for (const { dependency, manifest, source, tool } of projects) {
   describe.skipIf(findProgram([tool]) === undefined)(`a build (needs ${tool})`, () => {
     it.each([
-      { title: "fails if a compiler error contains the word timeout", added: "", error: "timeout", skips: 0 },
-      { title: "fails if the manifest is malformed", added: "network timeout\n", error: manifest[0], skips: 0 },
-      { title: "skips if the download fails", added: dependency, error: "could not download", skips: 1 }
-    ])("$title", ({ added, error, skips }) => {
+      ["fails if a compiler error contains the word timeout", "", "timeout", 0],
+      ["fails if the manifest is malformed", "network timeout\n", manifest[0], 0],
+      ["skips if the download fails", dependency, "could not download", 1]
+    ])("%s", (_, added, error, skips) => {
       vi.stubEnv("GOPROXY", "off").stubEnv("CARGO_NET_OFFLINE", "true")
       const directory = temporaryDirectory()
       writeFileSync(join(directory, manifest[0]), manifest[1] + added)

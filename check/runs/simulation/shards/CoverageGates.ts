@@ -41,5 +41,10 @@ export const missedGates = (
   weather?: string
 ): ReadonlyArray<string> => {
   if (runs < leastRuns || steps < leastSteps) return []
-  return missedRates(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}, counts, steps / 1000, "1,000 steps")
+  return missedRates(
+    weather === undefined ? gates : gatesOfWeathers[weather] ?? {},
+    counts,
+    steps / 1000,
+    "1,000 steps"
+  )
 }
