@@ -83,7 +83,31 @@ const circles = (imports: ReadonlyArray<Import>): ReadonlyArray<string> => {
 }
 
 const files = globSync(`{${tops.join(",")}}/**/*.{ts,tsx}`, { cwd: root }).map((name) => name.split(sep).join("/"))
-const all: ReadonlyArray<Import> = files.flatMap((file) => importsOf(file, readFileSync(join(root, file), "utf8")))
+const read = (file: string): string => readFileSync(join(root, file), "utf8")
+const all: ReadonlyArray<Import> = files.flatMap((file) => importsOf(file, read(file)))
+
+/** The entry points that a file starts or bundles by a path that is not relative to that file. */
+const started: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "check/playground/build/bundles.ts": [
+    "check/playground/page/main.tsx",
+    "check/playground/page/cluster/nodeGlobals.ts",
+    "check/playground/page/engine/api.ts",
+    "check/playground/page/engine/isDeepStrictEqual.ts"
+  ],
+  "check/runs/coverage/CodeCoverage.ts": ["check/runs/coverage/exercise.ts"],
+  "check/tools/pages/Page.ts": ["check/tools/pages/browser/main.ts"]
+}
+
+/** The files that the entry points reach without any file of `test`. A quoted relative path is an import or a worker. */
+const reachedFrom = (entryPoints: ReadonlyArray<string>): ReadonlySet<string> => {
+  const reached = new Set(entryPoints)
+  for (const file of reached) {
+    if (isIn(file, "test")) continue
+    const quoted = [...read(file).matchAll(/"([\w./-]+\.tsx?)"/g)].map(([, path]) => posix.join(posix.dirname(file), path!))
+    for (const next of [...quoted.filter((path) => files.includes(path)), ...started[file] ?? []]) reached.add(next)
+  }
+  return reached
+}
 
 it("imports point one way, and the pure rooms import no package", () => {
   expect(all.length).toBeGreaterThan(1000)
@@ -93,6 +117,18 @@ it("imports point one way, and the pure rooms import no package", () => {
 
 it("no folders import each other in a circle", () => {
   expect(circles(all)).toEqual([])
+})
+
+it("a command, an export or a recipe reaches each file in check", () => {
+  const published = [...read("package.json").matchAll(/dist\/(\S+)\.js"/g)].map(([, path]) => `${path}.ts`)
+  const recipes = [...read("Justfile").matchAll(/\bnode (\S+\.(?:ts|mjs))/g)].map(([, path]) => path!)
+  const reached = reachedFrom([...published, ...recipes, "scripts/findSlice.mjs"])
+  expect(files.filter((file) => isIn(file, "check") && !reached.has(file)), "move these files to test").toEqual([])
+})
+
+it("the command line names each of its files by a quoted path, because the build drops any other file", () => {
+  const reached = reachedFrom(["cli/main.ts"])
+  expect(files.filter((file) => isIn(file, "cli") && !reached.has(file))).toEqual([])
 })
 
 it("a wrong import is noticed", () => {
