@@ -8,7 +8,10 @@ import type { BackupContents } from "../../src/shell/backup/backupContents.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { badInput, Ending } from "../common/Ending.ts"
 
-const entry = new URL(`./decodeBackupWorker.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url)
+const entry = new URL(
+  import.meta.url.endsWith(".ts") ? "./decodeBackupWorker.ts" : "./decodeBackupWorker.js",
+  import.meta.url
+)
 
 /** A generous bound on the bytes of heap that one byte of a backup needs. */
 const heapPerByte = 100
