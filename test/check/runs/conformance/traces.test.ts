@@ -10,7 +10,7 @@ import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
 import { temporaryRuns } from "./testRuns.ts"
 
 const { fileOf } = temporaryRuns()
-const folder = join(import.meta.dirname, "../../../../check/runs/conformance/traces")
+const folder = join(import.meta.dirname, "./traces")
 const recorded = readFileSync(join(folder, "verdicts.tsv"), "utf8").trimEnd().split("\n").map((row) =>
   row.split("\t") as [string, string, string?, string?]
 )

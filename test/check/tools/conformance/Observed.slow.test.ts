@@ -51,7 +51,7 @@ it.skipIf(!hasJava)(
       "votes-twice-a-term",
       "no-check-of-prevLogIndex",
       "overlapping-changes-of-members"
-    ].map((name) => here(`../../../../check/runs/conformance/traces/${name}.ndjson.gz`))
+    ].map((name) => here(`../../runs/conformance/traces/${name}.ndjson.gz`))
     const looks = files.map((file) => {
       const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
       const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
