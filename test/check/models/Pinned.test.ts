@@ -102,8 +102,7 @@ describe("What TLC reads of a model", () => {
 
 describe("The digest of the checker", () => {
   const root = join(import.meta.dirname, "../../..")
-  const copy = mkdtempSync(join(tmpdir(), "lockstep-checker-"))
-  afterAll(() => rmSync(copy, { recursive: true }))
+  const copy = temporaryDirectory()
   for (const path of ["check/models", "check/tools"]) cpSync(join(root, path), join(copy, path), { recursive: true })
 
   const withLine = (file: string, line: string) => {
