@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../check/tools/support/findProgram.ts"
 
 test.skipIf(findProgram(["actionlint"]) === undefined)("the GitHub workflow is valid (needs actionlint)", () => {

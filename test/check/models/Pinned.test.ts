@@ -1,5 +1,5 @@
 // Goal: nothing that changes hides behind a pinned result. Method: change a little of each thing that it was made for.
-import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { describe, expect, test } from "vitest"

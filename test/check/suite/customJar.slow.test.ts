@@ -1,24 +1,23 @@
 // Goal: a user's own jar runs, without our classes, and pins nothing. Method: a jar that differs by one more file.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { spawnSync } from "node:child_process"
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative } from "node:path"
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
+import { beforeAll, describe, expect, test, vi } from "vitest"
 import type { SuiteOptions } from "../../../check/suite/rows/Options.ts"
 import { modelRow } from "../../../check/suite/rows/models.ts"
 import { compareModel } from "../../../check/models/compare/checkModel.ts"
 import { loadModels, pinsFile } from "../../../check/models/table/load.ts"
 import { tlcModel } from "../../../check/models/compare/TlcModel.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 import { findJar } from "../../../check/tools/tlc/Jar.ts"
+import { temporaryDirectory } from "../../support/temporary.ts"
 import { mutatedSpec, swapTwoActions } from "../models/mutatedSpec.ts"
 
 const root = join(import.meta.dirname, "../../..")
-const dir = mkdtempSync(join(tmpdir(), "lockstep-own-jar-test-"))
+const dir = temporaryDirectory()
 const jar = join(dir, "tla2tools.jar")
 const spec = loadModels().find(({ name }) => name === "one-server")!
-afterAll(() => rmSync(dir, { recursive: true }))
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>): Promise<A> =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
