@@ -59,7 +59,7 @@ test("the edits that the tests of the proof and the playground import apply", ()
   for (const line of Object.values(voteLines)) expect(source("src/raft/Election.ts")).toMatch(line)
 })
 
-/** An edit in a test's text starts with two literals: `"src/a.ts", "old",` or `file: "src/a.ts", from: "old",`. */
+/** An edit in a test's text starts with two literals: `"PATH", "old",` or `file: "PATH", from: "old",`. */
 const inlineEdit = /"((?:src|spec)\/[\w/]+\.\w+)",\s+(?:from: )?("(?:[^"\\]|\\.)*"|'[^']*'|`[^`$]*`),/g
 
 test("the edits in the slow tests of the proof, the playground and the tutorials apply", () => {
