@@ -53,7 +53,7 @@ for (const path of ["spec", "check/models/scenarios"]) copy(path)
 const callers = readdirSync("src", { recursive: true })
   .map((name) => `src/${name}`)
   .filter((path) => path.endsWith(".ts") && /\/raft\b/.test(readFileSync(path, "utf8")))
-for (const path of ["src/raft", "src/kv", "check/models/proof", ...callers]) {
+for (const path of ["src/raft", "src/kv", "check/models/proof", "check/models/raft/MessageFields.ts", ...callers]) {
   cpSync(path, `dist/sources/${path}`, { recursive: true })
 }
 // The pins of the models cover the code that compares state graphs.

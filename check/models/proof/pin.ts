@@ -43,6 +43,7 @@ export const inputsDigest = (sources: Sources = projectSources, solver: string =
   const hash = createHash("sha256").update(solver)
   hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
   const paths = ["spec", "src/raft", "src/kv", "check/models/proof"].flatMap(filesIn)
+    .concat("check/models/raft/MessageFields.ts")
   for (const path of paths.filter((each) => /\.(tla|hints|ts)$/.test(each))) {
     const text = sources.read(path).replaceAll("\r\n", "\n")
     hash.update(`\0${path}\0${path.endsWith(".tla") ? withoutComments(text) : text}`)

@@ -1,6 +1,7 @@
 /** Random executions, of the rules alone and of real replicas; they leave traces. */
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import { endOfRound } from "../../runs/fuzz/batch.ts"
 import { fuzz } from "../../runs/fuzz/Fuzz.ts"
 import type { FinishedRun } from "../../runs/fuzz/Fuzz.ts"
 import { isUndecided } from "../../runs/fuzz/Run.ts"
@@ -56,7 +57,7 @@ export const fuzzRow = (servers: number, runs: number, traces: Array<Trace>, opt
     const rich = countsText(richness, ["leaderChanges", "truncations", "crashes", "committed", "answered", "unknown", "sessionsExpired"])
     return {
       status: interrupted ? "stopped" as const : "ran" as const,
-      found: `${grouped(events)} events, ${grouped(eventsPerSecond)}/s; ${rich}`,
+      found: `${grouped(finished)} runs, ${grouped(events)} events, ${grouped(eventsPerSecond)}/s; ${rich}`,
       totals: { events, "linearizable histories": finished }
     }
   }))
@@ -135,7 +136,7 @@ export const systemRow = (runs: number, options: SuiteOptions) =>
       runs,
       seed: options.seed,
       signal: options.signal,
-      onProgress: (p) => options.onProgress(`the whole system: ${grouped(p.runs)} of ${grouped(runs)} runs`)
+      onProgress: (p) => options.onProgress(`the whole system: ${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs`)
     })
     return rowOf(result, ["crossShard", "vanished.redis", "keysExpired", "refusedAtQuota", "migrations", "restores"])
   }))
