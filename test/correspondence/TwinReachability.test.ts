@@ -30,8 +30,12 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   // The snapshots of a user's machine.
   "src/replica/index.ts#*": ["src/kv/Encoding.ts#readSessions", "src/kv/Encoding.ts#sessionsText"],
   // The version change of a user's machine.
-  [openServer]: ["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]
-    .map((name) => `src/replica/machine/Versions.ts#${name}`),
+  [openServer]: [
+    ...["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]
+      .map((name) => `src/replica/machine/Versions.ts#${name}`),
+    ...["ApplierOf", "Migrating", "MigrationsBetween", "NeedsPrevious", "MayDeletePrevious"]
+      .map((name) => `src/replica/machine/Migrations.ts#${name}`)
+  ],
   [models]: [
     // The global state of the Raft models: ghost variables that the properties read.
     "src/raft/World.ts#Remember",

@@ -11,7 +11,7 @@ import { logTime } from "./LogTimeFamily.ts"
 import { reads } from "./ReadsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
-import { versions } from "./VersionsFamily.ts"
+import { migrations, versions } from "./VersionsFamily.ts"
 import { watch } from "./WatchFamily.ts"
 
 const families = {
@@ -22,6 +22,7 @@ const families = {
   identity,
   locks,
   "log-time": logTime,
+  migrations,
   reads,
   saving,
   transactions,

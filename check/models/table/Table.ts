@@ -293,6 +293,17 @@ export const VersionsSpec = Schema.Struct({
 })
 export type VersionsSpec = typeof VersionsSpec.Type
 
+/** A model of spec/Migrations.tla. */
+export const MigrationsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("migrations"),
+  founders: Schema.Array(Schema.String),
+  /** The highest version. */
+  newest: Count,
+  left: Schema.Struct({ commands: Count, restarts: Count, snapshots: Count })
+})
+export type MigrationsSpec = typeof MigrationsSpec.Type
+
 /** A model of spec/Watch.tla, whose constants these are. */
 export const WatchSpec = Schema.Struct({
   ...common,
@@ -316,7 +327,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, DigestsSpec, WatchSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, DigestsSpec, WatchSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

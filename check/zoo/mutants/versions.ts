@@ -1,17 +1,24 @@
-/** The version change of a user's machine: the ways in which a server meets an entry that it cannot apply. */
+/**
+ * The version change of a user's machine: the ways in which a server meets an entry that it cannot apply, or
+ * applies it with the wrong code.
+ */
 import type { Expected, Mutant } from "./Mutant.ts"
 
 type Replaced = readonly [from: string, to: string]
 
-const pair = (id: string, title: string, code: Replaced, spec: Replaced, expected: Expected): Mutant => ({
-  id,
-  rule: "Versions",
-  title,
-  edits: [{ file: "src/replica/machine/Versions.ts", from: code[0], to: code[1] }],
-  spec: [{ file: "spec/Versions.tla", from: spec[0], to: spec[1] }],
-  expected: [expected]
-})
+const pairIn =
+  (module: string) => (id: string, title: string, code: Replaced, spec: Replaced, expected: Expected): Mutant => ({
+    id,
+    rule: module,
+    title,
+    edits: [{ file: `src/replica/machine/${module}.ts`, from: code[0], to: code[1] }],
+    spec: [{ file: `spec/${module}.tla`, from: spec[0], to: spec[1] }],
+    expected: [expected]
+  })
 
+const [pair, migrationPair] = [pairIn("Versions"), pairIn("Migrations")]
+
+const rewritten: Expected = { model: "migrations", name: "PastIsKept" }
 const early: Expected = { model: "versions", name: "NoEarlyUpgrade" }
 const undecodable: Expected = { model: "versions", name: "CommandsAreDecodable" }
 
@@ -57,5 +64,33 @@ export const versionsMutants: ReadonlyArray<Mutant> = [
     ["group.version <= version", "true"],
     ["== group <= version", "== TRUE"],
     undecodable
+  ),
+  migrationPair(
+    "V07",
+    "the newest version replays the commands of earlier versions",
+    ["code.includes(group) ? group :", "code.includes(group) ? code.at(-1)! :"],
+    ["THEN group ELSE", "THEN (CHOOSE v \\in code : v + 1 \\notin code) ELSE"],
+    rewritten
+  ),
+  migrationPair(
+    "V08",
+    "a migration runs again at the next upgrade",
+    ["from < v && v <= to", "from <= v && v <= to"],
+    ["from < v /\\ v <= to", "from <= v /\\ v <= to"],
+    rewritten
+  ),
+  migrationPair(
+    "V09",
+    "a server starts without a previous machine that its log still needs",
+    ["v <= code[0]!", "v < code[0]!"],
+    ["v <= Oldest(code)", "v < Oldest(code)"],
+    rewritten
+  ),
+  migrationPair(
+    "V10",
+    "previous is called needless once a single member has a new snapshot",
+    ["stored.every(", "stored.some("],
+    ["\\A v \\in stored", "\\E v \\in stored"],
+    { model: "migrations", name: "DeletionIsSafe" }
   )
 ]
