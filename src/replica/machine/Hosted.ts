@@ -2,6 +2,7 @@
 import type { KV, Request } from "../../kv/Sessions.ts"
 import type { Program } from "./Versions.ts"
 
+/** Until a migration has run, `data` is a state of `previous`. `ownState` converts it. */
 export interface Hosted<State> extends KV<State> {
   /** The group's program. Absent: the group has not begun, and `data` is only this server's `initial`. */
   readonly program?: Program

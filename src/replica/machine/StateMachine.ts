@@ -24,4 +24,10 @@ export interface StateMachine<State, Command, Result> {
   readonly initial: State
   /** Returns the next state and the result. It must be deterministic and synchronous, and change nothing in place. */
   readonly apply: (state: State, command: Command, context: ApplyContext) => readonly [State, Result]
+  /** The machine of the version in production, unchanged. It applies all entries from before the upgrade. */
+  readonly previous?: AnyMachine
+  /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
+  readonly migrate?: (oldState: any) => State
 }
+
+export type AnyMachine = StateMachine<any, any, any>

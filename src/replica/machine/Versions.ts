@@ -5,7 +5,7 @@
  */
 import type { ServerId } from "../../raft/Server.ts"
 
-/** What a server runs. `commands` describes the command Schema (`descriptions.ts`). */
+/** What a server runs. `commands` describes the command Schema, and has the traits (`descriptions.ts`). */
 export interface Program {
   readonly version: number
   readonly commands: string

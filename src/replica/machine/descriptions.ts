@@ -8,7 +8,9 @@ import type { JsonSchema } from "effect/JsonSchema"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as SchemaRepresentation from "effect/SchemaRepresentation"
-import type { StateMachine } from "./StateMachine.ts"
+import { codeOf } from "./lineage.ts"
+import { Migrating } from "./Migrations.ts"
+import type { AnyMachine } from "./StateMachine.ts"
 import { reasonOf } from "./reasons.ts"
 import type { Program } from "./Versions.ts"
 
@@ -17,10 +19,25 @@ const strict = { onExcessProperty: "error" } as const
 export const describe = (schema: Schema.Constraint): string =>
   JSON.stringify(Schema.toJsonSchemaDocument(schema, strict))
 
-export const programOf = <State, Command, A>({ command, version }: StateMachine<State, Command, A>): Program => ({
-  version,
-  commands: describe(command)
-})
+/**
+ * What servers must agree on beside the version and the command Schema. The traits are further fields of the program's
+ * description, so earlier releases store and compare them without knowing them.
+ */
+export interface Traits {
+  /** The versions that have a `previous`. */
+  readonly migrating?: ReadonlyArray<number>
+}
+
+export const programOf = (machine: AnyMachine): Program => {
+  const traits: Traits = { ...machine.previous && { migrating: Migrating(codeOf(machine)) } }
+  return { version: machine.version, commands: JSON.stringify({ ...JSON.parse(describe(machine.command)), ...traits }) }
+}
+
+/** Both parts of a program's description. `commands` is the text that `describe` gave for the command Schema. */
+export const partsOf = (program: Program): Traits & { readonly commands: string } => {
+  const { migrating, ...document } = JSON.parse(program.commands)
+  return { migrating, commands: JSON.stringify(document) }
+}
 
 /** Tells why a JSON text does not fit a description; `undefined`: it fits. */
 export type Judge = (text: string) => string | undefined

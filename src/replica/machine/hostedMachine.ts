@@ -12,8 +12,10 @@ import type { Index } from "../../raft/Server.ts"
 import type { StateMachine } from "./StateMachine.ts"
 import { hashOf } from "../../shell/digests/hash.ts"
 import { freeze } from "../state/freeze.ts"
-import { digestFormat, stateCodec } from "../state/stateCodec.ts"
-import { describe } from "./descriptions.ts"
+import { digestFormat } from "../state/stateCodec.ts"
+import { describe, partsOf } from "./descriptions.ts"
+import { applierOf, codeOf, migrated, previousIsMissing } from "./lineage.ts"
+import { NeedsPrevious } from "./Migrations.ts"
 import { Adopt, Begin, CanRun } from "./Versions.ts"
 import type { Program } from "./Versions.ts"
 import { decodeCommand } from "./commands.ts"
@@ -21,6 +23,7 @@ import { decodeEntry, encodeEntry, format } from "./entries.ts"
 import type { Hosted, HostedRequest, ProgramRequest } from "./Hosted.ts"
 import { outcomeOf } from "./outcome.ts"
 import { CannotApply, reasonOf } from "./reasons.ts"
+import { failed } from "./responses.ts"
 import { digestOf, readBody, readData, readHeader, snapshotText } from "./snapshots.ts"
 
 export type HostedGauges = "sessions" | "bytes" | "machine_version"
@@ -41,7 +44,6 @@ const isClientRequest = (request: HostedRequest): request is Request<string> =>
 
 export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Command, A>): HostedMachine<State> => {
   const { name, version } = machine
-  const codec = stateCodec(machine.state)
   const initial = freeze(machine.initial)
   /** The length of the latest snapshot. Only encoding a state tells its size. */
   let snapshotLength = 0
@@ -59,17 +61,26 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     const program = (request.type === "begin" ? Begin : Adopt)(state.program, request.program)
     checkVersion(program)
     if (program === undefined || program === state.program) return state
-    const data = request.type === "begin" ? completed(readData(codec, request.initial)) : state.data
-    return { ...state, program, data }
+    const applier = applierOf(machine, program.version)
+    if (request.type === "begin") return { ...state, program, data: completed(readData(applier, request.initial)) }
+    const from = state.program!.version
+    if (NeedsPrevious(codeOf(machine), partsOf(program).migrating ?? [], from)) throw new Error(previousIsMissing(from))
+    return { ...state, program, data: migrated(machine, state.data, from, program.version) }
   }
 
   const transition = (index: Index, program: Program | undefined): Transition<State, string> => (kv, text) => {
     if (program === undefined) throw new Error("the group has not begun")
-    const command = decodeCommand(machine, text)
-    if (Result.isFailure(command)) {
-      throw new Error(`${command.failure}; start this server with a version whose Schema accepts the command`)
+    const applier = applierOf(machine, program.version)
+    const command = decodeCommand(applier, text)
+    if (Result.isSuccess(command)) {
+      return outcomeOf(applier, kv.data, command.success, { index, time: kv.time, version: program.version })
     }
-    return outcomeOf(machine, kv.data, command.success, { index, time: kv.time, version: program.version })
+    // A migration may remove a command that a rolled-back leader still admits. No server can decode that one.
+    const { commands, migrating } = partsOf(program)
+    if (migrating !== undefined && commands === describe(applier.command)) {
+      return { data: kv.data, response: failed(program.version, command.failure) }
+    }
+    throw new Error(`${command.failure}; start this server with a version whose Schema accepts the command`)
   }
 
   const applyValue = (state: Hosted<State>, index: Index, value: string): ReturnType<HostedMachine<State>["apply"]> => {
@@ -87,7 +98,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
       const header = readHeader(reader)
       if (header.name !== name) throw new Error(`it belongs to the machine ${header.name}`)
       checkVersion(header.program)
-      const state = yield* readBody(reader, header.program, codec, initial)
+      const state = yield* readBody<State>(reader, header.program, machine)
       snapshotLength = pieces.reduce((length, piece) => length + piece.length, 0)
       return state
     } catch (error) {
@@ -111,7 +122,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     },
     *piecesOf(state, size) {
       let length = 0
-      for (const piece of inPieces(snapshotText(name, codec, state), Math.min(size, maxPieceLength))) {
+      for (const piece of inPieces(snapshotText(machine, state), Math.min(size, maxPieceLength))) {
         length += piece.length
         yield piece
       }
@@ -119,7 +130,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     },
     fromPieces: (pieces) => completed(restore(pieces)),
     restore,
-    digest: { format: digestFormatOf(machine), of: (state) => digestOf(codec, version, state) },
+    digest: { format: digestFormatOf(machine), of: (state) => digestOf(machine, state) },
     once: {
       idOf: (request) => isClientRequest(request) ? once.idOf(request) : undefined,
       replyIn: (state, request) => isClientRequest(request) ? once.replyIn(state, request) : undefined

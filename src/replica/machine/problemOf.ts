@@ -4,7 +4,7 @@ import { completed } from "../../raft/Machine.ts"
 import { describe } from "./descriptions.ts"
 import { maxInitialLength } from "./limits.ts"
 import { reasonOf } from "./reasons.ts"
-import type { StateMachine } from "./StateMachine.ts"
+import type { AnyMachine, StateMachine } from "./StateMachine.ts"
 import { foreignSchema } from "../state/oneEffect.ts"
 import { stateCodec } from "../state/stateCodec.ts"
 
@@ -35,6 +35,18 @@ const initialProblem = <State>(schema: Schema.Codec<State, unknown>, initial: St
   }
 }
 
+const migrationProblem = ({ migrate, name, previous, version }: AnyMachine): string | undefined => {
+  if (previous === undefined) return migrate === undefined ? undefined : "migrate requires previous"
+  if (previous?.name !== name || !(previous.version < version)) {
+    return `previous must be the machine ${name} with a version below ${version}`
+  }
+  if (migrate !== undefined && (typeof migrate !== "function" || /Async|Generator/.test(migrate.constructor.name))) {
+    return "migrate must be a synchronous function"
+  }
+  const problem = problemOf(previous)
+  return problem && `previous: ${problem}`
+}
+
 /** Why the machine is not valid; `undefined` if it is. */
 export const problemOf = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>
@@ -51,5 +63,5 @@ export const problemOf = <State, Command, Result>(
   }
   if (typeof apply !== "function") return "apply must be a function"
   if (/Async|Generator/.test(apply.constructor.name)) return "apply must be synchronous, and return [state, result]"
-  return initialProblem(state, initial)
+  return initialProblem(state, initial) ?? migrationProblem(machine)
 }

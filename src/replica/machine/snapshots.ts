@@ -2,8 +2,9 @@
  * The snapshots and digests of a user's machine. A snapshot is written in the tokens of `src/kv/Netstrings.ts`.
  *
  *     snapshot = "m1" name "new" sessions                  before the group has begun
- *              | "m1" name program sessions part*          the parts of the encoded state
+ *              | "m1" name program sessions part* writer?  the parts of the encoded state
  *     sessions = the snapshot of an empty store: epoch, log time and sessions (`src/kv/Encoding.ts`)
+ *     writer   = the version that encoded the state, if that is later than the group's
  */
 import { readSessions, sessionsText } from "../../kv/Encoding.ts"
 import { netstring } from "../../kv/Netstrings.ts"
@@ -11,18 +12,23 @@ import type { Reader } from "../../kv/Netstrings.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Sliced } from "../../raft/Machine.ts"
 import { hashOf } from "../../shell/digests/hash.ts"
-import type { StateCodec } from "../state/stateCodec.ts"
+import { stateCodec } from "../state/stateCodec.ts"
+import { applierOf } from "./lineage.ts"
+import type { AnyMachine } from "./StateMachine.ts"
 import type { Program } from "./Versions.ts"
 import { format, programText, readFormat, readProgram } from "./entries.ts"
 import type { Hosted } from "./Hosted.ts"
 import { reasonOf } from "./reasons.ts"
 import { agreedPart } from "./responses.ts"
 
-export function* snapshotText<State>(name: string, codec: StateCodec<State>, state: Hosted<State>): Generator<string> {
+export function* snapshotText(machine: AnyMachine, state: Hosted<unknown>): Generator<string> {
   const { data, program } = state
-  yield `${format} ${netstring(name)}${program === undefined ? "new " : programText(program)}`
+  yield `${format} ${netstring(machine.name)}${program === undefined ? "new " : programText(program)}`
   yield* sessionsText(state)
-  if (program !== undefined) { for (const part of codec.parts(data)) yield netstring(part) }
+  if (program === undefined) return
+  const writer = applierOf(machine, program.version)
+  for (const part of stateCodec(writer.state).parts(data)) yield netstring(part)
+  if (writer.version > program.version) yield `${writer.version} `
 }
 
 /** What a snapshot begins with. */
@@ -44,25 +50,28 @@ function* remainingTexts(reader: Reader): Generator<string> {
 }
 
 /** Reads a state, which an earlier version of the machine may have written. */
-export function* readData<State>(codec: StateCodec<State>, parts: Iterable<string>): Sliced<State> {
+export function* readData<State>(machine: AnyMachine, parts: Iterable<string>, mayDrop?: () => boolean): Sliced<State> {
   try {
-    return yield* codec.restore(parts)
+    return yield* stateCodec(machine.state).restore(parts, mayDrop)
   } catch (cause) {
-    const advice = "a new Schema must accept old states, so a new field must be optional or have a decoding default"
+    const advice = "to add, rename, convert or drop a field, raise version, name the machine that wrote this state in "
+      + "previous, and return the new state from migrate"
     throw new Error(`${reasonOf(cause)}; ${advice}`, { cause })
   }
 }
 
-/** Reads what follows the header. `initial`: the data of a group that has not begun. */
+/** Reads what follows the header. */
 export function* readBody<State>(
   reader: Reader,
   program: Program | undefined,
-  codec: StateCodec<State>,
-  initial: State
+  machine: AnyMachine
 ): Sliced<Hosted<State>> {
   const sessions = yield* readSessions(reader)
-  if (program === undefined) return { ...sessions, data: initial }
-  return { ...sessions, program, data: yield* readData(codec, remainingTexts(reader)) }
+  if (program === undefined) return { ...sessions, data: machine.initial }
+  const applier = applierOf(machine, program.version)
+  // The new fields of a later version hold only their defaults until the group has moved to that version.
+  const isOfLaterVersion = (): boolean => !reader.done && reader.number() > applier.version
+  return { ...sessions, program, data: yield* readData<State>(applier, remainingTexts(reader), isOfLaterVersion) }
 }
 
 /** The parts of the sessions that servers of this version must agree on. */
@@ -74,9 +83,10 @@ function* agreedSessions({ restored, sessions, time }: Hosted<unknown>, version:
   }
 }
 
-/** The digest of the whole replicated state, for servers that run `version`. */
-export function* digestOf<State>(codec: StateCodec<State>, version: number, state: Hosted<State>): Sliced<string> {
+/** The digest of the whole replicated state, for servers that run the machine's version. */
+export function* digestOf(machine: AnyMachine, state: Hosted<unknown>): Sliced<string> {
   const { data, program } = state
+  const codec = stateCodec(applierOf(machine, program?.version).state)
   const own = program === undefined ? [] : [programText(program), yield* codec.digest(data)]
-  return yield* hashOf([...own, yield* hashOf(agreedSessions(state, version))])
+  return yield* hashOf([...own, yield* hashOf(agreedSessions(state, machine.version))])
 }

@@ -3,7 +3,7 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as References from "effect/References"
 import type * as Scope from "effect/Scope"
-import type * as Stream from "effect/Stream"
+import * as Stream from "effect/Stream"
 import { usualPatience } from "../../client/Clerk.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
@@ -13,6 +13,8 @@ import type { StateMachine } from "../machine/StateMachine.ts"
 import { Stopped } from "./errors.ts"
 import type { ReadError, SubmitError } from "./errors.ts"
 import type { Hosted } from "../machine/Hosted.ts"
+import type { Versioned } from "../versions/withVersions.ts"
+import { ownState } from "../machine/lineage.ts"
 import { askLeader } from "./askLeader.ts"
 import { leadershipOf, readWithin, statesOf } from "./reading.ts"
 import type { Leadership, StateAt } from "./reading.ts"
@@ -24,7 +26,7 @@ export interface NodeOptions {
   readonly timeout?: Duration.Input | undefined
 }
 
-export interface EffectNode<State, Command, Result> {
+export interface EffectNode<State, Command, Result> extends Versioned {
   /** The server's id. It changes when `lockstep admin replace` admits a server that has lost its disk. */
   readonly id: ServerId
   /** Applies the command once, between the call and its return. Concurrent commands take effect in any order. */
@@ -48,10 +50,12 @@ export const timeoutOf = ({ timeout = usualPatience }: NodeOptions): number => {
 
 export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
-  replica: Pick<
-    RunningReplica<Hosted<State>, Request<string>, Reply>,
-    "applied" | "ask" | "failed" | "id" | "read" | "removed" | "subscribe"
-  >,
+  replica:
+    & Pick<
+      RunningReplica<Hosted<State>, Request<string>, Reply>,
+      "applied" | "ask" | "failed" | "id" | "read" | "removed" | "subscribe"
+    >
+    & Versioned,
   mail: Mail["Service"],
   options: NodeOptions = {}
 ): Effect.fn.Return<EffectNode<State, Command, Result>, never, Scope.Scope> {
@@ -71,8 +75,9 @@ export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
     },
     submit: (command) => traced("lockstep.submit", submit(command)),
     // The query runs outside the replica: states are values.
-    read: (query) => traced("lockstep.read", Effect.map(current, ({ state }) => query(state))),
-    states: statesOf(replica, view),
+    read: (query) => traced("lockstep.read", Effect.map(current, ({ state }) => query(ownState(machine, state)))),
+    states: Stream.map(statesOf(replica, view), ({ index, state }) => ({ state: ownState(machine, state), index })),
+    canDeletePrevious: Effect.raceFirst(Effect.as(view.ended, false), replica.canDeletePrevious),
     leadership: leadershipOf(replica, view),
     stopped: Effect.flatMap(view.ended, (stopped) => stopped.cause === undefined ? Effect.void : Effect.fail(stopped))
   }

@@ -25,6 +25,8 @@ export interface Node<State, Command, Result> extends AsyncDisposable {
   readonly states: () => AsyncIterable<StateAt<State>>
   /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
   readonly leadership: () => AsyncIterable<Leadership>
+  /** Whether every member has a snapshot of this version, so that the next deployment may leave `previous` out. */
+  readonly canDeletePrevious: () => Promise<boolean>
   /** Resolves when the node closes, and rejects with `Stopped` when its server fails. Its files are closed by then. */
   readonly stopped: () => Promise<void>
   /** Ends the calls in flight, and releases the server's ports and files. */
@@ -61,6 +63,7 @@ export const promised = <State, Command, Result, E>(
       read: (query, options) => run(node.read(query), options?.signal),
       states: () => Stream.toAsyncIterableWith(node.states, context),
       leadership: () => Stream.toAsyncIterableWith(node.leadership, context),
+      canDeletePrevious: () => run(node.canDeletePrevious),
       stopped: () => run(node.stopped).finally(close),
       close,
       [Symbol.asyncDispose]: close

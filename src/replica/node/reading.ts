@@ -33,14 +33,14 @@ const current = <State>(
   replica: Reader<State>,
   view: View<unknown>,
   onTrouble: (reason: string) => void = () => {}
-): Effect.Effect<StateAt<State>, Stopped> => {
-  const attempt: Effect.Effect<StateAt<State>> = Effect.flatMap(
+): Effect.Effect<StateAt<Hosted<State>>, Stopped> => {
+  const attempt: Effect.Effect<StateAt<Hosted<State>>> = Effect.flatMap(
     replica.read("follower", (hosted, index) => ({ hosted, index })),
     (answer) => {
       if (answer.type !== "replied") onTrouble(("reason" in answer && answer.reason) || "no leader has confirmed it")
       // Until then, the state is this server's own `initial`, on which the group has not agreed.
       else if (!hasBegun(answer.reply.hosted)) onTrouble("the group has not recorded its initial state")
-      else return Effect.succeed({ state: answer.reply.hosted.data, index: answer.reply.index })
+      else return Effect.succeed({ state: answer.reply.hosted, index: answer.reply.index })
       return Effect.andThen(Effect.sleep(retryPause), attempt)
     }
   )
@@ -52,7 +52,7 @@ export const readWithin = <State>(
   replica: Reader<State>,
   view: View<unknown>,
   timeoutMs: number
-): Effect.Effect<StateAt<State>, ReadError> =>
+): Effect.Effect<StateAt<Hosted<State>>, ReadError> =>
   Effect.suspend(() => {
     let trouble = "no leader has confirmed it"
     return Effect.timeoutOrElse(current(replica, view, (reason) => trouble = reason), {
@@ -82,12 +82,13 @@ const change = <A>(view: View<unknown>, find: () => A | undefined): Effect.Effec
 export const statesOf = <State>(
   replica: Reader<State>,
   view: View<Hosted<State>>
-): Stream.Stream<StateAt<State>, Stopped> =>
-  following<StateAt<State>>((last) =>
+): Stream.Stream<StateAt<Hosted<State>>, Stopped> =>
+  following<StateAt<Hosted<State>>>((last) =>
     last === undefined ? current(replica, view) : change(view, () => {
       const { applied } = view
-      const isNew = applied !== undefined && applied.index > last.index && !Object.is(applied.state.data, last.state)
-      return isNew ? { state: applied.state.data, index: applied.index } : undefined
+      const isNew = applied !== undefined && applied.index > last.index
+        && !Object.is(applied.state.data, last.state.data)
+      return isNew ? { state: applied.state, index: applied.index } : undefined
     })
   )
 

@@ -13,6 +13,7 @@ import { fileMode } from "../../shell/storage/filePermissions.ts"
 import { readStopped } from "../../shell/storage/readStopped.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
 import { hostedMachine } from "../machine/hostedMachine.ts"
+import { verifyReplay } from "../replay/replayGuard.ts"
 
 export interface BackUpOptions {
   /** The data directory of a stopped server. It is not changed. */
@@ -42,6 +43,7 @@ export const backUp = async <State, Command, Result>(
   const scratch = await fs.mkdtemp(`${file}.new-`)
   try {
     const { cluster, found } = await Effect.runPromise(stored(machine.name, data, scratch))
+    await Effect.runPromise(verifyReplay(machine, data, found))
     const hosted = hostedMachine(machine)
     const { index, lastTerm, state, term } = replayed(hosted, found)
     const about: BackupMetadata = {

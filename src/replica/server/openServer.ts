@@ -8,13 +8,13 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Restorable } from "../../shell/backup/BackupFile.ts"
 import { Standing } from "../../shell/identity/IdentityService.ts"
 import { assemble } from "../../shell/operating/Assembly.ts"
-import type { Service } from "../../shell/operating/Assembly.ts"
+import type { ServerOptions, Service } from "../../shell/operating/Assembly.ts"
 import { presentId } from "../../shell/operating/Identity.ts"
 import { layerProcessHealth } from "../../shell/operating/ProcessHealth.ts"
 import { Mail } from "../../shell/Transport.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
-import { hostedMachine } from "../machine/hostedMachine.ts"
 import { problemOf } from "../machine/problemOf.ts"
+import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
@@ -33,10 +33,9 @@ const asStartError = (cause: Cause.Cause<unknown>): Effect.Effect<never, StartEr
 }
 
 const open = Effect.fnUntraced(function*<State extends Restorable, Request, Reply, Gauges extends string>(
-  service: Omit<Service<State, Request, Reply, Gauges, never>, "front"> & { readonly name: string },
-  options: StartOptions
+  service: Omit<Service<State, Request, Reply, Gauges, never>, "front">,
+  server: ServerOptions
 ) {
-  const server = yield* serverFor(service.name, options)
   const file = yield* withRenewal(server.file, server.id)
   const lives = yield* Scope.fork(yield* Effect.scope)
   const begin = Effect.fnUntraced(function*(id: ServerId) {
@@ -73,10 +72,21 @@ export const openServer = <State, Command, Result>(
     // A changed copy of a machine has not been through `defineMachine`.
     const problem = problemOf(machine)
     if (problem !== undefined) return yield* new StartError({ message: `machine: ${problem}` })
+    const server = yield* serverFor(machine.name, options)
+    const guard = replayGuard(machine, server.folder)
+    // A server with a new disk has no replica until it is admitted.
+    let canDeletePrevious = Effect.succeed(machine.previous === undefined)
     const scope = yield* Scope.fork(yield* Effect.scope)
-    return yield* open({
+    const { mail, replica } = yield* open({
       name: machine.name,
-      machine: hostedMachine(machine),
-      gate: (replica) => Mail.use((mail) => withVersions(machine, replica, mail))
-    }, options).pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))))
+      machine: guard.machine,
+      verify: guard.verify,
+      gate: Effect.fnUntraced(function*(running) {
+        yield* Effect.forkScoped(guard.discard(running))
+        const versioned = yield* withVersions(machine, running, yield* Mail)
+        canDeletePrevious = versioned.canDeletePrevious
+        return versioned
+      })
+    }, server).pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))))
+    return { mail, replica: Object.assign(replica, { canDeletePrevious: Effect.suspend(() => canDeletePrevious) }) }
   }).pipe(Effect.catchCause(asStartError))

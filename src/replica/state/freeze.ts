@@ -37,7 +37,7 @@ const guard = (object: object, methods: PropertyDescriptorMap): void => {
 }
 
 /** A node of the tree inside a HashMap. The nodes cache hashes and sizes, so they are visited and not frozen. */
-interface HashNode {
+export interface HashNode {
   readonly children?: ReadonlyArray<HashNode | undefined>
   readonly entries?: ReadonlyArray<readonly [unknown, unknown]>
   readonly key?: unknown
@@ -96,7 +96,7 @@ function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator<unknown> 
 const partsOfChunk = ({ backing }: Chunk.Chunk<unknown>): ReadonlyArray<unknown> =>
   backing._tag === "IArray" ? backing.array : Object.values(backing)
 
-const isData = (object: object): boolean =>
+export const isData = (object: object): boolean =>
   Option.isOption(object) || Result.isResult(object)
   || (Schema.isSchema(object.constructor) && !(object instanceof Error))
 

@@ -57,7 +57,7 @@ export const objectShape = ({ indexSignatures, propertySignatures }: SchemaAST.O
       }
       out.close()
     },
-    *read(tree) {
+    *read(tree, dropsFields) {
       const { items, kind } = containerIn(tree, "object", "bare")
       const object: Record<string, unknown> = kind === "bare" ? Object.create(null) : {}
       for (let at = 0; at < items.length; at += 2) {
@@ -65,6 +65,7 @@ export const objectShape = ({ indexSignatures, propertySignatures }: SchemaAST.O
         const ast = astOf(key)
         if (ast !== undefined) assign(object, key, yield { ast, value: items[at + 1], key })
         else if (records.length > 0) throw misfitAt(key, "the key does not fit")
+        else if (dropsFields !== true) throw misfitAt(key, "the Schema has no such field")
       }
       for (const [key, ast] of required) {
         if (Object.hasOwn(object, key)) continue

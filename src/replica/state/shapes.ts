@@ -49,8 +49,8 @@ const checked = (shape: Branch, { checks }: AST): Branch => {
       yield* shape.write(value, out)
       fitting(check(value))
     },
-    *read(tree) {
-      return fitting(check(yield* shape.read(tree)))
+    *read(tree, dropsFields) {
+      return fitting(check(yield* shape.read(tree, dropsFields)))
     }
   }
 }

@@ -17,10 +17,10 @@ export interface StateCodec<State> {
    */
   readonly parts: (state: State) => Iterable<string>
   /**
-   * Reads the lines of `parts` into a frozen state, without the fields that the Schema lacks. It takes no more lines
-   * than the state has, and leaves the iterator open.
+   * Reads the lines of `parts` into a frozen state. It takes no more lines than the state has, and leaves the iterator
+   * open. A stored field that the Schema lacks throws, unless `mayDrop`, which is called after the last line, is true.
    */
-  readonly restore: (parts: Iterable<string>) => Sliced<State>
+  readonly restore: (parts: Iterable<string>, mayDrop?: () => boolean) => Sliced<State>
   /**
    * A state and its round trip have the same digest. The order of the entries of a record, a Map or a Set counts,
    * because `apply` can observe it. The order of a struct's fields does not count.
@@ -65,11 +65,13 @@ function* linesOf(root: Step, out: Writer): Generator<string> {
 
 export const stateCodec = <State>({ ast }: Schema.Codec<State, unknown>): StateCodec<State> => ({
   parts: (state) => linesOf({ ast, value: state }, new Writer(false)),
-  *restore(parts) {
-    const reading = walk({ ast, value: yield* parse(parts[Symbol.iterator]()) }, {
+  *restore(parts, mayDrop) {
+    const value = yield* parse(parts[Symbol.iterator]())
+    const dropsFields = mayDrop?.() ?? false
+    const reading = walk({ ast, value }, {
       shapeOf,
       leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
-      branch: (shape, tree) => shape.read(tree as Tree),
+      branch: (shape, tree) => shape.read(tree as Tree, dropsFields),
       isFull: () => false
     })
     return yield* freezing((yield* explained("the stored state", reading)) as State)

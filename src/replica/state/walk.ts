@@ -27,7 +27,8 @@ export interface Branch {
   /** A quick test, by which a union selects members. It is true for every value that fits. */
   readonly accepts: (value: unknown) => boolean
   readonly write: (value: unknown, out: Writer) => Walk
-  readonly read: (tree: Tree) => Walk
+  /** `dropsFields`: a stored field that the Schema lacks is left out, instead of being a `Misfit`. */
+  readonly read: (tree: Tree, dropsFields?: boolean) => Walk
 }
 
 export type Shape = Leaf | Branch

@@ -2,11 +2,12 @@
 import * as Result from "effect/Result"
 import { isDuration, isNatural } from "../../kv/Limits.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import type { StateMachine } from "../machine/StateMachine.ts"
+import type { AnyMachine, StateMachine } from "../machine/StateMachine.ts"
 import { decodeCommand, tooLong } from "../machine/commands.ts"
 import type { HostedRequest } from "../machine/Hosted.ts"
 import { maxCommandLength } from "../machine/limits.ts"
-import { judgeBy } from "../machine/descriptions.ts"
+import { applierOf } from "../machine/lineage.ts"
+import { describe, judgeBy, partsOf } from "../machine/descriptions.ts"
 import type { Judge } from "../machine/descriptions.ts"
 import { Admits, Same } from "../machine/Versions.ts"
 import type { Program, Survey } from "../machine/Versions.ts"
@@ -37,16 +38,21 @@ export const makeGate = <State, Command, A>(
   id: ServerId,
   own: Program
 ): Gate => {
-  const ownJudge: Judge = (text) => {
-    const command = decodeCommand(machine, text)
+  const judgeWith = (decoder: AnyMachine): Judge => (text) => {
+    const command = decodeCommand(decoder, text)
     return Result.isFailure(command) ? command.failure : undefined
   }
+  const ownJudge = judgeWith(machine)
+  const newJudge = (program: Program): Judge => {
+    const [applier, { commands }] = [applierOf(machine, program.version), partsOf(program)]
+    // This server's own Schema has judged the command already.
+    const byApplier = applier === machine ? undefined : judgeWith(applier)
+    const byDescription = commands === describe(applier.command) ? undefined : judgeBy(commands)
+    return (text) => byApplier?.(text) ?? byDescription?.(text)
+  }
   const judges = new WeakMap<Program, Judge>([[own, ownJudge]])
-  /** A program with this server's description adds nothing to the judgement by this server's Schema. */
   const judgeOf = (program: Program): Judge => {
-    if (!judges.has(program)) {
-      judges.set(program, program.commands === own.commands ? () => undefined : judgeBy(program.commands))
-    }
+    if (!judges.has(program)) judges.set(program, newJudge(program))
     return judges.get(program)!
   }
 

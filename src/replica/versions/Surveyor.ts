@@ -1,7 +1,7 @@
 /**
  * Asks the members which programs they run, and answers their questions.
  *
- *     letter = "^?" round | "^!" round program          in the tokens of `src/kv/Netstrings.ts`
+ *     letter = "^?" round | "^!" round program stored?     in the tokens of `src/kv/Netstrings.ts`
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -22,6 +22,8 @@ export const askingPeriodMs = 250
 export const roundMs = 2000
 
 export interface Surveyor {
+  /** By member: a version that the group has in that member's latest snapshot, or below it. The caller sets its own. */
+  readonly stored: Map<ServerId, number>
   /** Asks the members, and returns when all have answered again, or after `askingPeriodMs`. */
   readonly ask: (members: ReadonlyArray<ServerId>) => Effect.Effect<Survey>
 }
@@ -35,15 +37,17 @@ export const makeSurveyor = Effect.fnUntraced(function*(
   // Rounds must differ from those before a restart, whose answers may still arrive.
   const life = yield* Random.next
   const heard = Latch.makeUnsafe()
+  const stored = new Map<ServerId, number>()
   let survey = NewSurvey("")
   let [rounds, endsAt] = [0, -Infinity]
 
   const hear = ({ source, text }: Letter): void => {
     const reader = new Reader(text.slice(2))
     const round = reader.text()
-    if (text[1] === "?") mail.post(source, `^!${netstring(round)}${programText(own)}`)
+    if (text[1] === "?") mail.post(source, `^!${netstring(round)}${programText(own)}${stored.get(id) ?? 0} `)
     if (text[1] !== "!") return
     survey = Record(survey, source, round, readProgram(reader))
+    if (!reader.done) stored.set(source, reader.number())
     heard.openUnsafe()
   }
   mail.listen((letter) => {
@@ -75,5 +79,5 @@ export const makeSurveyor = Effect.fnUntraced(function*(
     // A process that was paused must not act on old reports.
     return now(clock) < endsAt + askingPeriodMs ? survey : NewSurvey(survey.round)
   })
-  return { ask }
+  return { ask, stored }
 })

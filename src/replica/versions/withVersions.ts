@@ -15,11 +15,21 @@ import type { Hosted, HostedRequest } from "../machine/Hosted.ts"
 import { stateCodec } from "../state/stateCodec.ts"
 import { makeGate, malformed } from "./Gate.ts"
 import { programOf } from "../machine/descriptions.ts"
+import { MayDeletePrevious } from "../machine/Migrations.ts"
+import { compact, tryMigration } from "./migrating.ts"
 import { askingPeriodMs, makeSurveyor } from "./Surveyor.ts"
 import { MayPropose, Same } from "../machine/Versions.ts"
 
 /** How long a leader waits for its own entry before it proposes another. */
 const proposalTimeoutMs = 5000
+
+/** The pause after a trial of `migrate` has failed. A later state may be one that it can convert. */
+const trialRetryMs = 10_000
+
+export interface Versioned {
+  /** Whether every member has a snapshot of the machine's own version. It is true for a machine without `previous`. */
+  readonly canDeletePrevious: Effect.Effect<boolean>
+}
 
 /** Lets callers join a run that is under way. The run must end by itself, since no caller interrupts it. */
 const shared = <A>(effect: Effect.Effect<A>): Effect.Effect<A> => {
@@ -35,7 +45,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
   machine: StateMachine<State, Cmd, A>,
   replica: R,
   mail: Mail["Service"]
-): Effect.Effect<R, never, Scope.Scope> =>
+): Effect.Effect<R & Versioned, never, Scope.Scope> =>
   Effect.gen(function*() {
     const { id } = replica
     const own = programOf(machine)
@@ -49,9 +59,15 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     let isCurrent = false
     /** Open while this server leads a group that has another program, or none. */
     const isDue = Latch.makeUnsafe()
+    const hasMoved = Latch.makeUnsafe()
+    /** Whether this leader has found that the group cannot migrate now. Until then, it lets no command reach `previous`. */
+    let isHeldBack = false
+    const mustMigrate = (): boolean => machine.previous !== undefined && group?.version !== own.version
     const observe = ({ leader, state }: Applied<Hosted<State>>): void => {
       if (state.program !== group) isCurrent = Same(own, state.program)
       group = state.program
+      if (!mustMigrate()) hasMoved.openUnsafe()
+      if (leader !== id) isHeldBack = false
       if (leader === id && !isCurrent) isDue.openUnsafe()
       else isDue.closeUnsafe()
     }
@@ -65,7 +81,18 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
         if (latest.type !== "replied" || latest.reply !== undefined) return
         const initial = [...stateCodec(machine.state).parts(machine.initial)]
         yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
-      } else if (MayPropose(yield* survey, yield* members, own, group)) {
+      } else if (!MayPropose(yield* survey, yield* members, own, group)) isHeldBack = true
+      else {
+        const latest = yield* replica.read("linearizable", (state) => state)
+        if (latest.type !== "replied" || Same(own, latest.reply.program)) return
+        const problem = mustMigrate() ? yield* tryMigration(machine, latest.reply) : undefined
+        if (problem !== undefined) {
+          isHeldBack = true
+          yield* Effect.logError(`the group cannot move to version ${own.version} of ${machine.name}: ${problem}`)
+          return yield* Effect.sleep(trialRetryMs)
+        }
+        // The reports have aged meanwhile.
+        if (!MayPropose(yield* survey, yield* members, own, group)) return
         yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
         if (!Same(own, (yield* replica.applied).state.program)) return
         yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group has moved to it`)
@@ -81,6 +108,20 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
 
     /** Concurrent commands share a survey. With one each, every answer would wake them all. */
     const sharedSurvey = shared(survey)
+
+    const { stored } = surveyor
+    const canDeletePrevious = Effect.gen(function*() {
+      if (machine.previous === undefined) return true
+      yield* sharedSurvey
+      return MayDeletePrevious(own.version, [id, ...yield* members].map((member) => stored.get(member) ?? 0))
+    })
+    yield* Effect.gen(function*() {
+      if (machine.previous === undefined) return void stored.set(id, own.version)
+      yield* Effect.andThen(hasMoved.await, compact(replica))
+      stored.set(id, own.version)
+      while (!(yield* canDeletePrevious)) yield* Effect.sleep(askingPeriodMs)
+      yield* Effect.logInfo(`all members have a snapshot of version ${own.version}: previous can be deleted`)
+    }).pipe(Effect.annotateLogs({ server: id }), Effect.forkScoped)
 
     /**
      * A refusal says that the command has had no effect. So it needs a leader that has applied all entries of earlier
@@ -103,8 +144,11 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       Effect.suspend(() => {
         const reason = malformed(request)
         if (reason !== undefined) return Effect.succeed<Answer<Reply>>({ type: "refused", reason })
+        if (request.type === "command" && isDue.isOpen() && mustMigrate() && !isHeldBack) {
+          return Effect.succeed<Answer<Reply>>({ type: "busy" })
+        }
         if (request.type !== "command" || gate.admits(group, request.operation)) return replica.ask(request, timeoutMs)
         return timeoutMs === undefined ? reconsider(request) : patiently(reconsider(request), timeoutMs)
       })
-    return { ...replica, ask }
+    return { ...replica, ask, canDeletePrevious }
   })

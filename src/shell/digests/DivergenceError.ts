@@ -11,7 +11,11 @@ export const sidesOf = ({ digests }: Round): string =>
     .map(([digest, ids]) => `${ids.join(", ")}: ${digest.slice(0, 8)}`)
     .join("; ")
 
-const causes = "An apply function that is not deterministic causes this, and so does damaged memory"
+const causes = "An apply function that is not deterministic or has changed causes this, and so does damaged memory"
+
+/** A majority is not always right: it may have replayed the log with changed code. */
+export const keepTheData = "Keep this server's data directory, which may hold the only right state, "
+  + "and see docs/how-to/monitor.md#when-states-differ"
 
 /** The server's state differs from that of a majority at the same log index. The server stops. */
 export class DivergenceError extends Data.TaggedError("DivergenceError")<{
@@ -21,7 +25,7 @@ export class DivergenceError extends Data.TaggedError("DivergenceError")<{
   readonly sides: string
 }> {
   override message = `the state of ${this.id} differs from that of a majority at index ${this.index} `
-    + `(${this.sides}). ${causes}. Remove the cause, then replace ${this.id} with an empty data directory`
+    + `(${this.sides}). ${causes}. ${keepTheData}`
   override readonly [Runtime.errorExitCode] = 2
 }
 

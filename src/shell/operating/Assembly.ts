@@ -13,6 +13,7 @@ import { layerStanding } from "../identity/layer.ts"
 import { qualifiedName } from "../machineName.ts"
 import type { Owner } from "../identity/Owner.ts"
 import type { RunningReplica } from "../replica/Replica.ts"
+import type { Storage, StorageError } from "../Storage.ts"
 import { defaultGroup } from "../Transport.ts"
 import type { Mail, SharedTransport } from "../Transport.ts"
 import { layerTcp } from "../transport/Tcp.ts"
@@ -50,6 +51,8 @@ export interface Service<State, Request, Reply, Gauges extends string, E> {
   readonly machine: Machine<State, Request, Reply, Gauges>
   /** The name of a user's machine; absent for the key-value store. */
   readonly name?: string
+  /** May refuse the stored data. It runs before the server writes or sends anything. */
+  readonly verify?: Effect.Effect<void, StorageError, Scope.Scope | Storage>
   /** Wraps the replica when it starts, to refuse the requests that a member cannot decode yet. */
   readonly gate: (
     replica: RunningReplica<State, Request, Reply, Gauges>
@@ -72,7 +75,11 @@ const initialMembers = ({ file: { addresses, configuration }, folder, id, joins 
   )
 
 /** The storage opens first: a process that finds another server's data must not send messages under that identity. */
-const layerDiskAndPeers = (options: ServerOptions, name: string | undefined, first: ReadonlyArray<ServerId>) => {
+const layerDiskAndPeers = (
+  options: ServerOptions,
+  { name, verify = Effect.void }: Pick<Service<never, never, never, never, never>, "name" | "verify">,
+  first: ReadonlyArray<ServerId>
+) => {
   const { file, folder, id } = options
   const cluster = qualifiedName(file.cluster, name)
   const owner: Owner = { cluster, id, ...name !== undefined && first.length === 1 ? { beganAlone: true } : {} }
@@ -86,6 +93,7 @@ const layerDiskAndPeers = (options: ServerOptions, name: string | undefined, fir
     })
   return transport.pipe(
     Layer.provideMerge(layerStanding(folder, id, first)),
+    Layer.provide(Layer.effectDiscard(verify)),
     Layer.provideMerge(layerData({ ...owner, folder, storage: file.storage })),
     Layer.provide(Layer.effectDiscard(Effect.andThen(isFor(folder, "one"), refuseForeign(folder, owner))))
   )
@@ -97,13 +105,14 @@ const build = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.build(Layer.fresh(
 /** Starts a server, which runs until the scope closes. A failure has one line, and has changed no data. */
 export const assemble = Effect.fnUntraced(function*<State extends Restorable, Request, Reply, Gauges extends string, E>(
   options: ServerOptions,
-  { front, gate, machine, name }: Service<State, Request, Reply, Gauges, E>
+  service: Service<State, Request, Reply, Gauges, E>
 ) {
+  const { front, gate, machine, name } = service
   const { file, id } = options
   const { addresses, cluster, configuration } = file
   const first = yield* initialMembers(options)
   yield* whenHostsAreKnown(file, id)
-  const services = yield* build(layerDiskAndPeers(options, name, first))
+  const services = yield* build(layerDiskAndPeers(options, service, first))
   const { counts, own, waitingFor } = Context.get(services, Standing)
   const scoped = <A, F, R>(effect: Effect.Effect<A, F, R>) => Effect.provideContext(effect, services)
 

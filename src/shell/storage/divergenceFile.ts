@@ -5,6 +5,7 @@
 import * as Effect from "effect/Effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
+import { keepTheData } from "../digests/DivergenceError.ts"
 import { StorageError } from "../Storage.ts"
 import { syncsDirectories } from "./Disk.ts"
 import { fileMode } from "./filePermissions.ts"
@@ -29,7 +30,7 @@ export const refuseDiverged = Effect.fnUntraced(function*(folder: string): Effec
   if (!fs.existsSync(file)) return
   const finding = yield* Effect.orElseSucceed(Effect.try(() => fs.readFileSync(file, "utf8")), () => "")
   const at = / at index \d+/.exec(finding)?.[0] ?? ""
-  const reason = `this server's state differed from that of a majority${at}: give the server an empty data directory `
-    + "and run lockstep admin replace, or remove the cause and delete this file to try again"
+  const reason = `this server's state differed from that of a majority${at}. ${keepTheData}. `
+    + "To try again, remove the cause and delete this file"
   return yield* new StorageError({ kind: "corrupt", file, reason })
 })

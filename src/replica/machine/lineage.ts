@@ -1,0 +1,58 @@
+/** Serves the rules of `Migrations.ts` on a machine and those that it reaches through `previous`. */
+import { freeze } from "../state/freeze.ts"
+import type { Hosted } from "./Hosted.ts"
+import { ApplierOf, MigrationsBetween } from "./Migrations.ts"
+import type { Code } from "./Migrations.ts"
+import { reasonOf } from "./reasons.ts"
+import type { AnyMachine } from "./StateMachine.ts"
+
+/** The machine and its predecessors, oldest first. */
+export const lineageOf = (machine: AnyMachine): ReadonlyArray<AnyMachine> =>
+  machine.previous === undefined ? [machine] : [...lineageOf(machine.previous), machine]
+
+export const codeOf = (machine: AnyMachine): Code => lineageOf(machine).map(({ version }) => version)
+
+/** The machine whose `apply` and Schemas count while the group is at this version. Throws if the program has none. */
+export const applierOf = (machine: AnyMachine, group: number = machine.version): AnyMachine => {
+  const wanted = ApplierOf(codeOf(machine), group)
+  const applier = lineageOf(machine).find(({ version }) => version === wanted)
+  if (applier === undefined) throw new Error(previousIsMissing(group))
+  return applier
+}
+
+export const previousIsMissing = (stored: number): string =>
+  `the data still needs version ${stored} of the machine: name that machine in previous, `
+  + "and keep it until node.canDeletePrevious() is true"
+
+/** The latest preview of each migration. Reads of one state, and the entry that migrates it, share one call. */
+const previews = new WeakMap<AnyMachine, { readonly before: unknown; readonly after: unknown }>()
+
+const migrateOnce = (machine: AnyMachine, before: unknown): unknown => {
+  const known = previews.get(machine)
+  if (known !== undefined && Object.is(known.before, before)) return known.after
+  try {
+    return machine.migrate === undefined ? before : freeze(machine.migrate(before))
+  } catch (cause) {
+    throw new Error(`migrate of version ${machine.version} threw: ${reasonOf(cause)}`, { cause })
+  }
+}
+
+/** The state after the group has moved between two versions. Throws if a migration does. */
+export const migrated = <State>(
+  machine: AnyMachine,
+  state: State,
+  from: number,
+  to: number,
+  isPreview = false
+): State =>
+  MigrationsBetween(codeOf(machine), from, to).reduce<unknown>((before, version) => {
+    const next = applierOf(machine, version)
+    const after = migrateOnce(next, before)
+    if (isPreview) previews.set(next, { before, after })
+    else previews.delete(next)
+    return after
+  }, state) as State
+
+/** The state in the form that the program's own version expects, also while the group is at an earlier one. */
+export const ownState = <State>(machine: AnyMachine, { data, program }: Hosted<State>): State =>
+  program === undefined ? data : migrated(machine, data, program.version, machine.version, true)
