@@ -54,7 +54,8 @@ class Changes {
     if (this.#ancestors.includes(after)) throw new RangeError("the value contains itself")
     this.#ancestors.push(after)
     const isNew = kind !== oldKind
-    if (isNew) this.#add(hashOf(path, Array.isArray(value) ? `array ${value.length}` : kind.name), isInNew)
+    const outline = (whole: unknown): string => Array.isArray(whole) ? `array ${whole.length}` : kind.name
+    if (isNew || outline(old) !== outline(value)) this.#add(hashOf(path, outline(value)), isInNew)
     const [removed, added] = kind.unshared(...this.#withoutCommonEnd(isNew ? kind.empty : old, value))
     const rest = new Map(removed.map(([key, part]) => [this.#keyText(key), part]))
     for (const [key, part] of added) {

@@ -14,7 +14,7 @@ export const sidesOf = ({ digests }: Round): string =>
 const causes = "An apply function that is not deterministic or has changed causes this, and so does damaged memory"
 
 /** A majority is not always right: it may have replayed the log with changed code. */
-export const keepTheData = "Keep this server's data directory, which may hold the only right state, "
+export const keepTheData = "keep this server's data directory, which may hold the only right state, "
   + "and see docs/how-to/monitor.md#when-states-differ"
 
 /** The server's state differs from that of a majority at the same log index. The server stops. */
@@ -25,7 +25,7 @@ export class DivergenceError extends Data.TaggedError("DivergenceError")<{
   readonly sides: string
 }> {
   override message = `the state of ${this.id} differs from that of a majority at index ${this.index} `
-    + `(${this.sides}). ${causes}. ${keepTheData}`
+    + `(${this.sides}). ${causes}: ${keepTheData}`
   override readonly [Runtime.errorExitCode] = 2
 }
 

@@ -30,7 +30,7 @@ export const refuseDiverged = Effect.fnUntraced(function*(folder: string): Effec
   if (!fs.existsSync(file)) return
   const finding = yield* Effect.orElseSucceed(Effect.try(() => fs.readFileSync(file, "utf8")), () => "")
   const at = / at index \d+/.exec(finding)?.[0] ?? ""
-  const reason = `this server's state differed from that of a majority${at}. ${keepTheData}. `
-    + "To try again, remove the cause and delete this file"
+  const reason = `this server's state differed from that of a majority${at}: ${keepTheData}. `
+    + "Remove the cause, and delete this file to try again"
   return yield* new StorageError({ kind: "corrupt", file, reason })
 })

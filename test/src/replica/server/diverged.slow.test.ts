@@ -1,5 +1,5 @@
 // Goal: a server that has differed from a majority stays out until a person decides. Method: servers in this process.
-import { rmSync } from "node:fs"
+import { globSync, rmSync } from "node:fs"
 import { expect, test } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { backUp } from "../../../../src/replica/server/backUp.ts"
@@ -27,6 +27,9 @@ test("a server that differs is refused until its finding is deleted, and is then
   rmSync(site.path("s3/diverged"))
   await expect((await start("s3", faulty)).stopped()).rejects.toThrow("differs from that of a majority")
   rmSync(site.path("s3/diverged"))
+  // Other code would rewrite what may be the only right state.
+  await expect(start("s3")).rejects.toThrow("delete the files outcomes-*")
+  for (const file of globSync(site.path("s3/outcomes-*"))) rmSync(file)
   const cured = await start("s3")
   await expect.poll(() => site.get("s3", "/metrics"), { timeout: 200_000 })
     .toMatch(/^lockstep_state_comparisons_total [1-9]/m)

@@ -160,7 +160,7 @@ describe("a rolling upgrade", () => {
       const answer = yield* group.ask(request)
       yield* group.settled()
       yield* group.members.get("s1")!.replica.snapshot
-      yield* group.start("s1", { ...v1, version: 3 })
+      yield* group.start("s1", { ...v2, command: v1.command, version: 3 })
       yield* group.lead("s1")
       expect(yield* group.ask(request)).toEqual(answer)
     }))

@@ -1,0 +1,126 @@
+// Goal: no change of code rewrites acknowledged commands. Method: one server without ports, restarted with other code.
+import { Effect, HashMap, Schema } from "effect"
+import { copyFileSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test, vi } from "vitest"
+import { until } from "../../../../check/tools/support/until.ts"
+import { backUp, defineMachine, start } from "../../../../src/replica/index.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
+
+const sum = { name: "sum", state: Schema.Int, command: Schema.Int, initial: 0 }
+const adding = (version, amount, more = {}) =>
+  defineMachine({ ...sum, version, apply: (total, n) => [total + amount(n), null], ...more })
+const [plain, limited, broken] = [(n) => n, (n) => n > 50 ? 0 : n, (n) => n.missing.field]
+const withDefault = Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0)))
+
+/** Starts the machine, submits the commands, and returns the state. */
+const run = async (machine, data, commands = [], atEnd = (_) => {}) => {
+  await using node = await start(machine, { data, timeout: "1 minute", logLevel: "None" })
+  for (const command of commands) await node.submit(command).catch(() => {})
+  await atEnd(node)
+  return await node.read((state) => state)
+}
+const written = async (machine, ...commands) => {
+  const data = temporaryDirectory()
+  await run(machine, data, commands)
+  return data
+}
+const filesIn = (data) =>
+  readdirSync(data, { withFileTypes: true }).filter((each) => each.isFile()).map(({ name }) => name)
+const contents = (data) => filesIn(data).map((name) => [name, readFileSync(join(data, name), "base64")])
+const compacted = (node) => until("the snapshot after the migration", node.canDeletePrevious)
+
+test.each([
+  ["a new limit", adding(1, plain), adding(2, limited), 70],
+  ["a new limit in the same version", adding(1, plain), adding(1, limited), 70],
+  ["a fixed bug", adding(1, broken), adding(2, plain), 0],
+  ["another result", adding(1, plain), adding(2, plain, { apply: (total, n) => [total + n, 1] }), 70],
+  ["a changed previous", adding(1, plain), adding(2, plain, { previous: adding(1, limited) }), 70]
+])("%s stops the start and the backup, and the data stays", async (_, old, changed, total) => {
+  const data = await written(old, 70)
+  const before = contents(data)
+  const message = expect.stringMatching(/entry \d+ now has another outcome than version 1 of sum/)
+  await expect(run(changed, data)).rejects.toMatchObject({ _tag: "StartError", message })
+  await expect(backUp(changed, { data, file: join(temporaryDirectory(), "backup") })).rejects.toMatchObject({ message })
+  expect(contents(data)).toEqual(before)
+  expect(await run(old, data)).toBe(total)
+})
+
+test("a crash right after the reply leaves the outcome on disk", async () => {
+  const [data, image] = [temporaryDirectory(), temporaryDirectory()]
+  const crash = () => filesIn(data).forEach((name) => copyFileSync(join(data, name), join(image, name)))
+  await run(adding(1, plain), data, [70], crash)
+  await expect(run(adding(2, limited), image)).rejects.toThrow("another outcome")
+})
+
+test("a log without outcomes gets them at its next replay", async () => {
+  const data = await written(adding(1, plain), 70)
+  for (const file of globSync(`${data}/outcomes-*`)) rmSync(file)
+  expect(await run(adding(1, plain), data)).toBe(70)
+  await expect(run(adding(2, limited), data)).rejects.toThrow("another outcome")
+})
+
+test("a version without previous may add fields, and change a rule by context.version", async () => {
+  const list = (version, fields, item) =>
+    defineMachine({
+      ...sum,
+      version,
+      state: Schema.Array(Schema.Struct({ n: Schema.Int, ...fields })),
+      initial: [],
+      apply: (items, n, context) => [[...items, item(n, context)], item(n, context)]
+    })
+  const data = await written(list(1, {}, (n) => ({ n })), 70)
+  const next = list(2, { fee: withDefault }, (n, { version }) => ({ n: version > 1 ? limited(n) : n, fee: 0 }))
+  expect(await run(next, data)).toEqual([{ n: 70, fee: 0 }])
+})
+
+test("previous applies the old commands, and the first new command gets the new rule", async () => {
+  const data = await written(adding(1, plain), 70)
+  const migrate = vi.fn((total) => 100 * total)
+  expect(await run(adding(2, limited, { previous: adding(1, plain), migrate }), data, [80, 5], compacted)).toBe(7005)
+  expect(migrate).toHaveBeenCalledOnce()
+  expect(await run(adding(2, limited), data)).toBe(7005)
+})
+
+test("a renamed field is refused by its name, and a migration renames it and makes it a HashMap", async () => {
+  const counts = Schema.Record(Schema.String, Schema.Int)
+  const apply = ({ old }, n) => [{ old: { ...old, [n]: n } }, null]
+  const previous = defineMachine({
+    ...sum,
+    version: 1,
+    state: Schema.Struct({ old: counts }),
+    initial: { old: {} },
+    apply
+  })
+  const data = await written(previous, 7)
+  const next = { ...sum, version: 2, apply: (state) => [state, null] }
+  await expect(run(defineMachine({ ...next, state: Schema.Struct({ all: withDefault }), initial: { all: 0 } }), data))
+    .rejects.toThrow(/state\.old: the Schema has no such field; to add, rename, convert or drop a field/)
+  const migrating = defineMachine({
+    ...next,
+    state: Schema.Struct({ all: Schema.HashMap(Schema.String, Schema.Int) }),
+    initial: { all: HashMap.empty() },
+    previous,
+    migrate: ({ old }) => ({ all: HashMap.fromIterable(Object.entries(old)) })
+  })
+  expect([...(await run(migrating, data, [], compacted)).all]).toEqual([["7", 7]])
+})
+
+test("a start without a previous that the data still needs is refused, and a rollback is not", async () => {
+  const data = await written(adding(1, plain), 70)
+  await expect(run(adding(2, plain, { previous: adding(1, plain), migrate: broken }), data, [1]))
+    .rejects.toThrow("migrate of version 2 threw")
+  await expect(run(adding(2, plain), data)).rejects.toThrow("still needs version 1")
+  expect(await run(adding(1, plain), data)).toBe(71)
+  writeFileSync(join(data, "migrations"), "[2")
+  await expect(run(adding(2, plain), data)).rejects.toThrow("migrations: expected an array of versions")
+})
+
+test.each([
+  [{ migrate: plain }, "migrate requires previous"],
+  [{ previous: adding(2, plain) }, "with a version below 2"],
+  [{ previous: adding(1, plain, { name: "other" }) }, "previous must be the machine sum"],
+  [{ previous: adding(1, plain), migrate: async () => 0 }, "migrate must be a synchronous function"]
+])("definition %# is refused", (more, reason) => {
+  expect(() => adding(2, plain, more)).toThrow(reason)
+})
