@@ -57,6 +57,6 @@ export const versions: Family<VersionsSpec, Versions.VersionsWorld> = {
 }
 
 export const migrations: Family<MigrationsSpec, Migrations.MigrationsWorld> = {
-  bounds: { restarts: budget("restarts", "restarts with any program") },
+  bounds: { restarts: budget("restarts", "restarts with another version") },
   define: (spec) => definitionOf(spec, "Migrations", Migrations, Migrations.InitWorld(spec.founders))
 }

@@ -14,7 +14,7 @@ const [plain, limited, broken] = [(n) => n, (n) => n > 50 ? 0 : n, (n) => n.miss
 const withDefault = Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0)))
 
 /** Starts the machine, submits the commands, and returns the state. */
-const run = async (machine, data, commands = [], atEnd = (_) => {}) => {
+const run = async (machine, data, commands = [], atEnd = () => {}) => {
   await using node = await start(machine, { data, timeout: "1 minute", logLevel: "None" })
   for (const command of commands) await node.submit(command).catch(() => {})
   await atEnd(node)
