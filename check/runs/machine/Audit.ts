@@ -1,4 +1,4 @@
-/** The checks of one version of a machine that need no cluster: of a command, a call of `apply`, and a state. */
+/** The checks of one version of a machine that need no cluster: of a command, `apply`, `migrate`, and a state. */
 import * as Result from "effect/Result"
 import { completed } from "../../../src/raft/Machine.ts"
 import type { ApplyContext, StateMachine } from "../../../src/replica/defineMachine.ts"
@@ -12,9 +12,10 @@ import type { StateCodec } from "../../../src/replica/state/stateCodec.ts"
 import { difference, show } from "./difference.ts"
 import type { Difference } from "./difference.ts"
 import { Finding, orFinding } from "./Finding.ts"
-import { outcomeDifference, outcomeOf } from "./outcome.ts"
+import { outcomeDifference, outcomeOf, thrownText } from "./outcome.ts"
 import type { Outcome } from "./outcome.ts"
 import { opposite, usual } from "./surroundings.ts"
+import type { Surroundings } from "./surroundings.ts"
 
 export type AnyMachine = StateMachine<unknown, unknown, unknown>
 
@@ -29,20 +30,26 @@ export interface AuditedCall extends Audited {
   readonly outcome: Outcome
 }
 
-const notDeterministic = (cause: string, { left, path, right }: Difference): Finding =>
+/** A user's function that must be pure. */
+type Pure = "apply" | "migrate"
+
+/** Calls such a function on a state. */
+type Trial = (state: unknown, surroundings: Surroundings, used: Set<string>) => Outcome
+
+const notDeterministic = (who: Pure, cause: string, { left, path, right }: Difference): Finding =>
   new Finding(
     "Deterministic",
-    `apply is not deterministic: ${cause}. For the same arguments, `
+    `${who} is not deterministic: ${cause}. For the same arguments, `
       + `${path} is ${left} in one call and ${right} in another`
   )
 
 const outside = "it depends on something besides its arguments, such as a variable outside the state"
 
-const checkUnchanged = (name: "state" | "command", before: unknown, after: unknown): void => {
+const checkUnchanged = (who: Pure, name: "state" | "command", before: unknown, after: unknown): void => {
   const found = difference(before, after, name)
   if (found === undefined) return
   const change = `${found.path} was ${found.left} and is ${found.right} afterwards`
-  throw new Finding("Immutable", `apply changes its ${name} in place: ${change}. Change a copy instead`)
+  throw new Finding("Immutable", `${who} changes its ${name} in place: ${change}. Change a copy instead`)
 }
 
 /**
@@ -62,11 +69,35 @@ const thawed = (value: unknown): unknown => {
 
 export class Audit {
   readonly machine: AnyMachine
+  /** The audit of the machine's `previous`. */
+  readonly previous: Audit | undefined
   readonly #codec: StateCodec<unknown>
 
   constructor(machine: AnyMachine) {
     this.machine = machine
     this.#codec = stateCodec(machine.state)
+    this.previous = machine.previous && new Audit(machine.previous)
+  }
+
+  /** The version that applies entries while the group is at `group`. The served rule is under test, and not used here. */
+  applier(group: number): Audit {
+    return group < this.machine.version ? this.previous?.applier(group) ?? this : this
+  }
+
+  /** Checks each `migrate` on the way from a state of `owner`, which is this version or an earlier one. */
+  migrated(owner: Audit, audited: Audited): Audited {
+    const { machine, previous } = this
+    if (owner === this || previous === undefined) return audited
+    const before = previous.migrated(owner, audited)
+    if (machine.migrate === undefined) return this.state(before.state, "a state of previous without a migrate")
+    const trial: Trial = (on, surroundings, used) => outcomeOf(() => [machine.migrate!(on), null], surroundings, used)
+    const outcome = previous.#pureOutcome("migrate", before, trial)
+    if (outcome.type === "returned") return this.state(outcome.state, "the state that migrate returns")
+    throw new Finding(
+      "NoThrow",
+      `migrate throws ${thrownText(outcome.error)}, for ${show(before.state)}`,
+      outcome.error
+    )
   }
 
   /** The text of a generated command. */
@@ -80,8 +111,9 @@ export class Audit {
     return Result.getOrThrowWith(decodeCommand(this.machine, text), (reason) => new Error(reason))
   }
 
-  restore(snapshot: ReadonlyArray<string>): unknown {
-    return completed(this.#codec.restore(snapshot))
+  /** Only a snapshot of a later version may have fields that the Schema lacks. */
+  restore(snapshot: ReadonlyArray<string>, writer: Audit = this): unknown {
+    return completed(this.#codec.restore(snapshot, () => writer.machine.version > this.machine.version))
   }
 
   /** Checks that the state fits its Schema, and that a snapshot gives it back. */
@@ -104,51 +136,55 @@ export class Audit {
 
   /** Checks a call of `apply`, its result and its state. The caller judges a throw. */
   call(before: Audited, text: string, context: ApplyContext): AuditedCall {
-    const outcome = this.#pureOutcome(before, text, context)
+    const decode = () => orFinding("CommandFits", `the command Schema cannot decode ${text}`, () => this.decode(text))
+    const outcome = this.#pureOutcome("apply", before, (on, surroundings, used) => {
+      const command = decode()
+      const called = outcomeOf(() => this.machine.apply(on, command, { ...context }), surroundings, used)
+      checkUnchanged("apply", "command", decode(), command)
+      return called
+    })
     if (outcome.type === "threw") return { ...before, outcome }
     this.#checkResult(outcome.result)
     return { ...outcome.state === before.state ? before : this.state(outcome.state), outcome }
   }
 
-  #pureOutcome({ snapshot, state }: Audited, text: string, context: ApplyContext): Outcome {
-    const decode = () => orFinding("CommandFits", `the command Schema cannot decode ${text}`, () => this.decode(text))
+  #pureOutcome(who: Pure, { snapshot, state }: Audited, trial: Trial): Outcome {
     const used = new Set<string>()
-    const call = (on: unknown, surroundings = usual): Outcome => {
-      const command = decode()
-      const outcome = outcomeOf(() => this.machine.apply(on, command, { ...context }), surroundings, used)
-      checkUnchanged("command", decode(), command)
-      return outcome
-    }
+    const call = (on: unknown, surroundings = usual): Outcome => trial(on, surroundings, used)
     const copy = thawed(this.restore(snapshot))
     const outcome = call(state)
     // Some values cannot be frozen, such as a Uint8Array.
-    checkUnchanged("state", copy, state)
+    checkUnchanged(who, "state", copy, state)
     const repeat = (): void => {
       const found = outcomeDifference(outcome, call(state))
-      if (found !== undefined) throw notDeterministic(outside, found)
+      if (found !== undefined) throw notDeterministic(who, outside, found)
     }
     repeat()
 
     const elsewhere = used.size === 0 ? undefined : outcomeDifference(outcome, call(state, opposite))
     if (elsewhere !== undefined) {
       const remedy = used.has("Math.random()") ? "put the value into the command" : "use context.time"
-      throw notDeterministic(`it calls ${[...used].join(" and ")} (${remedy})`, elsewhere)
+      throw notDeterministic(
+        who,
+        `it calls ${[...used].join(" and ")} (${who === "apply" ? remedy : "use a constant"})`,
+        elsewhere
+      )
     }
 
     const onCopy = call(copy)
-    checkUnchanged("state", state, copy)
+    checkUnchanged(who, "state", state, copy)
     if (outcome.type === "threw" && isChangeInPlace(outcome.error)) {
-      throw new Finding("Immutable", `apply changes its state in place: ${reasonOf(outcome.error)}`, outcome.error)
+      throw new Finding("Immutable", `${who} changes its state in place: ${reasonOf(outcome.error)}`, outcome.error)
     }
     const found = outcomeDifference(outcome, onCopy)
     if (found === undefined) return outcome
     // The difference is due to the copy only if both calls repeat their outcomes.
     repeat()
     const again = outcomeDifference(onCopy, call(thawed(this.restore(snapshot))))
-    if (again !== undefined) throw notDeterministic(outside, again)
+    if (again !== undefined) throw notDeterministic(who, outside, again)
     throw new Finding(
       "SnapshotRestores",
-      `apply acts differently after a snapshot: ${found.path} is ${found.right} instead of ${found.left}. `
+      `${who} acts differently after a snapshot: ${found.path} is ${found.right} instead of ${found.left}. `
         + "A snapshot keeps neither private fields, nor the identity of objects, nor the order of a Struct's keys"
     )
   }

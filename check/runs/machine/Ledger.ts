@@ -67,7 +67,7 @@ export class Ledger {
     if (first.index !== context.index) {
       throw new Finding("AppliedOnce", `${what()}, although it was applied at index ${first.index}`)
     }
-    const expected = this.#model.after(version, submit.position - 1)?.state
+    const expected = this.#model.input(version, submit.position - 1, first)?.state
     const found = difference(first, context, "context") ?? difference(expected, state, "state")
     if (found === undefined) return
     throw new Finding("ReplicasAgree", `${what()} where ${found.path} is ${found.right} instead of ${found.left}`)
@@ -108,7 +108,7 @@ export class Ledger {
     return (state) => {
       // The earliest equal state constrains later reads least.
       for (let count = least; count <= this.#model.applications.length; count++) {
-        const candidate = this.#model.after(version, count)
+        const candidate = this.#model.after(version, count)?.migrated
         if (candidate === undefined || difference(candidate.state, state, "state") !== undefined) continue
         this.#seen = Math.max(this.#seen, count)
         return

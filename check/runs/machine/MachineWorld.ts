@@ -24,7 +24,7 @@ import { Finding } from "./Finding.ts"
 import type { Ledger, Witness } from "./Ledger.ts"
 import type { Subject } from "./Model.ts"
 import { outcomeOf } from "./outcome.ts"
-import { readOldCommand } from "./upgrade.ts"
+import { formsOf } from "./upgrade.ts"
 
 interface Ticketed {
   readonly ticket: number
@@ -106,11 +106,11 @@ export class MachineWorld extends Machines<Program> {
   submit(place: number, author: Audit, generated: unknown): void {
     this.#checked(() => {
       const text = author.encode(generated)
-      const upgraded = author === this.#subject.current ? generated : readOldCommand(this.#subject.current, text)
+      const forms = formsOf(generated, author, this.#subject.current)
       const programs = this.ids.map((_, n) => this.program(this.ids[(place + n) % this.ids.length]!))
-      const program = programs.find((one) => one?.version === author || one?.version === this.#subject.current)
+      const program = programs.find((one) => one !== undefined && forms.has(one.version))
       if (program === undefined) return
-      const command = program.version === author ? generated : upgraded
+      const command = forms.get(program.version)
       const ticket = this.#ledger.submit(generated, text)
       this.#call(program, program.node.submit({ ticket, command }), {
         onSuccess: (result) => this.#ledger.answered(program, ticket, { type: "returned", result }),
@@ -181,19 +181,26 @@ export class MachineWorld extends Machines<Program> {
   }
 
   /** The user's machine, with a ticket in each command and every call of `apply` reported. */
-  #watched(witness: Witness, life: Life<Program>): AnyMachine {
-    const { machine } = witness.version
+  #watched(witness: Witness, life: Life<Program>, audit: Audit = witness.version): AnyMachine {
+    const { machine, previous } = audit
+    const applies = (ticket: number, state: unknown, context: ApplyContext): void => {
+      this.#ledger.applies(witness, ticket, state, context, this.#old.size > 0)
+      if (witness.version.applier(context.version) === audit) return
+      const entry = `entry ${context.index} of version ${context.version}`
+      throw new Finding("ReplicasAgree", `${witness.id} applies ${entry} with version ${machine.version}`)
+    }
     const apply = (state: unknown, ticketed: unknown, context: ApplyContext): readonly [unknown, unknown] => {
       const { command, ticket } = ticketed as Ticketed
       this.#observed.firstCommand = Math.min(this.#observed.firstCommand, context.index)
-      if (!life.over) this.#checked(() => this.#ledger.applies(witness, ticket, state, context, this.#old.size > 0))
+      if (!life.over) this.#checked(() => applies(ticket, state, context))
       if (this.violation !== undefined) throw new Error("the simulation has ended")
       const outcome = outcomeOf(() => machine.apply(state, command, context))
       if (!life.over) this.#checked(() => this.#ledger.applied(witness, ticket, outcome))
       if (outcome.type === "threw") throw outcome.error
       return [outcome.state, outcome.result]
     }
-    return { ...machine, command: Schema.Struct({ ticket: Schema.Int, command: machine.command }), apply }
+    const earlier = previous && { previous: this.#watched(witness, life, previous) }
+    return { ...machine, ...earlier, command: Schema.Struct({ ticket: Schema.Int, command: machine.command }), apply }
   }
 
   protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {

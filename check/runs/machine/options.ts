@@ -2,19 +2,26 @@
 import type fc from "fast-check"
 import type { StateMachine } from "../../../src/replica/defineMachine.ts"
 
-/** An invariant is violated if it throws, or returns a falsy value other than `undefined`. */
+/**
+ * An invariant is violated if it throws, or returns a falsy value or `Option.none()`. One that returns `undefined` for
+ * every state counts as an assertion, and is violated only if it throws.
+ */
 export type Invariant<State> = (state: State) => unknown
 
 export interface SimulateOptions<State, Command, OldState = unknown, OldCommand = unknown, OldResult = unknown> {
   /** A fast-check arbitrary. Few distinct values, such as three seats, make commands meet. */
   readonly commands: fc.Arbitrary<Command>
-  /** By name. They are checked in the initial state and after each command. */
+  /** By name. They are checked in the initial state and after each command, on the migrated form of an old state. */
   readonly invariants?: Readonly<Record<string, Invariant<State>>>
-  /** Whether `apply` throws this error on purpose. By default every throw is a failure. */
+  /** Whether `apply` throws this error on purpose. By default every throw is a failure, except in `machine.previous`. */
   readonly mayThrow?: (error: unknown, command: Command) => boolean
-  /** The version that is in production. Each run then starts with it, and upgrades one server after another. */
+  /**
+   * The version that is in production. Each run then starts with it, and upgrades one server after another. The default
+   * is the machine's own `previous`, with those of `commands` that it accepts.
+   */
   readonly previous?: {
-    readonly machine: StateMachine<OldState, OldCommand, OldResult>
+    /** The default is the machine's own `previous`. */
+    readonly machine?: StateMachine<OldState, OldCommand, OldResult>
     readonly commands: fc.Arbitrary<NoInfer<OldCommand>>
   }
   /** The default is 20. */

@@ -24,6 +24,9 @@ export const outcomeOf = (call: () => unknown, surroundings = usual, used = new 
   throw new Finding("ReturnsPair", `apply returns ${returned}; it must return [state, result] synchronously`)
 }
 
+export const thrownText = (error: unknown): string =>
+  error instanceof Error ? `${error.name}: ${reasonOf(error)}` : show(error)
+
 const described = (outcome: Outcome): string =>
   outcome.type === "threw" ? `the error ${show(reasonOf(outcome.error))}` : `the result ${show(outcome.result)}`
 

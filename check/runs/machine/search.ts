@@ -14,7 +14,7 @@ import type { MachinePlan } from "./plans.ts"
 import { failureError, undecidedError } from "./report.ts"
 import type { Failure } from "./report.ts"
 import { runAlone, runOnCluster } from "./runs.ts"
-import { validate } from "./validate.ts"
+import { previousOf, validate } from "./validate.ts"
 
 /** The most plans that shrinking tries. The limits are counts, so a seed gives the same report on every computer. */
 const shrinkLimit = { alone: 5000, onCluster: 150 }
@@ -40,7 +40,8 @@ export const search = async (
   options: SimulateOptions<unknown, unknown>
 ): Promise<SimulationResult> => {
   validate(machine, options)
-  const { commands, maxCommands = 50, previous, runs = 20, seed = randomInt(2 ** 31), signal } = options
+  const { commands, maxCommands = 50, runs = 20, seed = randomInt(2 ** 31), signal } = options
+  const previous = previousOf(machine, options)
   const subject: Subject = {
     ...options,
     current: new Audit(machine),

@@ -1,4 +1,7 @@
 /** Refuses options with which a simulation would check less than its caller believes. */
+import * as Result from "effect/Result"
+import fc from "fast-check"
+import { Audit } from "./Audit.ts"
 import type { AnyMachine } from "./Audit.ts"
 import { show } from "./difference.ts"
 import type { SimulateOptions } from "./options.ts"
@@ -14,7 +17,7 @@ const hasMethod = (value: unknown, name: string): boolean =>
 
 export const validate = (machine: AnyMachine, options: SimulateOptions<unknown, unknown>): void => {
   expect(hasMethod(machine, "apply"), "machine", "the result of defineMachine", machine)
-  const { commands, invariants = {}, maxCommands = 1, mayThrow, previous, runs = 1, seed = 0 } = options ?? {}
+  const { commands, invariants = {}, maxCommands = 1, mayThrow, runs = 1, seed = 0 } = options ?? {}
   expect(hasMethod(commands, "generate"), "commands", "a fast-check arbitrary", commands)
   for (const name of Object.keys(options)) expect(names.includes(name), "options", `only ${names.join(", ")}`, name)
   expect(typeof invariants === "object" && invariants !== null, "invariants", "an object of functions", invariants)
@@ -26,10 +29,35 @@ export const validate = (machine: AnyMachine, options: SimulateOptions<unknown, 
     expect(Number.isSafeInteger(count) && count > 0, name, "a positive integer", count)
   }
   expect(Number.isSafeInteger(seed), "seed", "an integer", seed)
-  if (previous === undefined) return
-  expect(hasMethod(previous?.machine, "apply"), "previous.machine", "the result of defineMachine", previous?.machine)
-  expect(hasMethod(previous.commands, "generate"), "previous.commands", "a fast-check arbitrary", previous.commands)
-  const { name, version } = previous.machine
+}
+
+/** The generated commands that an earlier version accepts too. */
+const acceptedBy = (old: Audit, commands: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> => {
+  const isAccepted = (command: unknown): boolean => Result.isSuccess(Result.try(() => old.encode(command)))
+  // A filter that accepts nothing would never return.
+  if (fc.sample(commands, { seed: 1, numRuns: 200 }).some(isAccepted)) return commands.filter(isAccepted)
+  throw new TypeError(
+    `simulate: previous.commands: version ${old.machine.version} accepts none of the generated commands, `
+      + "so pass an arbitrary of its own"
+  )
+}
+
+/** The option `previous` with its defaults; `undefined` if the runs have no upgrade. */
+export const previousOf = (
+  machine: AnyMachine,
+  { commands, previous }: SimulateOptions<unknown, unknown>
+): { readonly machine: AnyMachine; readonly commands: fc.Arbitrary<unknown> } | undefined => {
+  const audit = new Audit(machine)
+  if (previous === undefined) {
+    return audit.previous && { machine: audit.previous.machine, commands: acceptedBy(audit.previous, commands) }
+  }
+  const old = previous?.machine ?? machine.previous!
+  expect(hasMethod(old, "apply"), "previous.machine", "the result of defineMachine", old)
+  expect(hasMethod(previous?.commands, "generate"), "previous.commands", "a fast-check arbitrary", previous?.commands)
+  const { name, version } = old
   expect(name === machine.name, "previous.machine.name", show(machine.name), name)
   expect(version <= machine.version, "previous.machine.version", `at most ${machine.version}`, version)
+  const hasApplier = audit.applier(version).machine.version >= version
+  expect(hasApplier, "previous.machine.version", "a version that the machine names in previous", version)
+  return { machine: old, commands: previous.commands }
 }

@@ -1,8 +1,11 @@
+import * as Effect from "effect/Effect"
 import * as HashMap from "effect/HashMap"
+import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import fc from "fast-check"
 import { produce } from "immer"
+import { runInNewContext } from "node:vm"
 import { describe, expect, it, vi } from "vitest"
 import { defineMachine, simulate, SimulationError } from "../../../../check/runs/machine/index.ts"
 import type { ApplyContext } from "../../../../check/runs/machine/index.ts"
@@ -39,7 +42,10 @@ const failure = async (simulation: Promise<unknown>): Promise<SimulationError> =
 
 describe("a correct machine", () => {
   it("passes, and the result counts what the runs met", async () => {
-    const invariants = { atMostFull: (state: object) => Object.keys(state).length <= 4 }
+    const invariants = {
+      atMostFull: (state: object) => Object.keys(state).length <= 4,
+      onlyAsserts: (state: object) => void expect(state).not.toHaveProperty("3A")
+    }
     const result = await simulate(seats, { commands: bookings, invariants, seed: 1, runs: 8 })
     const { commandsInBothVersions, throws, unanswered: _, ...met } = result
     expect({ commandsInBothVersions, throws }).toEqual({ commandsInBothVersions: 0, throws: 0 })
@@ -206,6 +212,13 @@ describe("a violated invariant", () => {
   it.each([
     ["is violated in the initial state", () => false],
     ["expected 1 to be +0", ({ total }: Total) => expect(total).toBe(0)],
+    ["by { total: 1 }: it returns undefined there", ({ total }: Total) => [total].find((n) => n === 0)?.toFixed()],
+    ["in the initial state: it returns undefined there", ({ total }: Total) => [total].find((n) => n > 0)],
+    ["is violated by { total: 1 }", ({ total }: Total) => total === 0 ? undefined : null],
+    ["is violated by { total: 1 }", ({ total }: Total) => Number(total === 0)],
+    ["returns a promise", ({ total }: Total) => total === 0 || runInNewContext("Promise.resolve(false)")],
+    ["is violated by { total: 1 }", ({ total }: Total) => Option.liftPredicate(total, (n) => n === 0)],
+    ["returns an Effect", () => Effect.succeed(false)],
     ["returns a promise", (async () => false) as never]
   ])("is reported: %s", async (message, holds) => {
     expect((await failure(simulate(counter(adds), { ...options, invariants: { holds } }))).message).toContain(message)
@@ -251,6 +264,19 @@ describe("a rolling upgrade", () => {
     expect(result.commands).toBeGreaterThan(result.commandsInBothVersions)
   })
 
+  it("passes with a new field that has a default, which the previous version drops from snapshots", async () => {
+    const machine = defineMachine({
+      ...counter(adds, 2),
+      state: Schema.Struct({
+        ...Total.fields,
+        fee: Schema.Number.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0)))
+      }),
+      initial: { total: 0, fee: 0 },
+      apply: (state, add) => [{ ...state, total: state.total + add }, state.total]
+    })
+    expect((await simulate(machine, { ...options, previous, runs: 3 })).commandsInBothVersions).toBeGreaterThan(0)
+  })
+
   it.each([
     ["state.total is 1 by the previous version, and 2 by the new one. Keep", counter(doubles, 2)],
     ["Raise the version", counter(doubles)],
@@ -273,6 +299,18 @@ describe("a rolling upgrade", () => {
     ],
     [
       "the previous version cannot read a snapshot of the new version",
+      defineMachine({
+        ...counter(adds, 2),
+        state: Schema.Struct({
+          total: Schema.Union([Schema.Number, Schema.String]).pipe(Schema.decodeTo(Schema.Number, {
+            decode: SchemaGetter.transform(Number),
+            encode: SchemaGetter.transform(String)
+          }))
+        })
+      })
+    ],
+    [
+      "state.total: the Schema has no such field",
       defineMachine({
         ...counter(adds, 2),
         state: Schema.Struct({ sum: Schema.optionalKey(Schema.Number) }),

@@ -12,23 +12,42 @@ import { Model } from "../../../../check/runs/machine/Model.ts"
 import { machinePlans } from "../../../../check/runs/machine/plans.ts"
 import type { MachinePlan } from "../../../../check/runs/machine/plans.ts"
 import { runOnCluster } from "../../../../check/runs/machine/runs.ts"
+import type { ReplicaMistake } from "./replicaMutants.ts"
 
-const { runs, seed, upgrades } = JSON.parse(process.argv[2]!) as { runs: number; seed: number; upgrades: boolean }
+const { runs, seed, upgrades } = JSON.parse(process.argv[2]!) as {
+  runs: number
+  seed: number
+  upgrades: ReplicaMistake["upgrades"]
+}
 
 /** Each command changes the state, so a stale read cannot look fresh. */
-const counter = (version: number, command: Schema.Codec<string>): Audit =>
+const counter = (version: number, commands: Schema.Codec<string>): Audit =>
   new Audit(defineMachine({
     name: "counter",
     version,
     state: Schema.Int,
-    command,
+    command: commands,
     initial: 0,
     apply: (count) => [count + 1, count]
   }) as AnyMachine)
 
+const old = counter(1, Schema.Literal("old"))
+const command = Schema.Literals(["old", "new"])
+
+const migrating = new Audit(defineMachine({
+  name: "counter",
+  version: 2,
+  previous: old.machine,
+  migrate: (count) => ({ tens: 10 * Number(count) }),
+  state: Schema.Struct({ tens: Schema.Int }),
+  command,
+  initial: { tens: 0 },
+  apply: ({ tens }) => [{ tens: tens + 10 }, tens]
+}) as AnyMachine)
+
 const subject = {
-  current: counter(2, Schema.Literals(["old", "new"])),
-  previous: upgrades ? counter(1, Schema.Literal("old")) : undefined
+  current: upgrades === "migration" ? migrating : counter(2, command),
+  previous: upgrades ? old : undefined
 }
 
 const findingIn = (plan: MachinePlan): Finding | undefined => {

@@ -9,7 +9,8 @@ import { stories } from "./replicaStories.ts"
 const slow = { timeout: 600_000 }
 
 describe("A bug for simulate", () => {
-  it.each(["early-command", "renumbered-retry", "hasty-read"])("is found, and replays: %s", slow, (name) => {
+  const names = ["early-command", "rewritten-past", "stale-preview", "early-schema", "renumbered-retry", "hasty-read"]
+  it.each(names)("is found, and replays: %s", slow, (name) => {
     const { failure } = searchFor(name)
     expect(replicaMistakes[name]!.properties).toContain(failure?.property)
     expect(failure?.isReproducible).toBe(true)

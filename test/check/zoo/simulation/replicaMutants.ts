@@ -2,8 +2,8 @@
 import type { Mistake } from "./systemMutants.ts"
 
 export interface ReplicaMistake extends Omit<Mistake, "profile"> {
-  /** Whether the runs include a rolling upgrade. */
-  readonly upgrades: boolean
+  /** Whether the runs include a rolling upgrade, and whether that has a migration. */
+  readonly upgrades: boolean | "migration"
 }
 
 const withVersions = "src/replica/versions/withVersions.ts"
@@ -20,6 +20,28 @@ export const replicaMistakes: Readonly<Record<string, ReplicaMistake>> = {
     upgrades: true,
     properties: ["Upgrade"],
     edits: [{ file: withVersions, from: "=> Members(configuration))", to: "=> Members(configuration).slice(1))" }]
+  },
+  "rewritten-past": {
+    title: "the new machine applies entries from before the migration",
+    upgrades: "migration",
+    properties: ["ReplicasAgree"],
+    edits: [{ file: "src/replica/machine/hostedMachine.ts", from: "outcomeOf(applier,", to: "outcomeOf(machine," }]
+  },
+  "stale-preview": {
+    title: "a migration reuses the result of a read, although the state has changed since",
+    upgrades: "migration",
+    properties: ["Linearizable", "ReplicasAgree"],
+    edits: [{ file: "src/replica/machine/lineage.ts", from: " && Object.is(known.before, before)", to: "" }]
+  },
+  "early-schema": {
+    title: "a snapshot from before the migration is read with the new Schema",
+    upgrades: "migration",
+    properties: ["Upgrade"],
+    edits: [{
+      file: "src/replica/machine/snapshots.ts",
+      from: "readData<State>(applier,",
+      to: "readData<State>(machine,"
+    }]
   },
   "renumbered-retry": {
     title: "a command that got no answer is retried under a new sequence number",
