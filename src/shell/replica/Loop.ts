@@ -49,6 +49,9 @@ export type Input<Request, Reply> =
 /** The maximum number of entries applied between two reads of the mailbox: a long log must not delay heartbeats. */
 const appliesPerTurn = 256
 
+/** After applying entries for this long, the loop yields to timers and sockets. It cannot interrupt a single entry. */
+const applyBudgetMs = 5
+
 /** While any key has a TTL, the log gets an entry at least this often: a restart loses the time since the last one. */
 export const checkpointPeriodMs = 5000
 
@@ -90,6 +93,8 @@ export class Loop<State, Request, Reply> {
    * its new entries. No two turns in a row do so.
    */
   #savesFirst = false
+  /** The spent part of `applyBudgetMs`. It adds up over turns, since one can follow another without a yield. */
+  #applyingMs = 0
 
   constructor(core: Core<State, Request, Reply>, refusals: Refusals<State, Request, Reply>) {
     this.#refusals = refusals
@@ -99,7 +104,7 @@ export class Loop<State, Request, Reply> {
 
   /** Whether the latest turn has done a slice of long work, so that the event loop must run before the next. */
   get yields(): boolean {
-    return this.#sweeper.isSpent || this.#core.steps.isRestoring
+    return this.#applyingMs >= applyBudgetMs || this.#sweeper.isSpent || this.#core.steps.isRestoring
   }
 
   /** Whether the latest save commits an entry. If not, the count of that save can wait for the next turn. */
@@ -129,6 +134,7 @@ export class Loop<State, Request, Reply> {
   /** Handles the inputs and applies committed entries. Returns whether entries remain to be applied. */
   turn(inputs: ReadonlyArray<Input<Request, Reply>>): boolean {
     const { changes, reads, requests, steps } = this.#core
+    if (this.#applyingMs >= applyBudgetMs) this.#applyingMs = 0
     if (this.#isHalted) {
       for (const input of inputs) this.#refusals.refuse(input, steps.server.log.lastIncludedIndex, false)
       return false
@@ -278,6 +284,8 @@ export class Loop<State, Request, Reply> {
   #applyCommitted(): void {
     const { clock, machine, requests, snapshots, steps } = this.#core
     this.#sweeper.beginTurn()
+    const began = steps.server.lastApplied < steps.server.commitIndex ? clock.now() : 0
+    let time = began
     for (let n = 0; n < appliesPerTurn && steps.server.lastApplied < steps.server.commitIndex; n++) {
       const index = steps.server.lastApplied + 1
       const entry = entryAt(steps.server.log, index)
@@ -286,10 +294,14 @@ export class Loop<State, Request, Reply> {
       const { reply, state } = machine.apply(swept, index, entry)
       steps.state = state
       const { currentTerm, role } = steps.server
-      clock.applied(state, entry, role === "leader" ? currentTerm : 0)
+      time = clock.now()
+      clock.applied(state, entry, role === "leader" ? currentTerm : 0, time)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
       for (const listener of this.onApplied) listener(index, state)
+      if (this.#applyingMs + time - began >= applyBudgetMs) break
     }
+    this.#applyingMs += time - began
+    snapshots.replayMs += time - began
     const isDue = snapshots.isDue(steps.server, steps.state, this.#core.catchUp)
       || this.#core.admission.needsSnapshot(steps.server, steps.state)
     if (isDue && !snapshots.isPaused) snapshots.begin(steps.server, steps.state)

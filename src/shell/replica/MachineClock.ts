@@ -18,6 +18,11 @@ export class MachineClock<State> {
     this.#anchor = Reset(this.timeOf(state), now(clock))
   }
 
+  /** The server's monotonic clock, in milliseconds. */
+  now(): number {
+    return now(this.#clock)
+  }
+
   /** The state's log time; 0 for a machine without one. */
   timeOf(state: State): number {
     return this.#timeOf?.(state) ?? 0
@@ -29,8 +34,8 @@ export class MachineClock<State> {
   }
 
   /** Updates the anchor after the entry has produced this state. `led`: the term that this server leads, or 0. */
-  applied(state: State, entry: EntryKind, led: Term): void {
-    this.#anchor = Anchored(this.#anchor, entry, led, this.timeOf(state), now(this.#clock))
+  applied(state: State, entry: EntryKind, led: Term, at: number = this.now()): void {
+    this.#anchor = Anchored(this.#anchor, entry, led, this.timeOf(state), at)
   }
 
   /** Whole milliseconds since the state's time; for a machine without one, since 1970. */

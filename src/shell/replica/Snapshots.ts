@@ -2,15 +2,17 @@
  * Builds snapshots chunk by chunk, and yields to other work in between. The state machine's state is an immutable
  * value, so it does not change meanwhile (7).
  */
+import * as Clock from "effect/Clock"
 import type * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { Machine } from "../../raft/Machine.ts"
 import type { Index, Server, ServerId, Snapshot } from "../../raft/Server.ts"
+import { now } from "../../wire/Timer.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
-import { isAwaited, LogMeter, logLimit, postponedLogLimit, snapshotIsDue, snapshotPays } from "./Compaction.ts"
+import { isAwaited, LogMeter, logLimit, postponedLogLimit, snapshotIsDue, snapshotPays, snapshotSize } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { PreparedReply } from "./Requests.ts"
 
@@ -20,17 +22,29 @@ const chunkSize = 2 ** 17
 /** The pause after a snapshot that could not be encoded. */
 export const snapshotRetryMs = 10_000
 
+/** A log that takes this long to apply is compacted, whatever its size. */
+const maxReplayMs = 2000
+
+/** Such a log must also take this many times as long as a snapshot. */
+const replayRatio = 4
+
+/** The assumed speed of saving a snapshot, in bytes per millisecond. */
+const savingSpeed = 10_000
+
 interface LogLimits {
   readonly snapshot: Snapshot
   readonly bytes: number
   /** The limit while a follower receives the snapshot. */
   readonly postponed: number
+  /** The estimated time to save a snapshot of this size. */
+  readonly savingMs: number
 }
 
 const logLimits = (configuration: Configuration, server: Server): LogLimits => ({
   snapshot: server.snapshot,
   bytes: logLimit(configuration, server),
-  postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot)
+  postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot),
+  savingMs: snapshotSize(server.snapshot) / savingSpeed
 })
 
 export class Snapshots<State> {
@@ -49,6 +63,10 @@ export class Snapshots<State> {
   error: string | undefined
   /** Whether an attempt has failed recently. Only an operator starts the next one meanwhile. */
   isPaused = false
+  /** The time spent on applying entries since the latest snapshot began. A restart would spend it again. */
+  replayMs = 0
+  /** The time spent on encoding that snapshot. */
+  #encodingMs = 0
 
   constructor(
     machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
@@ -67,11 +85,17 @@ export class Snapshots<State> {
     return this.#meter.measure(log)
   }
 
+  /** The store's machines, which have a `size`, go by bytes alone: their entries take time in proportion to those. */
+  get #isSlowToReplay(): boolean {
+    return this.#machine.size === undefined && this.#configuration.maxRaftStateBytes >= 0
+      && this.replayMs >= Math.max(maxReplayMs, replayRatio * (this.#encodingMs + this.#limit.savingMs))
+  }
+
   isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
     const { lastApplied, log, snapshot } = server
     if (snapshot !== this.#limit.snapshot) this.#limit = logLimits(this.#configuration, server)
     const size = this.logBytes(server)
-    if (snapshotIsDue(server, this.#limit.bytes, size))
+    if (snapshotIsDue(server, this.#limit.bytes, size) || this.#isSlowToReplay)
       return size >= this.#limit.postponed || !catchUp.isTransferring(server)
     const { maxRaftStateBytes } = this.#configuration
     return lastApplied > log.lastIncludedIndex
@@ -84,6 +108,7 @@ export class Snapshots<State> {
   begin({ lastApplied, log }: Server, state: State): boolean {
     if (this.#source === undefined && lastApplied > log.lastIncludedIndex) {
       this.#source = { index: lastApplied, state }
+      this.replayMs = this.#encodingMs = 0
       this.#started.openUnsafe()
     }
     return this.#source !== undefined
@@ -117,10 +142,14 @@ export class Snapshots<State> {
         this.#started.closeUnsafe()
         const { index, state } = this.#source!
         const chunks: Array<string> = []
+        const clock = yield* Clock.Clock
         try {
+          let resumed = now(clock)
           for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
             chunks.push(chunk)
+            this.#encodingMs += now(clock) - resumed
             yield* Effect.yieldNow
+            resumed = now(clock)
           }
         } catch (error) {
           return yield* this.#giveUp(error, onBuilt(index, undefined))

@@ -36,6 +36,8 @@ export interface Member<State> {
 export interface VirtualCluster<State> {
   readonly members: ReadonlyArray<Member<State>>
   readonly now: () => number
+  /** Synchronous work of this duration. The timers and messages that fall due wait until the caller yields. */
+  readonly block: (ms: number) => void
   /** Waits for a leader that has committed a write. */
   readonly leader: (among?: ReadonlyArray<Member<State>>) => Effect.Effect<Member<State>>
 }
@@ -62,6 +64,12 @@ export const onVirtualCluster = <State, A>(
   const listeners = new Map(servers.map((id) => [id, [] as Array<(letter: Letter) => void>]))
   const after = (ms: number, task: () => void) =>
     ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
+  const block = (ms: number): void => {
+    const { clock } = simulator
+    const end = clock.after(ms, () => {})
+    for (let due = clock.next()!; due !== end; due = clock.next()!) simulator.soon(due.happen)
+    clock.now = end.time
+  }
 
   const start = Effect.fnUntraced(function*(id: string) {
     const inbox = yield* Queue.unbounded<Parcel>()
@@ -114,7 +122,7 @@ export const onVirtualCluster = <State, A>(
   })
   const program = Effect.gen(function*() {
     yield* Effect.forEach(servers, start)
-    const result = yield* Effect.gen(() => scenario({ members, now: () => simulator.now, leader }))
+    const result = yield* Effect.gen(() => scenario({ members, now: () => simulator.now, block, leader }))
     for (const { disk } of members) disk.openUnsafe()
     return result
   })
