@@ -145,6 +145,12 @@ const File = Schema.Struct({
   insecure: Schema.optionalKey(Schema.Boolean)
 })
 
+/** The content of the cluster file of an unsharded cluster. */
+export type ClusterOptions =
+  & Omit<typeof File.Type, "shards" | "hashTags" | "groups" | "controller" | "settings">
+  & Partial<Omit<Configuration, "servers" | "heapBytes" | "settings">>
+  & { readonly settings?: Partial<Settings> }
+
 /** A cluster can't be started with this file. Nothing has been; a person mends it. */
 export class ClusterFileError extends Data.TaggedError("ClusterFileError")<{
   readonly file: string

@@ -6,9 +6,10 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { ServerId } from "../../raft/Server.ts"
+import type { ChangeOptions, NewMember, NodeStatus } from "./administering.ts"
 import { OutcomeUnknown, Unavailable } from "./errors.ts"
 import type { EffectNode } from "./makeNode.ts"
-import type { Leadership, StateAt } from "./reading.ts"
+import type { Leadership, ReadContext, StateAt } from "./reading.ts"
 
 export interface CallOptions {
   /** Gives the call up. A command that is under way then ends with `OutcomeUnknown`. */
@@ -21,15 +22,29 @@ export interface Node<State, Command, Result> extends AsyncDisposable {
   readonly submit: (command: Command, options?: CallOptions) => Promise<Result>
   /** Queries a state that has every command completed before the call. A throw of `query` rejects only this call. */
   readonly read: <A>(query: (state: State) => A, options?: CallOptions) => Promise<A>
+  /** `read`, with the index and the log time of the state. */
+  readonly readWithContext: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
+  /** Queries this server's own state, and asks no other. The state may be of any age, and older after a restart. */
+  readonly readStale: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
   /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
   readonly states: () => AsyncIterable<StateAt<State>>
   /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
   readonly leadership: () => AsyncIterable<Leadership>
+  /** This server's own view. The call asks no other server. */
+  readonly status: () => Promise<NodeStatus>
+  /** At the leader: adds a server that was started with `join`. It catches up as a learner, and then votes. */
+  readonly addMember: (id: ServerId, member: NewMember & CallOptions) => Promise<void>
+  /** At the leader: makes a learner a voter, once it has caught up. */
+  readonly promoteMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
+  /** At the leader: removes the server if it is a member. A removed server stops. */
+  readonly removeMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
+  /** At the leader: lets this voter lead or, by default, any voter that has the whole log. */
+  readonly transferLeadership: (to?: ServerId) => Promise<void>
   /** Whether every member has a snapshot of this version, so that the next deployment may leave `previous` out. */
   readonly canDeletePrevious: () => Promise<boolean>
   /** Resolves when the node closes, and rejects with `Stopped` when its server fails. Its files are closed by then. */
   readonly stopped: () => Promise<void>
-  /** Ends the calls in flight, and releases the server's ports and files. */
+  /** Refuses new calls, waits up to `drainTimeout` for those in flight, and releases the server's ports and files. */
   readonly close: () => Promise<void>
 }
 
@@ -61,6 +76,13 @@ export const promised = <State, Command, Result, E>(
       },
       submit: (command, options) => run(node.submit(command), options?.signal, true),
       read: (query, options) => run(node.read(query), options?.signal),
+      readWithContext: (query, options) => run(node.readWithContext(query), options?.signal),
+      readStale: (query, options) => run(node.readStale(query), options?.signal),
+      status: () => run(node.status),
+      addMember: (id, member) => run(node.addMember(id, member), member?.signal, true),
+      promoteMember: (id, options) => run(node.promoteMember(id, options), options?.signal, true),
+      removeMember: (id, options) => run(node.removeMember(id, options), options?.signal, true),
+      transferLeadership: (to) => run(node.transferLeadership(to)),
       states: () => Stream.toAsyncIterableWith(node.states, context),
       leadership: () => Stream.toAsyncIterableWith(node.leadership, context),
       canDeletePrevious: () => run(node.canDeletePrevious),

@@ -1,4 +1,4 @@
-/** Linearizable reads at any server, and the streams that follow a node. */
+/** Reads at any server, and the streams that follow a node. */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
@@ -15,11 +15,29 @@ export interface StateAt<State> {
   readonly index: Index
 }
 
+/** Where in the log a read has found its state. */
+export interface ReadContext {
+  /** The index of the last applied entry. */
+  readonly index: Index
+  /** The state's log time, in milliseconds. It advances only with entries, and no later command has an earlier one. */
+  readonly time: number
+  /** This server's estimate of the log time now. After a restart or an election, a command may get an earlier time. */
+  readonly now: number
+  /** Whether the state may lack commands that completed before the call. */
+  readonly mayBeStale: boolean
+}
+
+type Found<State> = StateAt<Hosted<State>> & ReadContext
+
+/** `follower` is linearizable at any server. */
+type Mode = "follower" | "stale"
+
 export interface Leadership {
   /** Whether this server leads, as far as it knows. A deposed leader learns of its successor with a delay. */
   readonly isLeader: boolean
   /** A fencing token: a term has at most one leader, and a later leader has a higher term. */
   readonly term: Term
+  /** `null` unless this server has heard from the leader within twice the maximum election timeout. */
   readonly leader: ServerId | null
 }
 
@@ -28,19 +46,23 @@ type Reader<State> = Pick<Readable<Hosted<State>, never, unknown>, "id" | "read"
 /** Milliseconds between the attempts of a read. */
 const retryPause = 20
 
-/** A linearizable state. The read retries until the node stops, and reports each failed attempt to `onTrouble`. */
+/** The read retries until the node stops, and reports each failed attempt to `onTrouble`. */
 const current = <State>(
   replica: Reader<State>,
   view: View<unknown>,
+  mode: Mode,
   onTrouble: (reason: string) => void = () => {}
-): Effect.Effect<StateAt<Hosted<State>>, Stopped> => {
-  const attempt: Effect.Effect<StateAt<Hosted<State>>> = Effect.flatMap(
-    replica.read("follower", (hosted, index) => ({ hosted, index })),
+): Effect.Effect<Found<State>, Stopped> => {
+  const attempt: Effect.Effect<Found<State>> = Effect.flatMap(
+    replica.read(
+      mode,
+      (state, index, elapsed) => ({ state, index, time: state.time, now: state.time + Math.max(0, elapsed) })
+    ),
     (answer) => {
       if (answer.type !== "replied") onTrouble(("reason" in answer && answer.reason) || "no leader has confirmed it")
       // Until then, the state is this server's own `initial`, on which the group has not agreed.
-      else if (!hasBegun(answer.reply.hosted)) onTrouble("the group has not recorded its initial state")
-      else return Effect.succeed({ state: answer.reply.hosted, index: answer.reply.index })
+      else if (!hasBegun(answer.reply.state)) onTrouble("this server has not applied the group's initial state")
+      else return Effect.succeed({ ...answer.reply, mayBeStale: mode === "stale" })
       return Effect.andThen(Effect.sleep(retryPause), attempt)
     }
   )
@@ -51,11 +73,12 @@ const current = <State>(
 export const readWithin = <State>(
   replica: Reader<State>,
   view: View<unknown>,
+  mode: Mode,
   timeoutMs: number
-): Effect.Effect<StateAt<Hosted<State>>, ReadError> =>
+): Effect.Effect<Found<State>, ReadError> =>
   Effect.suspend(() => {
     let trouble = "no leader has confirmed it"
-    return Effect.timeoutOrElse(current(replica, view, (reason) => trouble = reason), {
+    return Effect.timeoutOrElse(current(replica, view, mode, (reason) => trouble = reason), {
       duration: timeoutMs,
       orElse: () => Effect.fail(new Unavailable({ reason: `the read timed out after ${timeoutMs} ms: ${trouble}` }))
     })
@@ -84,7 +107,7 @@ export const statesOf = <State>(
   view: View<Hosted<State>>
 ): Stream.Stream<StateAt<Hosted<State>>, Stopped> =>
   following<StateAt<Hosted<State>>>((last) =>
-    last === undefined ? current(replica, view) : change(view, () => {
+    last === undefined ? current(replica, view, "follower") : change(view, () => {
       const { applied } = view
       const isNew = applied !== undefined && applied.index > last.index
         && !Object.is(applied.state.data, last.state.data)
@@ -92,19 +115,26 @@ export const statesOf = <State>(
     })
   )
 
+/** The silence of a leader is no event, so the stream looks at the status this often. */
+const contactCheckMs = 100
+
 export const leadershipOf = (
-  replica: { readonly id: ServerId },
+  replica: Pick<Readable<unknown, never, unknown>, "status">,
   view: View<unknown>
 ): Stream.Stream<Leadership, Stopped> =>
-  following<Leadership>((last) =>
-    change(view, () => {
-      if (view.applied === undefined) return undefined
-      const { term } = view.applied
-      // A leader that stops says so, before the stream ends.
-      if (view.stopped !== undefined) return last?.isLeader ? { isLeader: false, term, leader: null } : undefined
-      const { leader } = view
-      return last?.term === term && last.leader === leader
-        ? undefined
-        : { isLeader: leader === replica.id, term, leader }
-    })
-  )
+  following<Leadership>(Effect.fnUntraced(function*(last) {
+    for (;;) {
+      const { id, leader: live } = yield* replica.status
+      const { leader: known, stopped } = view
+      const term = view.applied?.term
+      if (stopped !== undefined) {
+        // A leader that stops says so, before the stream ends.
+        return last?.isLeader ? { isLeader: false, term: term ?? last.term, leader: null } : yield* stopped
+      }
+      const leader = known === live ? known : null
+      if (term !== undefined && (last?.term !== term || last.leader !== leader))
+        return { isLeader: leader === id, term, leader }
+      const changed = view.until(() => view.leader !== known || view.applied?.term !== term || view.stopped)
+      yield* Effect.timeoutOption(changed, contactCheckMs)
+    }
+  }))

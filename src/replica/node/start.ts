@@ -9,21 +9,22 @@ import type * as Scope from "effect/Scope"
 import type { StateMachine } from "../machine/StateMachine.ts"
 import { openServer } from "../server/openServer.ts"
 import { StartError } from "../server/options.ts"
-import type { StartOptions } from "../server/options.ts"
+import type { Cluster, StartOptions } from "../server/options.ts"
 import { closingOnFailure } from "./closingOnFailure.ts"
-import { makeNode, timeoutOf } from "./makeNode.ts"
+import { drainTimeoutOf, makeNode, timeoutOf } from "./makeNode.ts"
 import type { EffectNode, NodeOptions } from "./makeNode.ts"
 import { promised } from "./promised.ts"
 import type { Node } from "./promised.ts"
 
-export interface OpenOptions extends StartOptions, NodeOptions {}
+/** `C` is the type of `cluster`: a path, or `ClusterOptions`. */
+export interface OpenOptions<C extends Cluster = string> extends StartOptions<C>, NodeOptions {}
 
-export interface PromiseOptions extends OpenOptions {
+export interface PromiseOptions<C extends Cluster = string> extends OpenOptions<C> {
   /** The least severe level that the server logs to stderr; `Warn` by default. */
   readonly logLevel?: LogLevel.LogLevel | undefined
 }
 
-const openOptions: ReadonlyArray<keyof OpenOptions> = ["data", "cluster", "id", "join", "timeout"]
+const openOptions: ReadonlyArray<keyof OpenOptions> = ["data", "cluster", "id", "join", "timeout", "drainTimeout"]
 
 /** A misspelled `cluster` would start a server that runs alone. */
 const unknownOption = (options: object, names: ReadonlyArray<string>): StartError | undefined => {
@@ -35,13 +36,15 @@ const unknownOption = (options: object, names: ReadonlyArray<string>): StartErro
 /** Starts the server, which runs until the scope closes. */
 export const open = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
-  options: OpenOptions
+  options: OpenOptions<Cluster>
 ): Effect.Effect<EffectNode<State, Command, Result>, StartError, Scope.Scope> =>
   closingOnFailure(Effect.gen(function*() {
     const unknown = unknownOption(options, openOptions)
     if (unknown !== undefined) return yield* unknown
     if (Number.isNaN(timeoutOf(options)))
       return yield* new StartError({ message: 'timeout: expected a positive duration, such as 5000 or "5 seconds"' })
+    if (Number.isNaN(drainTimeoutOf(options)))
+      return yield* new StartError({ message: 'drainTimeout: expected 0 or a positive duration, such as "5 seconds"' })
     const { mail, replica } = yield* openServer(machine, options)
     return yield* makeNode(machine, replica, mail, options)
   }))
@@ -50,13 +53,13 @@ export const open = <State, Command, Result>(
 export const layer = <Id, State, Command, Result>(
   key: Context.Key<Id, EffectNode<State, Command, Result>>,
   machine: StateMachine<State, Command, Result>,
-  options: OpenOptions
+  options: OpenOptions<Cluster>
 ): Layer.Layer<Id, StartError> => Layer.effect(key, open(machine, options))
 
 /** Starts the server, which keeps the process alive until `close`. Rejects with a `StartError`. */
 export const start = async <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
-  options: PromiseOptions
+  options: PromiseOptions<Cluster>
 ): Promise<Node<State, Command, Result>> => {
   const { logLevel = "Warn", ...rest } = options ?? {}
   const unknown = unknownOption(rest, [...openOptions, "logLevel"])

@@ -19,7 +19,17 @@ export interface Server<State, Request, Reply, Gauges extends string> {
   /** Until the server's disk is admitted, `id` may change, `applied` waits, and requests and reads find no leader. */
   readonly replica: Pick<
     RunningReplica<State, Request, Reply, Gauges>,
-    "applied" | "ask" | "failed" | "id" | "read" | "removed" | "snapshot" | "status" | "subscribe" | "transfer"
+    | "applied"
+    | "ask"
+    | "failed"
+    | "id"
+    | "read"
+    | "reconfigure"
+    | "removed"
+    | "snapshot"
+    | "status"
+    | "subscribe"
+    | "transfer"
   >
   readonly mail: Mail["Service"]
 }
@@ -61,6 +71,7 @@ export class Lasting<State, Request, Reply, Gauges extends string> {
         ask: (request, timeoutMs) => life().replica.ask(request, timeoutMs),
         status: Effect.suspend(() => life().replica.status),
         snapshot: Effect.suspend(() => life().replica.snapshot),
+        reconfigure: (request) => life().replica.reconfigure(request),
         transfer: (to) => life().replica.transfer(to),
         read: (mode, view) => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null }),
         applied: Effect.flatMap(unlessFailed, ({ applied }) => applied),

@@ -18,7 +18,7 @@ import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
-import type { StartOptions } from "./options.ts"
+import type { Cluster, StartOptions } from "./options.ts"
 import { withRenewal } from "./renewal.ts"
 
 export { StartError } from "./options.ts"
@@ -66,7 +66,7 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
  */
 export const openServer = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
-  options: StartOptions
+  options: StartOptions<Cluster>
 ) =>
   Effect.gen(function*() {
     // A changed copy of a machine has not been through `defineMachine`.
@@ -88,5 +88,7 @@ export const openServer = <State, Command, Result>(
         return versioned
       })
     }, server).pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))))
-    return { mail, replica: Object.assign(replica, { canDeletePrevious: Effect.suspend(() => canDeletePrevious) }) }
+    const addresses = options.cluster === undefined ? undefined : server.file.addresses
+    const more = { addresses, canDeletePrevious: Effect.suspend(() => canDeletePrevious) }
+    return { mail, replica: Object.assign(replica, more) }
   }).pipe(Effect.catchCause(asStartError))

@@ -71,10 +71,10 @@ export type Changing = Pick<Replicated<never, unknown>, "reconfigure" | "status"
  * The replica's reply to each admin request. `addresses` come from the cluster file. `needsClients`: whether every
  * server needs a client address, as those of the store do.
  */
-export const answersOf = (
+export const changesOf = (
   addresses: ClusterFile["addresses"],
   { reconfigure, status, transfer }: Changing,
-  needsClients = true
+  needsClients: boolean
 ) => {
   /**
    * The addresses of these servers. The cluster file has those of the initial members; after the first change, the log
@@ -91,33 +91,36 @@ export const answersOf = (
       return place === undefined ? [] : [[id, place] as const]
     })
   return {
-    members: adminHandler(
-      MembersRequestSchema,
-      ({ force, from, learners, places: requested = {}, voters }) =>
-        Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
-          if (from !== undefined && !sameAs(configuration, from))
-            return Effect.succeed({ type: "outdated", configuration })
-          const ids = [...voters, ...learners]
-          const found = places(ids, configuration, requested)
-          const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
-          if (unaddressed !== undefined)
-            return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
-          const [portless] = found.find(([, place]) => needsClients && placeOf(place)?.clients === undefined) ?? []
-          if (portless !== undefined)
-            return Effect.succeed({ type: "refused", reason: `${portless} needs an address for clients` })
-          return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
-        })
-    ),
-    transfer: adminHandler(
-      TransferSchema,
-      ({ to }) =>
-        Effect.flatMap(status, ({ configuration }) =>
-          transfer(
-            to === undefined
-              ? undefined
-              : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to
-          ))
-    )
+    members: ({ force, from, learners, places: requested = {}, voters }: typeof MembersRequestSchema.Type) =>
+      Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
+        if (from !== undefined && !sameAs(configuration, from))
+          return Effect.succeed({ type: "outdated", configuration })
+        const ids = [...voters, ...learners]
+        const found = places(ids, configuration, requested)
+        const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
+        if (unaddressed !== undefined)
+          return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
+        const [portless] = found.find(([, place]) => needsClients && placeOf(place)?.clients === undefined) ?? []
+        if (portless !== undefined)
+          return Effect.succeed({ type: "refused", reason: `${portless} needs an address for clients` })
+        return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
+      }),
+    transfer: (to: ServerId | undefined) =>
+      Effect.flatMap(status, ({ configuration }) =>
+        transfer(
+          to === undefined
+            ? undefined
+            : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to
+        ))
+  }
+}
+
+/** `changesOf` as HTTP handlers. */
+export const answersOf = (addresses: ClusterFile["addresses"], replica: Changing, needsClients = true) => {
+  const { members, transfer } = changesOf(addresses, replica, needsClients)
+  return {
+    members: adminHandler(MembersRequestSchema, members),
+    transfer: adminHandler(TransferSchema, ({ to }) => transfer(to))
   }
 }
 

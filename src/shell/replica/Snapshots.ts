@@ -12,7 +12,15 @@ import { now } from "../../wire/Timer.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
-import { isAwaited, LogMeter, logLimit, postponedLogLimit, snapshotIsDue, snapshotPays, snapshotSize } from "./Compaction.ts"
+import {
+  isAwaited,
+  LogMeter,
+  logLimit,
+  postponedLogLimit,
+  snapshotIsDue,
+  snapshotPays,
+  snapshotSize
+} from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { PreparedReply } from "./Requests.ts"
 

@@ -110,3 +110,39 @@ it("leadership tells a leader that it is deposed or closed, and gives its succes
     expect(first.at(-1)).toEqual({ isLeader: false, leader: next.id, term: second[0]!.term })
     expect(second[0]!.term).toBeGreaterThan(first[0]!.term)
   }))
+
+it("leadership stops naming a silent leader although the term stays, and names it again when it is heard", () =>
+  onVirtualNodes(adder, function*(group) {
+    const [leader, follower] = yield* group.elected
+    const views = yield* collected(follower!.node.leadership)
+    group.isolated.add(follower!.id)
+    yield* Effect.sleep(1400)
+    group.isolated.clear()
+    yield* Effect.sleep(5000)
+    yield* follower!.close
+    expect((yield* Fiber.join(views)).map((view) => view.leader)).toEqual([leader.id, null, leader.id])
+  }))
+
+it("a stale read needs no other server, is marked, and never shows a state on which the group has not agreed", () =>
+  onVirtualNodes(adder, function*(group) {
+    const [leader, follower] = yield* group.elected
+    yield* follower!.node.read(() => {})
+    group.isolated.add(follower!.id)
+    yield* leader.node.submit(1)
+    expect(yield* follower!.node.readStale((sum, { mayBeStale }) => [sum, mayBeStale])).toEqual([0, true])
+    const { node } = yield* group.start("s4")
+    expect((yield* Effect.flip(node.readStale((sum) => sum)))._tag).toBe("Unavailable")
+  }))
+
+it("a read's context has the index and time of the last command, and a time that runs on", () =>
+  onVirtualNodes({ ...adder, apply: (sum, _, { index, time }) => [sum, { index, time }] } as never, function*(group) {
+    const members = yield* group.elected
+    const last = (yield* members[0].node.submit(1)) as { index: number; time: number }
+    yield* Effect.sleep(3000)
+    for (const { node } of members) {
+      const { now, ...context } = yield* node.readWithContext((_, found) => found)
+      expect(context).toEqual({ ...last, mayBeStale: false })
+      expect(Math.abs(now - last.time - 3000)).toBeLessThan(100)
+      expect(yield* node.read((...all) => all.length)).toBe(1)
+    }
+  }))

@@ -60,6 +60,22 @@ it.each([{ timeout: 0 }, { timeout: Number.NaN }, { timeout: Infinity }, { timeo
   }
 )
 
+it.each([
+  [{ drainTimeout: -1 }, "drainTimeout: expected"],
+  [{ drainTimeout: Infinity }, "drainTimeout: expected"],
+  [{ cluster: null }, "cluster: expected"],
+  [{ cluster: { cluster: "c", servers: { s1: { peers: "none" } } } }, "cluster: servers.s1.peers: expected HOST:PORT"]
+])("start explains what is wrong with %j", async (option, message) => {
+  await expect(start(adder, { ...options("invalid"), ...option as object })).rejects.toThrow(message)
+})
+
+it("close completes the calls in flight, and refuses later ones", async () => {
+  const node = await start(adder, { ...options("drain"), drainTimeout: "10 minutes" })
+  await expect(node.removeMember("s2")).rejects.toThrow("without the option cluster")
+  expect(await Promise.allSettled([node.submit(1), node.close(), node.submit(1)]))
+    .toMatchObject([{ value: 1 }, { status: "fulfilled" }, { reason: { _tag: "Stopped" } }])
+})
+
 it("the layer provides a node whose calls have spans", async () => {
   class Adder extends Context.Service<Adder, EffectNode<number, number | string, number>>()("test/Adder") {}
   const spans: Array<string> = []

@@ -13,6 +13,7 @@ import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import type { StateMachine } from "../../../../src/replica/defineMachine.ts"
+import type { NodeOptions } from "../../../../src/replica/node/makeNode.ts"
 import { startReplica } from "../../../../src/replica/node/startReplica.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { StorageRecord } from "../../../../src/shell/Storage.ts"
@@ -41,7 +42,7 @@ export type Member<S, C, R> = Effect.Success<ReturnType<typeof startReplica<S, C
 
 export interface Group<S, C, R> {
   readonly members: Map<string, Member<S, C, R>>
-  /** Starts a server, on its earlier disk if it has one. */
+  /** Starts a server, on its earlier disk if it has one. A server after s3 waits to be added. */
   readonly start: (id: string) => Effect.Effect<Member<S, C, R>>
   /** Waits for a leader among the connected servers, and returns it before the others. */
   readonly elected: Effect.Effect<readonly [leader: Member<S, C, R>, ...Array<Member<S, C, R>>]>
@@ -52,10 +53,12 @@ export interface Group<S, C, R> {
 }
 
 const servers = ["s1", "s2", "s3"]
+const addresses = new Map(servers.map((id) => [id, { peers: { host: id, port: 1 } }]))
 
 export const onVirtualNodes = <S, C, R>(
   machine: StateMachine<S, C, R>,
-  scenario: (group: Group<S, C, R>) => Generator<Effect.Effect<unknown, unknown, Scope.Scope>, void, never>
+  scenario: (group: Group<S, C, R>) => Generator<Effect.Effect<unknown, unknown, Scope.Scope>, void, never>,
+  options: NodeOptions = {}
 ): void => {
   const simulator = new Simulator(new Choices([]))
   const configuration = {
@@ -89,7 +92,8 @@ export const onVirtualNodes = <S, C, R>(
       })
     const scope = Scope.makeUnsafe()
     const storage = yield* Layer.buildWithScope(layerMemory(disks.get(id)!), scope)
-    const started = yield* startReplica(machine, id, configuration).pipe(
+    const own = { ...configuration, servers: servers.includes(id) ? servers : [] }
+    const started = yield* startReplica(machine, id, own, { ...options, addresses }).pipe(
       Effect.provideContext(storage),
       Effect.provideService(Transport, {
         send: (parcels) => Effect.sync(() => parcels.forEach(send)),

@@ -8,7 +8,7 @@ import { onTestFinished } from "vitest"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { start } from "../../../../src/replica/node/start.ts"
-import type { StartOptions } from "../../../../src/replica/server/options.ts"
+import type { Cluster, StartOptions } from "../../../../src/replica/server/options.ts"
 import { main } from "../../../support/Program.ts"
 import type { Ended } from "../../../support/ServedCluster.ts"
 
@@ -59,7 +59,7 @@ export class Site {
   }
 
   /** Starts a server that closes with the test at the latest. `data` is relative to the site. */
-  async start(options: StartOptions, machine = counter) {
+  async start(options: StartOptions<Cluster>, machine = counter) {
     const node = await start(machine, {
       ...options,
       data: this.path(options.data),

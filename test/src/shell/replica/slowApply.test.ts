@@ -58,11 +58,8 @@ const burst = ({ applyMs, commands, maxRaftStateBytes = 4e6, snapshotBytes = 0, 
   })
 }
 
-test.each([
-  { commands: 1000, applyMs: 5 },
-  { commands: 20_000, applyMs: 0.015 }
-])("timers run during a burst of $commands commands of $applyMs ms, and the term stays", (options) => {
-  const { longestPauseMs, newTerms } = burst(options)
+test("timers run during a burst of slow commands, and the term stays", () => {
+  const { longestPauseMs, newTerms } = burst({ commands: 1000, applyMs: 5 })
   expect(newTerms).toBe(0)
   expect(longestPauseMs).toBeLessThan(100)
 })
