@@ -1,6 +1,8 @@
 /**
  * The fingerprint of an entry's outcome: of its result, and of the differences between the states before and after it.
  * The cost is that of the objects that `apply` has made or moved. The order of keys does not count.
+ *
+ * Fingerprints are stored. A change to their values needs another name for the files of `OutcomeFiles.ts`.
  */
 import { crc32 } from "node:zlib"
 import { maxDepth } from "../state/nesting.ts"
@@ -18,6 +20,11 @@ export type Fingerprint = readonly [
 ]
 
 const sampleSize = 16
+
+/** The numbers of items that an array may have lost at its front. A negative number stands for new items. */
+const shifts = [0, 1, -1, 2, -2, 3, -3, 4, -4]
+
+type Items = ReadonlyArray<unknown>
 
 const absent = Symbol("absent")
 
@@ -54,9 +61,10 @@ class Changes {
     if (this.#ancestors.includes(after)) throw new RangeError("the value contains itself")
     this.#ancestors.push(after)
     const isNew = kind !== oldKind
-    const outline = (whole: unknown): string => Array.isArray(whole) ? `array ${whole.length}` : kind.name
-    if (isNew || outline(old) !== outline(value)) this.#add(hashOf(path, outline(value)), isInNew)
-    const [removed, added] = kind.unshared(...this.#withoutCommonEnd(isNew ? kind.empty : old, value))
+    if (isNew) this.#add(hashOf(path, Array.isArray(value) ? `array ${value.length}` : kind.name), isInNew)
+    const [removed, added] = Array.isArray(old) && Array.isArray(value) && !this.#isProbe
+      ? kind.unshared(...this.#aligned(path, old, value))
+      : kind.unshared(isNew ? kind.empty : old, value)
     const rest = new Map(removed.map(([key, part]) => [this.#keyText(key), part]))
     for (const [key, part] of added) {
       const text = this.#keyText(key)
@@ -67,16 +75,24 @@ class Changes {
     this.#ancestors.pop()
   }
 
-  /** Without this, an array that loses its first element would differ at every index. */
-  #withoutCommonEnd(a: unknown, b: unknown): readonly [unknown, unknown] {
-    if (this.#isProbe || !Array.isArray(a) || !Array.isArray(b) || a.length === b.length) return [a, b]
-    const probe = new Changes(this.#ancestors, true)
-    let common = 0
-    for (; common < a.length && common < b.length; common++) {
-      probe.compare(1, a[a.length - 1 - common], b[b.length - 1 - common])
-      if (probe.changed !== 0) break
+  /** Lines up two arrays. Otherwise a queue, or a list of the latest items, would differ at every index. */
+  #aligned(path: number, old: Items, value: Items): readonly [Items, Items] {
+    const shift = shifts.find((n) => this.#isEqual(old[Math.max(n, 0)], value[Math.max(-n, 0)])) ?? 0
+    const moved = shift < 0 ? [...Array.from({ length: -shift }, () => absent), ...old] : old.slice(shift)
+    let [end, newEnd] = [moved.length, value.length]
+    while (end !== newEnd && end > 0 && newEnd > 0 && this.#isEqual(moved[end - 1], value[newEnd - 1])) {
+      end--
+      newEnd--
     }
-    return [a.slice(0, a.length - common), b.slice(0, b.length - common)]
+    if (shift !== 0 || end !== newEnd) this.#add(hashOf(path, `moved ${shift} ${end} ${newEnd}`), false)
+    return [moved.slice(0, end), value.slice(0, newEnd)]
+  }
+
+  #isEqual(a: unknown, b: unknown): boolean {
+    if (Object.is(a, b)) return true
+    const probe = new Changes(this.#ancestors, true)
+    probe.compare(1, a, b)
+    return probe.changed === 0
   }
 
   #keyText(key: unknown): string {

@@ -59,8 +59,11 @@ test("items that a command leaves alone are not read", () => {
   const map = HashMap.fromIterable(items.entries())
   fingerprintOf(items, items.slice(1), null)
   fingerprintOf(items, [...items, {}], null)
+  fingerprintOf(items, [...items.slice(1), {}], null)
+  fingerprintOf(items, [{}, ...items.slice(0, -1)], null)
+  fingerprintOf(items, items.toSpliced(5000, 1), null)
   fingerprintOf(map, HashMap.set(map, 5, {}), null)
-  expect(reads).toBeLessThan(20)
+  expect(reads).toBeLessThan(100)
 })
 
 test("an extended outcome has further fields in new objects, and no other difference", () => {
@@ -76,4 +79,21 @@ test("a deep state and one with a cycle have a fingerprint", () => {
   expect(isSame(fingerprintOf(null, deep(1), null), fingerprintOf(null, deep(2), null))).toBe(false)
   const cycle = {}
   expect(fingerprintOf(null, Object.assign(cycle, { left: cycle, right: cycle }), null)).toEqual([0, 0, 0, []])
+})
+
+test("stored fingerprints keep their values", () => {
+  const before = { queue: [1, 2, 3], seen: HashSet.make("a"), gone: 1n }
+  const after = { queue: [2, 3, { at: new Date(0) }], seen: HashSet.make("b"), bytes: Uint8Array.of(1) }
+  expect(fingerprintOf(before, after, Option.some(new Map([[{ n: 1 }, null]])))).toMatchInlineSnapshot(`
+    [
+      924101796,
+      1000554832,
+      3,
+      [
+        2622232771,
+        2827621266,
+        4140635387,
+      ],
+    ]
+  `)
 })
