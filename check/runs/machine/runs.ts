@@ -20,11 +20,15 @@ export const faultsOf = (plan: MachinePlan): ReadonlyArray<Fault> => {
   return plan.cluster.faults.filter(({ at }) => at <= duration)
 }
 
-/** Milliseconds after the last upgrade, in which the group can move to the new version. */
+/** Milliseconds in which the group can commit a command, or move to the new version. */
 const settling = 300
 
 /** Virtual milliseconds for the start, the end of the faults, and the last calls. */
 const slack = 6 * recoveryLimit
+
+const snapshotEverywhere = Effect.fnUntraced(function*(world: MachineWorld) {
+  for (const id of world.ids) yield* Effect.forkChild(world.program(id)?.snapshot ?? Effect.void)
+})
 
 const takeSteps = Effect.fnUntraced(function*(world: MachineWorld, subject: Subject, plan: MachinePlan) {
   const take = Effect.fnUntraced(function*(author: Audit, { command, leap, pause, reader, submitter }: Step) {
@@ -37,7 +41,11 @@ const takeSteps = Effect.fnUntraced(function*(world: MachineWorld, subject: Subj
   const { oldSteps, steps } = plan
   const [first, second, third] = new Chance(plan.cluster.seed).shuffled(world.ids)
   for (const [n, step] of oldSteps.entries()) {
+    // The first server that has the migration misses a command, and gets a snapshot of the old version.
+    const missesStep = subject.current.previous !== undefined && n === Math.floor(oldSteps.length / 3)
+    if (missesStep) world.crash(first!, "kill")
     yield* take(subject.previous!, step)
+    if (missesStep) yield* Effect.delay(snapshotEverywhere(world), settling)
     if (n >= Math.floor(oldSteps.length / 3)) world.upgrade(first!)
     if (n >= Math.floor(2 * oldSteps.length / 3)) world.upgrade(second!)
   }

@@ -57,7 +57,7 @@ describe("a correct migration", () => {
     ["replace all commands", {}],
     ["follow another one in the same upgrade", { machine: v1 }]
   ])("may %s", async (_, from) => {
-    const result = await simulate(v3, { seed: 1, runs: 12, commands: keys, previous: { ...from, commands: numbers } })
+    const result = await simulate(v3, { ...options, commands: keys, previous: { ...from, commands: numbers } })
     expect(result.commandsInBothVersions).toBeGreaterThan(0)
   })
 })
