@@ -12,7 +12,7 @@ const patient = { timeout: 300_000 }
 test("a misspelled option does not start a server that runs alone", async () => {
   const site = await Site.make()
   const options = { data: site.path("d"), clusterFile: site.file("all.json", ["s1", "s2", "s3"]), id: "s1" }
-  const message = "unknown option clusterFile (there are data, cluster, id, join, timeout"
+  const message = "unknown option clusterFile (there are data, cluster, id, join, timeout, drainTimeout"
   await expect(start(counter, options).then((node) => node.close())).rejects.toThrow(`${message}, logLevel)`)
   await expect(Effect.runPromise(Effect.scoped(open(counter, options)))).rejects.toThrow(`${message})`)
   expect(existsSync(options.data)).toBe(false)
