@@ -54,15 +54,16 @@ const current = <State>(
   onTrouble: (reason: string) => void = () => {}
 ): Effect.Effect<Found<State>, Stopped> => {
   const attempt: Effect.Effect<Found<State>> = Effect.flatMap(
-    replica.read(
-      mode,
-      (state, index, elapsed) => ({ state, index, time: state.time, now: state.time + Math.max(0, elapsed) })
-    ),
+    replica.read(mode, (hosted, index, elapsed) => ({ hosted, index, elapsed })),
     (answer) => {
       if (answer.type !== "replied") onTrouble(("reason" in answer && answer.reason) || "no leader has confirmed it")
       // Until then, the state is this server's own `initial`, on which the group has not agreed.
-      else if (!hasBegun(answer.reply.state)) onTrouble("this server has not applied the group's initial state")
-      else return Effect.succeed({ ...answer.reply, mayBeStale: mode === "stale" })
+      else if (!hasBegun(answer.reply.hosted)) onTrouble("this server has not applied the group's initial state")
+      else {
+        const { elapsed, hosted: state, index } = answer.reply
+        const now = state.time + Math.max(0, elapsed)
+        return Effect.succeed({ state, index, time: state.time, now, mayBeStale: mode === "stale" })
+      }
       return Effect.andThen(Effect.sleep(retryPause), attempt)
     }
   )

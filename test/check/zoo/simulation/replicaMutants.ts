@@ -60,7 +60,7 @@ export const replicaMistakes: Readonly<Record<string, ReplicaMistake>> = {
     title: "a node reads its own state without a read index",
     upgrades: false,
     properties: ["Linearizable"],
-    edits: [{ file: "src/replica/node/reading.ts", from: `replica.read("follower",`, to: `replica.read("stale",` }]
+    edits: [{ file: "src/replica/node/reading.ts", from: `replica.read(mode,`, to: `replica.read("stale",` }]
   },
   "hasty-read": {
     title: "a follower gets the read index, and answers before it has applied that index",
