@@ -1,0 +1,23 @@
+// Goal: each upgrade of the ledger keeps all money. Method: `simulate` upgrades from `previous` under faults.
+// test/package/ledger.slow.test.ts runs both upgrades on real processes.
+import * as HashMap from "effect/HashMap"
+import fc from "fast-check"
+import { simulate } from "lockstep/replica"
+import { expect, test } from "vitest"
+import { ledger as v2 } from "./v2FromV1.ts"
+import { ledger as v3 } from "./v3.ts"
+
+test.each([v2, v3])("the upgrade to version $version keeps all money", async (ledger) => {
+  const account = fc.constantFrom("ada", "grace", "edsger")
+  const { commandsInBothVersions } = await simulate(ledger, {
+    commands: fc.record({ from: account, to: account, amount: fc.constantFrom(1, 500_000) }),
+    invariants: {
+      conserved: ({ balances, receipts }) => {
+        const fees = HashMap.reduce(receipts, 0, (sum, { fee }) => sum + fee)
+        return HashMap.reduce(balances, fees, (sum, balance) => sum + balance) === 3_000_000
+      }
+    },
+    seed: 1
+  })
+  expect(commandsInBothVersions).toBeGreaterThan(0)
+})

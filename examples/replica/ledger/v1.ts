@@ -1,0 +1,24 @@
+/** The first deployment of a ledger. A transfer returns its receipt, or `null` if the balance does not cover it. */
+import * as HashMap from "effect/HashMap"
+import * as Schema from "effect/Schema"
+import { defineMachine } from "lockstep/replica"
+import { Receipt, Transfer } from "./transfers.ts"
+
+export const ledger = defineMachine({
+  name: "ledger",
+  version: 1,
+  state: Schema.Struct({
+    accounts: Schema.Record(Schema.String, Schema.Int),
+    receipts: Schema.HashMap(Schema.Int, Receipt)
+  }),
+  command: Transfer,
+  initial: { accounts: { ada: 1_000_000, grace: 1_000_000, alan: 1_000_000 }, receipts: HashMap.empty() },
+  apply: (state, transfer, { index }) => {
+    const { amount, from, to } = transfer
+    const balanceOf = (name: string): number => Object.hasOwn(state.accounts, name) ? state.accounts[name]! : 0
+    if (from === to || balanceOf(from) < amount) return [state, null]
+    const accounts = { ...state.accounts, [from]: balanceOf(from) - amount, [to]: balanceOf(to) + amount }
+    const receipt = { ...transfer, index, fee: 0 }
+    return [{ accounts, receipts: HashMap.set(state.receipts, index, receipt) }, receipt]
+  }
+})
