@@ -75,7 +75,7 @@ test("it brings one Effect and one fast-check, and no Node", () => {
   expect(existsSync(join(fromGit, "node_modules/.bin/node"))).toBe(false)
 })
 
-test("the built files import only what is installed with them, and Effect in one version", () => {
+test("the built files import only what is installed with them, and the application's Effect", () => {
   const imported = new Set<string>()
   for (const [name, text] of files(user)) {
     // Declarations that an import path reaches are the type checker's to judge.
@@ -86,7 +86,7 @@ test("the built files import only what is installed with them, and Effect in one
   const known = Object.keys({ ...packageJson.dependencies, ...packageJson.peerDependencies })
   expect([...imported].filter((name) => !name.startsWith("node:") && !known.includes(name))).toEqual([])
   expect(imported).toContain("effect")
-  expect(packageJson.dependencies.effect).toMatch(/^\d+\.\d+\.\d+$/)
+  expect(packageJson.dependencies).not.toHaveProperty("effect")
 })
 
 test("each file that a built file imports is there", () => {
@@ -332,7 +332,7 @@ describe("lockstep/replica", () => {
     const { actual, shown } = session(page, user, (command) => run(user, "sh", "-c", command))
     expect(shown.map(({ status }) => status)).toEqual([1, 0])
     expect(actual).toEqual(shown)
-    expect(blocks[0]!.text).toContain(` effect@${packageJson.dependencies.effect} `)
+    expect(blocks[0]!.text).toContain(" effect@4")
     const nodeTypes = ["--types", "node", "--typeRoots", join(import.meta.dirname, "../../node_modules/@types")]
     const options = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--allowImportingTsExtensions"]
     expect(run(user, "node_modules/.bin/tsc", ...options, ...nodeTypes, "server.ts", "check.ts"))

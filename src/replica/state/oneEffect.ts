@@ -7,4 +7,4 @@ const nodePrototype: object = Object.getPrototypeOf(SchemaAST.Unknown.prototype)
 /** The reason to refuse a Schema that another copy of Effect has made. */
 export const foreignSchema = ({ ast }: { readonly ast: SchemaAST.AST }): string | undefined =>
   Object.prototype.isPrototypeOf.call(nodePrototype, ast) ? undefined : "comes from another copy of effect than "
-    + `Lockstep's: run "npm install --save-exact effect@${packageJson.dependencies.effect}" and "npm dedupe"`
+    + `Lockstep's: run "npm install effect@${packageJson.peerDependencies.effect}" and "npm dedupe"`

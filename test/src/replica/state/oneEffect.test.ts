@@ -7,5 +7,5 @@ test("only a Schema whose classes are not those of Lockstep's Effect is foreign"
   class Guest extends Schema.Class<Guest>("Guest")({ name: Schema.String }) {}
   for (const schema of [Schema.String, Guest, Schema.suspend(() => Guest), Schema.optional(Schema.Date)])
     expect(foreignSchema(schema)).toBeUndefined()
-  expect(foreignSchema({ ast: { ...Schema.String.ast } })).toMatch(/npm install --save-exact effect@4\.\d+\.\d+/)
+  expect(foreignSchema({ ast: { ...Schema.String.ast } })).toMatch(/npm install effect@\^4\.\d+\.\d+/)
 })
