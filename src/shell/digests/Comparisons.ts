@@ -4,6 +4,7 @@
  * this file adds letters and time, and `Hasher.ts` hashes.
  *
  * Only two different digests raise an alarm. A lost letter, a missed index or another format skips a comparison.
+ * A server that cannot hash its state refuses writes.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -120,7 +121,7 @@ class Comparisons<State> {
     // The leader's question also reaches a server that has restarted in an idle group.
     if (leads || (this.#verdict !== "agrees" && this.#id in this.#round.digests)) this.#ask()
     const dispute = this.#dispute
-    const refusal = dispute !== undefined && time >= dispute.from ? dispute.reason : undefined
+    const refusal = dispute !== undefined && time >= dispute.from ? dispute.reason : this.#hasher.failure
     const wasRefusing = this.#isRefusing
     this.#isRefusing = refusal !== undefined
     if (this.#isRefusing || wasRefusing) this.#options.replica.refuseWrites(refusal)
@@ -133,7 +134,8 @@ class Comparisons<State> {
   /** Whether the leader may name the next index. The end of a dispute does not wait for the budget. */
   #isDue(server: Server, time: number): boolean {
     if (this.#hasher.isBusy || (this.#verdict !== "agrees" && time < this.#waitsUntil)) return false
-    return this.#dispute !== undefined || (server.members.length > 1 && this.#hasher.budget.allows(time))
+    if (this.#dispute !== undefined || this.#hasher.failure !== undefined) return true
+    return server.members.length > 1 && this.#hasher.budget.allows(time)
   }
 
   #name(index: Index): void {

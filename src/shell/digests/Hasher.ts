@@ -41,7 +41,8 @@ export class Hasher<State> {
   readonly #hasWork = Latch.makeUnsafe(false)
   /** The hashing in progress. It holds the only old state that a comparison needs. */
   #work: { readonly index: Index; readonly slices: Sliced<string> } | undefined
-  #isHashable = true
+  /** Why the latest state could not be hashed; `undefined` once a state has been. */
+  failure: string | undefined
 
   constructor(options: HasherOptions<State>) {
     this.#options = options
@@ -78,16 +79,11 @@ export class Hasher<State> {
     while (this.#work === work && work.index >= snapshotIndex()) {
       const slice = this.#slice(work.slices)
       if (slice instanceof Error) {
-        if (this.#isHashable) {
-          yield* Effect.logWarning(
-            `the state at index ${work.index} cannot be hashed, and is not compared: ${slice.message}`
-          )
-        }
-        this.#isHashable = false
+        this.failure = `the state at index ${work.index} cannot be hashed, so writes are refused: ${slice.message}`
         break
       }
       if (slice.done === true) {
-        this.#isHashable = true
+        this.failure = undefined
         onHashed(work.index, slice.value, now(clock) - startedAt)
         break
       }

@@ -166,7 +166,7 @@ describe("The state that a server hashes", () => {
       expect([rig.steps.state, rig.hashed, rig.answers]).toEqual(["two", [], []])
     }))
 
-  it("may be one that cannot be hashed: the server warns once, and takes part again later", () =>
+  it("may be one that cannot be hashed: the server refuses writes until it has hashed another", () =>
     onRig(function*(rig) {
       for (const index of [1, 2, 3]) {
         rig.slices = function*() {
@@ -177,8 +177,9 @@ describe("The state that a server hashes", () => {
         rig.receive("s2", { index })
         yield* aWhile
       }
-      expect(rig.lines).toEqual(["the state at index 1 cannot be hashed, and is not compared: no such field"])
-      expect([rig.answers, rig.alarms]).toEqual([["3"], []])
+      const refusal = "the state at index 1 cannot be hashed, so writes are refused: no such field"
+      expect(rig.lines).toEqual([refusal, expect.stringContaining("writes are taken again")])
+      expect([rig.answers, rig.alarms[0]]).toEqual([["3"], refusal])
     }))
 })
 
