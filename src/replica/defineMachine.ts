@@ -1,13 +1,21 @@
 /** Defines a user's state machine. */
+import type * as Schema from "effect/Schema"
+import type { StandardSchemaV1 } from "effect/StandardSchema"
 import { problemOf } from "./machine/problemOf.ts"
-import type { ApplyContext, StateMachine } from "./machine/StateMachine.ts"
+import { fromStandard, isStandard } from "./machine/standardSchema.ts"
+import type { AnyMachine, ApplyContext, StateMachine } from "./machine/StateMachine.ts"
 
 export type { ApplyContext, StateMachine }
 
 /** The Schemas alone determine the types of states and commands. */
 export interface MachineDefinition<State, Command, Result, OldState = any>
-  extends Omit<StateMachine<State, Command, Result>, "apply" | "initial" | "migrate" | "previous">
+  extends Omit<StateMachine<State, Command, Result>, "apply" | "command" | "initial" | "migrate" | "previous">
 {
+  /**
+   * An Effect Schema, or any Standard Schema, such as zod's. `submit` and `apply` both have its output type. A Standard
+   * Schema must be synchronous and deterministic. `submit` refuses a command that it would transform, strip or complete.
+   */
+  readonly command: Schema.Codec<Command, unknown> | StandardSchemaV1<unknown, Command>
   /** The machine of the version in production, unchanged. It applies all entries from before the upgrade. */
   readonly previous?: StateMachine<OldState, any, any>
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
@@ -21,10 +29,20 @@ export interface MachineDefinition<State, Command, Result, OldState = any>
 }
 
 /** Defines a state machine. Throws a `TypeError` if the definition is not valid. */
-export const defineMachine = <State, Command, Result, OldState = any>(
+export function defineMachine<State, Command, Result, OldState = any>(
   definition: MachineDefinition<State, Command, Result, OldState>
-): StateMachine<State, Command, Result> => {
-  const problem = problemOf(definition)
+): StateMachine<State, Command, Result>
+/** Defines a state machine whose result is the union of what the branches of `apply` return. */
+export function defineMachine<State, Command, Pair extends readonly [State, unknown], OldState>(
+  definition: Omit<MachineDefinition<State, Command, unknown, OldState>, "apply" | "result"> & {
+    readonly result?: never
+    readonly apply: (state: NoInfer<State>, command: NoInfer<Command>, context: ApplyContext) => Pair
+  }
+): StateMachine<State, Command, Pair[1]>
+export function defineMachine(definition: MachineDefinition<any, any, any>): AnyMachine {
+  const command = definition?.command
+  const machine = (isStandard(command) ? { ...definition, command: fromStandard(command) } : definition) as AnyMachine
+  const problem = problemOf(machine)
   if (problem !== undefined) throw new TypeError(`defineMachine: ${problem}`)
-  return Object.freeze({ ...definition })
+  return Object.freeze({ ...machine })
 }

@@ -12,12 +12,25 @@ import { codeOf } from "./lineage.ts"
 import { Migrating } from "./Migrations.ts"
 import type { AnyMachine } from "./StateMachine.ts"
 import { reasonOf } from "./reasons.ts"
+import { standardDescriptions, undescribed } from "./standardSchema.ts"
 import type { Program } from "./Versions.ts"
 
 const strict = { onExcessProperty: "error" } as const
 
-export const describe = (schema: Schema.Constraint): string =>
-  JSON.stringify(Schema.toJsonSchemaDocument(schema, strict))
+export const describe = (schema: Schema.Constraint): string => {
+  if (standardDescriptions.has(schema)) return standardDescriptions.get(schema)!
+  const document = Schema.toJsonSchemaDocument(schema, strict)
+  // `simulate` makes the command Schema a field of a Struct.
+  for (const [name, field] of Object.entries<object>(Reflect.get(schema, "fields") ?? {})) {
+    const description = standardDescriptions.get(field)
+    if (description === undefined) continue
+    if (description === undescribed) return undescribed
+    const part = JSON.parse(description)
+    Object.assign(document.schema["properties"] as object, { [name]: part.schema })
+    Object.assign(document.definitions, part.definitions)
+  }
+  return JSON.stringify(document)
+}
 
 /**
  * What servers must agree on beside the version and the command Schema. The traits are further fields of the program's
@@ -26,17 +39,26 @@ export const describe = (schema: Schema.Constraint): string =>
 export interface Traits {
   /** The versions that have a `previous`. */
   readonly migrating?: ReadonlyArray<number>
+  /** Commands may have the exact form (`commands.ts`), and a command that changes a typed array in place fails. */
+  readonly exact?: true
 }
 
 export const programOf = (machine: AnyMachine): Program => {
-  const traits: Traits = { ...machine.previous && { migrating: Migrating(codeOf(machine)) } }
+  const traits: Traits = { ...machine.previous && { migrating: Migrating(codeOf(machine)) }, exact: true }
   return { version: machine.version, commands: JSON.stringify({ ...JSON.parse(describe(machine.command)), ...traits }) }
 }
 
+type Parts = Traits & { readonly commands: string }
+
+const parsed = new WeakMap<Program, Parts>()
+
 /** Both parts of a program's description. `commands` is the text that `describe` gave for the command Schema. */
-export const partsOf = (program: Program): Traits & { readonly commands: string } => {
-  const { migrating, ...document } = JSON.parse(program.commands)
-  return { migrating, commands: JSON.stringify(document) }
+export const partsOf = (program: Program): Parts => {
+  if (!parsed.has(program)) {
+    const { exact, migrating, ...document } = JSON.parse(program.commands)
+    parsed.set(program, { exact, migrating, commands: JSON.stringify(document) })
+  }
+  return parsed.get(program)!
 }
 
 /** Tells why a JSON text does not fit a description; `undefined`: it fits. */
@@ -49,6 +71,7 @@ const withoutNotNull = (node: JsonSchema): JsonSchema => {
 }
 
 const decoderOf = (description: string): (json: unknown) => unknown => {
+  if (description === undescribed) throw new Error("it has no JSON Schema, so name its machine in previous")
   const schema = SchemaRepresentation.fromJsonSchemaDocument(JSON.parse(description), {
     patterns: "apply",
     onEnter: withoutNotNull

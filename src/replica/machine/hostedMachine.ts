@@ -10,6 +10,7 @@ import { completed } from "../../raft/Machine.ts"
 import type { Machine, Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
 import type { StateMachine } from "./StateMachine.ts"
+import type { HasBackups } from "../../shell/backup/BackupFile.ts"
 import { hashOf } from "../../shell/digests/hash.ts"
 import { freeze } from "../state/freeze.ts"
 import { digestFormat } from "../state/stateCodec.ts"
@@ -25,18 +26,21 @@ import { outcomeOf } from "./outcome.ts"
 import { CannotApply, reasonOf } from "./reasons.ts"
 import { failed } from "./responses.ts"
 import { digestOf, readBody, readData, readHeader, snapshotText } from "./snapshots.ts"
+import { reportThrow } from "./throws.ts"
 
 export type HostedGauges = "sessions" | "bytes" | "machine_version"
 
-export type HostedMachine<State> = Machine<Hosted<State>, HostedRequest, Reply, HostedGauges>
+export type HostedMachine<State> =
+  & Machine<Hosted<State>, HostedRequest, Reply, HostedGauges>
+  & HasBackups<Hosted<State>>
 
 /** Encoding a longer piece of a snapshot would block the server. */
 const maxPieceLength = 2 ** 16
 
-/** Servers compare digests only if they run the same version with the same Schemas. */
+/** Servers compare digests only if they run the same version with the same Schemas, and know exact results. */
 const digestFormatOf = <State, Command, A>({ result, state, version }: StateMachine<State, Command, A>): string => {
   const schemas = completed(hashOf([describe(state), result === undefined ? "" : describe(result)]))
-  return `${format}-${digestFormat}-${version}-${schemas}`
+  return `${format}-exact-${digestFormat}-${version}-${schemas}`
 }
 
 const isClientRequest = (request: HostedRequest): request is Request<string> =>
@@ -73,7 +77,10 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     const applier = applierOf(machine, program.version)
     const command = decodeCommand(applier, text)
     if (Result.isSuccess(command)) {
-      return outcomeOf(applier, kv.data, command.success, { index, time: kv.time, version: program.version })
+      const context = { index, time: kv.time, version: program.version }
+      const outcome = outcomeOf(applier, kv.data, command.success, context, partsOf(program).exact === true)
+      if ("thrown" in outcome) reportThrow(machine, text, outcome.response, outcome.thrown)
+      return outcome
     }
     // A migration may remove a command that a rolled-back leader still admits. No server can decode that one.
     const { commands, migrating } = partsOf(program)
@@ -128,6 +135,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
       }
       snapshotLength = length
     },
+    backupPiecesOf: (state, size) => inPieces(snapshotText(machine, state, true), Math.min(size, maxPieceLength)),
     fromPieces: (pieces) => completed(restore(pieces)),
     restore,
     digest: { format: digestFormatOf(machine), of: (state) => digestOf(machine, state) },

@@ -1,4 +1,5 @@
 /** Serves the rules of `Migrations.ts` on a machine and those that it reaches through `previous`. */
+import { guardingBytes } from "../state/bytes.ts"
 import { freeze } from "../state/freeze.ts"
 import type { Hosted } from "./Hosted.ts"
 import { ApplierOf, MigrationsBetween } from "./Migrations.ts"
@@ -31,7 +32,7 @@ const migrateOnce = (machine: AnyMachine, before: unknown): unknown => {
   const known = previews.get(machine)
   if (known !== undefined && Object.is(known.before, before)) return known.after
   try {
-    return machine.migrate === undefined ? before : freeze(machine.migrate(before))
+    return machine.migrate === undefined ? before : freeze(guardingBytes(before, () => machine.migrate!(before)))
   } catch (cause) {
     throw new Error(`migrate of version ${machine.version} threw: ${reasonOf(cause)}`, { cause })
   }

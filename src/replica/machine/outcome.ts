@@ -1,5 +1,6 @@
 /** Runs a user's `apply`. Whatever goes wrong in it becomes the command's response, and the state stays. */
 import type { ApplyContext, StateMachine } from "./StateMachine.ts"
+import { guardingBytes } from "../state/bytes.ts"
 import { freeze, isChangeInPlace } from "../state/freeze.ts"
 import { messageOf } from "./reasons.ts"
 import { failed, succeeded } from "./responses.ts"
@@ -7,6 +8,8 @@ import { failed, succeeded } from "./responses.ts"
 export interface Outcome<State> {
   readonly data: State
   readonly response: string
+  /** Present if the command has failed. */
+  readonly thrown?: unknown
 }
 
 const checkPair = (returned: unknown): void => {
@@ -30,14 +33,19 @@ export const outcomeOf = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>,
   state: State,
   command: Command,
-  context: ApplyContext
+  context: ApplyContext,
+  guardsBytes: boolean
 ): Outcome<State> => {
   const { version } = context
-  try {
+  const call = (): readonly [State, Result] => {
     const returned = machine.apply(state, command, context)
     checkPair(returned)
+    return returned
+  }
+  try {
+    const returned = guardsBytes ? guardingBytes(state, call) : call()
     return { response: succeeded(machine, version, returned[1]), data: freeze(returned[0]) }
   } catch (thrown) {
-    return { response: failed(version, explain(thrown)), data: state }
+    return { response: failed(version, explain(thrown)), data: state, thrown }
   }
 }

@@ -58,6 +58,9 @@ export const problemOf = <State, Command, Result>(
   }
   if (!Number.isSafeInteger(version) || version < 1) return "version must be a whole number from 1"
   for (const [field, schema] of Object.entries({ state, command, ...result !== undefined && { result } })) {
+    if (field === "command" && !Schema.isSchema(schema)) {
+      return "command must be an Effect Schema, from version 4 of effect, or a Standard Schema given to defineMachine"
+    }
     const reason = schemaProblem(schema)
     if (reason !== undefined) return `${field} ${reason}`
   }

@@ -1,16 +1,20 @@
 /**
  * The outcome of `apply`, as the text that a session caches. `version` is the group's when the command was applied.
  *
- *     response = version "=" json?     a result; without JSON: `undefined`
- *              | version "!" message   `apply` has thrown
+ *     response = version ("~" exact)? "=" json?   a result; without JSON: `undefined`
+ *              | version "!" message              `apply` has thrown
+ *
+ * `exact` is the state codec's text in base64url, if the JSON does not give the result back. Earlier releases skip it.
+ * It is empty if it would be too long.
  */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { Response } from "../../kv/Map.ts"
 import { withinDepth } from "../state/nesting.ts"
 import { isPlain } from "../state/objects.ts"
-import { textCodec } from "./commands.ts"
-import { maxResultLength } from "./limits.ts"
+import { changeOf } from "./changeOf.ts"
+import { exactText, fromExactText, textCodec } from "./commands.ts"
+import { maxExactLength, maxResultLength } from "./limits.ts"
 import { reasonOf } from "./reasons.ts"
 
 interface HasResults<A> {
@@ -46,21 +50,38 @@ const resultText = <A>({ result: schema }: HasResults<A>, result: A): string => 
   }
 }
 
+const fromJson = <A>({ result: schema }: HasResults<A>, text: string): A =>
+  schema !== undefined ? textCodec(schema).decodeLeniently(text) : text === "" ? undefined as A : JSON.parse(text)
+
+const schemaOf = <A>({ result }: HasResults<A>): Schema.Codec<A, unknown> => result ?? Schema.Any
+
+/** This function never throws: the JSON alone decides whether a command succeeds, as on every release. */
+const exactPart = <A>(machine: HasResults<A>, result: A, json: string): string => {
+  const change = Result.try(() => changeOf(result, fromJson(machine, json)))
+  if (Result.isSuccess(change) && change.success === undefined) return ""
+  const exact = Result.try(() => Buffer.from(exactText(schemaOf(machine), result)).toString("base64url"))
+  if (Result.isFailure(exact)) return ""
+  return exact.success.length > maxExactLength ? "~" : `~${exact.success}`
+}
+
 /** The response for a result. Throws if the result cannot be encoded. */
 export const succeeded = <A>(machine: HasResults<A>, version: number, result: A): string => {
   const text = resultText(machine, result)
   if (text.length > maxResultLength) {
     throw new RangeError(`the result has more than ${maxResultLength} characters as JSON: get large data with read`)
   }
-  return `${version}=${text}`
+  return `${version}${exactPart(machine, result, text)}=${text}`
 }
 
 export const failed = (version: number, message: string): string => `${version}!${message}`
 
-const partsOf = (response: Response): { version: number; isResult: boolean; text: string } => {
+const partsOf = (
+  response: Response
+): { version: number; isResult: boolean; text: string; exact: string | undefined } => {
   const whole = String(response)
   const at = whole.search(/[=!]/)
-  return { version: Number(whole.slice(0, at)), isResult: whole[at] === "=", text: whole.slice(at + 1) }
+  const [version, exact] = whole.slice(0, at).split("~")
+  return { version: Number(version), exact, isResult: whole[at] === "=", text: whole.slice(at + 1) }
 }
 
 /** Why a command has no result. */
@@ -72,15 +93,16 @@ export interface Thrown {
 
 /** The result in a response. A field that the result Schema lacks, from a newer server, is dropped. */
 export const decodeResponse = <A>(machine: HasResults<A>, response: Response): Result.Result<A, Thrown> => {
-  const { isResult, text } = partsOf(response)
+  const { exact, isResult, text } = partsOf(response)
   if (!isResult) return Result.fail({ message: text })
+  if (exact === "") {
+    return Result.fail({ message: "the command has taken effect, but its result is too large", tookEffect: true })
+  }
   return Result.try({
     try: () =>
-      machine.result !== undefined
-        ? textCodec(machine.result).decodeLeniently(text)
-        : text === ""
-        ? undefined
-        : JSON.parse(text),
+      exact === undefined
+        ? fromJson(machine, text)
+        : fromExactText(schemaOf(machine), Buffer.from(exact, "base64url").toString(), true),
     catch: (error): Thrown => ({
       message: `the command has taken effect, but its result does not fit this server's Schema: ${reasonOf(error)}`,
       tookEffect: true

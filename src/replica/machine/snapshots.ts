@@ -21,13 +21,14 @@ import type { Hosted } from "./Hosted.ts"
 import { reasonOf } from "./reasons.ts"
 import { agreedPart } from "./responses.ts"
 
-export function* snapshotText(machine: AnyMachine, state: Hosted<unknown>): Generator<string> {
+export function* snapshotText(machine: AnyMachine, state: Hosted<unknown>, keepsUnfit = false): Generator<string> {
   const { data, program } = state
   yield `${format} ${netstring(machine.name)}${program === undefined ? "new " : programText(program)}`
   yield* sessionsText(state)
   if (program === undefined) return
   const writer = applierOf(machine, program.version)
-  for (const part of stateCodec(writer.state).parts(data)) yield netstring(part)
+  const { parts, tolerantParts } = stateCodec(writer.state)
+  for (const part of (keepsUnfit ? tolerantParts : parts)(data)) yield netstring(part)
   if (writer.version > program.version) yield `${writer.version} `
 }
 

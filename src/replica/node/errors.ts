@@ -1,14 +1,19 @@
 /** The errors of a node's calls. Each says whether the command may have taken effect. */
 import * as Data from "effect/Data"
 
-/** The command does not fit its Schema, or is too large. It never reached the log. */
+/** The command does not fit its Schema, would be altered by it, or is too large. It never reached the log. */
 export class InvalidCommand extends Data.TaggedError("InvalidCommand")<{ readonly reason: string }> {
   readonly mayHaveTakenEffect = false
   override readonly message = `invalid command: ${this.reason}`
 }
 
-/** The machine's `apply` threw on this command or returned something unusable, and the state stayed as it was. */
-export class CommandFailed extends Data.TaggedError("CommandFailed")<{ readonly reason: string }> {
+/**
+ * The machine's `apply` threw on this command or returned something unusable, and the state stayed as it was. `cause` is
+ * the thrown value, with its stack. It is absent if this server has not applied the command within a second of the reply.
+ */
+export class CommandFailed
+  extends Data.TaggedError("CommandFailed")<{ readonly reason: string; readonly cause?: unknown }>
+{
   readonly mayHaveTakenEffect = false
   override readonly message = `apply failed: ${this.reason}`
 }

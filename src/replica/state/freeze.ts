@@ -1,8 +1,8 @@
 /**
- * Makes a state read-only, so that a change in place throws. These changes go unnoticed: one to a typed array, to an
+ * Makes a state read-only, so that a change in place throws. These changes go unnoticed: one to an
  * instance of a class that is no `Schema.Class`, to a private field, or to a Map, Set or Date that the user has passed
  * to `Object.freeze`; and a call such as `Map.prototype.set.call`. Outside strict mode, an assignment is ignored
- * instead of throwing.
+ * instead of throwing. `bytes.ts` guards typed arrays.
  */
 import * as Chunk from "effect/Chunk"
 import * as HashMap from "effect/HashMap"
@@ -12,6 +12,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { completed } from "../../raft/Machine.ts"
 import type { Sliced } from "../../raft/Machine.ts"
+import { holdsBytes, noteHolder, watchField } from "./bytes.ts"
 import { isPlain } from "./objects.ts"
 
 /** Methods that throw, in place of those that change a built-in object. `Object.freeze` does not stop those. */
@@ -80,10 +81,17 @@ function* entriesBelow(root: HashNode): Generator<unknown> {
   for (let node = nodes.pop(); node !== undefined; node = nodes.pop()) {
     if (node.children !== undefined) {
       if (isFirstVisit(node)) { for (const child of node.children) if (child !== undefined) nodes.push(child) }
-    } else if (node.entries !== undefined) yield* node.entries.flat()
-    else {
-      yield node.key
-      yield node.value
+    } else if (node.entries !== undefined) {
+      const parts = node.entries.flat()
+      yield* parts
+      if (parts.some(holdsBytes) && isFirstVisit(node)) watchField(node, "entries", parts.filter(holdsBytes))
+    } else {
+      const { key, value } = node
+      yield key
+      yield value
+      if (!(holdsBytes(key) || holdsBytes(value)) || !isFirstVisit(node)) continue
+      if (holdsBytes(key)) watchField(node, "key", [key])
+      if (holdsBytes(value)) watchField(node, "value", [value])
     }
   }
 }
@@ -123,11 +131,22 @@ const valuesInSlice = 2000
 /** `freeze` in slices. */
 export function* freezing<A>(root: A): Sliced<A> {
   const open: Array<Iterator<unknown>> = [[root].values()]
+  const path: Array<object> = []
+  const leave = (part: unknown): void => {
+    const holder = path.at(-1)
+    if (holder !== undefined && holdsBytes(part) && !HashMap.isHashMap(holder)) noteHolder(holder, part)
+  }
   for (let count = 1; open.length > 0; count++) {
     const { done, value } = open.at(-1)!.next()
-    if (done === true) open.pop()
-    else if (typeof value === "object" && value !== null && isFirstVisit(value))
-      open.push(freezeOne(value)[Symbol.iterator]())
+    if (done === true) {
+      open.pop()
+      leave(path.pop())
+    } else if (typeof value === "object" && value !== null) {
+      if (isFirstVisit(value)) {
+        open.push(freezeOne(value)[Symbol.iterator]())
+        path.push(value)
+      } else leave(value)
+    }
     if (count % valuesInSlice === 0) yield
   }
   return root

@@ -3,7 +3,7 @@ import * as Schema from "effect/Schema"
 import * as SchemaAST from "effect/SchemaAST"
 import type { AST } from "effect/SchemaAST"
 import type { Container } from "./tokens.ts"
-import { containerIn, expected, Misfit, misfitAt } from "./walk.ts"
+import { containerIn, expected, isUnfit, Misfit, misfitAt } from "./walk.ts"
 import type { Branch } from "./walk.ts"
 
 /** Stands for a key that is not there. A transformation may turn it into a value, such as a default. */
@@ -41,19 +41,24 @@ export const objectShape = ({ indexSignatures, propertySignatures }: SchemaAST.O
         : required.every(([key]) => Object.hasOwn(value, key))),
     *write(object, out) {
       if (!isPlain(object)) throw expected("a plain object", object)
-      for (const [key] of required) if (!Object.hasOwn(object, key)) throw misfitAt(key, "the field is missing")
+      const missing = required.filter(([key]) => !Object.hasOwn(object, key))
+      if (missing.length > 0 && !out.keepsUnfit) throw misfitAt(missing[0]![0], "the field is missing")
       for (const symbol of Object.getOwnPropertySymbols(object)) {
         if (Object.prototype.propertyIsEnumerable.call(object, symbol))
           throw new Misfit(`the key ${String(symbol)} cannot be stored`)
       }
       const keys = Object.keys(object)
-      if (out.isCanonical && records.length === 0) keys.sort()
+      if (out.isCanonical && (records.length === 0 || out.unfitDepth > 0)) keys.sort()
       out.open(Object.getPrototypeOf(object) === null ? "bare" : "object")
       for (const key of keys) {
         const ast = astOf(key)
-        if (ast === undefined) throw misfitAt(key, "the Schema has no such field")
+        if (ast === undefined && !out.keepsUnfit) throw misfitAt(key, "the Schema has no such field")
         out.primitive(key)
-        yield { ast, value: object[key], key }
+        yield { ast: ast ?? SchemaAST.never, value: object[key], key }
+      }
+      for (const [key] of missing) {
+        out.primitive(key)
+        yield { ast: SchemaAST.never, value: absent, key }
       }
       out.close()
     },
@@ -62,15 +67,17 @@ export const objectShape = ({ indexSignatures, propertySignatures }: SchemaAST.O
       const object: Record<string, unknown> = kind === "bare" ? Object.create(null) : {}
       for (let at = 0; at < items.length; at += 2) {
         const key = items[at] as string
-        const ast = astOf(key)
+        const ast = isUnfit(items[at + 1]) ? SchemaAST.never : astOf(key)
         if (ast !== undefined) assign(object, key, yield { ast, value: items[at + 1], key })
         else if (records.length > 0) throw misfitAt(key, "the key does not fit")
         else if (dropsFields !== true) throw misfitAt(key, "the Schema has no such field")
       }
       for (const [key, ast] of required) {
         if (Object.hasOwn(object, key)) continue
-        if (ast.encoding === undefined || !SchemaAST.isOptional(SchemaAST.toEncoded(ast)))
+        if (ast.encoding === undefined || !SchemaAST.isOptional(SchemaAST.toEncoded(ast))) {
+          if (items.some((item, at) => item === key && isUnfit(items[at + 1]))) continue
           throw misfitAt(key, "the field is missing")
+        }
         assign(object, key, yield { ast, value: absent, key })
       }
       return object

@@ -1,10 +1,11 @@
 /** Finds the shape of each node of a Schema. */
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { AST } from "effect/SchemaAST"
 import { arrayShape, collections } from "./collections.ts"
 import { isPlain, objectShape } from "./objects.ts"
 import { isContainer, isPrimitive } from "./tokens.ts"
-import { declarationShape, fitting, isClass, schemaOf, transformationShape } from "./transformations.ts"
+import { changed, declarationShape, fitting, isClass, schemaOf, transformationShape } from "./transformations.ts"
 import { unionShape } from "./unions.ts"
 import { expected, Misfit, unlabelled } from "./walk.ts"
 import type { Branch, Leaf, Shape } from "./walk.ts"
@@ -39,17 +40,30 @@ const plainData: Branch = {
   }
 }
 
+/** The label of a value that is stored although it fails its check. */
+const unchecked = "unchecked"
+
 /** A check sees the whole value, after its parts have been found to fit. */
-const checked = (shape: Branch, { checks }: AST): Branch => {
+const checked = (shape: Branch, ast: AST): Branch => {
+  const { checks } = ast
   if (checks === undefined) return shape
+  const withoutChecks = changed(ast, { checks: undefined })
   const check = Schema.decodeUnknownResult(Schema.Unknown.check(...checks))
   return {
     accepts: shape.accepts,
     *write(value, out) {
+      if (out.keepsUnfit && Result.isFailure(Result.try(() => fitting(check(value))))) {
+        out.open("member")
+        out.primitive(unchecked)
+        yield { ast: withoutChecks, value }
+        return out.close()
+      }
       yield* shape.write(value, out)
-      fitting(check(value))
+      return fitting(check(value))
     },
     *read(tree, dropsFields) {
+      if (isContainer(tree) && tree.kind === "member" && tree.items[0] === unchecked)
+        return yield* shape.read(tree.items[1], dropsFields)
       return fitting(check(yield* shape.read(tree, dropsFields)))
     }
   }

@@ -6,9 +6,10 @@ import type { Sliced } from "../../raft/Machine.ts"
 import { freezing } from "./freeze.ts"
 import { shapeOf } from "./shapes.ts"
 import { parse, Writer } from "./tokens.ts"
-import type { Primitive, Tree } from "./tokens.ts"
-import { Misfit, unlabelled, walk } from "./walk.ts"
-import type { Leaf, Step } from "./walk.ts"
+import type { Tree } from "./tokens.ts"
+import { unfitShape, writingVisitor } from "./unfit.ts"
+import { accepted, isUnfit, Misfit, unlabelled, walk } from "./walk.ts"
+import type { Step } from "./walk.ts"
 
 export interface StateCodec<State> {
   /**
@@ -16,6 +17,10 @@ export interface StateCodec<State> {
    * fit, throws an error with its path.
    */
   readonly parts: (state: State) => Iterable<string>
+  /** `parts` that marks and keeps what does not fit. It throws only for a value that could not be read back. */
+  readonly tolerantParts: (state: State) => Iterable<string>
+  /** `restore` without freezing. */
+  readonly read: StateCodec<State>["restore"]
   /**
    * Reads the lines of `parts` into a frozen state. It takes no more lines than the state has, and leaves the iterator
    * open. A stored field that the Schema lacks throws, unless `mayDrop`, which is called after the last line, is true.
@@ -23,7 +28,7 @@ export interface StateCodec<State> {
   readonly restore: (parts: Iterable<string>, mayDrop?: () => boolean) => Sliced<State>
   /**
    * A state and its round trip have the same digest. The order of the entries of a record, a Map or a Set counts,
-   * because `apply` can observe it. The order of a struct's fields does not count.
+   * because `apply` can observe it. The order of a struct's fields does not count. An unfit state has a digest too.
    */
   readonly digest: (state: State) => Sliced<string>
 }
@@ -47,42 +52,46 @@ function* explained<A>(subject: string, work: Sliced<A>): Sliced<A> {
   }
 }
 
-const accepted = (leaf: Leaf, value: unknown): Primitive => {
-  if (!leaf.accepts(value)) throw leaf.refusal(value)
-  return value as Primitive
-}
-
 function* linesOf(root: Step, out: Writer): Generator<string> {
-  const writing = walk(root, {
-    shapeOf,
-    leaf: (shape, value) => out.primitive(accepted(shape, value)),
-    branch: (shape, value) => shape.write(value, out),
-    isFull: () => out.isFull
-  })
-  for (const _ of explained("the state", writing)) yield* out.drain()
+  for (const _ of explained("the state", walk(root, writingVisitor(out)))) yield* out.drain()
   yield* out.end()
 }
 
+function* hashOfLines(lines: Iterable<string>): Sliced<string> {
+  const hash = createHash("sha256")
+  for (const line of lines) {
+    // Where the lines end does not count.
+    if (line !== "[]") hash.update(line.slice(1, -1)).update(",")
+    yield
+  }
+  return hash.digest("hex")
+}
+
+function* read<State>(ast: Step["ast"], parts: Iterable<string>, mayDrop?: () => boolean): Sliced<State> {
+  const value = yield* parse(parts[Symbol.iterator]())
+  const dropsFields = mayDrop?.() ?? false
+  const reading = walk({ ast, value }, {
+    shapeOf: (part, tree) => isUnfit(tree as Tree) ? unfitShape : shapeOf(part),
+    leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
+    branch: (shape, tree) => shape.read(tree as Tree, dropsFields),
+    isFull: () => false
+  })
+  return (yield* explained("the stored state", reading)) as State
+}
+
 export const stateCodec = <State>({ ast }: Schema.Codec<State, unknown>): StateCodec<State> => ({
-  parts: (state) => linesOf({ ast, value: state }, new Writer(false)),
+  parts: (value) => linesOf({ ast, value }, new Writer(false)),
+  tolerantParts: (value) => linesOf({ ast, value }, new Writer(false, true)),
+  read: (parts, mayDrop) => read(ast, parts, mayDrop),
   *restore(parts, mayDrop) {
-    const value = yield* parse(parts[Symbol.iterator]())
-    const dropsFields = mayDrop?.() ?? false
-    const reading = walk({ ast, value }, {
-      shapeOf,
-      leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
-      branch: (shape, tree) => shape.read(tree as Tree, dropsFields),
-      isFull: () => false
-    })
-    return yield* freezing((yield* explained("the stored state", reading)) as State)
+    return yield* freezing(yield* read<State>(ast, parts, mayDrop))
   },
-  *digest(state) {
-    const hash = createHash("sha256")
-    for (const line of linesOf({ ast, value: state }, new Writer(true))) {
-      // Where the lines end does not count.
-      if (line !== "[]") hash.update(line.slice(1, -1)).update(",")
-      yield
+  *digest(value) {
+    try {
+      return yield* hashOfLines(linesOf({ ast, value }, new Writer(true)))
+    } catch {
+      // A tolerant walk is slower, so only an unfit state gets one.
+      return yield* hashOfLines(linesOf({ ast, value }, new Writer(true, true)))
     }
-    return hash.digest("hex")
   }
 })

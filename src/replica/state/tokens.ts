@@ -8,8 +8,9 @@ import type { Sliced } from "../../raft/Machine.ts"
 /**
  * Objects and maps list keys and values in turn. `bare` is an object without a prototype. `text` has the parts of a
  * long string. `member` has the label of a union's member, and the value. `absent` is a value encoded as no key.
+ * `unfit` has a value that does not fit its Schema, or nothing for a missing field (`unfit.ts`).
  */
-export type Kind = "object" | "bare" | "array" | "map" | "set" | "text" | "member" | "absent"
+export type Kind = "object" | "bare" | "array" | "map" | "set" | "text" | "member" | "absent" | "unfit"
 
 export type Primitive = string | number | bigint | boolean | null | undefined
 
@@ -50,11 +51,22 @@ export class Writer {
   readonly isCanonical: boolean
   /** While this is positive, tokens are dropped: a union tries out a member. */
   trials = 0
+  /** The number of open `unfit` containers. */
+  unfitDepth = 0
+  /** The number of tokens so far. */
+  tokens = 0
+  readonly #isTolerant: boolean
   #lines: Array<Array<Token>> = [[]]
   #size = 0
 
-  constructor(isCanonical: boolean) {
+  constructor(isCanonical: boolean, isTolerant = false) {
     this.isCanonical = isCanonical
+    this.#isTolerant = isTolerant
+  }
+
+  /** Whether a value that does not fit is marked, instead of being a `Misfit`. */
+  get keepsUnfit(): boolean {
+    return this.#isTolerant && this.trials === 0
   }
 
   get isFull(): boolean {
@@ -91,6 +103,7 @@ export class Writer {
 
   #add(token: Token): void {
     if (this.trials > 0) return
+    this.tokens++
     if (this.#size >= lineSize) {
       this.#lines.push([])
       this.#size = 0

@@ -27,7 +27,7 @@ const decodable = <A>(encoded: A, decode: (encoded: A) => Result.Result<unknown,
   return encoded
 }
 
-const changed = (ast: AST, changes: object): AST =>
+export const changed = (ast: AST, changes: object): AST =>
   Object.assign(Object.create(Object.getPrototypeOf(ast)), ast, changes)
 
 /** What a declaration says that it is stored as. The link holds the type parameters, so they are walked in slices. */
@@ -66,8 +66,10 @@ export const declarationShape = (ast: SchemaAST.Declaration): Branch => {
   const storedFormOf = declaresClass(ast) ? fieldsOf : (value: object) => decodable(fitting(encode(value)), decode)
   return {
     accepts,
-    *write(value) {
+    *write(value, out) {
       if (!accepts(value)) throw expected(name, value)
+      // A custom constructor may refuse unfit fields when they are read.
+      if (out.keepsUnfit && declaresClass(ast)) fitting(decode({ ...value as object }))
       yield { ast: stored, value: storedFormOf(value as object) }
     },
     *read(tree) {
@@ -84,20 +86,22 @@ const wholeShape = (ast: AST): Branch => {
   const field = Schema.Struct({ value: schemaOf(ast) })
   const encode = Schema.encodeUnknownResult(field, { onExcessProperty: "error" })
   const decode = Schema.decodeUnknownResult(field)
+  const decodeStrictly = Schema.decodeUnknownResult(field, { onExcessProperty: "error" })
   const stored = SchemaAST.toEncoded(ast)
   return {
     accepts: Schema.is(schemaOf(ast)),
     *write(value, out) {
       const encoded = fitting(encode({ value }))
       if (isTooDeep(encoded.value)) throw new Misfit(`${tooDeep} within a transformation`)
-      decodable(encoded, decode)
+      decodable(encoded, decodeStrictly)
       if ("value" in encoded) return yield { ast: stored, value: encoded.value }
       out.open("absent")
       return out.close()
     },
-    *read(tree) {
+    *read(tree, dropsFields) {
       const isAbsent = isContainer(tree) && tree.kind === "absent"
-      const decoded = fitting(decode(isAbsent ? {} : { value: yield { ast: stored, value: tree } }))
+      const encoded = isAbsent ? {} : { value: yield { ast: stored, value: tree } }
+      const decoded = fitting((dropsFields === true ? decode : decodeStrictly)(encoded))
       return "value" in decoded ? decoded.value : absent
     }
   }
@@ -119,12 +123,12 @@ export const transformationShape = (ast: AST): Branch => {
     *write(value) {
       yield { ast: present, value }
     },
-    *read(tree) {
+    *read(tree, dropsFields) {
       try {
         return yield { ast: present, value: tree }
       } catch (error) {
         if (!(error instanceof Misfit)) throw error
-        return yield* whole.read(tree)
+        return yield* whole.read(tree, dropsFields)
       }
     }
   }

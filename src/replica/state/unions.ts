@@ -3,7 +3,7 @@ import * as SchemaAST from "effect/SchemaAST"
 import type { AST } from "effect/SchemaAST"
 import { crc32 } from "node:zlib"
 import { isContainer } from "./tokens.ts"
-import type { Writer } from "./tokens.ts"
+import type { Tree, Writer } from "./tokens.ts"
 import { expected, Misfit, unlabelled } from "./walk.ts"
 import type { Branch, Shape, Step } from "./walk.ts"
 
@@ -15,6 +15,20 @@ const outlineOf = (ast: AST): string => {
     .map(({ name, type }) => `${String(name)}=${SchemaAST.isLiteral(type) ? type.literal : ""}`)
     .sort()
     .join()
+}
+
+/** The number of stored fields that a member has, or -1 if a tag differs. The closest member explains a refusal. */
+const closeness = (ast: AST, tree: Tree): number => {
+  if (SchemaAST.isSuspend(ast)) return closeness(ast.thunk(), tree)
+  if (!SchemaAST.isObjects(ast) || !isContainer(tree)) return 0
+  let count = 0
+  for (const { name, type } of ast.propertySignatures) {
+    const at = tree.items.findIndex((item, index) => index % 2 === 0 && item === name)
+    if (at < 0) continue
+    if (SchemaAST.isLiteral(type) && tree.items[at + 1] !== type.literal) return -1
+    count++
+  }
+  return count
 }
 
 interface Member {
@@ -71,17 +85,18 @@ export const unionShape = ({ types }: SchemaAST.Union, shapeOf: (ast: AST) => Sh
       const [label, value] = isContainer(tree) && tree.kind === "member" ? tree.items : [undefined, tree]
       const named = members.find((member) => member.label === label)
       if (named === undefined && isLeafValue(unlabelled(value))) return unlabelled(value)
-      let misfit: Misfit | undefined
+      const refusals: Array<{ readonly misfit: Misfit; readonly rank: number }> = []
       // A text from another version of the Schema may fit another member than the one that it names.
       for (const { ast } of named === undefined ? members : [named, ...members.filter((other) => other !== named)]) {
         try {
           return yield { ast, value }
         } catch (error) {
           if (!(error instanceof Misfit)) throw error
-          if (misfit === undefined || error.keys.length > misfit.keys.length) misfit = error
+          refusals.push({ misfit: error, rank: closeness(SchemaAST.toEncoded(ast), unlabelled(value)) })
         }
       }
-      throw misfit ?? new Misfit("expected a member of the union")
+      refusals.sort((a, b) => b.rank - a.rank || b.misfit.keys.length - a.misfit.keys.length)
+      throw refusals[0]?.misfit ?? new Misfit("expected a member of the union")
     }
   }
 }

@@ -2,7 +2,7 @@
 import type { AST } from "effect/SchemaAST"
 import type { Sliced } from "../../raft/Machine.ts"
 import { isContainer } from "./tokens.ts"
-import type { Container, Kind, Tree, Writer } from "./tokens.ts"
+import type { Container, Kind, Primitive, Tree, Writer } from "./tokens.ts"
 
 /** A part of a value, with its Schema and its place in the value. */
 export interface Step {
@@ -62,6 +62,16 @@ export const misfitAt = (key: string, reason: string): Misfit => {
 export const unlabelled = (tree: Tree): Tree =>
   isContainer(tree) && tree.kind === "member" ? unlabelled(tree.items[1]) : tree
 
+export const isUnfit = (tree: Tree): boolean => {
+  const found = unlabelled(tree)
+  return isContainer(found) && found.kind === "unfit"
+}
+
+export const accepted = (leaf: Leaf, value: unknown): Primitive => {
+  if (!leaf.accepts(value)) throw leaf.refusal(value)
+  return value as Primitive
+}
+
 export const containerIn = (tree: Tree, kind: Kind, other?: Kind): Container => {
   const found = unlabelled(tree)
   if (isContainer(found) && (found.kind === kind || found.kind === other)) return found
@@ -69,7 +79,7 @@ export const containerIn = (tree: Tree, kind: Kind, other?: Kind): Container => 
 }
 
 export interface Visitor {
-  readonly shapeOf: (ast: AST) => Shape
+  readonly shapeOf: (ast: AST, value: unknown) => Shape
   readonly leaf: (shape: Leaf, value: unknown) => unknown
   readonly branch: (shape: Branch, value: unknown) => Walk
   /** Ends a slice early. */
@@ -93,7 +103,7 @@ export function* walk(root: Step, { branch, isFull, leaf, shapeOf }: Visitor): S
     if (count % stepsInSlice === 0 || isFull()) yield
     try {
       if (step !== undefined) {
-        const shape = shapeOf(step.ast)
+        const shape = shapeOf(step.ast, step.value)
         if (shape.isLeaf) result = leaf(shape, step.value)
         else if (closesCycle(steps, step)) throw new Misfit("the value contains itself")
         else {

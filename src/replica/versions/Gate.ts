@@ -3,12 +3,13 @@ import * as Result from "effect/Result"
 import { isDuration, isNatural } from "../../kv/Limits.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { AnyMachine, StateMachine } from "../machine/StateMachine.ts"
-import { decodeCommand, tooLong } from "../machine/commands.ts"
+import { decodeCommand, hasExactForm, tooLong } from "../machine/commands.ts"
 import type { HostedRequest } from "../machine/Hosted.ts"
 import { maxCommandLength } from "../machine/limits.ts"
 import { applierOf } from "../machine/lineage.ts"
 import { describe, judgeBy, partsOf } from "../machine/descriptions.ts"
 import type { Judge } from "../machine/descriptions.ts"
+import { undescribed } from "../machine/standardSchema.ts"
 import { Admits, Same } from "../machine/Versions.ts"
 import type { Program, Survey } from "../machine/Versions.ts"
 
@@ -25,6 +26,8 @@ export const malformed = (request: HostedRequest): string | undefined => {
   if (typeof operation !== "string") return "the command is not text"
   return operation.length > maxCommandLength ? tooLong : undefined
 }
+
+const onlyJson = "JSON would alter the command, and the group takes only JSON until its upgrade is complete"
 
 export interface Gate {
   readonly admits: (group: Program | undefined, text: string) => boolean
@@ -44,11 +47,15 @@ export const makeGate = <State, Command, A>(
   }
   const ownJudge = judgeWith(machine)
   const newJudge = (program: Program): Judge => {
-    const [applier, { commands }] = [applierOf(machine, program.version), partsOf(program)]
+    const [applier, { commands, exact }] = [applierOf(machine, program.version), partsOf(program)]
     // This server's own Schema has judged the command already.
     const byApplier = applier === machine ? undefined : judgeWith(applier)
-    const byDescription = commands === describe(applier.command) ? undefined : judgeBy(commands)
-    return (text) => byApplier?.(text) ?? byDescription?.(text)
+    const hasSchema = commands === describe(applier.command)
+      && (commands !== undescribed || applier.version === program.version)
+    const byDescription = hasSchema ? undefined : judgeBy(commands)
+    // A description covers only JSON.
+    const takesExactForm = exact === true && hasSchema
+    return (text) => hasExactForm(text) && !takesExactForm ? onlyJson : byApplier?.(text) ?? byDescription?.(text)
   }
   const judges = new WeakMap<Program, Judge>([[own, ownJudge]])
   const judgeOf = (program: Program): Judge => {
@@ -66,6 +73,7 @@ export const makeGate = <State, Command, A>(
       return `${ownJudge(text) ?? judgeOf(group)(text)} (at the leader ${id}, with version ${own.version})`
     }
     const names = behind.map((member) => reports[member] === undefined ? `${member} (no answer)` : member)
+    if (judgeOf(group)(text) === onlyJson) return `${onlyJson}: upgrade ${names.join(", ")} first`
     return `the group is at version ${group.version} of ${machine.name}, whose Schema does not accept the command: `
       + `upgrade ${names.join(", ")} first`
   }

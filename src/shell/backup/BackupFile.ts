@@ -87,9 +87,14 @@ const chunkLength = 65_536
 /** The chunks of a state, produced on demand. */
 export type Pieces = () => Iterable<string>
 
+export interface HasBackups<State> {
+  /** Replaces `piecesOf` in a backup. A failed snapshot leaves the log, whereas a failed backup leaves nothing. */
+  readonly backupPiecesOf?: (state: State, size: number) => Iterable<string>
+}
+
 export const piecesOf =
-  <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
-    machine.piecesOf(state, chunkLength)
+  <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf"> & HasBackups<State>, state: State): Pieces => () =>
+    machine.backupPiecesOf?.(state, chunkLength) ?? machine.piecesOf(state, chunkLength)
 
 function* framesOf(payloads: Iterable<Buffer>, about: BackupMetadata): Generator<Uint8Array, void> {
   const file = about.machine === undefined ? backup : machineBackup

@@ -1,3 +1,4 @@
+import * as HashMap from "effect/HashMap"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
@@ -174,6 +175,31 @@ describe("a mistake in apply", () => {
   })
 })
 
+describe("a typed array that apply changes in place", () => {
+  const files = defineMachine({
+    ...list,
+    state: Schema.HashMap(Schema.Int, Schema.Uint8Array),
+    initial: HashMap.make([0, Uint8Array.of(0)]),
+    apply: (state, n) => {
+      HashMap.getUnsafe(state, 0)[0] = n
+      if (n === 1) throw new Error("no")
+      return [state, null]
+    }
+  })
+
+  it.each([[1, "no"], [2, "changed its state in place"]])("stays as it was: %i", (n, message) => {
+    const server = new Server(files)
+    expect(server.submit(n)).toEqual({ message: expect.stringContaining(message) })
+    expect(HashMap.getUnsafe(server.state.data, 0)[0]).toBe(0)
+  })
+
+  it("is changed as before in the entries of release 0.2.0", () => {
+    const server = new Server(files)
+    server.request({ type: "upgrade", program: { version: 1, commands: "{}" } })
+    expect([server.submit(2), HashMap.getUnsafe(server.state.data, 0)[0]]).toEqual([null, 2])
+  })
+})
+
 describe("a server never skips", () => {
   it.each([
     ['m1 0 do 2 1 1 3:"1" ', "the command does not fit its Schema: Expected number; start this server with"],
@@ -191,7 +217,7 @@ describe("a server never skips", () => {
     const { snapshot } = new Server(list)
     expect(() => hostedMachine({ ...list, name: "queue" }).fromPieces(snapshot)).toThrow("belongs to the machine list")
     const changed = defineMachine({ ...list, state: Schema.String, initial: "", apply: (state) => [state, 0] })
-    expect(() => hostedMachine(changed).fromPieces(snapshot)).toThrow("a new Schema must accept old states")
+    expect(() => hostedMachine(changed).fromPieces(snapshot)).toThrow("return the new state from migrate")
   })
 
   it("but ignores a second beginning", () => {

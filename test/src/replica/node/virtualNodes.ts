@@ -42,6 +42,8 @@ export type Member<S, C, R> = Effect.Success<ReturnType<typeof startReplica<S, C
 
 export interface Group<S, C, R> {
   readonly members: Map<string, Member<S, C, R>>
+  /** The machine that the next `start` runs. */
+  machine: StateMachine<S, C, R>
   /** Starts a server, on its earlier disk if it has one. A server after s3 waits to be added. */
   readonly start: (id: string) => Effect.Effect<Member<S, C, R>>
   /** Waits for a leader among the connected servers, and returns it before the others. */
@@ -93,7 +95,7 @@ export const onVirtualNodes = <S, C, R>(
     const scope = Scope.makeUnsafe()
     const storage = yield* Layer.buildWithScope(layerMemory(disks.get(id)!), scope)
     const own = { ...configuration, servers: servers.includes(id) ? servers : [] }
-    const started = yield* startReplica(machine, id, own, { ...options, addresses }).pipe(
+    const started = yield* startReplica(group.machine, id, own, { ...options, addresses }).pipe(
       Effect.provideContext(storage),
       Effect.provideService(Transport, {
         send: (parcels) => Effect.sync(() => parcels.forEach(send)),
@@ -119,7 +121,7 @@ export const onVirtualNodes = <S, C, R>(
     }
   }).pipe(Effect.orDie)
 
-  const group: Group<S, C, R> = { members, start, elected, isolated, copies: () => [1] }
+  const group: Group<S, C, R> = { machine, members, start, elected, isolated, copies: () => [1] }
   const program = Effect.gen(function*() {
     yield* Effect.forEach(servers, start)
     yield* Effect.gen(() => scenario(group))

@@ -37,10 +37,15 @@ test("a server keeps a relative data directory when its program changes director
   expect(await (await site.start({ cluster, data: "data" })).read((sum) => sum)).toBe(20)
 })
 
-test("a backup of a state that does not fit its Schema fails, and the server's log says why", patient, async () => {
+test("a backup of a state that cannot be stored fails, and the server's log says why", patient, async () => {
   const site = await Site.make()
   const cluster = site.file("one.json", ["s1"])
-  const whole = defineMachine({ ...counter, version: 3, state: Schema.Int })
+  const whole = defineMachine({
+    ...counter,
+    version: 3,
+    state: Schema.Any,
+    apply: (sum, n) => [new Number(sum + n), sum + n]
+  })
   const lines: Array<string> = []
   await Effect.gen(function*() {
     const node = yield* open(whole, { cluster, data: site.path("d"), timeout: "1 hour" })
@@ -59,6 +64,18 @@ test("a backup of a state that does not fit its Schema fails, and the server's l
     Effect.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])),
     Effect.runPromise
   )
+})
+
+test("a backup keeps a state that does not fit its Schema, and a command repairs it", patient, async () => {
+  const site = await Site.make()
+  const [cluster, whole] = [site.file("one.json", ["s1"]), defineMachine({ ...counter, state: Schema.Int })]
+  const first = await site.start({ cluster, data: "d" }, whole)
+  await first.submit(0.5)
+  expect(await site.lockstep("admin", "backup", "backup", "--cluster", cluster)).toMatchObject({ code: 0 })
+  await first.close()
+  const next = site.file("next.json", ["s1"], { cluster: "next" })
+  expect(await site.lockstep("restore", "backup", "--cluster", next, "--data", "e")).toMatchObject({ code: 0 })
+  expect(await (await site.start({ cluster: next, data: "e/s1" }, whole)).submit(0.5)).toBe(1)
 })
 
 test("the reasons of a Union's members are shown as alternatives", async () => {

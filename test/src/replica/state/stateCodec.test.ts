@@ -257,7 +257,8 @@ describe("a state that does not fit is refused with its path", () => {
     ["...: the value contains itself", Schema.Unknown, cycle]
   ])("%s", ([message, schema, state]) => {
     expect(() => stored(schema, state)).toThrow(message)
-    expect(() => digest(schema, state)).toThrow(/^the state does not fit its Schema at state.*$/)
+    expect(() => stored(schema, state)).toThrow(/^the state does not fit its Schema at state.*$/)
+    expect(digest(schema, state)).toBe(digest(schema, state))
   })
 })
 
@@ -267,7 +268,6 @@ describe("another version of the Schema", () => {
   const withDefault = Struct({ a: Int, b: Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(7))) })
 
   test.for<readonly [string, before: AnySchema, after: AnySchema, state: unknown, expected?: unknown]>([
-    ["ignores an unknown field", Struct({ x: Schema.Array(ab), a: Int }), a, { x: [{ a: 1, b: 2 }], a: 1 }, { a: 1 }],
     ["gives a new field its default", a, withDefault, { a: 1 }, { a: 1, b: 7 }],
     ["keeps a value that has a default", ab, withDefault, { a: 1, b: 2 }],
     ["may widen a type", a, Schema.NullOr(Struct({ a: Union([Text, Int]) })), { a: 1 }],
@@ -284,6 +284,28 @@ describe("another version of the Schema", () => {
     ]
   ])("%s", ([, before, after, state, expected = state]) => {
     expect(observed(restored(after, stored(before, state)))).toEqual(observed(expected))
+  })
+
+  test.for<readonly [string, wrap: (fields: Schema.Struct<any>) => any, state: (value: any) => unknown]>([
+    ["a struct", (fields) => fields, (value) => value],
+    ["a union", (fields) => Union([Guest, fields, Schema.Date]), (value) => value],
+    ["an Option", Schema.Option, Option.some],
+    ["a transformation", Schema.OptionFromNullOr, Option.some],
+    ["a JSON string", Schema.fromJsonString, (value) => value],
+    [
+      "a default",
+      (fields) => Struct({ x: fields.pipe(Schema.withDecodingDefaultKey(Effect.succeed({ a: 0 }))) }),
+      (x) => ({ x })
+    ]
+  ])("refuses an unknown field of %s by its name, unless it may be dropped", ([, wrap, state]) => {
+    const lines = stored(wrap(Struct({ a: Int, gone: Int })), state({ a: 1, gone: 2 }))
+    expect(() => restored(wrap(a), lines)).toThrow("gone")
+    expect(completed(stateCodec(wrap(a)).restore(lines, () => true))).toEqual(state({ a: 1 }))
+  })
+
+  test("refuses an unknown field of a class by its name", () => {
+    const lines = stored(Struct({ name: Text, gone: Int }), { name: "a", gone: 1 })
+    expect(() => restored(Guest, lines)).toThrow("state.gone: the Schema has no such field")
   })
 
   test("refuses what it cannot hold", () => {
