@@ -7,6 +7,11 @@ import type { AnyMachine, ApplyContext, StateMachine } from "./machine/StateMach
 
 export type { ApplyContext, StateMachine }
 
+/** With `NoInfer` around a whole function, the literals in a returned state keep their types. */
+type Apply<State, Command, Pair> =
+  & NoInfer<(state: State, command: Command, context: ApplyContext) => readonly [State, unknown]>
+  & ((state: NoInfer<State>, command: NoInfer<Command>, context: ApplyContext) => Pair)
+
 /** The Schemas alone determine the types of states and commands. */
 export interface MachineDefinition<State, Command, Result, OldState = any>
   extends Omit<StateMachine<State, Command, Result>, "apply" | "command" | "initial" | "migrate" | "previous">
@@ -19,13 +24,9 @@ export interface MachineDefinition<State, Command, Result, OldState = any>
   /** The machine of the version in production, unchanged. It applies all entries from before the upgrade. */
   readonly previous?: StateMachine<OldState, any, any>
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
-  readonly migrate?: (oldState: NoInfer<OldState>) => NoInfer<State>
+  readonly migrate?: NoInfer<(oldState: OldState) => State>
   readonly initial: NoInfer<State>
-  readonly apply: (
-    state: NoInfer<State>,
-    command: NoInfer<Command>,
-    context: ApplyContext
-  ) => readonly [NoInfer<State>, Result]
+  readonly apply: Apply<State, Command, readonly [NoInfer<State>, Result]>
 }
 
 /** Defines a state machine. Throws a `TypeError` if the definition is not valid. */
@@ -36,7 +37,7 @@ export function defineMachine<State, Command, Result, OldState = any>(
 export function defineMachine<State, Command, Pair extends readonly [State, unknown], OldState>(
   definition: Omit<MachineDefinition<State, Command, unknown, OldState>, "apply" | "result"> & {
     readonly result?: never
-    readonly apply: (state: NoInfer<State>, command: NoInfer<Command>, context: ApplyContext) => Pair
+    readonly apply: Apply<State, Command, Pair>
   }
 ): StateMachine<State, Command, Pair[1]>
 export function defineMachine(definition: MachineDefinition<any, any, any>): AnyMachine {

@@ -49,12 +49,14 @@ interface HasCommands<Command> {
   readonly command: Schema.Codec<Command, unknown>
 }
 
+/** How the state codec begins its messages, if a validator has refused the whole command, and otherwise. */
+const wholeSubject = "the state does not fit its Schema at state: its encoded form cannot be decoded: "
 const stateSubject = /^the (stored )?state does not fit its Schema at state/
 
 /** An error has several issues only for a Union: one for each member that might have fitted. */
 const unfit = (error: unknown): string => {
   const reason = reasonOf(messageOf(error).replaceAll(/\]\n(?=\S)/g, "]; or: "))
-  return `the command does not fit its Schema: ${reason.replace(stateSubject, "command")}`
+  return `the command does not fit its Schema: ${reason.replace(wholeSubject, "").replace(stateSubject, "command")}`
 }
 
 export const tooLong = `the command has more than ${maxCommandLength} characters as JSON`

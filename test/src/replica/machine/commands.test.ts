@@ -121,7 +121,10 @@ describe("a Standard Schema", () => {
   )
 
   test.for<readonly [string, (value: any) => unknown]>([
-    ['too small at ["a"]', () => ({ issues: [{ message: "too small", path: [{ key: "a" }] }] })],
+    [
+      'the command does not fit its Schema: too small at ["a"]',
+      () => ({ issues: [{ message: "too small", path: [{ key: "a" }] }] })
+    ],
     ["must be synchronous", () => Promise.reject(new Error("late"))],
     ['drops or alters command["a"]', () => ({ value: {} })],
     ['drops or alters command["a"]', ({ a }) => ({ value: { a: a + 1 } })],
