@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { importsOf, standardModules } from "../../tools/protocol/spec/readable.ts"
-import { tokensOfModule } from "../../tools/protocol/spec/tokens.ts"
+import { tokensOf, tokensOfModule } from "../../tools/protocol/spec/tokens.ts"
 import { checkerDigest } from "./checkerDigest.ts"
 import { specDirectory } from "./load.ts"
 import type { Module } from "./Module.ts"
@@ -20,13 +20,15 @@ const byText = <A>(compute: (text: string) => A): (text: string) => A => {
  * A module without comments and empty lines, so that rewording a comment needs no new run of TLC. Each token keeps its
  * column, which has a meaning in TLA+.
  */
-export const withoutComments = byText((module) =>
-  tokensOfModule(module).map(({ at, text }, k, tokens) => {
+export const withoutComments = byText((module) => {
+  // The text before the header is no TLA+, so it opens no comment.
+  const start = tokensOfModule(module)[0]?.at ?? 0
+  return module.slice(0, start) + tokensOf(module, start).map(({ at, text }, k, tokens) => {
     const before = tokens[k - 1]
     const gap = module.slice(before === undefined ? at : before.at + before.text.length, at)
     return gap.replace(/^.*[\r\n]/s, "\n").replace(/[^\n\t]/g, " ") + text
   }).join("")
-)
+})
 
 const importedBy = byText((module) => importsOf(module).map(({ text }) => text))
 
