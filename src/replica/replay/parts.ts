@@ -1,4 +1,5 @@
 /** Divides the values of states into parts, and skips what two values share. */
+import * as BigDecimal from "effect/BigDecimal"
 import * as Chunk from "effect/Chunk"
 import * as HashMap from "effect/HashMap"
 import * as HashSet from "effect/HashSet"
@@ -87,5 +88,7 @@ export const kindOf = (value: unknown): Kind<unknown> | undefined => {
 export const textOf = (value: unknown): string => {
   if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("latin1")
   if (typeof value !== "object" || value === null) return `${typeof value} ${String(value)}`
+  // A snapshot turns 1.0 into 1.
+  if (BigDecimal.isBigDecimal(value)) return BigDecimal.format(value)
   return "toJSON" in value ? JSON.stringify(value) : "instance"
 }

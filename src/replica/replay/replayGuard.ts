@@ -55,16 +55,16 @@ const outcomeOf = (
 const agree = ([, , v, a]: Outcome, [, , w, b]: Outcome): boolean =>
   isSame(a, b) || (v < w && isExtended(a, b)) || (w < v && isExtended(b, a))
 
-/** The group's version where a replay starts; `undefined` if the group has not begun. */
-const storedVersion = ({ log, snapshot }: Durable): number | undefined => {
+/** The versions of the group in the snapshot and then in the log. */
+const versionsIn = ({ log, snapshot }: Durable): ReadonlyArray<number> => {
   const program = snapshot?.data.length ? readHeader(new Reader("", snapshot.data)).program : undefined
-  if (program !== undefined) return program.version
+  const versions = program === undefined ? [] : [program.version]
   for (let index = log.lastIncludedIndex + 1; index <= lastIndex(log); index++) {
     const entry = entryAt(log, index)
     const request = entry.type === "command" && epochIn(entry) === undefined && decodeEntry(entry.value).request
-    if (request && request.type === "begin") return request.program.version
+    if (request && "program" in request) versions.push(request.program.version)
   }
-  return undefined
+  return versions
 }
 
 /**
@@ -79,8 +79,12 @@ export const verifyReplay = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Index, StorageError> {
   const { log, snapshot } = found
   const refusal = (reason: string): StorageError => new StorageError({ kind: "foreign", file: directory, reason })
-  const [code, stored = machine.version] = [codeOf(machine), storedVersion(found)]
+  const [code, versions] = [codeOf(machine), versionsIn(found)]
+  const stored = versions[0] ?? machine.version
+  const latest = Math.max(stored, ...versions)
   if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
+  // This server has skipped a deployment, which may have had a migration.
+  if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
 
   const recorded = new Map<Index, Outcome>()
   for (const outcome of outcomes) {

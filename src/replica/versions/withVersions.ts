@@ -60,8 +60,10 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     /** Open while this server leads a group that has another program, or none. */
     const isDue = Latch.makeUnsafe()
     const hasMoved = Latch.makeUnsafe()
-    /** Whether this leader has found that the group cannot migrate now. Until then, it lets no command reach `previous`. */
+    /** Whether this leader's latest survey has found a member with another program. */
     let isHeldBack = false
+    /** Why the latest trial of `migrate` has failed, until the next trial. */
+    let failedTrial: string | undefined
     const mustMigrate = (): boolean => machine.previous !== undefined && group?.version !== own.version
     const observe = ({ leader, state }: Applied<Hosted<State>>): void => {
       if (state.program !== group) isCurrent = Same(own, state.program)
@@ -74,32 +76,38 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     yield* Effect.acquireRelease(Effect.sync(() => replica.subscribe(observe)), (cancel) => Effect.sync(cancel))
     yield* Effect.forkScoped(Effect.map(replica.applied, observe))
 
-    const propose = Effect.gen(function*() {
-      if (group === undefined) {
-        // An earlier leader's `begin` may be in the log, and not applied yet.
-        const latest = yield* replica.read("linearizable", ({ program }) => program)
-        if (latest.type !== "replied" || latest.reply !== undefined) return
-        const initial = [...stateCodec(machine.state).parts(machine.initial)]
-        yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
-      } else if (!MayPropose(yield* survey, yield* members, own, group)) isHeldBack = true
-      else {
-        const latest = yield* replica.read("linearizable", (state) => state)
-        if (latest.type !== "replied" || Same(own, latest.reply.program)) return
-        const problem = mustMigrate() ? yield* tryMigration(machine, latest.reply) : undefined
-        if (problem !== undefined) {
-          isHeldBack = true
-          yield* Effect.logError(`the group cannot move to version ${own.version} of ${machine.name}: ${problem}`)
-          return yield* Effect.sleep(trialRetryMs)
-        }
-        // The reports have aged meanwhile.
-        if (!MayPropose(yield* survey, yield* members, own, group)) return
-        yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
-        if (!Same(own, (yield* replica.applied).state.program)) return
-        yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group has moved to it`)
-      }
+    const begin = Effect.gen(function*() {
+      // An earlier leader's `begin` may be in the log, and not applied yet.
+      const latest = yield* replica.read("linearizable", ({ program }) => program)
+      if (latest.type !== "replied" || latest.reply !== undefined) return
+      const initial = [...stateCodec(machine.state).parts(machine.initial)]
+      yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
+    })
+    const allAreReady = Effect.gen(function*() {
+      isHeldBack = !MayPropose(yield* survey, yield* members, own, group!)
+      return !isHeldBack
+    })
+    /** Tries `migrate` on the state after the whole log. `ask` lets no command change that state meanwhile. */
+    const passesTrial = Effect.gen(function*() {
+      const latest = yield* replica.read("linearizable", (state, index) => ({ state, index }))
+      if (latest.type !== "replied" || latest.reply.index < (yield* replica.status).lastIndex) return false
+      const problem = yield* tryMigration(machine, latest.reply.state)
+      if (problem === undefined) return true
+      failedTrial = `the group cannot move to version ${own.version} of ${machine.name}: ${problem}`
+      yield* Effect.andThen(Effect.logError(failedTrial), Effect.sleep(trialRetryMs))
+      failedTrial = undefined
+      return false
+    })
+    const upgrade = Effect.gen(function*() {
+      if (!(yield* allAreReady)) return
+      // The reports age during a trial.
+      if (mustMigrate() && !((yield* passesTrial) && (yield* allAreReady))) return
+      yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
+      if (!Same(own, (yield* replica.applied).state.program)) return
+      yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group has moved to it`)
     })
     yield* isDue.await.pipe(
-      Effect.andThen(propose),
+      Effect.andThen(() => group === undefined ? begin : upgrade),
       Effect.andThen(Effect.sleep(askingPeriodMs)),
       Effect.forever,
       Effect.annotateLogs({ server: id }),
@@ -135,6 +143,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       if (reply !== undefined) return { type: "replied", reply }
       if (gate.admits(program, command.operation)) return yield* replica.ask(command)
       if (program === undefined) return { type: "busy" }
+      if (failedTrial !== undefined) return { type: "refused", reason: failedTrial }
       const [reports, all] = [yield* sharedSurvey, yield* members]
       if (MayPropose(reports, all, own, program) || !Same(program, group)) return { type: "busy" }
       return { type: "refused", reason: gate.reason(program, command.operation, reports, all) }
@@ -144,9 +153,8 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       Effect.suspend(() => {
         const reason = malformed(request)
         if (reason !== undefined) return Effect.succeed<Answer<Reply>>({ type: "refused", reason })
-        if (request.type === "command" && isDue.isOpen() && mustMigrate() && !isHeldBack) {
-          return Effect.succeed<Answer<Reply>>({ type: "busy" })
-        }
+        const isAboutToMigrate = isDue.isOpen() && mustMigrate() && !isHeldBack && failedTrial === undefined
+        if (isAboutToMigrate) return Effect.succeed<Answer<Reply>>({ type: "busy" })
         if (request.type !== "command" || gate.admits(group, request.operation)) return replica.ask(request, timeoutMs)
         return timeoutMs === undefined ? reconsider(request) : patiently(reconsider(request), timeoutMs)
       })

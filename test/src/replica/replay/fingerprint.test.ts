@@ -1,5 +1,5 @@
 // Goal: a fingerprint depends on the values alone, and on all of them. Method: random states, copied and changed.
-import { Chunk, DateTime, HashMap, HashSet, Option } from "effect"
+import { BigDecimal, Chunk, DateTime, HashMap, HashSet, Option } from "effect"
 import fc from "fast-check"
 import { isDeepStrictEqual } from "node:util"
 import { expect, test } from "vitest"
@@ -48,6 +48,10 @@ test.each([
 ])("a change to a %s counts, in the state and in the result", (_, make) => {
   const of = (state, result) => fingerprintOf(make(0), make(state), make(result))
   expect([of(1, 1), of(2, 1), of(1, 2)].map((other) => isSame(of(1, 1), other))).toEqual([true, false, false])
+})
+
+test("a BigDecimal's scale does not count, because a snapshot drops it", () => {
+  expect(fingerprintOf(0, BigDecimal.make(10n, 1), null)).toEqual(fingerprintOf(0, BigDecimal.make(1n, 0), null))
 })
 
 test("items that a command leaves alone are not read", () => {

@@ -116,6 +116,15 @@ test("a start without a previous that the data still needs is refused, and a rol
   await expect(run(adding(2, plain), data)).rejects.toThrow("migrations: expected an array of versions")
 })
 
+test("previous must reach back to the group's version, so that a skipped deployment skips no migration", async () => {
+  const data = await written(adding(1, plain), 5)
+  const third = adding(3, plain, { previous: adding(2, plain) })
+  await expect(run(third, data)).rejects.toThrow("still needs version 1")
+  const second = adding(2, plain, { apply: (total, n, { version }) => [total + n, version > 1 || null] })
+  await run(second, data, [], (node) => until("version 2", () => node.submit(0)))
+  expect(await run({ ...third, previous: second }, data)).toBe(5)
+})
+
 test.each([
   [{ migrate: plain }, "migrate requires previous"],
   [{ previous: adding(2, plain) }, "with a version below 2"],

@@ -74,6 +74,33 @@ test.each([
     expect(yield* group.settled(3000)).toEqual(everywhere(2, "a1 b1 >2 "))
   }))
 
+test("no command comes between the trial of a migration and its entry", () =>
+  onGroup(v1, function*(group) {
+    const seen = new Set()
+    const watched = version(2, v1, { migrate: (old) => (seen.add(old.v1), { v2: old.v1 }) })
+    group.letterDelay = () => 20
+    for (const id of ["s1", "s2"]) yield* group.start(id, watched)
+    yield* group.lead("s1")
+    const session = yield* group.open
+    for (let seq = 1; seq < 600; seq++) {
+      if (seq === 200) yield* group.start("s3", watched)
+      yield* group.ask({ type: "command", session, seq, first: seq, operation: '""' })
+    }
+    expect((yield* group.settled())[0]).toEqual([2, { v2: expect.stringMatching(/^1 .* 2 $/) }])
+    expect(seen.size).toBe(1)
+  }))
+
+test("a new command is refused with the reason why the migration fails", () =>
+  onGroup(v1, function*(group) {
+    yield* group.submit("a")
+    const failing = version(2, v1, { command: Schema.Int, migrate: (old) => old.missing.field })
+    for (const id of founders) yield* group.start(id, failing)
+    expect(yield* group.submit(1)).toEqual({
+      type: "refused",
+      reason: expect.stringContaining("migrate of version 2 threw")
+    })
+  }))
+
 const replay = (machine, ...requests) => {
   const hosted = hostedMachine(machine)
   const begin = { type: "begin", program: programOf(v1), initial: ['[["object"],"v1","",[]]'] }
