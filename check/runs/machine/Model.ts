@@ -6,7 +6,7 @@ import { Finding } from "./Finding.ts"
 import { Invariants } from "./Invariants.ts"
 import type { SimulateOptions } from "./options.ts"
 import { thrownText } from "./outcome.ts"
-import { checkDowngrade, checkSameCall, readByOther, readOldCommand } from "./upgrade.ts"
+import { checkDowngrade, checkOldResult, checkSameCall, readByOther, readOldCommand } from "./upgrade.ts"
 
 /** The machine under test. */
 export interface Subject extends Pick<SimulateOptions<unknown, unknown>, "invariants" | "mayThrow"> {
@@ -95,7 +95,7 @@ export class Model {
         throw new Finding("NoThrow", `apply throws ${thrown}. If that is intended, accept it with mayThrow`, error)
       }
       this.counts.throws++
-    }
+    } else if (!isOwn) checkOldResult(applier, current, now.outcome.result)
     // The group may move after any command, so each old state must migrate.
     const migrated = current.migrated(applier, now)
     if (difference(before.state, now.state, "state") !== undefined) {

@@ -1,7 +1,8 @@
 /** Checks that two versions of a machine can be in one group: each reads the other's snapshots, and they agree. */
 import * as Result from "effect/Result"
+import { decodeResponse, succeeded } from "../../../src/replica/machine/responses.ts"
 import type { Audit, Audited, AuditedCall } from "./Audit.ts"
-import { difference } from "./difference.ts"
+import { difference, show } from "./difference.ts"
 import { Finding, orFinding } from "./Finding.ts"
 import { outcomeDifference } from "./outcome.ts"
 import type { Outcome } from "./outcome.ts"
@@ -23,6 +24,16 @@ export const formsOf = (command: unknown, author: Audit, current: Audit): Readon
 export const readByOther = (reader: Audit, writer: Audit, { snapshot }: Audited, who: "new" | "previous"): unknown => {
   const what = `the ${who} version cannot read a snapshot of the ${who === "new" ? "previous" : "new"} version`
   return orFinding("Upgrade", what, () => reader.restore(snapshot, writer))
+}
+
+/** Until the group has moved, a submit at a new server returns a result of `previous`. */
+export const checkOldResult = ({ machine }: Audit, next: Audit, result: unknown): void => {
+  const read = decodeResponse(next.machine, succeeded(machine, machine.version, result))
+  if (Result.isSuccess(read) && difference(result, read.success, "result") === undefined) return
+  throw new Finding(
+    "Upgrade",
+    `the new version does not give back the old result ${show(result)}. Its result Schema must cover those of previous`
+  )
 }
 
 /** An old server must get its own state from the snapshot of a new server. */

@@ -83,6 +83,11 @@ describe("a mistake in a migration", () => {
     await expect(simulate(machine, options)).rejects.toMatchObject(finding("StateFits", "without a migrate"))
   })
 
+  it("is found if the new result Schema refuses an old result", async () => {
+    const machine = defineMachine({ ...v2, result: Schema.String, apply: (state) => [state, "done"] })
+    await expect(simulate(machine, options)).rejects.toMatchObject(finding("Upgrade", "the old result 0"))
+  })
+
   it("is found if previous differs from the machine in production", async () => {
     const edited = { ...v2, previous: defineMachine({ ...v1, apply: (state) => [state, 0] }) }
     await expect(simulate(edited, { ...options, previous: { machine: v1, commands: numbers } }))
