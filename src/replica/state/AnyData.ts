@@ -10,7 +10,8 @@ export const AnyData: Schema.Codec<unknown, unknown> = Schema.Union([
   Schema.Boolean,
   Schema.Null,
   Schema.Undefined,
-  Schema.BigInt,
+  // Effect would try a bare BigInt first, and decode a JSON string of digits as one.
+  Schema.suspend(() => Schema.BigInt),
   Schema.Array(part),
   Schema.Date,
   Schema.Uint8Array,

@@ -138,6 +138,11 @@ describe("a Standard Schema", () => {
     expect([admits(old, '{"c":1}'), admits(old, '{"c":"a"}')]).toEqual([true, false])
   })
 
+  test("sends JSON as it is", () => {
+    const value = { a: ["2", "NaN", "1970-01-01T00:00:00.000Z", "AQ==", null, 1.5, [[1, 2]], [], {}] }
+    expect(textOf(echo(anything), value)).toBe(JSON.stringify(value))
+  })
+
   test("is gated by its JSON Schema or by previous, and otherwise waits for the upgrade", () => {
     const { admits } = gateOf(echo(typed("number", "string"), { version: 2 }))
     expect(["1", '"a"'].map((text) => admits(programOf(echo(typed("number"))), text))).toEqual([true, false])
