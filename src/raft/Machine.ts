@@ -81,7 +81,7 @@ export interface Digest<State> {
   readonly format: string
   /**
    * A short hash of the state. It must not depend on how a server reached the state: by applying entries, from a
-   * snapshot, or through a sweep of expired keys. If it throws, this server takes no part in the comparison.
+   * snapshot, or through a sweep of expired keys. If it throws, this server refuses writes.
    */
   readonly of: (state: State) => Sliced<string>
 }

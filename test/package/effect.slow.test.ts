@@ -11,7 +11,8 @@ const here = folder()
 afterAll(() => rmSync(here, { recursive: true }))
 
 test("an application compiles and runs with the oldest and the newest Effect", async () => {
-  output(clone(join(here, "clone")), "npm", "pack", "--pack-destination", here)
+  const checkout = clone(join(here, "clone"))
+  output(checkout, "npm", "pack", "--pack-destination", here)
   const range = packageJson.peerDependencies.effect
   const oldest = range.slice(1)
   const published: Array<string> = JSON.parse(output(here, "npm", "view", `effect@${range}`, "version", "--json"))
@@ -31,4 +32,10 @@ test("an application compiles and runs with the oldest and the newest Effect", a
     output(user, "node_modules/.bin/tsc", ...options, "types.ts", "main.ts")
     expect(output(user, process.execPath, "main.ts")).toBe(files)
   }
+
+  // The library's own tests use many more kinds of Schema than the application.
+  rmSync(join(checkout, "node_modules/effect"), { recursive: true })
+  cpSync(join(user, "node_modules/effect"), join(checkout, "node_modules/effect"), { recursive: true })
+  const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project", "quick", "test/src/replica"]
+  output(checkout, process.execPath, ...vitest)
 })

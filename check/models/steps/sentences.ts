@@ -146,6 +146,14 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     CommitUpgrade: "The entry that moves the group to version % commits",
     Submit: "The leader admits a command that is new in version %"
   },
+  migrations: {
+    Command: "A command commits while the group is at version %",
+    Upgrade: "The entry that moves the group to version % commits",
+    Apply: "% applies the next log entry",
+    Snapshot: "% takes a snapshot",
+    InstallSnapshot: "% installs another server's snapshot",
+    Restart: "% restarts, with the same program or another"
+  },
   watch: {
     Write: "Group % commits a write",
     Freeze: "Group % freezes the shard",
