@@ -14,7 +14,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "AwaitingAdmission.ts#whatFor",
     "AwaitingAdmission.ts#whatIsLost"
   ],
-  "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason"],
+  "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason", "Hasher.ts"],
   "Connectivity.ts: Effect.logWarning(problem)": ["Connectivity.ts#connectivityProblem"],
   "MigrationDriver.ts: Effect.logError(refusal)": ["TenureClaims.ts"],
   "ProcessHealth.ts: defects.map(warning)": [
