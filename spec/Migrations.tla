@@ -33,27 +33,27 @@ VARIABLES log,        \* of each entry: the group's version after it
           intended,   \* ghost: the state that the whole log must give
           runs,       \* by server: its code
           migrating,  \* by server, on disk: the versions that it has ever run with a migration
-          snapshot,   \* by server, on disk
+          saved,      \* by server, on disk: the state in its snapshot
           state,      \* by server
           left
-vars == <<log, intended, runs, migrating, snapshot, state, left>>
+vars == <<log, intended, runs, migrating, saved, state, left>>
 
 Init ==
   /\ log = <<>> /\ intended = [version |-> 1, ran |-> <<>>]
   /\ runs = [s \in Servers |-> {1}] /\ migrating = [s \in Servers |-> {}]
-  /\ snapshot = [s \in Servers |-> intended] /\ state = snapshot /\ left = Budgets
+  /\ saved = [s \in Servers |-> intended] /\ state = saved /\ left = Budgets
 
 Spend(budget) == left[budget] > 0 /\ left' = [left EXCEPT ![budget] = @ - 1]
 After(before, version, ran) == [version |-> version, ran |-> Append(before.ran, ran)]
 
 CommandAction(n) ==
   /\ n = intended.version /\ Spend("commands") /\ log' = Append(log, n) /\ intended' = After(intended, n, {n})
-  /\ UNCHANGED <<runs, migrating, snapshot, state>>
+  /\ UNCHANGED <<runs, migrating, saved, state>>
 
 UpgradeAction(n) ==
   /\ n > intended.version /\ log' = Append(log, n)
   /\ intended' = After(intended, n, {v \in 1..n : v > intended.version})
-  /\ UNCHANGED <<runs, migrating, snapshot, state, left>>
+  /\ UNCHANGED <<runs, migrating, saved, state, left>>
 
 ApplyAction(s) ==
   /\ Len(state[s].ran) < Len(log)
@@ -61,16 +61,16 @@ ApplyAction(s) ==
          to == log[Len(state[s].ran) + 1]
          ran == IF to = from THEN {ApplierOf(runs[s], from)} ELSE MigrationsBetween(runs[s], from, to)
      IN ApplierOf(runs[s], to) # 0 /\ state' = [state EXCEPT ![s] = After(@, to, ran)]
-  /\ UNCHANGED <<log, intended, runs, migrating, snapshot, left>>
+  /\ UNCHANGED <<log, intended, runs, migrating, saved, left>>
 
 SnapshotAction(s) ==
-  /\ snapshot[s] # state[s] /\ Spend("snapshots") /\ snapshot' = [snapshot EXCEPT ![s] = state[s]]
+  /\ saved[s] # state[s] /\ Spend("snapshots") /\ saved' = [saved EXCEPT ![s] = state[s]]
   /\ UNCHANGED <<log, intended, runs, migrating, state>>
 
 InstallSnapshotAction(s) ==
-  /\ \E sent \in {snapshot[j] : j \in Servers} :
+  /\ \E sent \in {saved[j] : j \in Servers} :
        /\ Len(sent.ran) > Len(state[s].ran) /\ ApplierOf(runs[s], sent.version) # 0
-       /\ snapshot' = [snapshot EXCEPT ![s] = sent] /\ state' = [state EXCEPT ![s] = sent]
+       /\ saved' = [saved EXCEPT ![s] = sent] /\ state' = [state EXCEPT ![s] = sent]
   /\ UNCHANGED <<log, intended, runs, migrating, left>>
 
 \* A crash, an upgrade, a rollback, or the deletion of a `previous` that this server has run. A refused start is no step.
@@ -78,10 +78,10 @@ RestartAction(s) ==
   /\ Spend("restarts")
   /\ \E oldest \in {1} \cup migrating[s] : \E newest \in oldest..Newest :
        LET code == {v \in 1..newest : v >= oldest}
-       IN /\ ApplierOf(code, snapshot[s].version) # 0 /\ ~ NeedsPrevious(code, migrating[s], snapshot[s].version)
+       IN /\ ApplierOf(code, saved[s].version) # 0 /\ ~ NeedsPrevious(code, migrating[s], saved[s].version)
           /\ runs' = [runs EXCEPT ![s] = code] /\ migrating' = [migrating EXCEPT ![s] = @ \cup Migrating(code)]
-  /\ state' = [state EXCEPT ![s] = snapshot[s]]
-  /\ UNCHANGED <<log, intended, snapshot>>
+  /\ state' = [state EXCEPT ![s] = saved[s]]
+  /\ UNCHANGED <<log, intended, saved>>
 
 (* What must hold. *)
 
@@ -90,7 +90,7 @@ PastIsKept == \A s \in Servers : state[s].ran = SubSeq(intended.ran, 1, Len(stat
 
 \* Once the library says that `previous` can be deleted, no server refuses to start without it.
 DeletionIsSafe ==
-  MayDeletePrevious(intended.version, {snapshot[s].version : s \in Servers})
-    => \A s \in Servers : ~ NeedsPrevious({intended.version}, migrating[s], snapshot[s].version)
+  MayDeletePrevious(intended.version, {saved[s].version : s \in Servers})
+    => \A s \in Servers : ~ NeedsPrevious({intended.version}, migrating[s], saved[s].version)
 
 =============================================================================

@@ -16,7 +16,7 @@ export interface MigrationsWorld {
   readonly intended: State
   readonly runs: Readonly<Record<string, Versions>>
   readonly migrating: Readonly<Record<string, Versions>>
-  readonly snapshot: Readonly<Record<string, State>>
+  readonly saved: Readonly<Record<string, State>>
   readonly state: Readonly<Record<string, State>>
 }
 
@@ -25,7 +25,7 @@ type World = MigrationsWorld
 export const InitWorld = (servers: ReadonlyArray<string>): World => {
   const all = <A>(value: A): Record<string, A> => Object.fromEntries(servers.map((s) => [s, value]))
   const intended = { version: 1, ran: [] }
-  return { log: [], intended, runs: all([1]), migrating: all([]), snapshot: all(intended), state: all(intended) }
+  return { log: [], intended, runs: all([1]), migrating: all([]), saved: all(intended), state: all(intended) }
 }
 
 /** `versions`: all that exist. */
@@ -50,25 +50,25 @@ const ApplyAction: Next<string> = (w, s) => {
 }
 
 const SnapshotAction: Next<string> = (w, s) =>
-  canonical(w.snapshot[s]) === canonical(w.state[s]) ? [] : [{ ...w, snapshot: { ...w.snapshot, [s]: w.state[s]! } }]
+  canonical(w.saved[s]) === canonical(w.state[s]) ? [] : [{ ...w, saved: { ...w.saved, [s]: w.state[s]! } }]
 
 const InstallSnapshotAction: Next<string> = (w, s) =>
-  Object.values(w.snapshot)
+  Object.values(w.saved)
     .filter(({ ran, version }) => ran.length > w.state[s]!.ran.length && Rules.ApplierOf(w.runs[s]!, version) !== 0)
-    .map((sent) => ({ ...w, snapshot: { ...w.snapshot, [s]: sent }, state: { ...w.state, [s]: sent } }))
+    .map((sent) => ({ ...w, saved: { ...w.saved, [s]: sent }, state: { ...w.state, [s]: sent } }))
 
 const isRefused = (w: World, s: string, code: Versions): boolean =>
-  Rules.NeedsPrevious(code, w.migrating[s]!, w.snapshot[s]!.version)
+  Rules.NeedsPrevious(code, w.migrating[s]!, w.saved[s]!.version)
 
 const RestartAction: Next<string> = (w, s, versions) =>
   [1, ...w.migrating[s]!]
     .flatMap((oldest) => versions.slice(oldest - 1).map((newest) => versions.slice(oldest - 1, newest)))
-    .filter((code) => Rules.ApplierOf(code, w.snapshot[s]!.version) !== 0 && !isRefused(w, s, code))
+    .filter((code) => Rules.ApplierOf(code, w.saved[s]!.version) !== 0 && !isRefused(w, s, code))
     .map((code) => ({
       ...w,
       runs: { ...w.runs, [s]: code },
       migrating: { ...w.migrating, [s]: [...new Set([...w.migrating[s]!, ...Rules.Migrating(code)])].sort() },
-      state: { ...w.state, [s]: w.snapshot[s]! }
+      state: { ...w.state, [s]: w.saved[s]! }
     }))
 
 /** By their names in the specification, with the budgets that they use up. */
@@ -92,8 +92,8 @@ const at = (servers: "every" | "some", name: string, holds: (w: World, s: string
   holds: ([w]) => Object.keys(w!.runs)[servers]((s) => holds(w!, s))
 })
 
-const mayDelete = ({ intended, snapshot }: World): boolean =>
-  Rules.MayDeletePrevious(intended.version, Object.values(snapshot).map(({ version }) => version))
+const mayDelete = ({ intended, saved }: World): boolean =>
+  Rules.MayDeletePrevious(intended.version, Object.values(saved).map(({ version }) => version))
 
 export const properties: ReadonlyArray<Property> = [
   at("every", "PastIsKept", (w, s) => w.state[s]!.ran.every((ran, n) => ran.join() === w.intended.ran[n]!.join())),
