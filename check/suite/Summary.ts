@@ -14,10 +14,10 @@ const listOf = (rows: ReadonlyArray<Row>, most = 6): string =>
   rows.slice(0, most).map(({ check }) => check).join(", ")
   + (rows.length > most ? ` and ${rows.length - most} more` : "")
 
-/** For example, `7 of 9 rows held, 2 violated`. */
+/** For example, `7 of 9 hold, 2 violated`. */
 const tally = (rows: ReadonlyArray<Row>): string =>
   [
-    `${withStatus(rows, "ran", "pinned").length} of ${amount(rows.length, "row")} held`,
+    `${withStatus(rows, "ran", "pinned").length} of ${rows.length} hold`,
     ...(["failed", "undecided", "stopped", "skipped"] as const).flatMap((status) => {
       const { length } = withStatus(rows, status)
       return length === 0 ? [] : [`${length} ${status === "stopped" ? "interrupted" : verdicts[status]}`]

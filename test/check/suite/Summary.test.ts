@@ -11,7 +11,7 @@ test("a layer's line has the sums of its rows", () => {
 })
 
 test.each([
-  [["ran", "undecided", "failed"], /violated .* 1 of 3 rows held, 1 violated, 1 undecided$/],
+  [["ran", "undecided", "failed"], /violated .* 1 of 3 hold, 1 violated, 1 undecided$/],
   [["pinned", "stopped"], /undecided .* 1 interrupted$/],
   [["ran", "skipped"], /holds .* 1 skipped$/],
   [["pinned"], /^models +as pinned/],
@@ -35,7 +35,7 @@ SKIPPED traces: by TLC: no Java
 TLC compared every edge of a.
 The explorer compared 1 model with the pinned results of TLC's earlier runs.
 Only counts were compared with TLC in models: b.
-2 of 3 rows held, 1 skipped, in 3.0 s.
+2 of 3 hold, 1 skipped, in 3.0 s.
 Not run: traces: by TLC; labs; parts of models (see --all).`)
   expect(summary([byTlc], 1)).not.toMatch(/pinned|counts|Not run/)
 })
@@ -49,5 +49,5 @@ replay
 UNDECIDED models: m0, m1, m2, m3, m4, m5 and 94 more: found
 renew
 
-0 of 101 rows held, 1 violated, 100 undecided, in 1.0 s.`)
+0 of 101 hold, 1 violated, 100 undecided, in 1.0 s.`)
 })
