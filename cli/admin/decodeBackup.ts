@@ -1,8 +1,8 @@
-/** Decodes a backup in the command's own process, and ends with one line if the decoder or the memory fails. */
+/** Decodes a backup, and ends with one line if the decoder or the memory fails. */
 import * as Effect from "effect/Effect"
+import { fork } from "node:child_process"
 import { statSync } from "node:fs"
 import { getHeapStatistics } from "node:v8"
-import { Worker } from "node:worker_threads"
 import { backupContents } from "../../src/shell/backup/backupContents.ts"
 import type { BackupContents } from "../../src/shell/backup/backupContents.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
@@ -18,28 +18,38 @@ const heapPerByte = 100
 
 export const undecodable = (cause: unknown): string => `a state cannot be decoded: ${(cause as Error).message}`
 
-/** A full heap ends only the thread. */
-const inThread = (file: string, about: BackupMetadata): Effect.Effect<BackupContents, unknown> =>
-  Effect.callback((resume) => {
-    const worker = new Worker(entry, { workerData: [file, about] })
-    worker.once("message", (contents: BackupContents) => resume(Effect.succeed(contents)))
-    worker.once("error", (error) => resume(Effect.fail(error)))
-    return Effect.promise(() => worker.terminate())
-  })
+/** The reply of decodeBackupWorker.ts. */
+export type Decoded = { readonly contents: BackupContents } | { readonly error: unknown }
 
-const endingOf = (cause: unknown): Ending =>
-  (cause as NodeJS.ErrnoException).code === "ERR_WORKER_OUT_OF_MEMORY"
-    ? new Ending({
-      ending: "undecided",
-      message: "the heap is too small to decode the backup (NODE_OPTIONS=--max-old-space-size=MB raises its limit)"
-    })
-    : badInput(undecodable(cause))
+const heapIsFull = "the heap is too small to decode the backup (NODE_OPTIONS=--max-old-space-size=MB raises its limit)"
+
+/** A full heap ends only the child. In a worker thread, it sometimes aborts the whole process. */
+const inChild = (file: string, about: BackupMetadata): Effect.Effect<BackupContents, Ending> =>
+  Effect.callback((resume) => {
+    const undecided = (message: string): void => resume(Effect.fail(new Ending({ ending: "undecided", message })))
+    const child = fork(entry, { serialization: "advanced", stdio: ["ignore", "ignore", "pipe", "ipc"] })
+    let stderr = ""
+    child.stderr?.on("data", (text) => stderr += text)
+    child.once("spawn", () => child.send([file, about]))
+    child.once(
+      "message",
+      (reply: Decoded) =>
+        resume("contents" in reply ? Effect.succeed(reply.contents) : Effect.fail(badInput(undecodable(reply.error))))
+    )
+    child.on("error", ({ message }) => undecided(`the decoder cannot run: ${message}`))
+    child.once(
+      "close",
+      (code, signal) =>
+        undecided(stderr.includes("out of memory") ? heapIsFull : `the decoder ended with ${signal ?? code}`)
+    )
+    return Effect.sync(() => void child.kill())
+  })
 
 /** `about`: the result of `checkBackup`. The message of a failure does not name the file. */
 export const decodeBackup = (file: string, about: BackupMetadata): Effect.Effect<BackupContents, Ending> =>
   Effect.suspend(() => {
     const fits = heapPerByte * statSync(file).size < getHeapStatistics().heap_size_limit
     return fits
-      ? Effect.try({ try: () => backupContents(file, about), catch: (cause) => cause })
-      : inThread(file, about)
-  }).pipe(Effect.mapError(endingOf))
+      ? Effect.try({ try: () => backupContents(file, about), catch: (cause) => badInput(undecodable(cause)) })
+      : inChild(file, about)
+  })

@@ -1,5 +1,11 @@
-/** The thread of `decodeBackup.ts`. */
-import { parentPort, workerData } from "node:worker_threads"
+/** The child process of `decodeBackup.ts`. */
 import { backupContents } from "../../src/shell/backup/backupContents.ts"
+import type { Decoded } from "./decodeBackup.ts"
 
-parentPort!.postMessage(backupContents(...workerData as Parameters<typeof backupContents>), [])
+process.once("message", (request: Parameters<typeof backupContents>) => {
+  try {
+    process.send!({ contents: backupContents(...request) } satisfies Decoded)
+  } catch (error) {
+    process.send!({ error } satisfies Decoded)
+  }
+})

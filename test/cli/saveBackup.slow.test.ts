@@ -176,4 +176,6 @@ test("a backup that exceeds the heap is undecided and kept aside; a large one th
   expect(fs.readFileSync(`${file}.unverified`).equals(state)).toBe(true)
   state = stateOf(40)
   expect(await backUp()).toEqual([0, expect.stringContaining(`"keys": 40`)])
+  state = bytesOf(inPieces(["0 2 ", netstring("k") + netstring("v".repeat(4_000_000))], 65_536))
+  expect(await backUp()).toEqual([2, expect.stringContaining("a state cannot be decoded")])
 })
