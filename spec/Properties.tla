@@ -101,12 +101,21 @@ WellFormed ==
     /\ s.role = "leader" => /\ \A j \in Peers(s) : s.matchIndex[j] < s.nextIndex[j]
                             /\ s.pipelined \subseteq Peers(s), servers)
 
+\* The entries of the log that are in flight to j fit the window in bytes, or are one batch.
+bytesAreBounded(s, j) ==
+  LET first == Max({s.matchIndex[j], s.log.lastIncludedIndex}) + 1
+      last == s.nextIndex[j] - 1
+  IN \/ Settings.maxInflightBytes = 0
+     \/ first >= last
+     \/ sizeOf(s.log, first, last) <= Max({Settings.maxInflightBytes, Settings.maxBatchBytes})
+
 \* A leader has at most the window's entries under way to a follower; and a snapshot, or part of it, is what one gets whose
 \* next entry the log lacks, and nobody else.
 FlowIsBounded ==
   Each(LAMBDA s : \A j \in Peers(s) :
     /\ j \in s.pipelined => /\ s.nextIndex[j] > s.log.lastIncludedIndex
                             /\ s.nextIndex[j] - 1 <= s.matchIndex[j] + Settings.maxInflight
+                            /\ bytesAreBounded(s, j)
     /\ s.snapshotOffset[j] > 0 => /\ s.nextIndex[j] <= s.log.lastIncludedIndex
                                   /\ s.snapshotOffset[j] <= Len(s.snapshot.data), servers)
 

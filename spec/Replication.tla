@@ -14,6 +14,14 @@ Probe(s, j) ==
   IN IF next <= s.log.lastIncludedIndex THEN InstallSnapshot(s, j)
      ELSE AppendEntries(s, j, next, IF j \in s.pipelined THEN next - 1 ELSE batchEnd(s, next, last))
 
+\* Whether the batch next..end would exceed the window in bytes, with the entries in flight to j. A first batch never
+\* does. Entries that a snapshot has replaced have no known size, so they fill the window until j acknowledges them.
+ExceedsWindow(s, j, next, end) ==
+  LET match == s.matchIndex[j]
+  IN /\ Settings.maxInflightBytes > 0
+     /\ match + 1 < next
+     /\ match < s.log.lastIncludedIndex \/ sizeOf(s.log, match + 1, end) > Settings.maxInflightBytes
+
 \* Fig2.L3: the leader sends a follower the entries from its nextIndex on, if there are any (5.3).
 \* j, whose log is known to agree up to matchIndex, is sent batches ahead of its answers, as many as the
 \* window lets through (diss. 10.2.2).
@@ -23,7 +31,7 @@ Replicate(s, j) ==
       last == Min({lastIndex(s.log), s.matchIndex[j] + Settings.maxInflight})
       end == batchEnd(s, next, last)
       rest == Replicate([s EXCEPT !.nextIndex[j] = end + 1], j)
-  IN IF next > last THEN [nextIndex |-> next, sends |-> {}]
+  IN IF next > last \/ ExceedsWindow(s, j, next, end) THEN [nextIndex |-> next, sends |-> {}]
      ELSE [nextIndex |-> rest.nextIndex, sends |-> {AppendEntries(s, j, next, end)} \cup rest.sends]
 
 \* Whether the leader s, with `log` for its own, would hold too much that is not committed yet: one entry it may.

@@ -7,6 +7,7 @@ CONSTANTS Nil,       \* no vote; not a server
           Bytes,     \* [value -> its length]: TLC can't measure a string
           Settings   \* [maxBatchBytes       |-> the most that the entries of one AppendEntries measure, but for a first one
                      \*  maxInflight         |-> the most entries sent to a follower ahead of its answer
+                     \*  maxInflightBytes    |-> the maximum size of those entries, except for one batch; 0: no limit
                      \*  maxUncommittedBytes |-> the most that a leader's uncommitted entries measure, but for a first one
                      \*  chunkSize           |-> the most pieces of a snapshot in one InstallSnapshot
                      \*  preVote             |-> whether a server asks before it campaigns (diss. 9.6),

@@ -38,6 +38,16 @@ export const Probe = (s: Server, j: ServerId): Message => {
 }
 
 /**
+ * Whether the batch `next`..`end` would exceed the window in bytes, with the entries in flight to `j`. A first batch never
+ * does. Entries that a snapshot has replaced have no known size, so they fill the window until `j` acknowledges them.
+ */
+export const ExceedsWindow = (s: Server, j: ServerId, next: Index, end: Index): boolean => {
+  const match = s.matchIndex[j]!
+  const limit = s.settings.maxInflightBytes ?? 0
+  return limit > 0 && match + 1 < next && (match < s.log.lastIncludedIndex || sizeOf(s.log, match + 1, end) > limit)
+}
+
+/**
  * Fig2.L3: the leader sends a follower the entries from its nextIndex on, if there are any
  * (5.3). `j`, whose log is known to agree up to matchIndex, is sent batches ahead of its answers, as many as the window lets
  * through (diss. 10.2.2).
@@ -52,6 +62,7 @@ export const Replicate = (
   let next = s.nextIndex[j]!
   while (next <= last) {
     const end = batchEnd(s, next, last)
+    if (ExceedsWindow(s, j, next, end)) break
     sends.push(AppendEntries(s, j, next, end))
     next = end + 1
   }

@@ -64,6 +64,8 @@ export interface Settings {
   readonly maxBatchBytes: number
   /** The most entries that are sent to a follower ahead of its answer; at least 1. */
   readonly maxInflight: number
+  /** The maximum size (`Size`) of those entries, except for one batch; absent or 0: no limit. */
+  readonly maxInflightBytes?: number
   /** The most that a leader's uncommitted entries measure (`Size`), but that it always takes a first one; at least 1. */
   readonly maxUncommittedBytes: number
   /** The most pieces of a snapshot that one InstallSnapshot carries; at least 1. */

@@ -67,6 +67,7 @@ export const CurrentCluster = Context.Reference<{ file?: ClusterFile }>("lockste
 export const servedSettings: Settings = {
   ...figure2,
   maxInflight: 4096,
+  maxInflightBytes: 8 * 2 ** 20,
   chunkSize: 16,
   preVote: true,
   checkQuorum: true

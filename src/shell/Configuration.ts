@@ -19,6 +19,7 @@ const Id = Schema.String.check(
 export const SettingsSchema = Schema.Struct({
   maxBatchBytes: Count,
   maxInflight: Count,
+  maxInflightBytes: Schema.optionalKey(Count),
   maxUncommittedBytes: Count,
   chunkSize: Count,
   preVote: Schema.Boolean,

@@ -161,11 +161,20 @@ const WellFormed: Property = {
   holds: (servers) => servers.every(wellFormed)
 }
 
+/** The entries of the log that are in flight to `j` fit the window in bytes, or are one batch. */
+const bytesAreBounded = (s: Server, j: string): boolean => {
+  const { maxBatchBytes, maxInflightBytes = 0 } = s.settings
+  const first = Math.max(s.matchIndex[j]!, s.log.lastIncludedIndex) + 1
+  const last = s.nextIndex[j]! - 1
+  return maxInflightBytes === 0 || first >= last || sizeOf(s.log, first, last) <= Math.max(maxInflightBytes, maxBatchBytes)
+}
+
 /** Of one server, for who looks at one at a time. */
 export const flowIsBounded = (s: Server): boolean =>
   Peers(s).every((j) =>
     (!s.pipelined.includes(j)
-      || (s.nextIndex[j]! > s.log.lastIncludedIndex && s.nextIndex[j]! - 1 <= s.matchIndex[j]! + s.settings.maxInflight))
+      || (s.nextIndex[j]! > s.log.lastIncludedIndex && s.nextIndex[j]! - 1 <= s.matchIndex[j]! + s.settings.maxInflight
+        && bytesAreBounded(s, j)))
     && (s.snapshotOffset[j] === 0
       || (s.nextIndex[j]! <= s.log.lastIncludedIndex && s.snapshotOffset[j]! <= s.snapshot.data.length))
   )

@@ -22,6 +22,10 @@ import type { Ghost } from "../../../src/raft/World.ts"
 
 type Sometimes = Predicate<Server, Message, Ghost>
 
+/** Whether the leader holds back an entry from `j` that the limit on the number of entries would let through. */
+const waitsForBytes = (l: Server, j: string): boolean =>
+  l.nextIndex[j]! <= Math.min(lastIndex(l.log), l.matchIndex[j]! + l.settings.maxInflight)
+
 /** Whether the entries in some place after their snapshots are of two terms. */
 const differ = (a: Log, b: Log): boolean => {
   const others = entriesOf(b)
@@ -122,6 +126,10 @@ const all: ReadonlyArray<Sometimes> = [
   actors("WindowFull", (servers) =>
     servers.some((l) => l.pipelined.some((j) =>
       l.nextIndex[j]! - 1 === l.matchIndex[j]! + l.settings.maxInflight && l.nextIndex[j]! <= lastIndex(l.log)))),
+  actors("ByteWindowFull", (servers) =>
+    servers.some((l) => l.pipelined.some((j) => waitsForBytes(l, j) && l.matchIndex[j]! >= l.log.lastIncludedIndex))),
+  actors("WindowFullOfCompacted", (servers) =>
+    servers.some((l) => l.pipelined.some((j) => waitsForBytes(l, j) && l.matchIndex[j]! < l.log.lastIncludedIndex))),
   step("SentAhead", ({ label, before, after }) =>
     label === "ClientRequestAction"
     && after.pipelined.some((j) => before.nextIndex[j]! > before.matchIndex[j]! + 1 && after.nextIndex[j]! > before.nextIndex[j]!)),

@@ -5,6 +5,7 @@ import { ScriptError } from "./Script.ts"
 const numbers = {
   "batch-bytes": "maxBatchBytes",
   "in-flight": "maxInflight",
+  "in-flight-bytes": "maxInflightBytes",
   "uncommitted-bytes": "maxUncommittedBytes",
   "chunk-size": "chunkSize",
   lease: "lease"

@@ -29,7 +29,7 @@ const configurationText = ({ learners, voters }: Configuration): string =>
   `[voters |-> <<${voters.map(set).join(", ")}>>, learners |-> ${set(learners)}]`
 
 /** The constant Settings. */
-export const settingsText = (settings: Settings): string => toTla({ lease: 0, ...settings })
+export const settingsText = (settings: Settings): string => toTla({ lease: 0, maxInflightBytes: 0, ...settings })
 
 /** What the specification has of an object. */
 const fieldsOf = (value: object): ReadonlyArray<readonly [name: string, value: unknown]> => {

@@ -31,8 +31,8 @@ const replication: Sentences = {
   AnswersAsFollower: "A server that replies to the leader of its current term is a follower.",
   WellFormed: "A server's indices are in order, the terms in its log never decrease, and fields of other roles are "
     + "unused.",
-  FlowIsBounded: "A leader has at most maxInflight entries in flight to a follower, and sends snapshot chunks only to "
-    + "a follower that needs them.",
+  FlowIsBounded: "A leader has at most maxInflight entries and maxInflightBytes (or one batch) in flight to a "
+    + "follower, and sends snapshot chunks only to a follower that needs them.",
   BatchIsBounded: "An AppendEntries carries at most maxInflight entries, and exceeds maxBatchBytes only with a single "
     + "entry.",
   UncommittedIsBounded: "A leader accepts a command only if its uncommitted entries stay within maxUncommittedBytes, "

@@ -25,7 +25,7 @@ export const codeCoverageRow = ({ signal }: SuiteOptions) =>
   }))
 
 /** The models that have the settings of one of these are covered, for each kind of settings takes a run of TLC. */
-const representatives = { minutes: ["chunks", "figure-8", "returning-server", "window"], ci: ["chunks", "figure-8", "returning-server", "window", "install"] }
+const representatives = { minutes: ["byte-window", "chunks", "figure-8", "returning-server", "window"], ci: ["byte-window", "chunks", "figure-8", "returning-server", "window", "install"] }
 
 const modelsToCover = (options: SuiteOptions): ReadonlyArray<RaftSpec> => {
   const { deep } = options

@@ -469,5 +469,13 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: replication, from: "(size += Size(entryAt(s.log, end + 1))) <= s.settings.maxBatchBytes", to: "true" }],
     spec: [{ file: specReplication, from: "sizeOf(s.log, next, k) <= Settings.maxBatchBytes", to: "TRUE" }],
     expected: [{ model: "replication", name: "BatchIsBounded" }]
+  },
+  {
+    id: "F05",
+    rule: "Fig2.L3",
+    title: "the window in bytes counts the next batch, but not the entries in flight",
+    edits: [{ file: replication, from: "sizeOf(s.log, match + 1, end)", to: "sizeOf(s.log, next, end)" }],
+    spec: [{ file: specReplication, from: "sizeOf(s.log, match + 1, end)", to: "sizeOf(s.log, next, end)" }],
+    expected: [{ model: "byte-window", name: "FlowIsBounded" }]
   }
 ]

@@ -118,7 +118,7 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
   ),
   trusted(
     "Replication.Replicate",
-    "9f9f3e2f4c22",
+    "1946d03f248f",
     { s: "server", j: "id" },
     "Replicate(s, j)",
     "It cuts entries into batches in a loop. Its twin is recursive."

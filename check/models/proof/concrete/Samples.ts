@@ -149,6 +149,7 @@ export class Samples {
     return frozen({
       maxBatchBytes: limit(16),
       maxInflight: Math.min(limit(12), 40),
+      maxInflightBytes: limit(40),
       maxUncommittedBytes: limit(100),
       chunkSize: limit(3),
       preVote: this.random.percent(50),

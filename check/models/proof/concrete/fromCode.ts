@@ -101,4 +101,4 @@ export const settingsConstants = (settings: () => Settings): Readonly<Record<str
   Settings: () => settingsValue(settings())
 })
 
-const settingsValue = cached((settings: Settings): RecordValue => ({ lease: 0, ...settings }))
+const settingsValue = cached((settings: Settings): RecordValue => ({ lease: 0, maxInflightBytes: 0, ...settings }))

@@ -55,7 +55,7 @@ const ofSpecification: Scope = {
   ApplyAlone: uninterpreted("ApplyAlone", "Bool"),
   Settings: () =>
     record({
-      ...constants("Settings", "Int", "maxBatchBytes maxInflight maxUncommittedBytes chunkSize lease"),
+      ...constants("Settings", "Int", "maxBatchBytes maxInflight maxInflightBytes maxUncommittedBytes chunkSize lease"),
       ...constants("Settings", "Bool", "preVote checkQuorum")
     })
 }

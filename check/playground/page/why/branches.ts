@@ -46,7 +46,8 @@ export const branches: Readonly<Record<string, ReadonlyArray<Branch>>> = {
     [["flow control"], ", next - 1 + s.settings.maxInflight", ", next - 1 + Settings.maxInflight"]
   ],
   Replicate: [
-    [["flow control"], ", s.matchIndex[j]! + s.settings.maxInflight", ", s.matchIndex[j] + Settings.maxInflight"]
+    [["flow control"], ", s.matchIndex[j]! + s.settings.maxInflight", ", s.matchIndex[j] + Settings.maxInflight"],
+    [["flow control"], "if (ExceedsWindow(s, j, next, end)) break", "\\/ ExceedsWindow(s, j, next, end)"]
   ],
   Extend: [[["membership"], "for (const j of Peers(l)) … Probe(l, j))", "\\cup {Probe(l, j) : … s.members}"]],
   ClientRequest: [[["flow control"], "|| Full(s, log)", "\\/ Full(s, log)"]],

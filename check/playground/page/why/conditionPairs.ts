@@ -22,6 +22,10 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     "InForce(s).voters.every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)",
     "\\A n \\in DOMAIN voters : 2 * Cardinality(ids \\cap voters[n]) > Cardinality(voters[n])"
   ]],
+  ExceedsWindow: [
+    ["limit > 0", "Settings.maxInflightBytes > 0"],
+    ["sizeOf(s.log, match + 1, end) > limit", "sizeOf(s.log, match + 1, end) > Settings.maxInflightBytes"]
+  ],
   Replicate: [["next <= last", "next > last", "negated"]],
   Full: [
     ["s.commitIndex + 1 < last", "s.commitIndex + 1 < lastIndex(log)"],

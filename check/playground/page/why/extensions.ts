@@ -10,7 +10,7 @@ export const unusedExtensions = (end: RaftMoment, plain: Settings): ReadonlyArra
   const { ids, settings } = end
   const events = new Set(pathTo(end).map(({ event }) => event.type))
   const servers = [...end.servers.values()]
-  const limits = ["maxBatchBytes", "maxInflight", "maxUncommittedBytes"] as const
+  const limits = ["maxBatchBytes", "maxInflight", "maxInflightBytes", "maxUncommittedBytes"] as const
   const isUsed: Readonly<Record<Extension, boolean>> = {
     "PreVote": settings.preVote,
     "CheckQuorum": settings.checkQuorum,

@@ -68,6 +68,7 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     RoundIndex: "The reads of a confirmed round may be answered once the server has applied the round's read index."
   },
   Replication: {
+    ExceedsWindow: "A leader holds a batch back while too many bytes are in flight to the follower.",
     batchEnd: "One AppendEntries carries at least one entry, and as many more as fit into the size limit.",
     Probe: "The leader sends a follower one message that starts at its `nextIndex`. The message is a chunk of the "
       + "snapshot if the log no longer has that entry.",

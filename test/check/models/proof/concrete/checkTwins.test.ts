@@ -63,6 +63,7 @@ it("shows the part of a result that differs", () => {
 it.each([
   ["F01", "Replicate"],
   ["F04", "batchEnd"],
+  ["F05", "Replicate"],
   ["M02", "Meet"],
   ["M02b", "Meet"],
   ["M02c", "Meet"]
