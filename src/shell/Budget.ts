@@ -3,13 +3,35 @@
  * replicated states and their logs have the rest of the heap (`heapShare.ts`).
  */
 import * as Context from "effect/Context"
+import { heapShare, transitBytes } from "./heapShare.ts"
+
+export interface BudgetOptions {
+  /** The heap for the states and logs of all groups. */
+  readonly heapBytes?: number
+  /** What a connection may always hold, so that small commands are served while the budget is full. */
+  readonly smallBytes?: number
+  /** The time between two checks for stalled clients and overdue requests. */
+  readonly periodMs?: number
+}
 
 export class ByteBudget {
   readonly limit: number
+  readonly heapBytes: number
+  readonly smallBytes: number
+  readonly periodMs: number
+  /** For each running replica, the heap that its state and its log need. */
+  readonly replicas = new Set<() => number>()
+  /** Each is called once, at the next release, and must only schedule its work. */
+  readonly sleepers = new Set<() => void>()
+  /** How often a request or a reply did not fit. */
+  shortages = 0
   #held = 0
 
-  constructor(limit: number) {
+  constructor(limit: number, options: BudgetOptions = {}) {
     this.limit = limit
+    this.heapBytes = options.heapBytes ?? heapShare(1)
+    this.smallBytes = options.smallBytes ?? Math.min(limit / 4096, 16_384)
+    this.periodMs = options.periodMs ?? 2000
   }
 
   get held(): number {
@@ -20,6 +42,23 @@ export class ByteBudget {
     return this.#held >= this.limit
   }
 
+  /**
+   * The limit for the values that commands read or make. No request announces their size, and one read may exceed the
+   * whole budget, so they may also use the heap that the replicas leave.
+   */
+  get ceiling(): number {
+    let spare = this.heapBytes
+    for (const needed of this.replicas) spare -= needed()
+    return Math.max(this.limit, this.limit / 2 + spare)
+  }
+
+  /** Whether a command may keep values of this size. The last ones that are admitted go beyond the ceiling. */
+  admitsValues(bytes: number, ceiling?: number): boolean {
+    if (bytes <= this.smallBytes || !this.isFull || this.#held < (ceiling ?? this.ceiling)) return true
+    this.shortages++
+    return false
+  }
+
   /** Counts bytes that cannot be refused. Their holder needs a bound of its own, as Raft's traffic has its window. */
   take(bytes: number): void {
     this.#held += bytes
@@ -27,10 +66,13 @@ export class ByteBudget {
 
   release(bytes: number): void {
     this.#held -= bytes
+    if (this.sleepers.size === 0) return
+    for (const wake of this.sleepers) wake()
+    this.sleepers.clear()
   }
 }
 
 /** A simulation gives each of its servers a small budget of its own. */
 export const Budget = Context.Reference<ByteBudget>("lockstep/shell/Budget", {
-  defaultValue: () => new ByteBudget(64 * 2 ** 20)
+  defaultValue: () => new ByteBudget(transitBytes)
 })

@@ -1,4 +1,4 @@
-/** The part of a process's heap that is left for the states, snapshots and logs of its Raft groups. */
+/** The parts of a process's heap: for the states, snapshots and logs of its Raft groups, and for data in transit. */
 import { getHeapStatistics } from "node:v8"
 
 const mebibyte = 2 ** 20
@@ -19,11 +19,13 @@ export const oldSpaceBytes = (heapLimit: number, options: string): number => {
   return flagged > 0 ? Math.min(flagged, heapLimit) : heapLimit - Math.min(youngBytes, heapLimit / 4)
 }
 
+const old = oldSpaceBytes(
+  getHeapStatistics().heap_size_limit,
+  `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`
+)
+
 /** Each group gets an equal share, so a leader's limit also holds on a follower that hosts more groups. */
-export const heapShare = (groups: number): number => {
-  const old = oldSpaceBytes(
-    getHeapStatistics().heap_size_limit,
-    `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`
-  )
-  return Math.floor(usable * Math.max(old - programBytes, old / 8) / groups)
-}
+export const heapShare = (groups: number): number => Math.floor(usable * Math.max(old - programBytes, old / 8) / groups)
+
+/** The limit of the budget. It is part of what the groups leave, so it takes nothing from their shares. */
+export const transitBytes: number = Math.floor(Math.min(old / 8, 256 * mebibyte))
