@@ -21,14 +21,14 @@ import { RemoteWatches } from "./RemoteWatches.ts"
 import { links } from "./ServerConnection.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { ConnectionLost } from "./RespConnection.ts"
-import type { RespConnection } from "./RespConnection.ts"
+import type { RespConnection, Tell } from "./RespConnection.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { votes } from "../shards/Intents.ts"
 import type { Vote } from "../shards/Intents.ts"
 import { shardOf, shardOfBytes } from "../shards/shardOf.ts"
 import { readInteger, replyItemsLimit } from "../wire/Resp.ts"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
-import { hasNoRoom, isOlder, knowsNoCommand, knowsNoOperation, patiently, Servers, silent } from "./Servers.ts"
+import { hasNoRoom, isOlder, isOverBudget, knowsNoCommand, knowsNoOperation, patiently, ReadMeter, Servers, silent } from "./Servers.ts"
 import type { Answer, RemoteWatch, Values } from "./Servers.ts"
 import { swapArguments } from "./swapArguments.ts"
 import { transactionArguments } from "./transactionArguments.ts"
@@ -40,6 +40,8 @@ export interface RemoteOptions {
   /** By id, or by address where the id isn't known. */
   readonly servers: ReadonlyMap<ServerId, Address>
   readonly certificates?: Certificates | undefined
+  /** No request is sent to a server for which more bytes wait, so that retries do not pile up. */
+  readonly maxBufferedBytes?: number
 }
 
 /** Keys and values as people have them: text, which is UTF-8 on the way. */
@@ -182,7 +184,7 @@ const usable = ({ ca, cert, key }: Certificates): Effect.Effect<void> =>
     }
   })
 
-const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: RemoteOptions, text: Text, areForGood: boolean): Effect.fn.Return<
+const remoteServers = Effect.fnUntraced(function*({ certificates, maxBufferedBytes = Infinity, servers }: RemoteOptions, text: Text, areForGood: boolean): Effect.fn.Return<
   Remote,
   never,
   Scope.Scope
@@ -275,13 +277,24 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   // A server recognizes a library's connection by this question, so watches and requests each have their own interval.
   const [listWithRequest, listWithWatch] = [makeListing(), makeListing()]
 
-  const put = <R>(connection: RespConnection, command: ReadonlyArray<Bytes>, heard: (said: RespValue) => Answer<R>, milliseconds: number) =>
+  const put = <R>(connection: RespConnection, command: ReadonlyArray<Bytes>, heard: (said: RespValue) => Answer<R>, milliseconds: number, keeps?: Tell["keeps"]) =>
     Effect.callback<Answer<R>>((resume) => {
+      if ((connection.buffered?.() ?? 0) > maxBufferedBytes) return resume(Effect.succeed({ type: "unsent", reason: "takes requests too slowly" }))
       patience.wait(resume, milliseconds)
-      connection.send(command, (said) => {
+      const tell: Tell = (said) => {
         patience.forget(resume)
         resume(Effect.succeed(said instanceof ConnectionLost ? { type: "unreachable", reason: said.reason } : heard(said)))
-      })
+      }
+      if (keeps !== undefined) {
+        tell.keeps = (bytes) => {
+          if (keeps(bytes)) return true
+          // Only the first answer counts, so the caller never sees the reply with its gaps.
+          tell.keeps = () => false
+          resume(Effect.succeed({ type: "refused", reason: isOverBudget }))
+          return false
+        }
+      }
+      connection.send(command, tell)
       listWithRequest(connection)
     })
 
@@ -289,15 +302,16 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     server: ServerId,
     command: () => ReadonlyArray<Bytes>,
     heard: (said: RespValue) => Answer<R>,
-    milliseconds: number
+    milliseconds: number,
+    keeps?: Tell["keeps"]
   ): Effect.Effect<Answer<R>> => {
     if (isClosed) return Effect.succeed({ type: "refused", reason: "the client is closed" })
     const linked = known.linkOf(server)?.requests
     if (linked === undefined) return Effect.succeed({ type: "unsent", reason: "no such server is known" })
-    if (linked.present !== undefined) return put(linked.present, command(), heard, milliseconds)
+    if (linked.present !== undefined) return put(linked.present, command(), heard, milliseconds, keeps)
     const answer = Effect.matchEffect(linked.connection, {
       onFailure: ({ reason }) => Effect.succeed<Answer<R>>({ type: "unsent", reason }),
-      onSuccess: (connection) => put(connection, command(), heard, milliseconds)
+      onSuccess: (connection) => put(connection, command(), heard, milliseconds, keeps)
     })
     return patiently(answer, milliseconds)
   }
@@ -355,11 +369,11 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         return putTo(server, () => words(request, shard, text), (said) => answerIn(said, request), milliseconds)
       }),
     look: (server, keys, mode, milliseconds) =>
-      Effect.suspend(() => {
+      ReadMeter.use((meter) => {
         const count = countOf(mode, keys.length)
         // A longer reply would end the connection, which other requests share.
         if ((count ?? 0) > replyItemsLimit) return Effect.succeed<Answer<Values>>({ type: "refused", reason: tooManyValues })
-        return putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, count), milliseconds)
+        return putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, count), milliseconds, meter?.(`${mode} ${keys[0]}`))
       }),
     transact: (server, request, milliseconds, shard) =>
       Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds))

@@ -6,7 +6,7 @@ import * as Data from "effect/Data"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Buffer } from "node:buffer"
+import { Buffer } from "node:buffer"
 import * as net from "node:net"
 import * as tls from "node:tls"
 import { textOf } from "../wire/Address.ts"
@@ -33,7 +33,11 @@ export class ConnectionLost extends Data.TaggedError("ConnectionLost")<{
   override readonly message = `${this.address}: ${this.reason}`
 }
 
-export type Tell = (answer: RespValue | ConnectionLost) => void
+export interface Tell {
+  (answer: RespValue | ConnectionLost): void
+  /** Decides on each byte string of the answer, as for `ReplyParser`. */
+  keeps?: (bytes: number) => boolean
+}
 
 export interface RespConnection {
   /**
@@ -50,6 +54,8 @@ export interface RespConnection {
   readonly onPush: (receive: (items: ReadonlyArray<RespValue>) => void) => void
   /** The number of bytes that have arrived. */
   readonly received: () => number
+  /** The number of bytes that wait in the socket's buffer. */
+  readonly buffered?: () => number
   /** Whether only a part of a reply or a push has arrived. */
   readonly isReceiving: () => boolean
 }
@@ -67,7 +73,7 @@ export const connect = (options: ConnectOptions): Effect.Effect<RespConnection, 
 const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
   Effect.callback<RespConnection, ConnectionLost>((resume) => {
     const address = textOf({ host, port })
-    const parser = new ReplyParser()
+    const parser = new ReplyParser((bytes) => waiting[answered]?.keeps?.(bytes) ?? true)
     const end = Deferred.makeUnsafe<ConnectionLost>()
     let lost: ConnectionLost | undefined
     /** Who waits, in the order of the commands; the first `answered` of them don't any more. */
@@ -94,7 +100,8 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       const bytes = unsent
       unsent = ""
       if (lost !== undefined) return
-      socket.write(bytes, "latin1")
+      // A string that waits would stay in the heap, also after its request has timed out.
+      socket.write(socket.writableLength > 0 ? Buffer.from(bytes, "latin1") : bytes, "latin1")
       // Set anew each time it would never run out.
       if (socket.writableLength > unsentLimit && !socket.timeout) socket.setTimeout(takingTimeout)
     }
@@ -119,6 +126,7 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       close: lose,
       onPush: (receive) => receivePush = receive,
       received: () => received,
+      buffered: () => socket.writableLength,
       isReceiving: () => parser.unfinished
     }
 

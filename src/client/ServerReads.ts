@@ -18,7 +18,7 @@ import { afterEntry, isReadMode } from "./ReadMode.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { unlockedKey } from "./Reservations.ts"
 import type { Reserve } from "./Reservations.ts"
-import { isConverted, isDoubted } from "./Servers.ts"
+import { isConverted, isDoubted, isOverBudget } from "./Servers.ts"
 import type { Servers, Values } from "./Servers.ts"
 
 export interface ServerReadsOptions {
@@ -76,7 +76,7 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
    */
   const onRefused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
     if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
-    if (isPlain(read)) return getByLog(read)
+    if (isPlain(read) && !reason.includes(isOverBudget)) return getByLog(read)
     if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason))
     return Effect.flatMap(
       execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline),

@@ -52,6 +52,15 @@ export const knowsNoCommand = "ERR unknown command"
 /** How a server refuses a connection, in the words of Redis. Another server may have room. */
 export const hasNoRoom = "ERR max number of clients reached"
 
+/** Why a server has not taken a request, or has dropped the values that it has read. */
+export const isOverBudget = "the server holds too much data in transit; retry later"
+
+/** A server's count of what a read fetches. For the named request, it decides on each value by its length. */
+export const ReadMeter = Context.Reference<((request: string) => (bytes: number) => boolean) | undefined>(
+  "lockstep/client/ReadMeter",
+  { defaultValue: () => undefined }
+)
+
 /** What keys have at one moment, in their order; null where one is absent. */
 export type Values = ReadonlyArray<string | null>
 

@@ -3,6 +3,7 @@
  * replicated states and their logs have the rest of the heap (`heapShare.ts`).
  */
 import * as Context from "effect/Context"
+import { defaultLimits } from "../kv/Limits.ts"
 import { heapShare, transitBytes } from "./heapShare.ts"
 
 export interface BudgetOptions {
@@ -14,11 +15,18 @@ export interface BudgetOptions {
   readonly periodMs?: number
 }
 
+/** The heap that is allowed for an argument on its way through views, replies and entries. */
+const heapPerWord = 400
+
 export class ByteBudget {
   readonly limit: number
   readonly heapBytes: number
   readonly smallBytes: number
   readonly periodMs: number
+  /** The most arguments of a command or a transaction, and the most watched keys of a connection. */
+  readonly maxWords: number
+  /** The most bytes of values that a transaction makes. The memory guard admits less than this to a state. */
+  readonly maxMadeBytes: number
   /** For each running replica, the heap that its state and its log need. */
   readonly replicas = new Set<() => number>()
   /** Each is called once, at the next release, and must only schedule its work. */
@@ -32,6 +40,8 @@ export class ByteBudget {
     this.heapBytes = options.heapBytes ?? heapShare(1)
     this.smallBytes = options.smallBytes ?? Math.min(limit / 4096, 16_384)
     this.periodMs = options.periodMs ?? 2000
+    this.maxWords = Math.floor(this.heapBytes / heapPerWord)
+    this.maxMadeBytes = Math.min(Math.floor(this.heapBytes / 4), defaultLimits.reply)
   }
 
   get held(): number {

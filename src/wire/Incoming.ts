@@ -16,6 +16,8 @@ const carriageReturn = 13
 const zero = 48
 /** Of numbers that are read without a string. */
 const mostDigits = 9
+/** A buffer of this size is not worth freeing. */
+const keptBytes = 1024
 
 export class Incoming {
   /** Those from `#at` up to `#end` wait. What lies behind is room for more, if the buffer is our own. */
@@ -55,6 +57,14 @@ export class Incoming {
     }
     chunk.copy(this.#bytes, this.#end)
     this.#end += chunk.length
+  }
+
+  /** Frees a buffer that is mostly consumed. Otherwise an idle connection would keep the room of its longest value. */
+  trim(): void {
+    if (this.#bytes.length <= keptBytes + 4 * this.length) return
+    const rest = this.length === 0 ? nothing : Buffer.from(this.#bytes.subarray(this.#at, this.#end))
+    this.#at = this.#end
+    this.push(rest)
   }
 
   /**

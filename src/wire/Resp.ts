@@ -103,7 +103,17 @@ export interface CommandLimits {
   readonly arguments: number
   /** Of all arguments together. A client can make us hold this much, and some more on the way. */
   readonly bytes: number
+  /** Whether the command `name` may take so much more memory now. If not, the next call of `next` asks again. */
+  readonly admits?: (bytes: number, name: Bytes) => boolean
 }
+
+/** The memory that an argument takes beside its content while its command runs, about. */
+export const wordOverhead = 256
+
+export const weightOf = (words: ReadonlyArray<Bytes>): number => words.reduce((sum, word) => sum + wordOverhead + word.length, 0)
+
+/** A first word of up to this length is read unasked, since `admits` needs the name. */
+const nameLimit = 32
 
 /** There was a command beyond the limits. */
 export const tooLarge = Symbol("tooLarge")
@@ -128,6 +138,9 @@ export class CommandParser {
   #length: number | undefined
   /** Bytes that the arguments may still have; below 0, the command is too large and all of it is dropped. */
   #room = 0
+  #weight = 0
+  /** The memory that is announced, and not admitted yet. */
+  #owed = 0
 
   constructor(limits: CommandLimits) {
     this.#limits = limits
@@ -138,20 +151,49 @@ export class CommandParser {
     return this.#incoming.length
   }
 
+  /** The memory that was admitted for the unfinished command. */
+  get weight(): number {
+    return this.#weight
+  }
+
   push(chunk: Buffer): void {
     this.#incoming.push(chunk)
+  }
+
+  /** Drops the unfinished command, and the rest of it as it arrives. `next` reports it as `tooLarge`. */
+  drop(): void {
+    this.#room = -1
+    this.#args = []
+    this.#weight = 0
+  }
+
+  /** Frees all memory, at the end of the connection. */
+  clear(): void {
+    this.drop()
+    this.#incoming.skip(Infinity)
+    this.#incoming.trim()
+  }
+
+  #admit(): boolean {
+    if (this.#owed > 0 && this.#room >= 0) {
+      if (this.#limits.admits?.(this.#owed, this.#args[0] ?? "") === false) return false
+      this.#weight += this.#owed
+    }
+    this.#owed = 0
+    return true
   }
 
   /** The next command: its name, and arguments. `undefined`: it isn't all here. An error is the end. */
   next(): ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError | undefined {
     if (this.#broken !== undefined) return this.#broken
     const command = this.#next()
+    this.#incoming.trim()
     if (command instanceof ProtocolError) this.#broken = command
     return command
   }
 
   #next(): ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError | undefined {
-    while (this.#missing === 0) {
+    while (this.#missing === 0 && this.#owed === 0) {
       let count = this.#incoming.count(asterisk)
       if (count === undefined) {
         const line = this.#incoming.line(lineLimit)
@@ -161,7 +203,9 @@ export class CommandParser {
         if (!line.startsWith("*")) {
           const words = splitWords(line)
           if (words === undefined) return broken("unbalanced quotes in request")
-          if (words.length > 0) return words
+          this.#args = [...words]
+          this.#room = 0
+          this.#owed = weightOf(words)
           continue
         }
         count = readInteger(line.slice(1))
@@ -184,8 +228,10 @@ export class CommandParser {
         if (length === undefined || length < 0 || length > argumentBytesLimit) return broken("invalid bulk length")
         this.#length = length
         this.#room = this.#room < length ? -1 : this.#room - length
-        if (this.#room < 0) this.#args = []
+        this.#owed += wordOverhead + length
+        if (this.#room < 0) this.drop()
       }
+      if ((this.#args.length > 0 || this.#length > nameLimit) && !this.#admit()) return undefined
       if (this.#room < 0) {
         if (this.#length > 0) this.#length -= this.#incoming.skip(this.#length)
         if (this.#length > 0) return undefined
@@ -197,6 +243,8 @@ export class CommandParser {
       this.#length = undefined
       this.#missing--
     }
+    if (!this.#admit()) return undefined
+    this.#weight = 0
     if (this.#room < 0) return tooLarge
     const args = this.#args
     this.#args = []
@@ -270,6 +318,13 @@ export class ReplyParser {
   readonly #within: Array<Unfinished> = []
   /** The length of the byte string that comes next. */
   #length: number | undefined
+  readonly #keeps: (bytes: number) => boolean
+  #skips = false
+
+  /** `keeps` is asked before each byte string. One that it declines is skipped, and appears as an empty string. */
+  constructor(keeps: (bytes: number) => boolean = () => true) {
+    this.#keeps = keeps
+  }
 
   /** Whether what came in ends in the middle of an answer. */
   get unfinished(): boolean {
@@ -295,8 +350,10 @@ export class ReplyParser {
   /** The next value that has no parts, or the beginning of one that has. */
   #value(): RespValue | typeof opened | ProtocolError | undefined {
     if (this.#length !== undefined) {
+      if (this.#skips) this.#length -= this.#incoming.skip(this.#length)
       const value = this.#incoming.block(this.#length)
       if (value === undefined) return undefined
+      this.#incoming.trim()
       this.#length = undefined
       return value === null ? broken("expected CRLF after bulk") : bulk(value)
     }
@@ -315,6 +372,7 @@ export class ReplyParser {
     if ((kind === "$" || kind === "*") && n === -1) return nil
     if (kind === "$" && n >= 0 && n <= replyBytesLimit) {
       this.#length = n
+      this.#skips = !this.#keeps(n)
       return this.#value()
     }
     const type = kind === "*" ? "array" : kind === "%" ? "map" : kind === ">" && this.#within.length === 0 ? "push" : undefined

@@ -4,9 +4,10 @@ import type * as Scope from "effect/Scope"
 import type { Machine } from "../../raft/Machine.ts"
 import type { Configuration as Members, Index, ServerId } from "../../raft/Server.ts"
 import { proposeEpoch } from "../backup/firstStart.ts"
+import { Budget } from "../Budget.ts"
 import type { Configuration } from "../Configuration.ts"
 import { replicate } from "../replica/Replica.ts"
-import type { RunningReplica } from "../replica/Replica.ts"
+import type { RunningReplica, Status } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import { defaultGroup, SharedTransport, Transport } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
@@ -17,6 +18,19 @@ export interface Heeded {
   readonly index: Index
   readonly committed: boolean
 }
+
+/** Tells the budget how much heap the replica needs, until the scope closes. */
+const reportHeap = (
+  status: Effect.Effect<Pick<Status, "logBytes" | "measurements">>
+): Effect.Effect<void, never, Scope.Scope> =>
+  Budget.use(({ replicas }) => {
+    const needed = (): number => {
+      const { logBytes, measurements } = Effect.runSync(status)
+      return logBytes + (measurements?.memory?.estimatedBytes ?? 0)
+    }
+    replicas.add(needed)
+    return Effect.addFinalizer(() => Effect.sync(() => replicas.delete(needed)))
+  })
 
 /**
  * Starts the group's replica, which runs until the scope closes. Open its storage (`layerData`) before the shared
@@ -45,4 +59,4 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
             transport.goBy?.(configuration, index, committed, term) ?? Effect.void
           )
       })
-  )
+  ).pipe(Effect.tap(({ status }) => reportHeap(status)))

@@ -10,6 +10,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import { patiently, Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
+import { Budget } from "../Budget.ts"
 import type { Directory } from "../resp/Command.ts"
 
 export interface LocalRoutingOptions extends RemoteOptions {
@@ -22,7 +23,7 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
     Servers,
     Effect.gen(function*() {
       const front = yield* Frontend
-      const { known, servers: others } = yield* bytewise(options)
+      const { known, servers: others } = yield* bytewise({ ...options, maxBufferedBytes: (yield* Budget).limit })
       const { hashTags, shards } = front
       /**
        * The local server refers to peers by their ids. This function translates them to the names that the client uses.

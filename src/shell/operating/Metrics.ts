@@ -5,6 +5,7 @@ import type * as Scope from "effect/Scope"
 import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
+import { Budget } from "../Budget.ts"
 import { requestMetrics } from "../resp/RequestMetrics.ts"
 import { watchMetrics } from "../watch/WatchMetrics.ts"
 import { openDescriptors } from "./Descriptors.ts"
@@ -122,6 +123,7 @@ export const metricsOf = <Gauges extends string>(
     const delay = yield* eventLoopDelay
     const figures = yield* ProcessHealth
     const clock = yield* Clock.Clock
+    const budget = yield* Budget
     return Effect.gen(function*() {
       const out = new Exposition()
       for (const { attributes = {}, gauges, status } of replicas()) {
@@ -132,6 +134,8 @@ export const metricsOf = <Gauges extends string>(
       const ofProcess = yield* figures
       addClientPort(out, ofProcess)
       addProcess(out, ofProcess)
+      out.gauge("transit_bytes", "requests, replies, fetched values, queues and socket buffers", budget.held)
+      out.gauge("transit_limit_bytes", "the budget for those bytes", budget.limit)
       out.gauge("clock_seconds", "the monotonic clock of timers and leases", now(clock) / 1000)
       out.gauge("event_loop_delay_seconds", "longest event loop delay of the last minute", delay())
       return out.text

@@ -15,7 +15,7 @@ import type { Servers, Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { OptimisticCommands } from "./OptimisticCommands.ts"
-import type { RequestLimits } from "./requestLimits.ts"
+import type { Intake } from "./Intake.ts"
 import { readStored } from "./storedValues.ts"
 import type { Subscriptions } from "./Subscriptions.ts"
 import type { View } from "./TransactionView.ts"
@@ -84,8 +84,7 @@ export interface Surroundings {
   readonly replica: Pick<Replica["Service"], "status">
   readonly addresses: Directory
   readonly limits: Limits
-  /** Absent: those of this process's heap. */
-  readonly requestLimits?: RequestLimits
+  readonly intake: Intake
   readonly turns: OptimisticCommands
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout: number

@@ -4,7 +4,8 @@
  *
  * What it holds is bounded. A command is taken out of the bytes only when it can begin: not while a plain command is
  * under way, too many or too large others are, or the client doesn't take its answers. Meanwhile the bytes wait, and if many do,
- * nothing more is read. Answers that wait share the memory of what they tell until they leave.
+ * nothing more is read. Answers that wait share the memory of what they tell until they leave. All of it counts in the
+ * process's budget, and an argument is read only when `Intake` has admitted it.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -16,10 +17,12 @@ import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
-import { requestLimitsOf } from "./requestLimits.ts"
+import type { Holder } from "./Intake.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
+import { delimitsTransaction, keptBytes, resetTransaction } from "./TransactionCommands.ts"
+import { isOverBudget } from "../../client/Servers.ts"
 import { replyBytes, replyParts } from "../../wire/replyParts.ts"
-import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge } from "../../wire/Resp.ts"
+import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge, weightOf } from "../../wire/Resp.ts"
 
 /** The way back to the client. */
 export interface Output {
@@ -39,28 +42,29 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>
 const underWayLimit = 1024
 /** The memory that they may take, about: as much as a leader has uncommitted. */
 const weightLimit = defaultLimits.frame
-/** Bytes of memory that an argument takes beside its content, about. */
-const wordOverhead = 32
 /** Bytes that may wait, not understood, before nothing more is read; and bytes of answers that leave at once. */
 const heldLimit = 65_536
 const flushLimit = 65_536
 
 /** An answer, when it is there. */
 interface Slot {
-  /** A long array is encoded part by part, as the client takes it. */
+  /** A long reply is encoded part by part, as the client takes it. */
   bytes: Bytes | Iterator<Bytes, undefined> | undefined
-  /** The memory that its command takes, about. */
-  readonly weight: number
+  /** The memory that its command takes, about; later, that of its reply. */
+  weight: number
   /** Takes the slow path if the fast path of a read stays silent; `undefined`: the slot is not on the fast path. */
   hurry: (() => void) | undefined
   /** Waits no longer; `undefined`: it waits for nothing. */
   breakOff: (() => void) | undefined
 }
 
-const encoded = (said: RespValue, protocol: Protocol): Slot["bytes"] =>
-  said.type === "array" && replyBytes(said) > flushLimit ? replyParts(said, protocol) : encode(said, protocol)
+const encoded = (said: RespValue, protocol: Protocol): NonNullable<Slot["bytes"]> =>
+  replyBytes(said) > flushLimit ? replyParts(said, protocol) : encode(said, protocol)
 
-const weightOf = (words: ReadonlyArray<Bytes>): number => words.reduce((sum, word) => sum + wordOverhead + word.length, 0)
+const overBudget = error(`BUSY not done: ${isOverBudget}`)
+
+/** The commands that this server never forwards. */
+const sessionCommand = /^LOCKSTEP\.(DO|OPEN|READ|TXN)$/i
 
 /** Conversations that go on in a moment. They do so together: a microtask for each would cost more than what it does. */
 let woken: Array<() => void> = []
@@ -73,7 +77,9 @@ const soon = (go: () => void): void => {
   })
 }
 
-export class Conversation {
+export class Conversation implements Holder {
+  held = 0
+  moved = 0
   readonly #client: Client
   readonly #server: Surroundings
   readonly #output: Output
@@ -91,6 +97,12 @@ export class Conversation {
   #busy = false
   /** The client takes answers. */
   #writable = true
+  /** The bytes of the write that has filled the socket. */
+  #unsent = 0
+  /** The next command waits for room in the budget. */
+  #isBlocked = false
+  /** The parser drops a command for which there was no room. */
+  #isRefused = false
   #paused = false
   #woken = false
   /** Nothing comes in any more. */
@@ -108,13 +120,14 @@ export class Conversation {
     this.#output = output
     this.#fork = fork
     const limits = limitsFor(server.limits)
-    this.#limits = { ...limits, words: Math.min(limits.words, requestLimitsOf(server).words) }
-    this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command })
-    client.pushes.attach({ wake: () => this.#wake(), close: () => this.#close() })
+    this.#limits = { ...limits, words: Math.min(limits.words, server.intake.budget.maxWords) }
+    this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command, admits: (bytes, name) => this.#admits(bytes, name) })
+    client.pushes.attach({ wake: this.wake, close: () => this.#close() })
   }
 
   receive(chunk: Buffer): void {
     if (this.#over || this.#client.leaving) return
+    this.moved += chunk.length
     this.#parser.push(chunk)
     this.#go()
   }
@@ -128,6 +141,7 @@ export class Conversation {
   /** What was written has left. */
   drained(): void {
     this.#writable = true
+    this.#unsent = 0
     this.#go()
   }
 
@@ -136,7 +150,63 @@ export class Conversation {
     this.#over = true
     this.#watchdog?.interruptUnsafe()
     this.#client.pushes.endSources()
-    for (const slot of this.#slots.splice(0)) slot.breakOff?.()
+    for (const slot of this.#slots.splice(0)) {
+      // A replica or a socket may still hold a large request, so it runs to its end and counts until then.
+      if (slot.bytes === undefined && slot.hurry === undefined && slot.weight > this.#server.intake.budget.smallBytes) continue
+      slot.breakOff?.()
+      this.#weigh(slot, 0)
+    }
+    this.#parser.clear()
+    resetTransaction(this.#client)
+    this.#unsent = 0
+    this.#server.intake.leave(this)
+    this.#count()
+  }
+
+  get awaitsClient(): boolean {
+    return !this.#over && (!this.#writable || (this.#slots.length === 0 && !this.#isBlocked))
+  }
+
+  refuse(): void {
+    this.#isRefused = true
+    this.#parser.drop()
+    this.wake()
+  }
+
+  evict(): void {
+    this.#fork(Effect.logWarning(`closed the connection of a stalled client: ${this.#client.address} held ${this.held} bytes that others need`))
+    this.#close()
+  }
+
+  #weigh(slot: Slot, weight: number): void {
+    this.#weight += weight - slot.weight
+    slot.weight = weight
+  }
+
+  /** Brings the budget up to date. `Intake` limits separately what blocked connections have read ahead. */
+  #count(): void {
+    const { intake } = this.#server
+    const own = this.#weight + this.#parser.weight + keptBytes(this.#client)
+    const ahead = this.#isBlocked ? 0 : Math.max(0, this.#parser.held - this.#parser.weight)
+    const change = own + ahead + this.#unsent - this.held
+    this.held += change
+    if (change < 0) intake.budget.release(-change)
+    else intake.budget.take(change)
+    intake.settle(this, own)
+  }
+
+  #admits(bytes: number, name: Bytes): boolean {
+    const { intake } = this.#server
+    const { smallBytes } = intake.budget
+    const begun = this.#parser.weight + keptBytes(this.#client)
+    if (this.#weight + begun + bytes <= smallBytes) return true
+    if (this.#parser.weight + bytes <= smallBytes && delimitsTransaction(name)) return true
+    // What was read ahead is part of `bytes`, and must not count twice.
+    this.#isBlocked = true
+    this.#count()
+    const state = this.#slots.length > 0 ? "pipelined" : begun > smallBytes ? "begun" : "new"
+    this.#isBlocked = !intake.admits(this, bytes, sessionCommand.test(name), state)
+    return !this.#isBlocked
   }
 
   /** Takes no more commands. Those under way are broken off, and answered as such. */
@@ -162,12 +232,14 @@ export class Conversation {
 
   get #mayBegin(): boolean {
     return !this.#busy && this.#writable && !this.#client.leaving && this.#slots.length < underWayLimit
-      && this.#weight < weightLimit
+      && this.#weight < weightLimit && !this.#isBlocked
   }
 
   /** Begins what may begin, and lets go what may go. */
   #go(): void {
     if (this.#over) return
+    const wasBlocked = this.#isBlocked
+    this.#isBlocked = false
     this.#flush()
     while (this.#mayBegin) {
       const command = this.#parser.next()
@@ -177,8 +249,15 @@ export class Conversation {
       if (this.#out.length >= flushLimit) this.#flush()
     }
     if (this.#client.leaving) this.#client.pushes.endSources()
+    const slots = this.#slots.length
+    const wasHeldUp = !this.#mayBegin
     this.#flush()
-    const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin)
+    // The replies for which the next command waits have just left.
+    const goesOn = wasHeldUp && this.#slots.length < slots
+    if (goesOn) this.wake()
+    if (wasBlocked && !this.#isBlocked) this.#server.intake.leave(this)
+    this.#count()
+    const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin && !goesOn)
     if (finished && this.#slots.length === 0 && this.#out === "") return this.#end()
     this.#throttle()
     this.#client.pushes.reportDrain()
@@ -194,12 +273,16 @@ export class Conversation {
 
   #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {
     const { transaction } = this.#client
+    const kept = keptBytes(this.#client)
     const said = this.#answer(command)
+    // EXEC takes the queued commands along.
+    const taken = Math.max(0, kept - keptBytes(this.#client))
     // Any refusal between MULTI and EXEC aborts the transaction. So does a defect, whose reply comes later.
     if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
+    if (this.#client.transaction?.isBroken === true) this.#client.transaction.commands.length = 0
     const heard = this.#client.unheard === 0
     if (!heard) this.#client.unheard--
-    if (said.type === "later") return this.#expect(said, heard, Array.isArray(command) ? weightOf(command) : 0)
+    if (said.type === "later") return this.#expect(said, heard, Array.isArray(command) ? taken + weightOf(command) : 0)
     requestMetrics.count(said)
     if (heard) this.#put(said)
   }
@@ -208,6 +291,10 @@ export class Conversation {
     if (command instanceof ProtocolError) {
       this.#client.leaving = true
       return error(`ERR ${command.message}`)
+    }
+    if (this.#isRefused) {
+      this.#isRefused = false
+      return overBudget
     }
     if (command === tooLarge) {
       return error(`ERR command of more than ${this.#limits.words} words or ${this.#limits.command} bytes`)
@@ -220,22 +307,32 @@ export class Conversation {
   }
 
   #put(said: RespValue): void {
-    const bytes = encode(said, this.#client.protocol)
+    const bytes = encoded(said, this.#client.protocol)
     // The common case: nothing waits.
-    if (this.#slots.length === 0) this.#out += bytes
-    else this.#slots.push({ bytes, weight: 0, hurry: undefined, breakOff: undefined })
+    if (this.#slots.length === 0 && typeof bytes === "string") this.#out += bytes
+    else {
+      const weight = replyBytes(said)
+      this.#slots.push({ bytes, weight, hurry: undefined, breakOff: undefined })
+      this.#weight += weight
+    }
   }
 
   #expect(later: Later, heard: boolean, weight: number): void {
     const { alone } = later
+    const { budget } = this.#server.intake
     const start = startTime()
     // Whatever the client changes in the meantime.
     const { protocol } = this.#client
     const slot: Slot = { bytes: undefined, weight, hurry: undefined, breakOff: undefined }
     const tell = (reply: RespValue) => {
       if (slot.bytes !== undefined) return
+      const bytes = replyBytes(reply)
       // Only reads get here with so long a reply: EXEC measures its own before it writes.
-      const said = reply.type === "array" && replyBytes(reply) > this.#limits.reply ? error(exceeded.reply(this.#limits)) : reply
+      const said = reply.type === "array" && bytes > this.#limits.reply ? error(exceeded.reply(this.#limits))
+        // The gateway has admitted the values of a plain read.
+        : !alone && later.soon !== undefined && !budget.admitsValues(bytes) ? overBudget : reply
+      this.#weigh(slot, this.#over || said !== reply ? 0 : bytes)
+      this.#count()
       // A command whose client has disconnected has no reply.
       if (!this.#over) {
         requestMetrics.count(said)
@@ -244,7 +341,7 @@ export class Conversation {
       slot.bytes = heard ? encoded(said, protocol) : ""
       slot.hurry = slot.breakOff = undefined
       if (alone) this.#busy = false
-      this.#wake()
+      this.wake()
     }
     const wait = () => {
       slot.hurry = undefined
@@ -261,7 +358,7 @@ export class Conversation {
       slot.hurry = wait
       later.soon((said) => {
         if (slot.hurry === undefined) return
-        if (said !== undefined) tell(said)
+        if (said !== undefined && (!alone || budget.admitsValues(replyBytes(said)))) tell(said)
         else wait()
       })
       if (slot.hurry !== undefined) this.#watch()
@@ -285,7 +382,7 @@ export class Conversation {
   }
 
   /** Goes on in a moment: who has answered has more to do first, and other answers may come with it. */
-  #wake(): void {
+  readonly wake = (): void => {
     if (this.#woken || this.#over) return
     this.#woken = true
     soon(() => {
@@ -308,11 +405,13 @@ export class Conversation {
       const out = this.#out
       this.#out = ""
       this.#writable = this.#output.write(out)
+      this.moved += out.length
+      if (!this.#writable) this.#unsent = out.length
     }
   }
 
   #throttle(): void {
-    const full = !this.#mayBegin && this.#parser.held > heldLimit
+    const full = this.#isBlocked || (!this.#mayBegin && this.#parser.held > heldLimit)
     if (full === this.#paused) return
     this.#paused = full
     if (full) this.#output.pause()

@@ -18,12 +18,15 @@ import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { Pushes } from "../../wire/Pushes.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
+import { Budget } from "../Budget.ts"
 import { Replica } from "../replica/Replica.ts"
 import { ConnectionPool } from "../transport/ConnectionPool.ts"
 import { followRenewals } from "../transport/RenewableCertificates.ts"
 import { ReservedSlots } from "../transport/ReservedSlots.ts"
 import { atFirst, type Client, type Directory, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
+import { withBudgetedReads, withBudgetedWrites } from "./budgetedGateway.ts"
+import { Intake } from "./Intake.ts"
 import { OptimisticCommands } from "./OptimisticCommands.ts"
 import { usualPatience } from "../../client/Clerk.ts"
 import { CurrentLimits } from "../../client/CurrentLimits.ts"
@@ -89,11 +92,12 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
 > {
   const { addresses, commandTimeout = usualPatience, maxClients = defaultMaxClients, maxForwarders = 0, maxPending = 1000 } = options
   const limits = options.limits === undefined ? yield* CurrentLimits : limitsFor(options.limits)
-  const gateway = yield* Gateway
   const front = yield* Front
   const replica = yield* Replica
   const clock = yield* Clock.Clock
   const now = () => monotonicNow(clock)
+  const budget = yield* Budget
+  const gateway = withBudgetedReads(yield* Gateway, budget, now, commandTimeout)
   const fork = Effect.runForkWith(yield* Effect.context<never>())
 
   const connected = new Map<Client, Conversation>()
@@ -105,13 +109,15 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     addresses,
     limits,
     commandTimeout,
-    turns: new OptimisticCommands({ gateway, now, commandTimeout }),
+    intake: new Intake(budget),
+    turns: new OptimisticCommands({ gateway: withBudgetedWrites(gateway, budget), now, commandTimeout }),
     scripts: new Map(),
     maxClients,
     now,
     startedAt: now(),
     clients: () => [...connected.keys()]
   }
+  yield* Effect.forkScoped(Effect.forever(Effect.map(Effect.sleep(budget.periodMs), () => server.intake.check(connected.values()))))
   let lastId = 0
   let refused = 0
   const reserved = new ReservedSlots(maxForwarders)

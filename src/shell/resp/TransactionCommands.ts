@@ -10,13 +10,12 @@ import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
 import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
-import { requestLimitsOf } from "./requestLimits.ts"
 import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import { exceeded, limitsFor } from "../../kv/Limits.ts"
 import { replyBytes } from "../../wire/replyParts.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
-import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
+import { array, type Bytes, error, nilArray, type RespValue, simple, wordOverhead } from "../../wire/Resp.ts"
 
 /** The commands that run at once inside a transaction, and are not queued. */
 const notQueued = new Set(["MULTI", "EXEC", "DISCARD", "RESET", "QUIT", "WATCH"])
@@ -25,6 +24,14 @@ const notQueued = new Set(["MULTI", "EXEC", "DISCARD", "RESET", "QUIT", "WATCH"]
 const keylessCommands = new Set(["PING", "ECHO", "UNWATCH"])
 
 const queued = simple("QUEUED")
+
+/** The memory of a client's queued commands and watched keys. A broken transaction keeps no commands. */
+export const keptBytes = ({ transaction, watched }: Client): number =>
+  (transaction === undefined || transaction.isBroken ? 0 : transaction.bytes + wordOverhead * transaction.words)
+  + (watched === undefined ? 0 : watched.bytes + wordOverhead * watched.digests.size)
+
+/** Whether the command begins or ends a transaction. Its client would not notice a refusal in time. */
+export const delimitsTransaction = (name: Bytes): boolean => /^(MULTI|EXEC|DISCARD|RESET|QUIT)$/i.test(name)
 
 /** Queues or refuses a command inside a transaction; `undefined` if the command is not part of one. */
 export const keep = (
@@ -39,11 +46,11 @@ export const keep = (
     return error(`ERR ${name} can't be part of a transaction`)
   transaction.bytes += words.reduce((sum, word) => sum + word.length, 0)
   transaction.words += words.length
-  const most = requestLimitsOf(server).words
+  const most = server.intake.budget.maxWords
   if (transaction.words > most) return error(`ERR transaction of more than ${most} words`)
   const limit = bytesLimit(server.limits)
   if (transaction.bytes > limit) return error(`ERR transaction of more than ${limit} bytes`)
-  transaction.commands.push({ command, words })
+  if (!transaction.isBroken) transaction.commands.push({ command, words })
   return queued
 }
 
@@ -52,7 +59,7 @@ const digestOf = (value: string | null): string =>
   value === null ? "" : createHash("sha256").update(value, "latin1").digest().toString("latin1")
 
 /** Clears the client's transaction and its watched keys. */
-const resetTransaction = (client: Client): void => {
+export const resetTransaction = (client: Client): void => {
   client.transaction = undefined
   client.watched = undefined
 }
@@ -68,7 +75,7 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
     command.does === undefined ? command.run(words, client, server) as RespValue : undefined
   )
   const limits = limitsFor(server.limits)
-  const { madeBytes } = requestLimitsOf(server)
+  const madeBytes = server.intake.budget.maxMadeBytes
   /** A short command can make a long value or reply, so both are measured after each command. */
   const replies = (view: View): ReadonlyArray<RespValue> => {
     let [replied, repliedAfterWrite] = [0, 0]
@@ -106,7 +113,7 @@ const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings)
       const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)
       const limit = bytesLimit(server.limits)
       if (bytes > limit) return error(`ERR watched keys of more than ${limit} bytes`)
-      const most = requestLimitsOf(server).words
+      const most = server.intake.budget.maxWords
       if (watched.digests.size + added.size > most) return error(`ERR more than ${most} watched keys`)
       for (const [key, value] of added) watched.digests.set(key, digestOf(value))
       watched.bytes = bytes

@@ -14,6 +14,8 @@ import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
 import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
 import { Pushes } from "../../../../src/wire/Pushes.ts"
 import { Conversation, type Fork } from "../../../../src/shell/resp/Conversation.ts"
+import { ByteBudget } from "../../../../src/shell/Budget.ts"
+import { Intake } from "../../../../src/shell/resp/Intake.ts"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { Front } from "../../../../src/client/Frontend.ts"
 import type { WholeMap } from "../../../../src/client/Frontend.ts"
@@ -140,6 +142,7 @@ export const testServer = (
   addresses: new Map([["s1", "127.0.0.1:7001"], ["s2", "127.0.0.1:7002"]]),
   limits: testLimits,
   commandTimeout: 1000,
+  intake: new Intake(new ByteBudget(2 ** 28)),
   turns: new OptimisticCommands({ gateway, now, commandTimeout: 1000 }),
   scripts: new Map(),
   clients: () => [testClient()],

@@ -262,7 +262,11 @@ describe("the memory of a connection", () => {
     expect([asked, terminal.paused]).toEqual([8, true])
   })
 
-  const smallHeap = () => ({ ...testServer(), requestLimits: { words: 8, madeBytes: 300 } })
+  const smallHeap = () => {
+    const server = testServer()
+    Object.assign(server.intake.budget, { maxWords: 8, maxMadeBytes: 300 })
+    return server
+  }
   const tooMuch = "-ERR transaction makes more than 300 bytes of values"
 
   test("the heap bounds the arguments of a command and of a transaction, and the watched keys", () =>

@@ -1,0 +1,122 @@
+/**
+ * Shares the budget among the connections of the client port. A request that does not fit waits unread in a queue.
+ *
+ * One connection of each lane may overdraw the budget, until its request has its reply. Partly read requests therefore
+ * never deadlock, and a request larger than the budget is served. A Redis command may wait for a session command at
+ * another server, so session commands have their own lane: servers that forward to each other never deadlock either.
+ */
+import { sliceBytes } from "../../wire/replyParts.ts"
+import type { ByteBudget } from "../Budget.ts"
+
+/** A connection, as the intake sees it. */
+export interface Holder {
+  /** Its bytes in the budget. */
+  readonly held: number
+  /** All bytes that it has received and sent. */
+  readonly moved: number
+  /** Whether only its client can free its bytes, by sending or by reading. */
+  readonly awaitsClient: boolean
+  /** Schedules another call of `admits`. */
+  readonly wake: () => void
+  /** Drops the request that waits, which then gets `BUSY`. */
+  readonly refuse: () => void
+  readonly evict: () => void
+}
+
+interface Lane {
+  /** The lane admits requests while the process holds at most this. */
+  readonly limit: number
+  readonly queue: Array<Holder>
+  overdrawer: Holder | undefined
+}
+
+/** `begun`: a large part of it is held already. `pipelined`: earlier replies of its connection will wake it. */
+export type RequestState = "new" | "begun" | "pipelined"
+
+/** A request waits for this many checks: one more than the eviction of a stalled client takes. */
+const maxChecks = 3
+
+/** Between two checks, a client that is not stalled moves a quarter of what it holds, or this much. */
+const briskBytes = 2 ** 20
+
+export class Intake {
+  readonly budget: ByteBudget
+  readonly #lanes: readonly [redis: Lane, sessions: Lane]
+  readonly #waiting = new Map<Holder, { readonly lane: Lane; checks: number }>()
+  /** `moved` at the last check, for the connections that waited for their clients then. */
+  #suspects = new Map<Holder, number>()
+  #shortages = 0
+
+  constructor(budget: ByteBudget) {
+    this.budget = budget
+    const lane = (limit: number): Lane => ({ limit, queue: [], overdrawer: undefined })
+    this.#lanes = [lane(budget.limit / 2), lane(budget.limit)]
+  }
+
+  /** Whether the connection may read so many more bytes of a request now. */
+  admits(holder: Holder, bytes: number, isSession: boolean, state: RequestState): boolean {
+    const { budget } = this
+    const lane = this.#lanes[isSession ? 1 : 0]
+    const isNext = state === "begun" || (lane.queue[0] ?? holder) === holder
+    const fits = isNext && budget.held + bytes <= lane.limit
+    if (state === "pipelined") return fits
+    if (!fits && lane.overdrawer !== holder) {
+      budget.shortages++
+      if (isNext) lane.overdrawer ??= holder
+    }
+    if (fits || lane.overdrawer === holder) {
+      this.leave(holder)
+      return true
+    }
+    if (!this.#waiting.has(holder)) {
+      this.#waiting.set(holder, { lane, checks: 0 })
+      lane.queue.splice(state === "begun" ? 0 : lane.queue.length, 0, holder)
+    }
+    if (isNext) budget.sleepers.add(holder.wake)
+    // Each connection in the queue has a buffer of bytes that it has read ahead.
+    if (lane.queue.length > Math.max(16, budget.limit / sliceBytes)) this.#refuse(lane.queue.at(-1)!)
+    return false
+  }
+
+  /** Takes the connection out of its queue, if it is in one. */
+  leave(holder: Holder): void {
+    const queue = this.#waiting.get(holder)?.lane.queue
+    if (queue === undefined) return
+    this.#waiting.delete(holder)
+    queue.splice(queue.indexOf(holder), 1)
+    queue[0]?.wake()
+  }
+
+  /** Ends the connection's overdraft, if it is repaid. `bytes`: those of its requests and replies. */
+  settle(holder: Holder, bytes: number): void {
+    for (const lane of this.#lanes) {
+      if (lane.overdrawer !== holder || (bytes > this.budget.smallBytes && this.budget.held > lane.limit)) continue
+      lane.overdrawer = undefined
+      lane.queue[0]?.wake()
+    }
+  }
+
+  /** Runs once in each period. It refuses overdue requests, and evicts stalled clients if others have lacked room. */
+  check(holders: Iterable<Holder>): void {
+    const { limit, shortages, smallBytes } = this.budget
+    const isShort = this.#waiting.size > 0 || shortages > this.#shortages
+    const suspects = [...holders].filter(({ awaitsClient, held }) => awaitsClient && held > smallBytes)
+    const stalled = suspects.filter((holder) =>
+      isShort && holder.moved - (this.#suspects.get(holder) ?? -Infinity) < Math.min(holder.held / 4, briskBytes)
+    )
+    this.#suspects = new Map(suspects.map((holder) => [holder, holder.moved]))
+    this.#shortages = shortages
+    // The smallest ones stay, as long as they hinder no other.
+    let bytes = 0
+    for (const holder of stalled.sort((a, b) => a.held - b.held)) {
+      bytes += holder.held
+      if (bytes > limit / 8 || this.#lanes.some(({ overdrawer }) => overdrawer === holder)) holder.evict()
+    }
+    for (const [holder, waiting] of this.#waiting) if (++waiting.checks >= maxChecks) this.#refuse(holder)
+  }
+
+  #refuse(holder: Holder): void {
+    this.leave(holder)
+    holder.refuse()
+  }
+}

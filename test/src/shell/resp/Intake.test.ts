@@ -1,0 +1,166 @@
+// Goal: connections share the budget without a deadlock, starvation or a leak. Method: conversations without sockets.
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import { expect, onTestFinished, test } from "vitest"
+import { ByteBudget } from "../../../../src/shell/Budget.ts"
+import { Intake } from "../../../../src/shell/resp/Intake.ts"
+import { sliceBytes } from "../../../../src/wire/replyParts.ts"
+import { bulk, encode, encodeCommand } from "../../../../src/wire/Resp.ts"
+import { MemoryGateway, Terminal, testServer } from "./fakes.ts"
+
+const limit = 100_000
+const busy = "-BUSY not done: the server holds too much data in transit; retry later\r\n"
+const set = (bytes: number): string => encodeCommand(["SET", "k", "v".repeat(bytes)])
+const settled = async (): Promise<void> => {
+  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
+}
+
+/** The store replies once `store` is open. Every test ends with the check that nothing stays in the budget. */
+const start = () => {
+  const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
+  const begun: Array<unknown> = []
+  const gateway = new MemoryGateway((operation) =>
+    Effect.andThen(Effect.sync(() => begun.push(operation)), store.await)
+  )
+  const server = { ...testServer(gateway.service), limits: { key: 64, value: 2 ** 20 }, intake: new Intake(budget) }
+  const all: Array<Terminal> = []
+  onTestFinished(async () => {
+    for (const { conversation } of all) conversation.abandon()
+    await open()
+    expect(budget.held).toBe(0)
+  })
+  const open = (): Promise<void> => {
+    store.openUnsafe()
+    return settled()
+  }
+  const connect = (bytes = ""): Terminal => {
+    const terminal = new Terminal(server)
+    all.push(terminal)
+    terminal.send(bytes)
+    return terminal
+  }
+  const check = async (times: number): Promise<void> => {
+    for (let n = 0; n < times; n++) {
+      server.intake.check(all.map(({ conversation }) => conversation))
+      await settled()
+    }
+  }
+  return { begun, budget, check, connect, open }
+}
+
+test.each([
+  ["RESP", set(20_000)],
+  ["inline", `SET k ${"v".repeat(20_000)}\r\n`]
+])("%s requests beyond the budget wait unread, while small ones are served", async (_, request) => {
+  const { begun, budget, connect, open } = start()
+  const writers = Array.from({ length: 10 }, () => connect(request))
+  writers[9]!.conversation.heardAll()
+  expect([begun.length, writers.filter(({ paused }) => paused).length]).toEqual([3, 7])
+  expect(connect("PING\r\n").output).toBe("+PONG\r\n")
+  await open()
+  expect(writers.map(({ output }) => output)).toEqual(writers.map(() => "+OK\r\n"))
+  expect(budget.held).toBe(0)
+})
+
+test.each([
+  ["commands", encodeCommand(["MSET", ...[..."abcdefghijkl"].flatMap((key) => [key, "v".repeat(10_000)])])],
+  ["transactions", `MULTI\r\n${set(10_000).repeat(12)}EXEC\r\n`]
+])("interleaved %s, each larger than the budget, all finish", async (_, request) => {
+  const { budget, connect, open } = start()
+  await open()
+  const writers = Array.from({ length: 6 }, () => connect())
+  for (let at = 0; at < request.length; at += 5000) {
+    for (const writer of writers) writer.send(request.slice(at, at + 5000))
+    expect(budget.held).toBeLessThan(limit + request.length)
+  }
+  await settled()
+  for (const { output } of writers) expect(output).toMatch(/^[^-]*\+OK\r\n$/)
+})
+
+test("a forwarded command runs while Redis commands and Raft's traffic fill the budget", async () => {
+  const { budget, connect } = start()
+  budget.take(limit)
+  for (const _ of [1, 2]) connect(set(limit))
+  const forwarded = encodeCommand(["LOCKSTEP.DO", "1", "1", "1", "put", "k", "v".repeat(limit)])
+  expect(await connect().hear(forwarded.repeat(3))).toMatch(/^(-SESSIONEXPIRED.*\r\n){3}$/)
+  budget.release(limit)
+})
+
+test("an overdue request gets BUSY and aborts its transaction, and the connection goes on", async () => {
+  const { begun, check, connect } = start()
+  connect(set(limit))
+  const late = connect(`MULTI\r\n${set(5000)}EXEC\r\nPING\r\n`)
+  await check(2)
+  expect(late.output).toBe("+OK\r\n")
+  await check(1)
+  expect(late.output).toBe(`+OK\r\n${busy}-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n`)
+  expect(begun).toHaveLength(1)
+})
+
+test("EXEC never waits, and its commands count until it ends", () => {
+  const { begun, budget, connect } = start()
+  const client = connect(`MULTI\r\n${set(20_000)}`)
+  connect(set(limit))
+  client.send("EXEC\r\n")
+  expect(begun).toHaveLength(2)
+  expect(budget.held).toBeGreaterThan(limit + 20_000)
+})
+
+test("a request beyond the queue gets BUSY at once", async () => {
+  const { connect } = start()
+  const writers = Array.from({ length: 18 }, () => connect(set(limit)))
+  await settled()
+  expect(writers.map(({ output }) => output).join("")).toBe(busy)
+})
+
+test.each([
+  ["in a request", set(limit).slice(0, 100), true],
+  ["in a transaction", `MULTI\r\n${set(limit)}`, true],
+  ["after WATCH", encodeCommand(["WATCH", ...Array.from({ length: 400 }, (_, n) => `${n}`)]), true],
+  ["before it reads", encodeCommand(["ECHO", "v".repeat(3 * limit)]), false]
+])("a client that stalls %s is closed, but only when another needs its room", async (_, bytes, takes) => {
+  const { check, connect, open } = start()
+  await open()
+  const stalled = Object.assign(connect(), { takes })
+  stalled.send(bytes)
+  await check(5)
+  expect(stalled.ended).toBe(false)
+  const other = connect(set(limit))
+  await check(1)
+  expect([stalled.ended, other.output]).toEqual([true, "+OK\r\n"])
+})
+
+test.each([[10, true], [30_000, false]])(
+  "a client that sends %i bytes in a period is closed: %s",
+  async (bytes, ends) => {
+    const { check, connect } = start()
+    const slow = connect(set(limit).slice(0, 100))
+    connect(set(limit))
+    for (const _ of [1, 2]) {
+      slow.send("v".repeat(bytes))
+      await check(1)
+    }
+    expect(slow.ended).toBe(ends)
+  }
+)
+
+test("the request of a client that has gone counts until the store has replied", async () => {
+  const { begun, connect, open } = start()
+  for (let n = 0; n < 5; n++) connect(set(limit)).conversation.abandon()
+  expect(begun).toHaveLength(1)
+  const next = connect(set(limit))
+  await open()
+  expect(next.output).toBe("+OK\r\n")
+})
+
+test("a long value leaves in slices, and counts until its end", async () => {
+  const { budget, connect, open } = start()
+  await open()
+  connect(set(2 ** 20))
+  const reader = Object.assign(connect(), { takes: false })
+  expect((await reader.hear("GET k\r\n")).length).toBeLessThan(2 * sliceBytes)
+  expect(budget.held).toBeGreaterThan(2 ** 20)
+  reader.takes = true
+  reader.conversation.drained()
+  expect([reader.output === encode(bulk("v".repeat(2 ** 20)), 2), budget.held]).toEqual([true, 0])
+})
