@@ -29,9 +29,12 @@ export interface Parcel {
   readonly again?: true
 }
 
+/** The `weight` of a message without entries or a snapshot chunk. */
+export const emptyWeight = 200
+
 /** About how many bytes a message takes. */
 export const weight = (m: Message): number => {
-  let bytes = 200
+  let bytes = emptyWeight
   if (m.type === "AppendEntriesRequest") { for (const { value } of m.entries) bytes += 50 + value.length }
   if (m.type === "InstallSnapshotRequest") { for (const piece of m.data) bytes += 10 + piece.length }
   return bytes
@@ -49,10 +52,12 @@ export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "not
 
 /** The transport of one group's replica. Without the optional ones, its members never change. */
 export class Transport extends Context.Service<Transport, {
-  /** Puts them on their way, each to its `dest`. Never waits for a peer, and never fails. */
-  readonly send: (parcels: ReadonlyArray<Parcel>) => Effect.Effect<void>
-  /** What has arrived since the last time, in the order of its arrival; waits for at least one. */
-  readonly receive: Effect.Effect<ReadonlyArray<Parcel>>
+  /** Queues each message for its `dest`. Never waits for a peer, and never fails. */
+  readonly send: (parcels: ReadonlyArray<Parcel>) => void
+  /** Writes what all groups have queued, once to each peer. Absent: `send` queues nothing. */
+  readonly flush?: () => void
+  /** Sets the receiver of the group's messages. Earlier messages may be lost. */
+  readonly listen: (listener: (parcel: Parcel) => void) => void
   /**
    * To be told at the start, and whenever the configuration in force or the latest committed one changes: that in force, the index and
    * the term at which the log has it, and whether it is committed. Members of both are dialled, and nobody else.

@@ -82,8 +82,8 @@ export const layerTraceFile = (file: string, header: Header): Layer.Layer<never,
           }
           return last
         }).pipe(Effect.orDie),
-      taken: (steps) => attempt(() => append(steps.map(lineText).join(""))).pipe(Effect.orDie),
-      durable: () => Effect.void
+      taken: (steps) => Effect.runSync(attempt(() => append(steps.map(lineText).join("")))),
+      durable: () => {}
     }
   }))
 

@@ -2,7 +2,7 @@
 import type { Mutant } from "./Mutant.ts"
 
 const at = (name: string): string => `src/shell/replica/${name}.ts`
-const [requests, steps, timers, writer] = [at("Requests"), at("Steps"), at("Timers"), at("Writer")]
+const [requests, steps, timers, loop] = [at("Requests"), at("Steps"), at("Timers"), at("Loop")]
 const held = at("HeldOutput")
 const clerk = "src/client/Clerk.ts"
 const keeper = "src/shell/identity/IdentityStore.ts"
@@ -13,16 +13,8 @@ const mutant = (id: string, title: string, ...edits: ReadonlyArray<Replaced>): M
   id, rule: "Runtime", title, edits: edits.map(([file, from, to]) => ({ file, from, to })), expected: []
 })
 
-/** Both places in which a deposed leader dismisses its clients: either alone makes up for the other. */
-const dismissesNobody: ReadonlyArray<Replaced> = [
-  [
-    steps,
-    "const deposed = wasLeader && server.role !== \"leader\" ? this.#options.deposed(this.#leader) : []",
-    "const deposed: ReadonlyArray<PreparedReply> = []"
-  ],
-  [at("Loop"), "if (steps.server.role !== \"leader\") steps.aside(...requests.dismiss(steps.leader))", ""]
-]
-const queuesWork = "    held.add(work)\n"
+const dismissesNobody: Replaced = [loop, "if (group.redirects)", "if (false)"]
+const holdsStep = "    this.#unobserved.push(taken)\n"
 
 /** The output of a step leaves before its save if this expression holds. */
 const sendsUnsavedIf = (test: string): Replaced => {
@@ -33,11 +25,11 @@ const sendsUnsavedIf = (test: string): Replaced => {
 export const runtimeMutants: ReadonlyArray<Mutant> = [
   // Who waits must outlive the leader's term for that, and hide, or it would be noticed as C12 is.
   mutant("C08", "a reply is matched to its client by log index, even if another leader replaced the entry",
-    ...dismissesNobody, [requests, "return this.#inFlight.size + this.#queued.length", "return 0"],
+    dismissesNobody, [requests, "return this.#inFlight.size + this.#queued.length", "return 0"],
     [requests, "client.term === entry.term && reply", "reply"]),
   mutant("C09", "a client gets its reply before the entry is on disk",
-    [writer, queuesWork, `    for (const { answers } of work.steps) for (const told of answers) told()\n${queuesWork}`]),
-  mutant("C12", "a deposed leader leaves its pending clients without a reply", ...dismissesNobody),
+    [held, holdsStep, `    for (const told of replies) told()\n${holdsStep}`]),
+  mutant("C12", "a deposed leader leaves its pending clients without a reply", dismissesNobody),
   mutant("X04", "a timer fires although it was reset",
     [timers, "if (timers[name].epoch !== epoch) return false\n", ""]),
   mutant("X10", "the server sends messages before the fsync that they depend on", sendsUnsavedIf("true")),
@@ -48,7 +40,7 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X26", "a leader that sends while it saves counts itself for its unsaved entries",
     [steps, "Uncounted(before, given)", "given"]),
   mutant("X27", "a leader counts the log in its memory as saved",
-    [at("Loop"), "const log = this.#core.savedLog()", "const { log } = this.#core.steps.server"]),
+    [loop, "const { log } = held.saved.state", "const { log } = steps.server"]),
   mutant("X28", "a follower acknowledges entries while it saves them",
     sendsUnsavedIf(`server.role === "follower" && server.currentTerm === lastTerm(this.saved.state.log)`)),
   mutant("X29", "a candidate requests votes while it saves its term", sendsUnsavedIf(`server.role === "candidate"`)),
@@ -57,17 +49,17 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X31", "a leader sends before its first entry is saved",
     [held, "MaySendUnsaved(s, lastTerm(this.saved.state.log))", "MaySendUnsaved(s, this.saved.state.currentTerm)"]),
   mutant("X12", "a failed save is treated as a success",
-    [writer, "storage.save(record)", "Effect.ignore(storage.save(record))"]),
+    [loop, "storage.save(record)", "Effect.ignore(storage.save(record))"]),
   mutant("X13", "a restart ignores the stored snapshot",
-    [at("StoredServer"), "snapshot: persisted.snapshot ?? initial.snapshot", "snapshot: initial.snapshot"]),
+    [at("Replica"), "snapshot: persisted.snapshot ?? initial.snapshot", "snapshot: initial.snapshot"]),
   mutant("X14", "after a restart, the state machine starts empty despite a snapshot",
     [steps, "    this.state = this.#decodeSnapshot()\n  }", "    this.state = options.machine.init\n  }"]),
   mutant("X15", "an installed snapshot does not replace the state machine's state",
     [steps, "action !== \"SnapshotAction\")", "action === \"\")"]),
   mutant("X16", "the state machine applies the entry at commitIndex instead of the next entry",
-    [at("Loop"), "const entry = entryAt(steps.server.log, index)", "const entry = entryAt(steps.server.log, steps.server.commitIndex)"]),
+    [loop, "const entry = entryAt(log, index)", "const entry = entryAt(steps.server.log, steps.server.commitIndex)"]),
   mutant("X17", "a restart reuses the trace numbers of steps that had sent messages",
-    [at("StoredServer"), "yield* observer.resume(id, persisted?.sequence ?? 0)", "persisted?.sequence ?? 0"]),
+    [at("Replica"), "yield* observer.resume(id, persisted?.sequence ?? 0)", "persisted?.sequence ?? 0"]),
   mutant("X18", "a client retries in a new session, although an attempt in the expired one may have taken effect",
     [clerk, "if (puts > 1 && !operations.isRead(operation))", "if (puts > 100 && !operations.isRead(operation))"]),
   mutant("X19", "a command that a server may have accepted is reported as not executed",
@@ -83,7 +75,7 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X22", "a leader sends only one heartbeat",
     [timers, "      if (name === \"heartbeat\") timers.heartbeat.set(heartbeatInterval)\n", ""]),
   mutant("X23", "a server whose disk has failed hangs instead of exiting",
-    [at("Supervisor"), "Effect.tapCause(fiber, (cause) => Effect.sync(() => this.fail(cause)))", "fiber"]),
+    [at("Group"), "this.#fail(exit.cause)", "return"]),
   mutant("Q05", "a read does not wait until its read index is applied",
     [at("Reads"), "batch.index > lastApplied && !this.#isTimedOut(batch)", "false"],
     [at("Reads"), "if (batch.index > lastApplied) steps.aside(this.#redirect(read))\n        else ", ""]),

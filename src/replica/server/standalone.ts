@@ -32,7 +32,7 @@ export const layerNoPeers: Layer.Layer<Mail | SharedTransport | TransportCounts>
   }
   const send = (dest: string, text: string) => Effect.sync(() => post(dest, text))
   const mail = Mail.of({ post, send, receive: letters.receive, listen: letters.listen })
-  const transport = { send: () => Effect.void, receive: Effect.never, mail }
+  const transport = { send: () => {}, listen: () => {}, mail }
   return Context.make(Mail, mail).pipe(
     Context.add(SharedTransport, { of: () => Effect.succeed(transport) }),
     Context.add(TransportCounts, Effect.succeed(new Map()))

@@ -22,6 +22,7 @@ import { makeConsistentCuts } from "../backup/ConsistentCut.ts"
 import type { Source, Taken } from "../backup/ConsistentCut.ts"
 import type { LogEnd } from "../backup/salvage.ts"
 import { placementOf } from "../backup/cutCompleteness.ts"
+import { makeLoop, SharedLoop } from "../replica/Loop.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
@@ -65,6 +66,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   E | StorageError,
   Scope.Scope
 > {
+  const loop = yield* makeLoop
   const groups: GroupReplicas = new Map()
   let controller: Watched<typeof mapMachine> | undefined
   const running = new Map<
@@ -120,6 +122,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
       })
     const compared = withSnapshotDigest(machine)
     const replica = yield* serveGroup(compared, id, { ...file.configuration, servers }, name, onConfiguration).pipe(
+      Effect.provideService(SharedLoop, loop),
       Effect.provideContext(Context.merge(transport, storage).pipe(Context.merge(observerContext)))
     )
     sources.set(name, {

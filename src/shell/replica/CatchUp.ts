@@ -27,10 +27,11 @@ export class CatchUp {
   #term: Term = 0
   /** A leader tracks its followers, and a follower tracks itself. */
   readonly #followers = new Map<ServerId, Progress>()
-  readonly #logLines: Array<Effect.Effect<void>> = []
+  readonly #log: (line: Effect.Effect<void>) => void
 
   /** `timeoutMs`: the time in which a follower must reach a commit index, and for which it may be silent. */
-  constructor(now: () => number, timeoutMs: number) {
+  constructor(now: () => number, timeoutMs: number, log: (line: Effect.Effect<void>) => void) {
+    this.#log = log
     this.#now = now
     this.#timeoutMs = timeoutMs
   }
@@ -65,7 +66,7 @@ export class CatchUp {
     const hasReached = reached >= follower.target
     if (isOverdue !== follower.isLagging && (isOverdue || hasReached)) {
       follower.isLagging = isOverdue
-      this.#logLines.push(
+      this.#log(
         isOverdue
           ? Effect.logWarning(
             `${id} does not catch up: it is at index ${reached} of ${follower.committed}. Check its link and its disk`
@@ -99,10 +100,5 @@ export class CatchUp {
     if (s.role !== "leader") return lagging.includes(s.id) ? { catchingUp: true } : {}
     const members = s.currentTerm === this.#term ? lagging.filter((id) => s.members.includes(id)) : []
     return members.length === 0 ? {} : { lagging: members }
-  }
-
-  /** Removes and returns the log lines about followers that began or ceased to lag. */
-  takeLogLines(): ReadonlyArray<Effect.Effect<void>> {
-    return this.#logLines.splice(0)
   }
 }

@@ -53,7 +53,7 @@ export class CommitNotices {
     }
   }
 
-  /** Runs at the end of each turn of the loop. */
+  /** Runs in each turn of the loop, before its messages leave. */
   proceed(): void {
     if (this.#subscribers > 0) this.#ask()
     if (this.#peers.size === 0) return

@@ -4,43 +4,42 @@
  */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import type { ServerId } from "../../raft/Server.ts"
 import { keepTimer, now } from "../../wire/Timer.ts"
 import type { Timer } from "../../wire/Timer.ts"
 import { catchingUp, slowestDisk } from "./Timers.ts"
 
+/** Each write has its own deadline: the fsync of one file can hang while writes to another complete. */
 interface Write {
   readonly startedAt: number
-  readonly timeoutMs: number
+  readonly deadline: number
 }
 
 export interface DiskWatchOptions {
-  readonly id: ServerId
   readonly clock: Clock.Clock
   /** The time that a small write may take. A large write gets more. */
   readonly timeoutMs: number
   /** Runs once at the start of each stall. */
-  readonly onStall: Effect.Effect<void>
+  readonly onStall: () => void
+  readonly log: (line: Effect.Effect<void>) => void
 }
 
 export class DiskWatch {
   readonly #options: DiskWatchOptions
   readonly #timer: Timer
-  readonly #pending = new Set<Write>()
-  /** The time of the latest completed write. A disk that completes some writes is slow, not stalled. */
-  #completedAt = -Infinity
+  /** A save and a staged snapshot at most, by their deadlines. */
+  readonly #pending: Array<Write> = []
   #stalledSince: number | undefined
 
   constructor(options: DiskWatchOptions) {
     this.#options = options
-    this.#timer = keepTimer(options.clock, (_, lateMs) => this.#expired(lateMs))
+    this.#timer = keepTimer(options.clock, (_, lateMs) => Effect.sync(() => this.#expired(lateMs)))
   }
 
   get isStalled(): boolean {
     return this.#stalledSince !== undefined
   }
 
-  /** For how long no write has completed, while the disk is stalled. */
+  /** For how long a write has been pending, while the disk is stalled. */
   get stalledMs(): number | undefined {
     return this.#stalledSince === undefined ? undefined : Math.round(now(this.#options.clock) - this.#stalledSince)
   }
@@ -53,45 +52,33 @@ export class DiskWatch {
   /** Runs a write of about `bytes` bytes under the watch. A failed write stops the server, and needs no bookkeeping. */
   watch<E>(bytes: number, write: Effect.Effect<void, E>): Effect.Effect<void, E> {
     return Effect.suspend(() => {
-      const { clock, timeoutMs } = this.#options
-      const pending: Write = { startedAt: now(clock), timeoutMs: timeoutMs + bytes / slowestDisk }
-      this.#pending.add(pending)
-      if (!this.isStalled) this.#arm(pending.startedAt)
-      return Effect.flatMap(write, () => this.#completed(pending))
+      const startedAt = now(this.#options.clock)
+      const pending: Write = { startedAt, deadline: startedAt + this.#options.timeoutMs + bytes / slowestDisk }
+      if (this.#pending.push(pending) > 1) this.#pending.sort((a, b) => a.deadline - b.deadline)
+      if (this.#pending[0] === pending) this.#timer.set(pending.deadline - startedAt)
+      return Effect.map(write, () => this.#completed(pending))
     })
   }
 
-  #arm(time: number): void {
-    let deadline = Infinity
-    for (const write of this.#pending) {
-      deadline = Math.min(deadline, Math.max(write.startedAt, this.#completedAt) + write.timeoutMs)
-    }
-    if (deadline < Infinity) this.#timer.set(deadline - time)
-  }
-
-  #completed(write: Write): Effect.Effect<void> {
-    const { stalledMs } = this
-    this.#pending.delete(write)
+  #completed(write: Write): void {
+    this.#pending.splice(this.#pending.indexOf(write), 1)
+    const [next] = this.#pending
+    const remainingMs = next === undefined ? Infinity : next.deadline - now(this.#options.clock)
+    if (next !== undefined) this.#timer.set(remainingMs)
+    if (!this.isStalled || remainingMs <= 0) return
+    this.#options.log(Effect.logInfo(`the disk responds again after ${this.stalledMs} ms`))
     this.#stalledSince = undefined
-    this.#completedAt = now(this.#options.clock)
-    this.#arm(this.#completedAt)
-    return stalledMs === undefined
-      ? Effect.void
-      : this.#log(Effect.logInfo(`the disk responds again after ${stalledMs} ms`))
   }
 
-  #expired(lateMs: number): Effect.Effect<void> {
-    const [oldest] = this.#pending
-    if (oldest === undefined || this.isStalled) return Effect.void
+  #expired(lateMs: number): void {
+    const [first] = this.#pending
+    if (first === undefined || this.isStalled || first.deadline > now(this.#options.clock) + 1) return
     // The process was paused, and has yet to see the writes that completed meanwhile.
-    if (lateMs > catchingUp) return Effect.sync(() => this.#timer.set(catchingUp))
-    this.#stalledSince = Math.max(oldest.startedAt, this.#completedAt)
-    const warning = `the disk is stalled: no write has completed for ${this.stalledMs} ms. `
+    if (lateMs > catchingUp) return this.#timer.set(catchingUp)
+    this.#stalledSince = first.startedAt
+    this.#options.onStall()
+    const warning = `the disk is stalled: a write has been pending for ${this.stalledMs} ms. `
       + "This server does not lead, and passes requests to other servers, until the disk responds"
-    return Effect.andThen(this.#options.onStall, this.#log(Effect.logWarning(warning)))
-  }
-
-  #log(line: Effect.Effect<void>): Effect.Effect<void> {
-    return Effect.annotateLogs(line, { server: this.#options.id })
+    this.#options.log(Effect.logWarning(warning))
   }
 }

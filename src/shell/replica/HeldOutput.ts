@@ -2,14 +2,16 @@
  * The messages and replies that wait for the disk. They leave in the order of their steps, each once its step is saved.
  * With `sendWhileSaving`, the output of a leader need not wait for the entries that the leader has appended.
  */
-import { lastIndex, lastTerm, sizeOf } from "../../raft/Server.ts"
-import type { Server } from "../../raft/Server.ts"
+import { lastIndex, lastTerm, Size, sizeOf } from "../../raft/Server.ts"
+import type { Server, ServerId } from "../../raft/Server.ts"
 import { MaySendUnsaved } from "../../raft/Unsaved.ts"
-import type { Persistent } from "../Storage.ts"
+import type { Persistent, StorageRecord } from "../Storage.ts"
+import { weight } from "../Transport.ts"
 import type { Parcel } from "../Transport.ts"
+import { logSize, snapshotSize } from "./Compaction.ts"
+import type { TakenStep, Watching } from "./Observer.ts"
 import { perform, samePersistent } from "./Perform.ts"
 import type { PreparedReply } from "./Requests.ts"
-import type { PendingStep, Work } from "./Steps.ts"
 
 /** A persistent state, and the number of the step that led to it. The state of the start has the number 0. */
 export interface Version {
@@ -18,8 +20,9 @@ export interface Version {
 }
 
 interface HeldStep {
-  readonly taken: PendingStep
+  readonly taken: TakenStep
   readonly parcels: ReadonlyArray<Parcel>
+  readonly replies: ReadonlyArray<PreparedReply>
   /** The version that the output depends on. */
   readonly sequence: number
 }
@@ -31,12 +34,8 @@ interface HeldAsides {
   readonly sequence: number
 }
 
-/** Output that is free to leave. */
-export interface Released {
-  readonly steps: ReadonlyArray<PendingStep>
-  readonly parcels: ReadonlyArray<Parcel>
-  readonly asides: ReadonlyArray<PreparedReply>
-}
+/** The group pauses while this many steps wait. Each keeps a state of the Raft core, of under a kilobyte. */
+const maxSteps = 8192
 
 /** Removes and returns the longest prefix whose items all pass the test. */
 const takeWhile = <A>(items: Array<A>, test: (item: A) => boolean): ReadonlyArray<A> => {
@@ -46,21 +45,27 @@ const takeWhile = <A>(items: Array<A>, test: (item: A) => boolean): ReadonlyArra
 
 export class HeldOutput {
   readonly #sendWhileSaving: boolean
+  readonly #observer: Watching
   readonly #steps: Array<HeldStep> = []
   readonly #asides: Array<HeldAsides> = []
+  readonly #unobserved: Array<TakenStep> = []
+  /** The replies of the released steps. */
+  readonly #replies: Array<PreparedReply> = []
   /** The version on disk. */
   saved: Version
   /** The version in memory. It subsumes all earlier ones, so one fsync saves them together (group commit). */
   latest: Version
+  /** The size of the messages that the waiting steps have consumed. */
+  receivedBytes = 0
 
-  constructor(state: Persistent, sendWhileSaving: boolean) {
+  constructor(state: Persistent, sendWhileSaving: boolean, observer: Watching) {
     this.saved = this.latest = { state, sequence: 0 }
     this.#sendWhileSaving = sendWhileSaving
+    this.#observer = observer
   }
 
-  /** The number of steps that wait. */
-  get size(): number {
-    return this.#steps.length
+  get isFull(): boolean {
+    return this.#steps.length >= maxSteps
   }
 
   /** Whether everything is saved and released. */
@@ -73,11 +78,10 @@ export class HeldOutput {
     return !this.#steps.every(this.#isFree)
   }
 
-  /** Whether the latest snapshot is unsaved and the server's own, so that most of it is already staged on disk. */
-  get isSnapshotStaged(): boolean {
-    return this.#steps.some(({ taken: { action, step } }) =>
-      action === "SnapshotAction" && step.server.snapshot === this.latest.state.snapshot
-    )
+  /** Whether some output is free to leave. */
+  get isReady(): boolean {
+    const [step, aside] = [this.#steps[0], this.#asides[0]]
+    return (step !== undefined && this.#isFree(step)) || (aside !== undefined && this.#isAsideFree(aside))
   }
 
   /** Whether `s` may act on what it has committed, and send its entries, before they are on its own disk. */
@@ -85,15 +89,19 @@ export class HeldOutput {
     return this.#sendWhileSaving && MaySendUnsaved(s, lastTerm(this.saved.state.log))
   }
 
-  add({ asides, needsDisk, steps }: Work): void {
-    for (const taken of steps) this.#steps.push(this.#hold(taken))
-    if (asides.length === 0) return
-    const after = this.#steps.at(-1)?.taken.number ?? 0
-    this.#asides.push({ replies: asides, after, sequence: needsDisk ? this.latest.sequence : 0 })
+  /** About how many bytes the record of `latest` writes. The server's own snapshot is already staged on disk. */
+  bytesOf({ log, snapshot }: StorageRecord): number {
+    if (snapshot === undefined) return log.append.reduce((bytes, entry) => bytes + Size(entry), 0)
+    const { state } = this.latest
+    const isStaged = this.#steps.some(({ taken: { action, step } }) =>
+      action === "SnapshotAction" && step.server.snapshot === state.snapshot
+    )
+    return logSize(state.log) + (isStaged ? 0 : snapshotSize(snapshot))
   }
 
-  #hold(taken: PendingStep): HeldStep {
-    const { number, only } = taken
+  /** Holds a step's output. With `only`, the messages to other servers are dropped: any message may be lost. */
+  add(taken: TakenStep, replies: ReadonlyArray<PreparedReply>, only: ReadonlyArray<ServerId> | undefined): void {
+    const { consumed, number } = taken
     const parcels: Array<Parcel> = []
     let position = 0
     let sequence: number | undefined
@@ -106,7 +114,21 @@ export class HeldOutput {
         this.latest = { state: effect.state, sequence: number }
       }
     }
-    return { taken, parcels, sequence: sequence ?? this.latest.sequence }
+    if (consumed !== undefined) this.receivedBytes += weight(consumed.message)
+    this.#unobserved.push(taken)
+    this.#steps.push({ taken, parcels, replies, sequence: sequence ?? this.latest.sequence })
+  }
+
+  /** Holds replies behind the steps so far and, with `needsDisk`, until those steps are on this server's disk. */
+  addAside(replies: ReadonlyArray<PreparedReply>, needsDisk: boolean): void {
+    if (replies.length === 0) return
+    const after = this.#steps.at(-1)?.taken.number ?? 0
+    this.#asides.push({ replies, after, sequence: needsDisk ? this.latest.sequence : 0 })
+  }
+
+  /** Shows the new steps to the observer, which must see each before it is saved or released. */
+  observe(): void {
+    if (this.#unobserved.length > 0) this.#observer.taken(this.#unobserved.splice(0))
   }
 
   /**
@@ -123,13 +145,35 @@ export class HeldOutput {
     return sizeOf(server.log, lastIndex(log) + 1, lastIndex(before.log)) <= Math.min(maxBatchBytes, maxUncommittedBytes)
   }
 
-  /** Removes and returns the output that is free to leave. */
-  release(): Released {
-    const free = takeWhile(this.#steps, this.#isFree)
-    const next = this.#steps[0]?.taken.number ?? Infinity
-    const asides = takeWhile(this.#asides, ({ after, sequence }) => after < next && sequence <= this.saved.sequence)
+  readonly #isAsideFree = (aside: HeldAsides): boolean =>
+    aside.after < (this.#steps[0]?.taken.number ?? Infinity) && aside.sequence <= this.saved.sequence
+
+  #release(test: (step: HeldStep) => boolean): ReadonlyArray<HeldStep> {
+    this.observe()
+    const free = takeWhile(this.#steps, test)
+    if (free.length > 0) this.#observer.durable(free.map(({ taken }) => taken))
+    for (const { replies, taken: { consumed } } of free) {
+      for (const reply of replies) this.#replies.push(reply)
+      if (consumed !== undefined) this.receivedBytes -= weight(consumed.message)
+    }
+    return free
+  }
+
+  /** Removes and returns the messages that are free to leave. */
+  release(): { readonly parcels: ReadonlyArray<Parcel>; readonly isHeartbeat: (step: number) => boolean } {
+    const free = this.#release(this.#isFree)
     const parcels: Array<Parcel> = []
     for (const held of free) for (const parcel of held.parcels) parcels.push(parcel)
-    return { steps: free.map(({ taken }) => taken), parcels, asides: asides.flatMap(({ replies }) => replies) }
+    const isHeartbeat = (step: number): boolean =>
+      free.some(({ taken }) => taken.number === step && taken.action === "HeartbeatTimeoutAction")
+    return { parcels, isHeartbeat }
+  }
+
+  /** Delivers the replies that are free to leave. A step with messages waits for `release`. */
+  deliverReplies(): void {
+    this.#release((step) => step.parcels.length === 0 && this.#isFree(step))
+    const asides = takeWhile(this.#asides, this.#isAsideFree)
+    for (const reply of this.#replies.splice(0)) reply()
+    for (const { replies } of asides) for (const reply of replies) reply()
   }
 }

@@ -14,7 +14,7 @@ export interface TakenStep {
   readonly before: Server
   readonly step: Step
   /** The message that it consumed. */
-  readonly consumed?: Parcel
+  readonly consumed?: Parcel | undefined
   /** Present if `Uncounted` has changed the step: the leader does not count itself for the new entries yet. */
   readonly uncounted?: true
 }
@@ -26,18 +26,18 @@ export interface Watching {
    */
   readonly resume: (server: ServerId, durable: number) => Effect.Effect<number>
   /** They are taken, in memory; nothing of them is saved yet. */
-  readonly taken: (steps: ReadonlyArray<TakenStep>) => Effect.Effect<void>
+  readonly taken: (steps: ReadonlyArray<TakenStep>) => void
   /**
    * Their output is free to leave, and none has left yet. They are durable, except that a leader with `sendWhileSaving`
    * may have uncounted entries left to save.
    */
-  readonly durable: (steps: ReadonlyArray<TakenStep>) => Effect.Effect<void>
+  readonly durable: (steps: ReadonlyArray<TakenStep>) => void
 }
 
 export const Observer = Context.Reference<Watching>("lockstep/shell/Observer", {
   defaultValue: () => ({
     resume: (_, durable) => Effect.succeed(durable),
-    taken: () => Effect.void,
-    durable: () => Effect.void
+    taken: () => {},
+    durable: () => {}
   })
 })

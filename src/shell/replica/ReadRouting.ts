@@ -15,9 +15,7 @@ export interface ReadingOptions<State> {
   readonly reads: Reads<State>
   /** Advances pending reads at once: a round may be due, or confirmed. */
   readonly proceed: () => void
-  /** Advances pending reads after the event loop has delivered the input that is ready. */
-  readonly gather: () => void
-  /** Wakes the loop, which passes a step that was taken here to the writer. */
+  /** Schedules a turn of the loop, which advances pending reads and sends the messages of steps. */
   readonly wake: () => void
   /** Whether the server is stopping, and so starts no more reads. */
   readonly isOver: () => boolean
@@ -33,7 +31,7 @@ export interface ReadingOptions<State> {
 }
 
 export const reading = <State>(
-  { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
+  { elapsed, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
 ): Pick<Readable<State, never, unknown>, "read" | "readThen"> => {
   /** The answer to a read that this server cannot serve now, if it cannot. */
   const refusalOf = (mode: ReadMode): Answer<never> | undefined => {
@@ -52,7 +50,7 @@ export const reading = <State>(
     }
     if (!reads.ask({ mode, see, refuse: (answer) => () => callback(answer) }) || reads.isUnderWay) return
     // A single read starts its round at once. If several reads shared the latest round, this one waits for more.
-    if (reads.areShared) gather()
+    if (reads.areShared) wake()
     else proceed()
   }
 

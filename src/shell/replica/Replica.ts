@@ -1,45 +1,39 @@
 /**
- * One running server: the Raft core of src/raft, a replicated state machine, and their runtime: a mailbox, timers, a
- * disk, peers, and clients that wait for replies.
- *
- * A replica has two main parts. The *loop* (`Loop.ts`) takes events from the mailbox and steps the Raft core in memory,
- * once per event. The *writer* (`Writer.ts`) persists the accumulated steps with one fsync, and sends their
- * messages and replies once the disk has what they depend on (`HeldOutput.ts`).
+ * Starts one server of a Raft group, and offers it to the rest of the process. `Loop.ts` has the order of events, and
+ * `Group.ts` the state that the loop works on.
  */
-import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
+import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { mapMachine } from "../../kv/Machine.ts"
 import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { Machine } from "../../raft/Machine.ts"
-import type { ServerId } from "../../raft/Server.ts"
-import { sendsWhileSaving } from "../Configuration.ts"
+import { Restart } from "../../raft/Raft.ts"
+import { InitServer, NoConfiguration } from "../../raft/Server.ts"
+import type { Index, ServerId } from "../../raft/Server.ts"
+import { settingsWithin } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
 import { withComparisons } from "../digests/Comparisons.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
-import { Transport } from "../Transport.ts"
+import type { Transport } from "../Transport.ts"
 import { snapshotSize } from "./Compaction.ts"
-import { makeCore } from "./Core.ts"
-import { DiskWatch } from "./DiskWatch.ts"
-import { HeldOutput } from "./HeldOutput.ts"
-import { interfaceOf } from "./interfaceOf.ts"
-import { Loop } from "./Loop.ts"
-import { makeMailbox } from "./Mailbox.ts"
+import { Group } from "./Group.ts"
+import { makeLoop, proposePulses, SharedLoop } from "./Loop.ts"
+import type { ChangeResult } from "./MembershipStatus.ts"
 import { Observer } from "./Observer.ts"
-import { makeOutput } from "./Output.ts"
-import { persistent } from "./Perform.ts"
-import { makeReadRounds } from "./ReadRounds.ts"
-import { Refusals } from "./Refusals.ts"
+import { reading } from "./ReadRouting.ts"
 import type { Readable, ReplicaStatus, Replicated, RunningReplica } from "./Replicated.ts"
-import { shutDown } from "./shutDown.ts"
-import { loadServer, resume } from "./StoredServer.ts"
-import { Supervisor } from "./Supervisor.ts"
+import { tell } from "./Requests.ts"
+import { statusOf } from "./status.ts"
+import { appliedOf } from "./Subscriptions.ts"
+import { kept } from "./survivorState.ts"
 import type { Kept } from "./survivorState.ts"
-import { Writer } from "./Writer.ts"
 
 export type { Applied, Readable, ReplicaStatus, Replicated, RunningReplica, Supervised } from "./Replicated.ts"
 
@@ -71,45 +65,132 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
   id: ServerId,
   configuration: Configuration
 ): Effect.fn.Return<RunningReplica<State, Request, Reply, Gauges>, StorageError, Scope.Scope | Storage | Transport> {
-  const [storage, transport, observer, clock] = yield* Effect.all([Storage, Transport, Observer, Clock.Clock])
-  const { mail } = transport
-  const stored = yield* loadServer(id, configuration)
-
-  // The loop takes inputs from the mailbox, and steps the Raft core and the state machine in memory.
-  const mailbox = yield* makeMailbox<Request, Reply>()
-  const held = new HeldOutput(persistent(stored.server), sendsWhileSaving(configuration))
-  const core = yield* makeCore({ machine, configuration, stored, mailbox, mail, held })
-  const { batching, patience } = core.requests
-  const refusals = new Refusals(core)
-  const loop = new Loop(core, refusals)
-  const rounds = yield* makeReadRounds(core, mail, mailbox.wake)
-
-  // The writer persists the steps, and sends their messages and replies.
-  const disk = new DiskWatch({ id, clock, timeoutMs: 2 * configuration.electionTimeout.max, onStall: refusals.onStall })
-  const onSaved = (milliseconds: number): void => {
-    batching.saved(milliseconds)
-    if (loop.commitsBySave) mailbox.wake()
-  }
-  const writer = new Writer({ held, storage, transport, observer, disk, clock, onSaved })
-  const output = makeOutput(core, { configuration, observer, transport, writer })
-  const stage = (data: ReadonlyArray<string>) => disk.watch(snapshotSize({ data }), storage.stage(data))
-
-  const turn = mailbox.take((inputs) => {
-    if (loop.turn(inputs)) mailbox.wake()
-    rounds.send()
-    return loop.yields ? Effect.andThen(output.handOver(), Effect.yieldNow) : output.handOver()
-  })
-  yield* resume(stored, core, output)
-
-  // Timers, snapshots and peers fill the mailbox. Clients do so through the interface.
-  const supervisor = new Supervisor(() => loop.halt())
-  for (const timer of [...core.timers.run, patience.run, batching.run, disk.run]) yield* Effect.forkScoped(timer)
-  yield* supervisor.fork(writer.run)
-  yield* supervisor.fork(core.snapshots.run({ stage }, (index, pieces) => mailbox.put({ type: "made", index, pieces })))
-  const looping = yield* supervisor.fork(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step() {} }))
-  yield* supervisor.fork(Effect.forever(Effect.flatMap(transport.receive, (parcels) => mailbox.putParcels(parcels))))
-
-  const parts = { mailbox, core, loop, rounds, refusals, output, writer, disk, transport, supervisor }
-  yield* Effect.addFinalizer(() => shutDown(parts, looping))
-  return yield* withComparisons(machine, interfaceOf(parts), { steps: core.steps, life: core.life, mail })
+  // The loop serves groups with different machines, so it treats states, requests and replies as opaque values.
+  const opaque = machine as Machine<unknown, unknown, unknown>
+  const group = yield* start(opaque, id, configuration)
+  const { life, steps, transport: { mail } } = group
+  const replica = yield* withComparisons(opaque, replicaOf(group), { steps, life, mail })
+  return replica as RunningReplica<State, Request, Reply, Gauges>
 })
+
+const start = Effect.fnUntraced(function*(
+  machine: Machine<unknown, unknown, unknown>,
+  id: ServerId,
+  configuration: Configuration
+): Effect.fn.Return<Group, StorageError, Scope.Scope | Storage | Transport> {
+  const { servers, settings } = configuration
+  const [storage, observer, { frame }] = yield* Effect.all([Storage, Observer, CurrentLimits])
+  const persisted = yield* storage.load
+  // A server that is not an initial member waits until a leader sends it a configuration.
+  const initial = InitServer(id, servers.includes(id) ? servers : NoConfiguration, settingsWithin(settings, frame))
+  const server = persisted === undefined
+    ? initial
+    : { ...initial, ...persisted, snapshot: persisted.snapshot ?? initial.snapshot }
+  const number = yield* observer.resume(id, persisted?.sequence ?? 0)
+  const loop = (yield* SharedLoop) ?? (yield* makeLoop)
+  const context = yield* Effect.context<Storage | Transport>()
+  const group = new Group({ machine, configuration, server, number, loop, context })
+  const { disk, held, requests, snapshots, steps, timers, transport } = group
+
+  const from = persisted === undefined ? "with no stored state" : `from its stored state, at step ${persisted.sequence}`
+  group.log(Effect.logInfo(`${id} starts ${from}`))
+  // A restart is a step; the very first start is not.
+  if (persisted === undefined && number === 0) timers.startElection()
+  else steps.take("RestartAction", Restart(server))
+  held.observe()
+  group.updatePeers()
+  yield* group.peersUpdated
+
+  const building = snapshots.run(
+    (data) => disk.watch(snapshotSize({ data }), storage.stage(data)),
+    (index, chunks) => group.put({ type: "snapshot", index, chunks })
+  )
+  for (const work of [...timers.run, requests.patience.run, requests.batching.run, disk.run, building]) {
+    yield* Effect.acquireRelease(Effect.sync(() => group.fork(work)), Fiber.interrupt)
+  }
+  loop.groups.add(group)
+  transport.listen((parcel) => group.receive(parcel))
+  group.wake()
+  yield* Effect.addFinalizer(() => group.stop)
+  return group
+})
+
+const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
+  const { admission, changes, clock, commitNotices, held, life, reads, snapshots, steps, transport, wake } = group
+  /** The members whose version lacks membership changes, leadership transfer and ReadIndex. */
+  const older = (): ReadonlyArray<ServerId> => transport.understood?.("members") ?? []
+
+  /** Begins an operation, whose answer comes in a later turn. */
+  const call = <A>(begin: (answer: Deferred.Deferred<A>) => void): Effect.Effect<A> =>
+    Effect.suspend(() => {
+      const answer = Deferred.makeUnsafe<A>()
+      begin(answer)
+      wake()
+      return Deferred.await(answer)
+    })
+
+  /** Reads the state, and returns the result once that state is durable. */
+  const readDurable = <A>(view: () => A): Effect.Effect<A> =>
+    call((answer) => steps.whenRestored(() => steps.aside(tell(answer, view()))))
+
+  const asLeader = (begin: (answer: Deferred.Deferred<ChangeResult>) => void): Effect.Effect<ChangeResult> =>
+    call((answer) => {
+      if (group.disk.isStalled) tell(answer, group.toOther)()
+      else if (group.phase !== "running" || steps.server.role !== "leader") tell(answer, group.toLeader)()
+      else begin(answer)
+    })
+
+  return {
+    id: steps.server.id,
+    ask: (request, timeoutMs) => Effect.suspend(() => group.ask(request, timeoutMs)),
+    ...reading({
+      steps,
+      reads,
+      life,
+      older,
+      wake,
+      proceed: () => {
+        group.proceedReads()
+        if (held.isReady) wake()
+      },
+      mail: transport.mail,
+      isOver: () => group.phase !== "running",
+      unavailable: () => group.unavailable,
+      elapsed: (state) => clock.elapsed(state)
+    }),
+    applied: readDurable(() => appliedOf(steps)),
+    kept: readDurable(() => kept(group.machine, steps.server, appliedOf(steps))),
+    status: Effect.sync(() => statusOf(group)),
+    snapshot: call<Index>((answer) => {
+      if (group.phase !== "running") tell(answer, held.saved.state.log.lastIncludedIndex)()
+      else if (snapshots.begin(steps.server, steps.state)) snapshots.want(answer)
+      else steps.aside(tell(answer, steps.server.log.lastIncludedIndex))
+    }),
+    reconfigure: (membership) =>
+      asLeader((answer) => {
+        const outdated = older().filter((j) => steps.server.members.includes(j))
+        const reason = `${outdated.join(", ")} can't change members yet: upgrade all servers first`
+        if (outdated.length > 0) tell(answer, { type: "refused", reason })()
+        else changes.reconfigure(membership, answer)
+      }),
+    transfer: (to) =>
+      asLeader((answer) => {
+        // A checkpoint now: the next leader may have restarted since the last one, and would lose that time.
+        proposePulses(group, 0)
+        changes.transfer(to, older(), answer)
+      }),
+    removed: Effect.raceFirst(Deferred.await(group.removal), transport.removed ?? Effect.never),
+    subscribe: (listener, options) => {
+      const unsubscribe = group.subscriptions.add(listener, appliedOf(steps))
+      const release = options?.isPrompt === true ? commitNotices.want() : undefined
+      return () => {
+        unsubscribe()
+        release?.()
+      }
+    },
+    onApplied: (listener) => void group.onApplied.push(listener),
+    refuseWrites: (reason) => void (admission.closed = reason),
+    fail: (error) => group.die(error),
+    failed: Deferred.await(group.failure)
+  }
+}

@@ -1,6 +1,7 @@
 /** The measurements of one replica that are not part of its Raft state. */
 import type { ServerId, Term } from "../../raft/Server.ts"
-import type { Durations, Histogram } from "../Histogram.ts"
+import { Histogram } from "../Histogram.ts"
+import type { Durations } from "../Histogram.ts"
 
 export interface Measurements {
   readonly fsync: Durations
@@ -15,15 +16,23 @@ export interface Measurements {
 }
 
 export class ReplicaMetrics {
-  readonly #fsync: Histogram
+  saves = 0
+  /** The numbers of messages. */
+  sent = 0
+  received = 0
+  readonly #fsync = new Histogram()
   readonly #quotaBytes: number | undefined
   #leaderChanges = 0
   /** The latest term whose leader was counted. */
   #term: Term = 0
 
-  constructor(fsync: Histogram, quotaBytes: number | undefined) {
-    this.#fsync = fsync
+  constructor(quotaBytes: number | undefined) {
     this.#quotaBytes = quotaBytes
+  }
+
+  saved(milliseconds: number): void {
+    this.saves++
+    this.#fsync.observe(milliseconds / 1000)
   }
 
   /** Counts each term with a known leader once: a re-election of the same server interrupts clients, too. */

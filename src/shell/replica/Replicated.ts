@@ -30,7 +30,7 @@ export interface ReplicaStatus extends MembersStatus {
   readonly lagging?: ReadonlyArray<ServerId>
   /** Present on a follower that hears its leader but does not catch up. */
   readonly catchingUp?: boolean
-  /** Present while the disk is stalled: the milliseconds for which no write has completed. */
+  /** Present while the disk is stalled: the milliseconds for which a write has been pending. */
   readonly stalledMs?: number
   /** Present while the latest attempt at a snapshot has failed: the error that encoding the state threw. */
   readonly snapshotError?: string

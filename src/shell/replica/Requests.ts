@@ -23,6 +23,21 @@ export interface PendingRequest<Request, Reply> {
   readonly answers: Array<Deferred.Deferred<Answer<Reply>>>
 }
 
+/** What a number, a name or a separator takes in JSON, on average. */
+const scalarSize = 8
+
+/**
+ * About the length of a request in JSON, at a cost that does not grow with its strings. The estimate decides only when
+ * a batch is proposed; each limit applies to the encoded entry.
+ */
+export const approximateSize = (value: unknown): number => {
+  if (typeof value === "string") return value.length
+  if (typeof value !== "object" || value === null) return scalarSize
+  let size = 0
+  for (const part of Array.isArray(value) ? value : Object.values(value)) size += scalarSize + approximateSize(part)
+  return size
+}
+
 const isFromClient = <Request, Reply>({ answers }: PendingRequest<Request, Reply>): boolean => answers.length > 0
 
 export class Requests<Request, Reply> {
@@ -125,14 +140,12 @@ export class Requests<Request, Reply> {
     return [this.answer(client.pending, decided ? { type: "replied", reply } : { type: "notLeader", leader })]
   }
 
-  /**
-   * Redirects the clients of all proposed requests. Their entries may still commit, but this server will not know
-   * (6.2).
-   */
+  /** Redirects the clients of all requests. Proposed ones may still commit, but this server will not know (6.2). */
   dismiss(leader: ServerId | null): ReadonlyArray<PreparedReply> {
     this.batching.stopGathering()
-    if (this.#inFlight.size === 0) return noReplies
-    const all = [...this.#inFlight.values()].map(({ pending }) => this.answer(pending, { type: "notLeader", leader }))
+    if (this.size === 0) return noReplies
+    const proposed = [...this.#inFlight.values()].map(({ pending }) => pending)
+    const all = [...proposed, ...this.take()].map((pending) => this.answer(pending, { type: "notLeader", leader }))
     this.#inFlight.clear()
     this.#clientsInFlight = 0
     return all

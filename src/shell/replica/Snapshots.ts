@@ -142,8 +142,8 @@ export class Snapshots<State> {
    * the index and the chunks, or no chunks if the state could not be encoded.
    */
   run(
-    { stage }: Pick<Storage["Service"], "stage">,
-    onBuilt: (index: Index, chunks: ReadonlyArray<string> | undefined) => Effect.Effect<unknown>
+    stage: Storage["Service"]["stage"],
+    onBuilt: (index: Index, chunks: ReadonlyArray<string> | undefined) => void
   ): Effect.Effect<never, StorageError> {
     return this.#started.await.pipe(
       Effect.andThen(Effect.gen({ self: this }, function*() {
@@ -160,24 +160,24 @@ export class Snapshots<State> {
             resumed = now(clock)
           }
         } catch (error) {
-          return yield* this.#giveUp(error, onBuilt(index, undefined))
+          return yield* this.#giveUp(error, () => onBuilt(index, undefined))
         }
         this.error = undefined
         yield* stage(chunks)
-        yield* onBuilt(index, chunks)
+        onBuilt(index, chunks)
       })),
       Effect.forever
     )
   }
 
   /** The log still holds every entry, so the server goes on. A later state may be one that can be encoded. */
-  readonly #giveUp = Effect.fnUntraced({ self: this }, function*(error: unknown, report: Effect.Effect<unknown>) {
+  readonly #giveUp = Effect.fnUntraced({ self: this }, function*(error: unknown, report: () => void) {
     const message = error instanceof Error ? error.message : String(error)
     const warning = Effect.logWarning(`a snapshot failed, so the log keeps growing: ${message}`)
     if (message !== this.error) yield* Effect.annotateLogs(warning, { server: this.#id })
     this.error = message
     this.isPaused = true
-    yield* report
+    report()
     yield* Effect.timeoutOption(this.#started.await, snapshotRetryMs)
     this.isPaused = false
   })

@@ -7,29 +7,9 @@ import type { Message, Step } from "../../raft/Message.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"
 import { Uncounted } from "../../raft/Unsaved.ts"
 import type { Parcel } from "../Transport.ts"
-import type { TakenStep } from "./Observer.ts"
+import type { HeldOutput } from "./HeldOutput.ts"
 import type { PreparedReply } from "./Requests.ts"
 import type { Timers } from "./Timers.ts"
-
-/** A step that is not yet durable, and the replies that it produces. */
-export interface PendingStep extends TakenStep {
-  readonly answers: ReadonlyArray<PreparedReply>
-  /**
-   * Only the messages to these servers are sent, which is safe because any message may be lost. Absent: all are sent.
-   */
-  readonly only?: ReadonlyArray<ServerId>
-}
-
-/** @deprecated Use `PendingStep`. */
-export type UnderWay = PendingStep
-
-/** The accumulated steps, and the replies that belong to no step. */
-export interface Work {
-  readonly steps: ReadonlyArray<PendingStep>
-  readonly asides: ReadonlyArray<PreparedReply>
-  /** Whether those replies wait until the steps are on this server's disk. They always wait for the steps' output. */
-  readonly needsDisk: boolean
-}
 
 export interface StepsOptions<State> {
   readonly server: Server
@@ -37,10 +17,11 @@ export interface StepsOptions<State> {
   readonly number: number
   readonly machine: Pick<Machine<State, never, unknown>, "init" | "fromPieces" | "restore">
   readonly timers: Timers
-  /** Whether a leader counts itself for new entries only once they are saved. Absent: it counts itself at once. */
-  readonly sendWhileSaving?: boolean
-  /** The replies to pending clients when the server loses its leadership. */
-  readonly deposed: (leader: ServerId | null) => ReadonlyArray<PreparedReply>
+  readonly held: HeldOutput
+  /** Whether a leader counts itself for new entries only once they are saved. */
+  readonly sendWhileSaving: boolean
+  /** Runs when a leader's snapshot has replaced `state`. */
+  readonly onInstalled: () => void
 }
 
 /** The slices of a snapshot that one turn of the loop decodes. A slice takes a few milliseconds at most. */
@@ -54,9 +35,9 @@ export class Steps<State> {
   /** The result of the applied entries; while `isRestoring`, an earlier state. */
   state: State
   #restoring: Iterator<void, State> | undefined
-  #taken: Array<PendingStep> = []
-  #asides: Array<PreparedReply> = []
-  #needsDisk = false
+  readonly #afterRestoring: Array<() => void> = []
+  /** Whether the server, as the leader, has removed itself. A leader that has become a learner is still a member. */
+  hasLeft = false
   readonly #announced = new Map<ServerId, Index>()
 
   constructor(options: StepsOptions<State>) {
@@ -102,26 +83,43 @@ export class Steps<State> {
     return this.#restoring !== undefined
   }
 
-  /** Decodes the next slices of an installed snapshot, and replaces `state` after the last one. */
+  /** Whether a committed entry can be applied now. */
+  get mayApply(): boolean {
+    return this.#restoring === undefined && this.#server.lastApplied < this.#server.commitIndex
+  }
+
+  /** Runs `read` as soon as `state` is the result of the applied entries. */
+  whenRestored(read: () => void): void {
+    if (this.isRestoring) this.#afterRestoring.push(read)
+    else read()
+  }
+
+  /** Decodes the next slices of an installed snapshot, if there is one. */
   restore(): void {
     for (let n = 0; n < slicesPerTurn && this.#restoring !== undefined; n++) {
       const slice = this.#restoring.next()
-      if (slice.done !== true) continue
-      this.state = slice.value
-      this.#restoring = undefined
+      if (slice.done === true) this.#restored(slice.value)
     }
   }
 
+  #restored(state: State): void {
+    this.state = state
+    this.#restoring = undefined
+    this.#options.onInstalled()
+    for (const read of this.#afterRestoring.splice(0)) read()
+  }
+
+  /** A newer snapshot replaces one that is still being decoded. */
   #install(): void {
     const { data } = this.#server.snapshot
     this.#restoring = data.length === 0 ? undefined : this.#options.machine.restore?.(data)
-    if (this.#restoring === undefined) this.state = this.#decodeSnapshot()
+    if (this.#restoring === undefined) this.#restored(this.#decodeSnapshot())
     else this.restore()
   }
 
   /**
    * Takes the step, if there is one, and returns whether there was. `consumed`: the message that caused the step.
-   * `only`: see `PendingStep`.
+   * `only`: the servers whose messages are sent; by default all.
    */
   take(
     action: string,
@@ -132,7 +130,7 @@ export class Steps<State> {
   ): boolean {
     if (given === undefined) return false
     const before = this.#server
-    const step = this.#options.sendWhileSaving === true ? Uncounted(before, given) : given
+    const step = this.#options.sendWhileSaving ? Uncounted(before, given) : given
     const server = this.#server = step.server
     const wasLeader = before.role === "leader" && action !== "RestartAction"
     this.#options.timers.follow(wasLeader, step)
@@ -143,49 +141,26 @@ export class Steps<State> {
     if (consumed !== undefined && fromLeader(consumed.message) && consumed.message.term === server.currentTerm) {
       this.#leader = consumed.message.source
     }
-    if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.#install()
+    if (action === "FinishChangeAction" && server.role !== "leader")
+      this.hasLeft ||= !server.members.includes(server.id)
     for (const m of step.sends) {
       if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false)
         this.#announced.set(m.dest, m.leaderCommit)
     }
-    const deposed = wasLeader && server.role !== "leader" ? this.#options.deposed(this.#leader) : []
-    const all = deposed.length === 0 ? answers : [...answers, ...deposed]
-    this.#taken.push({
-      number: ++this.#number,
-      action,
-      before,
-      step,
-      answers: all,
-      ...step === given ? {} : { uncounted: true },
-      ...consumed === undefined ? {} : { consumed },
-      ...only === undefined ? {} : { only }
-    })
+    const taken = { number: ++this.#number, action, before, step, consumed }
+    this.#options.held.add(step === given ? taken : { ...taken, uncounted: true }, answers, only)
+    if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.#install()
     return true
   }
 
   /** Queues replies that belong to no step. They wait until the steps taken so far are on this server's disk. */
   aside(...answers: ReadonlyArray<PreparedReply>): void {
-    if (answers.length > 0) this.#needsDisk = true
-    this.#asides.push(...answers)
+    this.#options.held.addAside(answers, true)
   }
 
   /** Queues replies that show only committed entries. They wait as the replies of a step do, and for earlier asides. */
   report(...answers: ReadonlyArray<PreparedReply>): void {
-    this.#asides.push(...answers)
-  }
-
-  /** Whether any step or reply waits for `handOver`. */
-  get isWaiting(): boolean {
-    return this.#taken.length > 0 || this.#asides.length > 0
-  }
-
-  /** Removes and returns the steps and replies that have accumulated since the last call. */
-  handOver(): Work {
-    const work = { steps: this.#taken, asides: this.#asides, needsDisk: this.#needsDisk }
-    this.#needsDisk = false
-    this.#taken = []
-    this.#asides = []
-    return work
+    this.#options.held.addAside(answers, false)
   }
 }
 

@@ -43,16 +43,13 @@ export const keepTimers = (
   { electionTimeout, heartbeatInterval, settings }: Configuration,
   clock: Clock.Clock,
   random: Random.Random,
-  onExpiry: (timer: TimerName, epoch: number) => Effect.Effect<unknown>
+  onExpiry: (timer: TimerName, epoch: number) => void
 ): Timers => {
   const timer = (name: TimerName): Timer =>
-    keepTimer(
-      clock,
-      (epoch, lateMs) =>
-        lateMs > maxLateMs && name !== "heartbeat"
-          ? Effect.delay(onExpiry(name, epoch), catchingUp)
-          : onExpiry(name, epoch)
-    )
+    keepTimer(clock, (epoch, lateMs) => {
+      const expire = Effect.sync(() => onExpiry(name, epoch))
+      return lateMs > maxLateMs && name !== "heartbeat" ? Effect.delay(expire, catchingUp) : expire
+    })
   const timers: Record<TimerName, Timer> = {
     election: timer("election"),
     heartbeat: timer("heartbeat"),

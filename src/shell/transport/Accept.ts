@@ -12,7 +12,7 @@ import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { isServerId, serverNameOf } from "../../wire/ServerAddresses.ts"
 import { Standing } from "../identity/IdentityService.ts"
-import type { Letter } from "../Transport.ts"
+import type { Letter, Parcel } from "../Transport.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
 import {
   decodeHello,
@@ -33,7 +33,7 @@ import { isPriorityFrame } from "./PriorityFrames.ts"
 import type { Line, PriorityChannels } from "./PriorityFrames.ts"
 import { decodeParcels, type Way } from "./Parcels.ts"
 import { isFragment, Reassembler } from "./Fragments.ts"
-import { type Inbox, Inboxes } from "./Inboxes.ts"
+import type { Inbox } from "./Inboxes.ts"
 import { Beginning } from "./Peers.ts"
 import type { PeerDirectory, Refusal } from "./Peers.ts"
 import { followRenewals } from "./RenewableCertificates.ts"
@@ -51,7 +51,6 @@ export interface Incoming {
 }
 
 export interface Acceptor {
-  readonly inboxes: Inboxes
   readonly counts: (peer: ServerId) => Incoming
   /** Ends the connections of those who wouldn't be let in any more: they call again, and learn why. */
   readonly review: () => void
@@ -64,12 +63,13 @@ const taken = frame("+")
 
 /** Listens until the scope closes. Fails with `inUse` or `listen`. */
 export const accept = Effect.fnUntraced(function*(
-  { called, files, left, letters, listen, maxPending = defaultMaxPending, notes, peers, self }: {
+  { called, deliver, files, left, letters, listen, maxPending = defaultMaxPending, notes, peers, self }: {
     readonly self: () => Identity
     readonly peers: PeerDirectory
     /** This one has been let in, or isn't connected any more. */
     readonly called: (hello: Hello) => void
     readonly left: (peer: ServerId) => void
+    readonly deliver: (parcel: Parcel) => void
     readonly letters: Inbox<Letter>
     readonly notes: PriorityChannels
     readonly listen: Address
@@ -95,8 +95,6 @@ export const accept = Effect.fnUntraced(function*(
     counts.set(peer, known)
     return known
   }
-
-  const inboxes = new Inboxes()
 
   const connected = (socket: net.Socket): void => {
     const address = socket.remoteAddress ?? "an unknown address"
@@ -171,7 +169,7 @@ export const accept = Effect.fnUntraced(function*(
       const parcels = decodeParcels(from, body)
       if (typeof parcels === "string") return drop(parcels)
       count.messages += parcels.length
-      inboxes.put(parcels, body.length, socket)
+      for (const parcel of parcels) deliver(parcel)
     }
 
     const join = (from: Way, part: Buffer): void => {
@@ -203,7 +201,6 @@ export const accept = Effect.fnUntraced(function*(
     socket.on("error", () => {})
     socket.on("close", () => {
       clearTimeout(patience)
-      inboxes.forget(socket)
       const known = way === undefined ? undefined : current.get(way.source)
       if (way !== undefined && known?.socket === socket) {
         current.delete(way.source)
@@ -243,7 +240,6 @@ export const accept = Effect.fnUntraced(function*(
     busy.clear()
   }).pipe(Effect.repeat(Schedule.spaced(pulseInterval)), Effect.forkScoped)
   return {
-    inboxes,
     counts: (peer) => ({ ...countsOf(peer) }),
     review: () => {
       for (const [id, { hello: { blank = false, point = Beginning }, socket }] of current) {

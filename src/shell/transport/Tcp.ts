@@ -147,16 +147,15 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     peers.left(j)
     run(dial)
   }
-  const acceptor = yield* accept({ called, left, letters, listen, maxPending: options.maxPending, notes, peers, self, files: tls })
+  const listeners = new Map<GroupId, (parcel: Parcel) => void>()
+  const deliver = (parcel: Parcel) => listeners.get(parcel.group ?? defaultGroup)?.(parcel)
+  const acceptor = yield* accept({ called, deliver, left, letters, listen, maxPending: options.maxPending, notes, peers, self, files: tls })
   yield* dial
   roster?.watch(() => run(dial))
 
-  const send = (parcels: ReadonlyArray<Parcel>) =>
-    Effect.sync(() => {
-      for (const parcel of parcels) diallers.get(parcel.message.dest)?.send(parcel)
-      for (const dialler of diallers.values()) dialler.flush()
-    })
-  const { inboxes } = acceptor
+  const flush = () => {
+    for (const dialler of diallers.values()) dialler.flush()
+  }
   const mail = Mail.of({
     send: (dest, text) => Effect.sync(() => post(dest, text)),
     receive: letters.receive,
@@ -191,11 +190,14 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     of: (group) =>
       Effect.acquireRelease(
         Effect.sync(() => ({
-          send: group === defaultGroup ? send : (parcels) => send(parcels.map((parcel) => ({ ...parcel, group }))),
-          receive: inboxes.open(group),
+          send: (parcels) => {
+            for (const parcel of parcels) diallers.get(parcel.message.dest)?.send(group === defaultGroup ? parcel : { group, ...parcel })
+          },
+          flush,
+          listen: (listener) => void listeners.set(group, listener),
           ...roster !== undefined ? changingIn(roster, group) : group === defaultGroup ? changing : {}
         })),
-        () => Effect.sync(() => inboxes.close(group))
+        () => Effect.sync(() => listeners.delete(group))
       )
   })
   const counts = Effect.sync(() =>

@@ -17,6 +17,7 @@ import { lastIndex } from "../../../../src/raft/Server.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
 import { sendsWhileSaving } from "../../../../src/shell/Configuration.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { Loop, SharedLoop } from "../../../../src/shell/replica/Loop.ts"
 import type { Watching } from "../../../../src/shell/replica/Observer.ts"
 import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
@@ -258,6 +259,7 @@ export abstract class Machines<Program extends Serving> {
     }
     this.#lives.set(id, life)
     const alive = this.begin(id, life).pipe(
+      Effect.provideService(SharedLoop, new Loop(this.simulator.scheduler)),
       Effect.catchCause((cause) => Effect.sync(() => this.#ended(id, life, cause)))
     )
     this.simulator.fork(alive, this.#hosts.get(id)!.context)
@@ -539,7 +541,7 @@ export abstract class Machines<Program extends Serving> {
     const id = this.idOf(machine)
     const host = this.#hosts.get(machine)!
     const timing = new Timing(configuration, host.moment)
-    const whileItLasts = (observe: () => void) => Effect.sync(() => life.over || observe())
+    const whileItLasts = (observe: () => void) => life.over || observe()
     return {
       resume: (_, durable) =>
         Effect.sync(() => life.over ? durable : observed.resume(id, durable, sendsWhileSaving(configuration))),
@@ -582,13 +584,12 @@ export abstract class Machines<Program extends Serving> {
     const port = new Port<Parcel>()
     life.ports.set(group, port)
     return {
-      send: (parcels) =>
-        Effect.sync(() => {
-          if (life.over) return
-          observed.leaving(id, parcels)
-          for (const parcel of parcels) this.#send(id, parcel, group)
-        }),
-      receive: port.receive
+      send: (parcels) => {
+        if (life.over) return
+        observed.leaving(id, parcels)
+        for (const parcel of parcels) this.#send(id, parcel, group)
+      },
+      listen: port.listen
     }
   }
 

@@ -304,7 +304,7 @@ export class SystemWorld extends Machines<Program> {
         else ports.get(log)?.put(decoded[0]!)
       })
     }
-    return { send: (parcels) => Effect.sync(() => life.over || parcels.forEach(send)), receive: port.receive }
+    return { send: (parcels) => life.over || parcels.forEach(send), listen: port.listen }
   }
 
   /** NeverAgain: no shard issues a session id twice, across any restores. */

@@ -51,7 +51,7 @@ const live = (file: string, durable: number, steps: ReadonlyArray<TakenStep> = [
     Effect.gen(function*() {
       const observer = yield* Observer
       const last = yield* observer.resume(id, durable)
-      yield* observer.taken(steps)
+      observer.taken(steps)
       return last
     }).pipe(
       Effect.provide(layerTraceFile(file, of), { local: true }),

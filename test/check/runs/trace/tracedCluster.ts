@@ -5,10 +5,10 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Queue from "effect/Queue"
 import * as References from "effect/References"
 import { mkdirSync, writeSync } from "node:fs"
 import { join } from "node:path"
+import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
@@ -29,14 +29,14 @@ const configuration: Configuration = {
 }
 
 const program = Effect.gen(function*() {
-  const inboxes = new Map<ServerId, Queue.Queue<Parcel>>()
-  for (const id of configuration.servers) inboxes.set(id, yield* Queue.unbounded<Parcel>())
+  const inboxes = new Map<ServerId, Port<Parcel>>()
+  for (const id of configuration.servers) inboxes.set(id, new Port<Parcel>())
   const replicas = yield* Effect.forEach(configuration.servers, (id) => {
     const data = join(folder, id)
     mkdirSync(data, { recursive: true })
     const transport = Layer.succeed(Transport, {
-      send: (parcels) => Effect.forEach(parcels, (p) => Queue.offer(inboxes.get(p.message.dest)!, p), { discard: true }),
-      receive: Queue.takeAll(inboxes.get(id)!)
+      send: (parcels) => parcels.forEach((p) => inboxes.get(p.message.dest)!.put(p)),
+      listen: inboxes.get(id)!.listen
     })
     const trace = layerTraceFile(join(folder, `${id}.ndjson`), headerOf(configuration.servers, configuration.settings, null, {}))
     const layer = Replica.layer(id, configuration).pipe(Layer.provide([layerFile(data), transport, trace]))

@@ -20,7 +20,7 @@ const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
-const writer = "src/shell/replica/Writer.ts"
+const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
 const comparisons = "src/shell/digests/Comparisons.ts"
@@ -292,7 +292,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "a leader whose disk stalls keeps sending heartbeats",
     profile: "stall",
     properties: ["StallIsSurvived"],
-    edits: [edit(writer, "|| disk.isStalled", ""), edit(writer, "outgoing = disk.isStalled", "outgoing = false")]
+    edits: [edit(loop, "|| disk.isStalled", ""), edit(loop, "if (!disk.isStalled) ", "")]
   },
   "longest-log": {
     title: "a salvage takes the longest log of a group, whatever its last term",

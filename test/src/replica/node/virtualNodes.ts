@@ -3,10 +3,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import * as Queue from "effect/Queue"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
@@ -71,7 +71,7 @@ export const onVirtualNodes = <S, C, R>(
     settings: servedSettings
   }
   const disks = new Map<string, Array<StorageRecord>>()
-  const ports = new Map<string, { inbox: Queue.Queue<Parcel>; listeners: Array<(letter: Letter) => void> }>()
+  const ports = new Map<string, { inbox: Port<Parcel>; listeners: Array<(letter: Letter) => void> }>()
   const members = new Map<string, Member<S, C, R>>()
   const isolated = new Set<string>()
   const carry = (from: string, to: string, ms: number, deliver: () => void) => {
@@ -79,7 +79,7 @@ export const onVirtualNodes = <S, C, R>(
   }
 
   const start = Effect.fnUntraced(function*(id: string) {
-    const port = { inbox: yield* Queue.unbounded<Parcel>(), listeners: [] as Array<(letter: Letter) => void> }
+    const port = { inbox: new Port<Parcel>(), listeners: [] as Array<(letter: Letter) => void> }
     ports.set(id, port)
     disks.set(id, disks.get(id) ?? [])
     const post = (to: string, text: string) => {
@@ -90,7 +90,7 @@ export const onVirtualNodes = <S, C, R>(
     const send = (parcel: Parcel) =>
       carry(id, parcel.message.dest, 1, () => {
         const inbox = ports.get(parcel.message.dest)?.inbox
-        if (inbox !== undefined) Queue.offerUnsafe(inbox, parcel)
+        if (inbox !== undefined) inbox.put(parcel)
       })
     const scope = Scope.makeUnsafe()
     const storage = yield* Layer.buildWithScope(layerMemory(disks.get(id)!), scope)
@@ -98,8 +98,8 @@ export const onVirtualNodes = <S, C, R>(
     const started = yield* startReplica(group.machine, id, own, { ...options, addresses }).pipe(
       Effect.provideContext(storage),
       Effect.provideService(Transport, {
-        send: (parcels) => Effect.sync(() => parcels.forEach(send)),
-        receive: Queue.takeAll(port.inbox),
+        send: (parcels) => parcels.forEach(send),
+        listen: port.inbox.listen,
         mail: { post, listen: (listener) => void port.listeners.push(listener) } as Mail["Service"]
       }),
       Scope.provide(scope)

@@ -5,9 +5,9 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import * as Queue from "effect/Queue"
 import * as Result from "effect/Result"
 import * as Scope from "effect/Scope"
+import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
@@ -30,7 +30,7 @@ import type { Letter, Mail, Parcel } from "../../../../src/shell/Transport.ts"
 
 export interface Member {
   readonly replica: RunningReplica<Hosted<unknown>, HostedRequest, Reply, HostedGauges>
-  readonly inbox: Queue.Queue<Parcel>
+  readonly inbox: Port<Parcel>
   readonly listeners: ReadonlyArray<(letter: Letter) => void>
   readonly scope: Scope.Closeable
 }
@@ -65,13 +65,13 @@ export class Group {
       yield* this.stop(id)
       this.stopped.delete(id)
       if (!this.#disks.has(id)) this.#disks.set(id, [])
-      const [scope, inbox] = [yield* Scope.make(), yield* Queue.unbounded<Parcel>()]
+      const [scope, inbox] = [yield* Scope.make(), new Port<Parcel>()]
       const listeners: Array<(letter: Letter) => void> = []
       const mail = {
         post: (to, text) => this.#post(to, { source: id, text }),
         listen: (listener) => void listeners.push(listener)
       } as Mail["Service"]
-      const send = (parcels: ReadonlyArray<Parcel>) => Effect.sync(() => parcels.forEach((one) => this.#send(one)))
+      const send = (parcels: ReadonlyArray<Parcel>) => parcels.forEach((one) => this.#send(one))
       const note = (cause: Cause.Cause<unknown>) =>
         Effect.sync(() => {
           this.stopped.set(id, (Cause.squash(cause) as Error).message)
@@ -89,7 +89,7 @@ export class Group {
         yield* Effect.forkScoped(Effect.catchCause(bare.failed, note))
       }).pipe(
         Effect.catchCause(note),
-        Effect.provideService(Transport, { send, receive: Queue.takeAll(inbox), mail }),
+        Effect.provideService(Transport, { send, listen: inbox.listen, mail }),
         Effect.provideService(Logger.CurrentLoggers, new Set()),
         Scope.provide(scope)
       )
@@ -157,7 +157,7 @@ export class Group {
   #send(parcel: Parcel): void {
     this.#simulator.clock.after(1, () => {
       const member = this.members.get(parcel.message.dest)
-      if (member !== undefined) Queue.offerUnsafe(member.inbox, parcel)
+      if (member !== undefined) member.inbox.put(parcel)
     })
   }
 

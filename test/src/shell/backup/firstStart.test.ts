@@ -4,9 +4,9 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import * as Queue from "effect/Queue"
 import * as Schedule from "effect/Schedule"
 import { expect, test } from "vitest"
+import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { epochAt, epochOf } from "../../../../src/kv/Epochs.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { proposeEpoch, restoredRecord } from "../../../../src/shell/backup/firstStart.ts"
@@ -62,20 +62,19 @@ test("each server proposes once, in a term of its own; a server that was never r
 test("the first leader's epoch is everybody's", () =>
   Effect.runPromise(
     Effect.gen(function*() {
-      const inboxes = new Map<string, Queue.Queue<Parcel>>()
+      const inboxes = new Map<string, Port<Parcel>>()
       let losesEntries = true
       const start = Effect.fnUntraced(function*(id: string, unixMs: number) {
-        const [disk, inbox] = [restoredDisk(), yield* Queue.unbounded<Parcel>()]
+        const [disk, inbox] = [restoredDisk(), new Port<Parcel>()]
         inboxes.set(id, inbox)
         yield* proposeAt(unixMs, id, disk)
-        const send = (parcels: ReadonlyArray<Parcel>) =>
-          Effect.sync(() => {
-            for (const parcel of parcels) {
-              const to = inboxes.get(parcel.message.dest)
-              if (to && !(losesEntries && parcel.message.type === "AppendEntriesRequest")) Queue.offerUnsafe(to, parcel)
-            }
-          })
-        const transport = Layer.succeed(Transport, { send, receive: Queue.takeAll(inbox) })
+        const send = (parcels: ReadonlyArray<Parcel>) => {
+          for (const parcel of parcels) {
+            const to = inboxes.get(parcel.message.dest)
+            if (to && !(losesEntries && parcel.message.type === "AppendEntriesRequest")) to.put(parcel)
+          }
+        }
+        const transport = Layer.succeed(Transport, { send, listen: inbox.listen })
         const context = yield* Layer.build(Layer.merge(layerMemory(disk), transport))
         return yield* Effect.provideContext(replicate(mapMachine, id, configuration), context)
       })

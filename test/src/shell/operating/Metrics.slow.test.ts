@@ -60,7 +60,7 @@ const withCertificates = (): string =>
 
 test("a scrape shows a stalled disk, a follower that does not catch up, memory and the expiry of certificates", () => {
   const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
-  const measurements = new ReplicaMetrics(new Histogram(), undefined).read({ estimatedBytes: 7, limitBytes: 8 })
+  const measurements = new ReplicaMetrics(undefined).read({ estimatedBytes: 7, limitBytes: 8 })
   const leader = scrapeOf({ role: "leader", configuration, lagging: ["s3"], stalledMs: 1500, measurements })
   const series = ["disk_stalled_seconds", "catching_up", "memory_estimate_bytes", "memory_limit_bytes"]
   expect(series.map((name) => valueOf(leader, name))).toEqual([1.5, 0, 7, 8])
@@ -98,7 +98,7 @@ test("errors count by their first word, and the reference explains each kind", (
 })
 
 test("each term with a leader is one leader change", () => {
-  const metrics = new ReplicaMetrics(new Histogram(), undefined)
+  const metrics = new ReplicaMetrics(undefined)
   const seen = [[null, 1], ["s1", 1], [null, 1], ["s1", 1], [null, 2], ["s1", 3], ["s2", 4]] as const
   for (const [leader, term] of seen) metrics.observeLeader(leader, term)
   expect(metrics.read().leaderChanges).toBe(3)

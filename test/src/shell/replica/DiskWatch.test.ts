@@ -111,10 +111,10 @@ test.each([[false, 1], [true, 0]])(
     const ending = simulator.run(
       Effect.gen(function*() {
         const disk = new DiskWatch({
-          id: "s1",
           clock: yield* Clock.Clock,
           timeoutMs: 1000,
-          onStall: Effect.sync(() => void stalls++)
+          onStall: () => stalls++,
+          log: () => {}
         })
         yield* Effect.forkChild(disk.run)
         // As in Node, the timer runs before the process sees the completion.

@@ -205,7 +205,7 @@ it("a replica lets the event loop run between slices, and no reader sees a part 
     maxRaftStateBytes: -1,
     settings: servedSettings
   }
-  const alone = Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never })
+  const alone = Layer.succeed(Transport, { send: () => {}, listen: () => {} })
   const runs: Array<number> = []
   const sizes = new Set<number>()
   await Effect.runPromise(

@@ -25,7 +25,7 @@ const configuration: Configuration = {
   maxRaftStateBytes: -1,
   settings: servedSettings
 }
-const alone = Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never })
+const alone = Layer.succeed(Transport, { send: () => {}, listen: () => {} })
 
 type Counting = Replicated<number, number, "sum">
 

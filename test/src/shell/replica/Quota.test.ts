@@ -23,7 +23,7 @@ const configuration = {
 test("at its quota, writes are refused by name, while reads and deletions go on; and the log has warned of it", async () => {
   const lines: Array<string> = []
   const logger = Logger.make(({ message }) => void lines.push(String(message)))
-  const alone = Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never })
+  const alone = Layer.succeed(Transport, { send: () => {}, listen: () => {} })
   await Effect.runPromise(
     replicate(mapMachine, "s1", configuration).pipe(
       Effect.flatMap((replica) =>

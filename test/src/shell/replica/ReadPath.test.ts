@@ -55,7 +55,6 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     mail,
     life: "life",
     proceed,
-    gather: () => void done.push("gather"),
     wake: () => void done.push("wake"),
     isOver: () => env.isOver,
     older: () => env.older,
@@ -295,7 +294,7 @@ describe("A follower", () => {
     for (const round of [4, 5]) s.hear("s1", { answers: `life ${round}`, index: 1 })
     s.take()
     s.read("g", "follower")
-    expect(s.take()).toEqual(["gather"])
+    expect(s.take()).toEqual(["wake"])
     s.reads.proceed(true)
     expect(s.reads.questions()).toHaveLength(1)
   })

@@ -74,6 +74,7 @@ test("each client hears what became of its own request", () => {
         for (const client of waitingFor(entry.request)) client.expected = redirect
         entry.isAwaited = false
       }
+      for (const client of queued.splice(0).flatMap(waitingFor)) client.expected = redirect
       for (const tell of requests.dismiss("s2")) tell()
       term += 2
     }

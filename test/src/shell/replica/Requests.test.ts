@@ -82,8 +82,9 @@ it("who asks again is told what becomes of the first copy, and until then there 
   expect(told()).toEqual([true, true, true, false, false])
   // Whoever comes later can't wait for it any more.
   expect(isTaken("1 1", answers[4]!)).toBe(true)
+  expect(requests.size).toBe(2)
   for (const tell of requests.dismiss(null)) tell()
-  expect(requests.take()).toHaveLength(2)
+  expect(told()).toEqual([true, true, true, true, true])
 })
 
 /** Requests on a disk whose saves take 10 ms. */
@@ -97,7 +98,7 @@ it.each<readonly [string, (made: ReturnType<typeof make>) => unknown]>([
   ["the queue fills a message", ({ ask }) => ask(1, "v".repeat(1000))],
   ["the queue has 1,024 requests", ({ ask }) => ask(1023)],
   ["the batch in flight has taken four fsyncs", ({ pass }) => pass(40)],
-  ["the leader is deposed", ({ requests }) => requests.dismiss(null)]
+  ["the leader is deposed", ({ ask, requests }) => [requests.dismiss(null), ask(1)]]
 ])("gathering ends when %s", (_, event) => {
   const made = onSlowDisk()
   made.ask(1)

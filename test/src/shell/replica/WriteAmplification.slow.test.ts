@@ -61,7 +61,7 @@ const cost = async (snapshotRatio: number): Promise<number> => {
       Effect.provide(
         Layer.mergeAll(
           storage,
-          Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never }),
+          Layer.succeed(Transport, { send: () => {}, listen: () => {} }),
           Logger.layer([])
         )
       )

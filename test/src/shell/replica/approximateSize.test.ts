@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { approximateSize } from "../../../../src/shell/replica/approximateSize.ts"
+import { approximateSize } from "../../../../src/shell/replica/Requests.ts"
 
 const put = (value: string) => ({ type: "command", session: 7, seq: 12, operation: { op: "put", key: "key", value } })
 

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import * as Queue from "effect/Queue"
+import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
@@ -60,7 +60,7 @@ export const onVirtualCluster = <State, A>(
     settings: servedSettings
   }
   const members: Array<Member<State>> = []
-  const inboxes = new Map<string, Queue.Queue<Parcel>>()
+  const inboxes = new Map<string, Port<Parcel>>()
   const listeners = new Map(servers.map((id) => [id, [] as Array<(letter: Letter) => void>]))
   const after = (ms: number, task: () => void) =>
     ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
@@ -72,7 +72,7 @@ export const onVirtualCluster = <State, A>(
   }
 
   const start = Effect.fnUntraced(function*(id: string) {
-    const inbox = yield* Queue.unbounded<Parcel>()
+    const inbox = new Port<Parcel>()
     inboxes.set(id, inbox)
     const member = {
       id,
@@ -90,7 +90,7 @@ export const onVirtualCluster = <State, A>(
       )
     const deliver = (parcel: Parcel) => {
       const { dest } = parcel.message
-      after(members.find((one) => one.id === dest)!.delay(parcel), () => Queue.offerUnsafe(inboxes.get(dest)!, parcel))
+      after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
     }
     const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
     const replica = yield* replicate(machine, id, own).pipe(
@@ -100,8 +100,8 @@ export const onVirtualCluster = <State, A>(
         stage: (data) => slowly(storage.stage(data))
       }),
       Effect.provideService(Transport, {
-        send: (parcels) => Effect.sync(() => parcels.forEach(deliver)),
-        receive: Queue.takeAll(inbox),
+        send: (parcels) => parcels.forEach(deliver),
+        listen: inbox.listen,
         mail: {
           post: (to, text) => after(1, () => listeners.get(to)!.forEach((listener) => listener({ source: id, text }))),
           listen: (listener) => void listeners.get(id)!.push(listener)

@@ -164,7 +164,7 @@ describe("clients", () => {
 })
 
 test("sessions are those of the replica, which is a real one, alone in its cluster", async () => {
-  const alone = Layer.succeed(Transport, Transport.of({ send: () => Effect.void, receive: Effect.never }))
+  const alone = Layer.succeed(Transport, Transport.of({ send: () => {}, listen: () => {} }))
   const replica = Replica.layer("s1", {
     servers: ["s1"],
     electionTimeout: { min: 20, max: 30 },

@@ -77,7 +77,7 @@ const startReplica = Effect.fnUntraced(function*<State, Request, Reply, Gauges e
   const configuration = { servers: ["s1"], ...timing, maxRaftStateBytes: -1, settings: figure2 }
   const storage = yield* Layer.build(layerMemory([]))
   const replica = yield* replicate({ ...machine, apply }, "s1", configuration).pipe(
-    Effect.provideContext(Context.add(storage, Transport, { send: () => Effect.void, receive: Effect.never }))
+    Effect.provideContext(Context.add(storage, Transport, { send: () => {}, listen: () => {} }))
   )
   while ((yield* replica.status).role !== "leader") yield* Effect.sleep(100)
   return { replica, entries, machine, state: () => latest }

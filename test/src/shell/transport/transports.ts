@@ -38,7 +38,6 @@ export interface Running {
   /** All that has arrived so far, once `takeAll` runs. */
   readonly received: Array<Parcel>
   readonly letters: Array<Letter>
-  readonly takeAll: () => void
   readonly send: (...parcels: ReadonlyArray<Parcel>) => void
   readonly post: (dest: ServerId, text: string) => void
   readonly mail: Mail["Service"]
@@ -54,7 +53,7 @@ export interface Running {
 /** Starts one, and, unless told otherwise, takes all that arrives. */
 export const start = async (
   options: TcpOptions,
-  { standing = Standing.trusting, taking = true }: { readonly standing?: Layer.Layer<Standing>; readonly taking?: boolean } = {}
+  { standing = Standing.trusting }: { readonly standing?: Layer.Layer<Standing> } = {}
 ): Promise<Running> => {
   const scope = Scope.makeUnsafe()
   const log: Array<string> = []
@@ -68,13 +67,8 @@ export const start = async (
   const mail = Context.get(context, Mail)
   const received: Array<Parcel> = []
   const letters: Array<Letter> = []
-  const takeAll = () => {
-    const keep = <A>(receive: Effect.Effect<ReadonlyArray<A>>, all: Array<A>) =>
-      Effect.runFork(receive.pipe(Effect.map((some) => all.push(...some)), Effect.forever, Effect.forkIn(scope)))
-    keep(transport.receive, received)
-    keep(mail.receive, letters)
-  }
-  if (taking) takeAll()
+  transport.listen((parcel) => received.push(parcel))
+  Effect.runFork(mail.receive.pipe(Effect.map((some) => letters.push(...some)), Effect.forever, Effect.forkIn(scope)))
   let isRemoved = false
   Effect.runFork(transport.removed!.pipe(Effect.andThen(Effect.sync(() => { isRemoved = true })), Effect.forkIn(scope)))
   return {
@@ -83,8 +77,10 @@ export const start = async (
     log,
     received,
     letters,
-    takeAll,
-    send: (...parcels) => Effect.runSync(transport.send(parcels)),
+    send: (...parcels) => {
+      transport.send(parcels)
+      transport.flush!()
+    },
     post: (dest, text) => Effect.runSync(mail.send(dest, text)),
     mail,
     counts: (peer) => Effect.runSync(Context.get(context, TransportCounts)).get(peer)!,
