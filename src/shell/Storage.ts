@@ -4,8 +4,7 @@
  * The contract, which test/src/shell/storage holds every layer to:
  * - `save` has succeeded only when its record is durable. After a crash at any moment the disk holds all of a record or
  *   nothing of it, and never one without those saved before it.
- * - Saves that arrive while others are being made durable share the next sync, in the order of their arrival. The event
- *   loop goes on meanwhile.
+ * - A caller starts a save only after its previous one has ended. The event loop goes on meanwhile.
  * - After a write or a sync has failed nobody knows what is durable: everything is refused from then on (`stopped`), and
  *   the server must end. The save that failed, or was interrupted, may be found on the disk after all, or not.
  * - What can't be read is an error and never left out, but for a tail that a crash has cut short, which no save waited for.

@@ -229,12 +229,12 @@ class RefinementRun {
     this.#acknowledged = records.length
   }
 
-  /** Some records at once. */
+  /** Some records in a row. */
   async #save(storage: Storage["Service"]): Promise<void> {
     const group = Array.from({ length: 1 + this.#choose(3) }, () => this.#record())
     this.#candidates = group.reduce((candidates) => this.#after("SaveAction", candidates), this.#candidates)
     const saves = group.map((record) => Effect.result(storage.save(record)))
-    const results = await Effect.runPromise(Effect.all(saves, { concurrency: "unbounded" }))
+    const results = await Effect.runPromise(Effect.all(saves))
     this.#acknowledged += results.filter(Result.isSuccess).length
     this.#count("groups")
   }

@@ -27,7 +27,7 @@ import {
   version,
   versionIn
 } from "./Frame.ts"
-import { type Backend, groupCommit } from "./GroupCommit.ts"
+import { type Backend, storageOf } from "./Backend.ts"
 import { advance, blank, type Image, isChanging } from "./Image.ts"
 import { packRecords, pieceParts, recordsIn } from "./Records.ts"
 import { Staging } from "./SnapshotStaging.ts"
@@ -46,7 +46,7 @@ export const layerFile = (folder: string) =>
 
 /** Storage on any disk, which must be ours alone. */
 export const fileLog = (disk: Disk, longest: number): Effect.Effect<Storage["Service"], StorageError, Scope.Scope> =>
-  openLog(disk, longest).pipe(Effect.flatMap(groupCommit))
+  openLog(disk, longest).pipe(Effect.flatMap(storageOf))
 
 const segment = (number: number) => `log-${number}`
 const number = (name: string): number => Number(/^log-([1-9][0-9]*)$/.exec(name)?.[1])
@@ -84,15 +84,15 @@ const openLog = Effect.fnUntraced(function*(disk: Disk, longest: number): Effect
     where: disk.folder,
     found,
     stage: (data) => staging.stage(data),
-    commit: Effect.fnUntraced(function*(records: ReadonlyArray<StorageRecord>, image: Image) {
+    commit: Effect.fnUntraced(function*(record: StorageRecord, image: Image) {
       const at = open!
       open = undefined
-      if (records[0]!.snapshot !== undefined) {
+      if (record.snapshot !== undefined) {
         open = yield* staging.store(image.snapshot!.data, (pieces) => replaceAll(disk, at.number, image, pieces))
       } else {
-        const needed = records.some(({ log }) => isChanging(log.append)) ? changingVersion : version
+        const needed = isChanging(record.log.append) ? changingVersion : version
         const fits = at.end < longest && needed <= at.version
-        open = yield* append(disk, fits ? at : yield* nextSegment(disk, at, needed), packRecords(records), ahead)
+        open = yield* append(disk, fits ? at : yield* nextSegment(disk, at, needed), packRecords([record]), ahead)
       }
     })
   }

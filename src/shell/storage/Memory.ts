@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Storage, type StorageRecord } from "../Storage.ts"
-import { groupCommit } from "./GroupCommit.ts"
+import { storageOf } from "./Backend.ts"
 import { advance, blank } from "./Image.ts"
 
 /** The records saved on `platter`, which outlives the servers that use it, as a disk does. */
@@ -10,6 +10,6 @@ export const layerMemory = (platter: Array<StorageRecord>) =>
   Layer.effect(Storage, Effect.suspend(() => {
     const found = blank()
     for (const record of platter) advance(found, record)
-    const commit = (records: ReadonlyArray<StorageRecord>) => Effect.sync(() => void platter.push(...records))
-    return groupCommit({ where: "memory", found, commit })
+    const commit = (record: StorageRecord) => Effect.sync(() => void platter.push(record))
+    return storageOf({ where: "memory", found, commit })
   }))

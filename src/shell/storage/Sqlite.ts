@@ -1,7 +1,7 @@
 /**
  * Storage in an SQLite database. Node's SQLite blocks its thread for as long as a sync takes, and a server that can't
  * answer for some milliseconds is taken for dead when the disk is busy; so the database has a thread to itself. A commit
- * pays two hops between threads for it, which groups of commits share.
+ * pays two hops between threads for it.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -11,7 +11,7 @@ import { Worker } from "node:worker_threads"
 import type { Entry } from "../../raft/Server.ts"
 import { type Fault, Storage, StorageError, type StorageRecord } from "../Storage.ts"
 import { claim } from "./Claim.ts"
-import { type Backend, groupCommit } from "./GroupCommit.ts"
+import { type Backend, storageOf } from "./Backend.ts"
 import type { Image } from "./Image.ts"
 import { inParts } from "./Records.ts"
 import { Staging } from "./SnapshotStaging.ts"
@@ -41,7 +41,7 @@ const script = new URL(import.meta.url.endsWith(".ts") ? "./sqliteWorker.ts" : "
 export const layerSqlite = (folder: string) =>
   Layer.effect(Storage, claim(folder, (name) => name === "checkpoint" || name.startsWith("log-")).pipe(
     Effect.andThen(openInThread(folder)),
-    Effect.flatMap(groupCommit)
+    Effect.flatMap(storageOf)
   ))
 
 const openInThread = Effect.fnUntraced(function*(folder: string): Effect.fn.Return<Backend, StorageError, Scope.Scope> {
@@ -69,12 +69,10 @@ const openInThread = Effect.fnUntraced(function*(folder: string): Effect.fn.Retu
     where: file,
     found,
     stage: (data) => staging.stage(data),
-    commit: (records) => {
-      const [{ snapshot, ...record }] = records as readonly [StorageRecord]
-      return snapshot === undefined
-        ? order(records)
+    commit: ({ snapshot, ...record }) =>
+      snapshot === undefined
+        ? order([record])
         : staging.store(snapshot.data, () => order([{ ...record, snapshot: { ...snapshot, data: [] } }]))
-    }
   }
 })
 

@@ -29,12 +29,12 @@ const errorOf = async (disk: ForgetfulDisk) => {
   return Result.isFailure(result) ? result.failure : undefined
 }
 
-/** Saves each group at once, one group after the other, until one fails: how many records were acknowledged. */
+/** Saves one group after the other, until one fails: how many records were acknowledged. */
 const saveAll = (storage: Storage["Service"], groups: ReadonlyArray<ReadonlyArray<StorageRecord>>) =>
   Effect.gen(function*() {
     let acknowledged = 0
     for (const group of groups) {
-      const results = yield* Effect.all(group.map((record) => Effect.result(storage.save(record))), { concurrency: "unbounded" })
+      const results = yield* Effect.all(group.map((record) => Effect.result(storage.save(record))))
       acknowledged += results.filter(Result.isSuccess).length
       if (results.some(Result.isFailure)) break
     }

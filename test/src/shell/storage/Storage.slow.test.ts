@@ -66,7 +66,7 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
         const crashed = await withStorage(here, ({ load, save }) =>
           Effect.gen(function*() {
             expect(yield* load).toEqual(states(records)[saved])
-            yield* Effect.all(group.map(save), { concurrency: "unbounded" })
+            yield* Effect.all(group.map(save))
             saved += group.length
             expect(yield* load).toEqual(states(records)[saved])
             return here.crash()
@@ -92,7 +92,7 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
     ]
     await withStorage(here, ({ save }) =>
       Effect.gen(function*() {
-        const exits = yield* Effect.all([...wrong, good].map((record) => Effect.exit(save(record))), { concurrency: "unbounded" })
+        const exits = yield* Effect.all([...wrong, good].map((record) => Effect.exit(save(record))))
         expect(exits.map((exit) => Exit.isFailure(exit) && Exit.hasDies(exit))).toEqual([...wrong.map(() => true), false])
       }))
     expect(await loaded(here)).toEqual(states([...commands(3), compaction(4, 2), good]).at(-1))
@@ -105,7 +105,7 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
       { sequence: 9, currentTerm: 4, votedFor: null, log: { keep: 7, append: [] }, snapshot: { lastIncludedIndex: 7, lastIncludedTerm: 3, members: ["s1", "s2"], data: ["sev", "en"] } },
       { sequence: 10, currentTerm: 4, votedFor: "s2", log: { keep: 7, append: [{ term: 4, type: "command", value: "eight" }] } }
     ]
-    await withStorage(here, ({ save }) => Effect.all(records.map(save), { concurrency: "unbounded" }))
+    await withStorage(here, ({ save }) => Effect.all(records.map(save)))
     expect(await loaded(here.crash())).toEqual({
       sequence: 10, currentTerm: 4, votedFor: "s2", snapshot: { members: ["s1", "s2"], data: ["sev", "en"] },
       log: logOf(7, 3, [{ term: 4, type: "command", value: "eight" }])

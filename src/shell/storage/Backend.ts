@@ -1,0 +1,48 @@
+/** What all kinds of storage share: one save at a time, and no more of them after a failure. */
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
+import type { Snapshot } from "../../raft/Server.ts"
+import { Storage, StorageError } from "../Storage.ts"
+import type { StorageRecord } from "../Storage.ts"
+import { advance, durable } from "./Image.ts"
+import type { Image } from "./Image.ts"
+
+export interface Backend {
+  /** A file or directory, for errors. */
+  readonly where: string
+  /** The stored state at the start. Each save updates it. */
+  readonly found: Image
+  /** Makes the record durable, as a whole or not at all. `image` already includes the record. */
+  readonly commit: (record: StorageRecord, image: Image) => Effect.Effect<void, StorageError>
+  /** Runs beside commits. Absent: a snapshot is written with its record. */
+  readonly stage?: (data: Snapshot["data"]) => Effect.Effect<unknown, StorageError>
+}
+
+/** When the scope closes, a commit in progress completes, and later ones are refused. */
+export const storageOf = Effect.fnUntraced(function*(
+  { commit, found: image, stage = () => Effect.void, where }: Backend
+): Effect.fn.Return<Storage["Service"], never, Scope.Scope> {
+  const lock = Semaphore.makeUnsafe(1)
+  let stopped: StorageError | undefined
+  const stop = (reason: string): Effect.Effect<void> =>
+    Effect.sync(() => void (stopped ??= new StorageError({ kind: "stopped", file: where, reason })))
+  const stopAfter = (cause: Cause.Cause<StorageError>): Effect.Effect<void> => {
+    const error = Cause.squash(cause)
+    return stop(`the storage accepts no more writes after "${error instanceof Error ? error.message : String(error)}"`)
+  }
+  const unlessStopped = <A>(work: () => Effect.Effect<A, StorageError>): Effect.Effect<A, StorageError> =>
+    Effect.suspend(() => stopped === undefined ? work() : Effect.fail(stopped))
+
+  yield* Effect.addFinalizer(() => Effect.andThen(stop("closed"), lock.withPermit(Effect.void)))
+  return Storage.of({
+    load: lock.withPermit(unlessStopped(() => Effect.succeed(durable(image)))),
+    save: (record) =>
+      lock.withPermit(Effect.uninterruptible(unlessStopped(() => {
+        const wrong = advance(image, record)
+        return wrong === undefined ? Effect.tapCause(commit(record, image), stopAfter) : Effect.die(new Error(wrong))
+      }))),
+    stage: (data) => unlessStopped(() => Effect.asVoid(stage(data)))
+  })
+})
