@@ -28,6 +28,9 @@ export const SettingsSchema = Schema.Struct({
   lease: Schema.optionalKey(Count)
 })
 
+/** The largest `maxInflightBytes`. A send queue or a follower would drop a part of a larger window. */
+export const largestWindow = 16 * 2 ** 20
+
 /** The most bytes of a snapshot's piece in a message. */
 const longestPiece = 2 ** 18
 
@@ -80,7 +83,10 @@ export const Configuration = Schema.Struct({
   sendWhileSaving: Schema.optionalKey(Schema.Boolean),
   settings: SettingsSchema
 }).check(
-  Schema.makeFilter(({ clockDrift, electionTimeout: { max, min }, heartbeatInterval, settings: { checkQuorum, lease = 0 } }) => [
+  Schema.makeFilter(({ clockDrift, electionTimeout: { max, min }, heartbeatInterval, settings: { checkQuorum, lease = 0, maxInflightBytes = 0 } }) => [
+    ...(maxInflightBytes > largestWindow
+      ? [{ path: ["settings", "maxInflightBytes"], issue: `${maxInflightBytes} exceeds the maximum, ${largestWindow}` }]
+      : []),
     ...(lease / 10 > safeLease(min, clockDrift)
       ? [{ path: ["settings", "lease"], issue: `${lease / 10} ms exceeds the safe maximum, electionTimeout.min minus twice clockDrift: ${safeLease(min, clockDrift)} ms` }]
       : []),

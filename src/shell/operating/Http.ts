@@ -17,6 +17,7 @@ import type { Address } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { ConnectionPool } from "../transport/ConnectionPool.ts"
+import { failedHandshakes } from "../transport/failedHandshakes.ts"
 import { followRenewals } from "../transport/RenewableCertificates.ts"
 import { tlsOptions } from "../transport/Tls.ts"
 import { budgetOf } from "./Descriptors.ts"
@@ -71,9 +72,10 @@ export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>)
       const warning = `the admin endpoint is open to everyone who reaches ${textOf(address)}: see docs/how-to/tls.md`
       yield* Effect.annotateLogs(Effect.logWarning(warning), { server: id })
     }
+    const logHandshakes = yield* Effect.annotateLogs(failedHandshakes("the HTTP port"), { server: id })
     const guarded = Layer.merge(routes, guard(policyOf(file, id)))
     return HttpRouter.serve(guarded, { disableLogger: true, disableListenLog: true }).pipe(
-      Layer.provide(NodeHttpServer.layerServer(() => bounded(serverWith(tls), budgetOf(file).http), { ...address, gracefulShutdownTimeout: 100 })),
+      Layer.provide(NodeHttpServer.layerServer(() => bounded(logHandshakes(serverWith(tls)), budgetOf(file).http), { ...address, gracefulShutdownTimeout: 100 })),
       Layer.catchTag("ServeError", ({ cause }) =>
         Layer.effectDiscard(Effect.fail(
           new HttpError({ address, reason: cause instanceof Error ? cause.message : String(cause) })

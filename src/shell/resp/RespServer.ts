@@ -21,6 +21,7 @@ import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Budget } from "../Budget.ts"
 import { Replica } from "../replica/Replica.ts"
 import { ConnectionPool } from "../transport/ConnectionPool.ts"
+import { failedHandshakes } from "../transport/failedHandshakes.ts"
 import { followRenewals } from "../transport/RenewableCertificates.ts"
 import { ReservedSlots } from "../transport/ReservedSlots.ts"
 import { atFirst, type Client, type Directory, type Surroundings } from "./Command.ts"
@@ -203,7 +204,7 @@ const listen = (
   welcome: Welcome,
   maxConnections: number
 ): Effect.Effect<net.Server, RespError> =>
-  Effect.callback((resume) => {
+  Effect.flatMap(failedHandshakes("the client port"), (logHandshakes) => Effect.callback((resume) => {
     const { listen: { host, port }, tls: secure } = options
     const fail = (kind: RespError["kind"], reason: string) =>
       resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
@@ -222,12 +223,11 @@ const listen = (
       return fail("bad certificate", (cause as Error).message)
     }
     const pool = new ConnectionPool(listener, maxConnections)
-    // Node reports a handshake that timed out, and leaves its connection open.
-    listener.on("tlsClientError", (_: Error, socket: net.Socket) => socket.destroy())
+    logHandshakes(listener)
     listener.once("error", ({ code, message }: NodeJS.ErrnoException) =>
       code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message))
     listener.listen({ host, port }, () => {
       listener.removeAllListeners("error")
       resume(Effect.succeed(listener))
     })
-  })
+  }))

@@ -11,8 +11,10 @@ import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { isServerId, serverNameOf } from "../../wire/ServerAddresses.ts"
+import { Budget } from "../Budget.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import type { Letter, Parcel } from "../Transport.ts"
+import { failedHandshakes } from "./failedHandshakes.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
 import {
   decodeHello,
@@ -34,6 +36,7 @@ import type { Line, PriorityChannels } from "./PriorityFrames.ts"
 import { decodeParcels, type Way } from "./Parcels.ts"
 import { isFragment, Reassembler } from "./Fragments.ts"
 import type { Inbox } from "./Inboxes.ts"
+import { peerAccount } from "./peerAccount.ts"
 import { Beginning } from "./Peers.ts"
 import type { PeerDirectory, Refusal } from "./Peers.ts"
 import { followRenewals } from "./RenewableCertificates.ts"
@@ -81,6 +84,7 @@ export const accept = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Acceptor, TransportError, Scope.Scope | Standing> {
   const reports = yield* makeReports
   const standing = yield* Standing
+  const budget = yield* Budget
   const run = Effect.runForkWith(yield* Effect.context())
   const { id: own } = self()
   const sockets = new Set<net.Socket>()
@@ -100,6 +104,7 @@ export const accept = Effect.fnUntraced(function*(
     const address = socket.remoteAddress ?? "an unknown address"
     const splitter = new FrameSplitter(longestHello)
     const joiner = new Reassembler()
+    const account = peerAccount(budget)
     let way: Way | undefined
     let line: Line | undefined
     /** Dropped or refused: what else comes isn't heard. */
@@ -196,11 +201,13 @@ export const accept = Effect.fnUntraced(function*(
         else take(way, body)
       }
       if (areMore) socket.uncork()
+      account(splitter.held + joiner.held)
     })
     // A close follows.
     socket.on("error", () => {})
     socket.on("close", () => {
       clearTimeout(patience)
+      account(0)
       const known = way === undefined ? undefined : current.get(way.source)
       if (way !== undefined && known?.socket === socket) {
         current.delete(way.source)
@@ -219,14 +226,8 @@ export const accept = Effect.fnUntraced(function*(
     sockets.add(socket)
     socket.once("close", () => sockets.delete(socket))
   })
-  server.on("tlsClientError", (error: Error, socket: tls.TLSSocket) => {
-    const who = socket.remoteAddress ?? "an unknown address"
-    // What is wrong with a certificate is found there only; the error is that the connection ended.
-    const { authorizationError } = socket
-    const reason = authorizationError ? `certificate: ${authorizationError}` : reasonOf(error)
-    reports.warn(who, `${own} refused a connection from ${who}: ${reason}`)
-    socket.destroy()
-  })
+  const logHandshakes = yield* failedHandshakes(own)
+  logHandshakes(server)
 
   yield* Effect.acquireRelease(open(server, listen), () => close(server, sockets))
   yield* Effect.sync(() => {

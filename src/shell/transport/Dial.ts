@@ -10,6 +10,7 @@ import type * as Scope from "effect/Scope"
 import * as net from "node:net"
 import * as tls from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
+import { Budget } from "../Budget.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import type { Extension, Parcel } from "../Transport.ts"
 import { SendQueue } from "./SendQueue.ts"
@@ -77,9 +78,9 @@ export const keepDialling = Effect.fnUntraced(function*(
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
   const departures = new SendQueue((bytes) =>
-    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`))
+    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`), yield* Budget)
   const arriving = Buffer.alloc(longestHello)
-  const count = { connections: 0, bytes: 0 }
+  let connections = 0
   /** Once it is welcome. */
   let connection: net.Socket | undefined
   let line: Line | undefined
@@ -87,27 +88,8 @@ export const keepDialling = Effect.fnUntraced(function*(
   let trying = false
   const woken = Latch.makeUnsafe(false)
 
-  const write = (to: net.Socket, pieces: ReadonlyArray<Buffer>) => {
-    for (const piece of pieces) {
-      count.bytes += piece.length
-      to.write(piece)
-    }
-  }
-
   const flush = () => {
-    if (connection === undefined || connection.writableNeedDrain) return
-    const first = departures.next()
-    if (first === undefined) return
-    let next = departures.next()
-    // What may go now leaves together. Most of the time it is a single piece, which waits for nothing.
-    const areMore = next !== undefined || first.length > 1
-    if (areMore) connection.cork()
-    write(connection, first)
-    while (next !== undefined) {
-      write(connection, next)
-      next = connection.writableNeedDrain ? undefined : departures.next()
-    }
-    if (areMore) connection.uncork()
+    if (connection !== undefined) departures.flush(connection)
   }
 
   /** One connection, to its end; fails unless it was a good one. */
@@ -191,12 +173,12 @@ export const keepDialling = Effect.fnUntraced(function*(
     const begin = (found: Welcome): void => {
       since = performance.now()
       connection = socket
-      count.connections++
+      departures.connected(found.takes)
+      connections++
       reports.info(dest, `${id} is connected to ${where}`)
       takes = found.takes
       if (takes.has("notes")) line = notes(dest, socket)
       welcome()
-      departures.connected(found.takes)
       flush()
     }
     return Effect.sync(() => {
@@ -220,9 +202,9 @@ export const keepDialling = Effect.fnUntraced(function*(
     takes: () => takes,
     counts: () => ({
       connected: connection !== undefined,
-      connections: count.connections,
+      connections,
       messages: departures.messages,
-      bytes: count.bytes,
+      bytes: departures.bytes,
       dropped: departures.dropped,
       waiting: departures.waiting
     })

@@ -23,6 +23,7 @@ export class Fragmenter {
   #number = 0
   #remaining: Buffer | undefined
   #isFirst = false
+  #bodyBytes = 0
 
   constructor(length = fragmentBytes) {
     this.#length = length
@@ -33,9 +34,15 @@ export class Fragmenter {
     return this.#remaining === undefined
   }
 
+  /** The size of the body, which stays in memory until its last fragment. */
+  get held(): number {
+    return this.done ? 0 : this.#bodyBytes
+  }
+
   /** Starts to fragment a frame with this body. */
   begin(body: Buffer): void {
     this.#remaining = body
+    this.#bodyBytes = body.length
     this.#isFirst = true
   }
 

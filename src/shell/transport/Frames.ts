@@ -22,7 +22,10 @@ export const headerOf = (length: number): Buffer => {
 /** A frame with this body; a text is written in UTF-8. */
 export const frame = (body: Uint8Array | string): Buffer => {
   const bytes = typeof body === "string" ? Buffer.from(body) : body
-  return Buffer.concat([headerOf(bytes.length), bytes])
+  const whole = Buffer.allocUnsafe(headerLength + bytes.length)
+  whole.writeUInt32BE(bytes.length)
+  whole.set(bytes, headerLength)
+  return whole
 }
 
 /** Cuts what arrives of a stream into frames. */

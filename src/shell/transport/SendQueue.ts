@@ -1,154 +1,166 @@
 /**
  * The send queue for one peer. Ordered traffic has separate lanes: one per group for a leader's messages to a follower;
  * one for control messages; and one for replies, votes and repeated heartbeats, which are small and wait for nothing
- * else. Lanes are served round-robin, one frame each. A large message is sent in fragments, so that other lanes can
+ * else. Small Raft messages of all lanes share a frame. A large message is sent in fragments, so that other lanes can
  * overtake it. Only one message is fragmented at a time, so the peer buffers only one.
  */
+import type { Writable } from "node:stream"
 import type { Message } from "../../raft/Message.ts"
+import { ByteBudget } from "../Budget.ts"
 import { defaultGroup, large, weight } from "../Transport.ts"
 import type { Extension, GroupId, Parcel } from "../Transport.ts"
-import { frame, longestFrame } from "./Frames.ts"
 import { encodeControlFrame } from "./ControlFrames.ts"
-import { Outbox, whileAway, whileConnected } from "./Outbox.ts"
-import type { OutboxLimits } from "./Outbox.ts"
+import { fragmentBytes, Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
+import { frame, longestFrame } from "./Frames.ts"
+import { Lane } from "./Lane.ts"
 import { encodeParcels, parcelsToOlder } from "./Parcels.ts"
-import { Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
+import { peerAccount } from "./peerAccount.ts"
 
-/** The limits of a lane whose messages the peer's version does not support. */
-const dropAll: OutboxLimits = { messages: 0, bytes: 0 }
-
-class Lane<A> extends Outbox<A> {
-  /** The latest message, if that is large. */
-  latestLarge: Message | undefined
-  readonly #encode: (batch: ReadonlyArray<A>) => Buffer
-  readonly #toOlder: (batch: ReadonlyArray<A>, extensions: ReadonlySet<Extension>) => ReadonlyArray<A>
-
-  /** `toOlder` selects the messages for a peer of an older version, which lacks the extension `groups`. */
-  constructor(
-    weigh: (item: A) => number,
-    encode: (batch: ReadonlyArray<A>) => Buffer,
-    toOlder: (batch: ReadonlyArray<A>, extensions: ReadonlySet<Extension>) => ReadonlyArray<A> = (batch) => batch
-  ) {
-    super(weigh)
-    this.#encode = encode
-    this.#toOlder = toOlder
-  }
-
-  get isLarge(): boolean {
-    return this.nextWeight > large
-  }
-
-  /**
-   * The body of the next frame, and its number of messages. A large message has a frame of its own, and small ones
-   * share a frame up to that size. The result is `undefined` if the peer supports none of the messages.
-   */
-  takeFrame(extensions: ReadonlySet<Extension>): { readonly body: Buffer; readonly count: number } | undefined {
-    const batch: Array<A> = []
-    let room = large
-    do {
-      room -= this.nextWeight
-      batch.push(this.take()!)
-    } while (this.length > 0 && this.nextWeight <= room)
-    const supported = extensions.has("groups") ? batch : this.#toOlder(batch, extensions)
-    this.dropped += batch.length - supported.length
-    return supported.length === 0 ? undefined : { body: this.#encode(supported), count: supported.length }
-  }
+/** In bytes. A simulation scales them down. */
+export interface SendLimits {
+  /** A lane of this size refuses new messages. A leader's window keeps its lane smaller. */
+  readonly lane: number
+  /** The same for the lane of replies and votes. */
+  readonly replies: number
+  /** Without a connection, a lane keeps only its latest messages, up to this size. */
+  readonly disconnected: number
+  /** Messages share a frame up to this size, and a larger message is fragmented. */
+  readonly large: number
+  readonly fragment: number
 }
 
-/** Whether a leader's message carries the same batch or snapshot chunk as an earlier one. */
+export const sendLimits: SendLimits = {
+  lane: 32 * 2 ** 20,
+  replies: 2 ** 20,
+  disconnected: 2 ** 14,
+  large,
+  fragment: fragmentBytes
+}
+
+export type Sink = Pick<Writable, "cork" | "uncork" | "write" | "writableLength" | "writableNeedDrain">
+
+/** Whether a leader's message begins with the same entry or snapshot chunk as an earlier one. */
 const repeats = (m: Message, earlier: Message): boolean => {
   if (m.term !== earlier.term) return false
-  if (m.type === "AppendEntriesRequest" && earlier.type === m.type) {
-    return m.prevLogIndex === earlier.prevLogIndex && m.entries.at(-1) === earlier.entries.at(-1)
-  }
+  if (m.type === "AppendEntriesRequest" && earlier.type === m.type)
+    return m.entries[0] === earlier.entries[0] && m.prevLogIndex === earlier.prevLogIndex
   return m.type === "InstallSnapshotRequest" && earlier.type === m.type
     && m.lastIncludedIndex === earlier.lastIncludedIndex && m.offset === earlier.offset
 }
 
-const parcelLane = (): Lane<Parcel> => new Lane(({ message }) => weight(message), encodeParcels, parcelsToOlder)
+class LeaderLane extends Lane<Parcel> {
+  /** The latest message, unless a copy of it costs little, and the number of copies to drop after its arrival. */
+  latest: { readonly message: Message; copies: number } | undefined
+}
 
 export class SendQueue {
-  /** The number of messages sent. */
+  /** The totals of messages and bytes sent, and of messages dropped. */
   messages = 0
+  bytes = 0
+  dropped = 0
   readonly #tooLong: (bytes: number) => void
-  #tooLongCount = 0
-  readonly #small = parcelLane()
-  readonly #leaders = new Map<GroupId, Lane<Parcel>>()
-  readonly #control = new Lane<string>((text) => 2 * text.length, encodeControlFrame)
-  /** The first lane has priority, and the others are served round-robin. */
-  readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#small, this.#control]
-  #limits = whileAway
-  #extensions: ReadonlySet<Extension> = new Set()
+  readonly #limits: SendLimits
+  readonly #controlLimit: number
+  readonly #account: (held: number) => void
+  readonly #replies = new Lane<Parcel>()
+  readonly #control = new Lane<string>()
+  readonly #byGroup = new Map<GroupId, LeaderLane>()
+  /** In the order in which they fill the next shared frame. */
+  readonly #leaders: Array<LeaderLane> = []
+  /** In the order in which they may send a large message. The last lane has sent the latest one. */
+  readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#replies, this.#control]
+  /** What the peer supports; `undefined` without a connection. */
+  #extensions: ReadonlySet<Extension> | undefined
   #fragmenter = new Fragmenter()
-  /** The lane of the message that is being fragmented. */
-  #fragmenting: Lane<Parcel> | Lane<string> | undefined
-  /** The lane of the latest fragmented message. */
-  #fragmented: Lane<Parcel> | Lane<string> | undefined
   #fragmentsInFlight = 0
 
   /** `tooLong` is called for each message that is dropped because no frame can hold it. */
-  constructor(tooLong: (bytes: number) => void) {
+  constructor(tooLong: (bytes: number) => void, budget = new ByteBudget(Infinity), limits: SendLimits = sendLimits) {
     this.#tooLong = tooLong
+    this.#limits = limits
+    this.#controlLimit = Math.min(limits.lane, budget.limit / 2)
+    this.#account = peerAccount(budget)
   }
 
   get waiting(): number {
     return this.#lanes.reduce((sum, { length }) => sum + length, 0)
   }
 
-  get dropped(): number {
-    return this.#lanes.reduce((sum, { dropped }) => sum + dropped, this.#tooLongCount)
+  /** All bytes that wait, including the entries and snapshot chunks that a leader holds anyway. */
+  get waitingBytes(): number {
+    return this.#lanes.reduce((sum, { bytes }) => sum + bytes, this.#fragmenter.held)
   }
 
   add(parcel: Parcel): void {
-    const { again, group = defaultGroup, message: { type } } = parcel
-    const isFromLeader = type === "AppendEntriesRequest" || type === "InstallSnapshotRequest"
-    const lane = isFromLeader && !again ? this.#leaders.get(group) ?? this.#open(group) : this.#small
-    const bytes = weight(parcel.message)
-    // The lane would drop such a message without a report.
-    if (bytes > longestFrame) return this.#dropTooLong(bytes)
-    // On a slow link, the copies of a probe would pile up ahead of the next one.
-    const isInFlight = lane.length > 0 || lane === this.#fragmenting
-      || (lane === this.#fragmented && this.#fragmentsInFlight > 0)
-    if (isInFlight && lane.latestLarge !== undefined && repeats(parcel.message, lane.latestLarge)) return
-    lane.latestLarge = bytes > large ? parcel.message : undefined
-    lane.add(parcel)
+    const { again, group = defaultGroup, message } = parcel
+    const bytes = weight(message)
+    if (again || (message.type !== "AppendEntriesRequest" && message.type !== "InstallSnapshotRequest"))
+      return this.#put(this.#replies, parcel, bytes, this.#limits.replies)
+    const lane = this.#byGroup.get(group) ?? this.#open(group)
+    if (this.#isEarlyCopy(lane, message)) return
+    const frames = bytes / this.#limits.large
+    lane.latest = frames > 1 / 16 ? { message, copies: Math.floor(frames) } : undefined
+    this.#put(lane, parcel, bytes, this.#limits.lane)
   }
 
-  #dropTooLong(bytes: number): void {
-    this.#tooLongCount++
-    this.#tooLong(bytes)
+  /**
+   * Each heartbeat repeats a probe until the follower replies. The copies are dropped while the probe is in flight, and
+   * then for one heartbeat per `large` bytes, in which the follower saves it.
+   */
+  #isEarlyCopy(lane: LeaderLane, message: Message): boolean {
+    if (lane.latest === undefined || !repeats(message, lane.latest.message)) return false
+    const isUnacknowledged = lane === this.#lanes.at(-1) && this.#fragmentsInFlight > 0
+    return lane.length > 0 || this.#isFragmenting(lane) || isUnacknowledged || lane.latest.copies-- > 0
   }
 
-  #open(group: GroupId): Lane<Parcel> {
-    const lane = parcelLane()
-    lane.limits = this.#limits
-    this.#leaders.set(group, lane)
-    this.#lanes.push(lane)
+  #open(group: GroupId): LeaderLane {
+    const lane = new LeaderLane()
+    this.#byGroup.set(group, lane)
+    this.#leaders.push(lane)
+    this.#lanes.unshift(lane)
     return lane
   }
 
   post(text: string): void {
-    this.#control.add(text)
+    if (this.#extensions?.has("mail") === false) this.dropped++
+    else this.#put(this.#control, text, 200 + text.length, this.#controlLimit)
+  }
+
+  /** A full lane refuses the new message: a follower would reject all entries behind a dropped older one. */
+  #put<A>(lane: Lane<A>, item: A, bytes: number, limit: number): void {
+    if (bytes > longestFrame) this.#dropTooLong(bytes)
+    else if (lane.bytes >= limit) this.dropped++
+    else lane.add(item, bytes)
+    if (this.#extensions === undefined) this.#trim(lane, this.#limits.disconnected)
+  }
+
+  #dropTooLong(bytes: number): void {
+    this.dropped++
+    this.#tooLong(bytes)
+  }
+
+  #trim(lane: Lane<unknown>, limit: number): void {
+    for (; lane.bytes > limit; this.dropped++) lane.take()
   }
 
   /** Starts a new connection, to a peer that supports these extensions. */
   connected(extensions: ReadonlySet<Extension>): void {
-    this.#extensions = extensions
-    this.#reset(whileConnected)
-    if (!extensions.has("mail")) this.#control.limits = dropAll
+    this.#reset(extensions)
+    if (!extensions.has("mail")) this.#trim(this.#control, 0)
   }
 
-  /** Records the loss of the connection, and of the data in flight. */
+  /** Records the loss of the connection, and of the data in flight. The little that remains is not in the budget. */
   away(): void {
-    this.#reset(whileAway)
+    this.#reset(undefined)
+    for (const lane of this.#lanes) this.#trim(lane, this.#limits.disconnected)
+    this.#account(0)
   }
 
-  #reset(limits: OutboxLimits): void {
-    this.#limits = limits
-    for (const lane of this.#lanes) lane.limits = limits
-    this.#fragmenter = new Fragmenter()
-    this.#fragmenting = undefined
+  #reset(extensions: ReadonlySet<Extension> | undefined): void {
+    this.#extensions = extensions
+    this.#fragmenter = new Fragmenter(this.#limits.fragment)
     this.#fragmentsInFlight = 0
+    for (const lane of this.#leaders) lane.latest = undefined
   }
 
   /** Records that the peer has acknowledged a fragment, which makes room for another. */
@@ -161,43 +173,73 @@ export class SendQueue {
     this.#fragmentsInFlight = 0
   }
 
-  /** The buffers of the next frame, if one may be sent now. */
-  next(): ReadonlyArray<Buffer> | undefined {
-    for (const [n, lane] of this.#lanes.entries()) {
-      const buffers = this.#nextFrom(lane)
-      if (buffers === undefined) continue
-      if (n > 0) this.#lanes.push(...this.#lanes.splice(n, 1))
-      return buffers
-    }
-    return undefined
-  }
-
-  #nextFrom(lane: Lane<Parcel> | Lane<string>): ReadonlyArray<Buffer> | undefined {
-    if (lane === this.#fragmenting) return this.#nextFragment()
-    while (lane.length > 0) {
-      const needsFragments = lane.isLarge && this.#extensions.has("parts")
-      if (needsFragments && this.#fragmenting !== undefined) return undefined
-      const next = lane.takeFrame(this.#extensions)
-      if (next === undefined) continue
-      const { body, count } = next
-      if (body.length > longestFrame) {
-        this.#dropTooLong(body.length)
-        continue
+  /** Sends what may go now in one write to the connection, and counts what remains in the budget. */
+  flush(socket: Sink): void {
+    socket.cork()
+    while (!socket.writableNeedDrain) {
+      const buffers = this.next()
+      if (buffers === undefined) break
+      for (const buffer of buffers) {
+        this.bytes += buffer.length
+        socket.write(buffer)
       }
-      this.messages += count
-      if (!needsFragments) return [frame(body)]
-      this.#fragmenting = this.#fragmented = lane
-      this.#fragmenter.begin(body)
-      return this.#nextFragment()
     }
-    return undefined
+    socket.uncork()
+    this.#account(this.#replies.bytes + this.#control.bytes + this.#fragmenter.held + socket.writableLength)
   }
 
-  #nextFragment(): ReadonlyArray<Buffer> | undefined {
-    if (this.#fragmentsInFlight >= maxFragmentsInFlight) return undefined
-    this.#fragmentsInFlight++
-    const fragment = this.#fragmenter.next()
-    if (this.#fragmenter.done) this.#fragmenting = undefined
-    return fragment
+  /** At most one frame each of small Raft messages, of small control messages, and of a large message. */
+  next(): ReadonlyArray<Buffer> | undefined {
+    const { dropped } = this
+    const parcels: Array<Parcel> = []
+    let room = this.#fill(this.#replies, parcels, this.#limits.large)
+    for (const lane of this.#leaders) room = this.#fill(lane, parcels, room)
+    if (parcels.length > 0 && this.#leaders.length > 1) this.#leaders.push(this.#leaders.shift()!)
+    const texts: Array<string> = []
+    this.#fill(this.#control, texts, this.#limits.large)
+
+    const buffers: Array<Buffer> = []
+    for (const body of [this.#encodeParcels(parcels), this.#encode(texts, encodeControlFrame)])
+      if (body !== undefined) buffers.push(frame(body))
+    if (this.#fragmenter.done) this.#beginLarge(buffers)
+    if (!this.#fragmenter.done && this.#fragmentsInFlight < maxFragmentsInFlight) {
+      this.#fragmentsInFlight++
+      buffers.push(...this.#fragmenter.next())
+    }
+    // More messages may wait behind a dropped one.
+    return buffers.length > 0 || this.dropped > dropped ? buffers : undefined
+  }
+
+  #isFragmenting(lane: Lane<unknown>): boolean {
+    return !this.#fragmenter.done && lane === this.#lanes.at(-1)
+  }
+
+  #fill<A>(lane: Lane<A>, batch: Array<A>, room: number): number {
+    return this.#isFragmenting(lane) ? room : lane.fill(batch, room)
+  }
+
+  #beginLarge(buffers: Array<Buffer>): void {
+    const n = this.#lanes.findIndex(({ nextBytes }) => nextBytes > this.#limits.large)
+    if (n < 0) return
+    const item = this.#lanes[n]!.take()
+    this.#lanes.push(...this.#lanes.splice(n, 1))
+    const body = typeof item === "string" ? this.#encode([item], encodeControlFrame) : this.#encodeParcels([item])
+    if (body === undefined) return
+    if (this.#extensions!.has("parts")) this.#fragmenter.begin(body)
+    else buffers.push(frame(body))
+  }
+
+  #encodeParcels(parcels: ReadonlyArray<Parcel>): Buffer | undefined {
+    const supported = this.#extensions!.has("groups") ? parcels : parcelsToOlder(parcels, this.#extensions)
+    this.dropped += parcels.length - supported.length
+    return this.#encode(supported, encodeParcels)
+  }
+
+  #encode<A>(batch: ReadonlyArray<A>, encode: (batch: ReadonlyArray<A>) => Buffer): Buffer | undefined {
+    if (batch.length === 0) return undefined
+    const body = encode(batch)
+    if (body.length > longestFrame) return void this.#dropTooLong(body.length)
+    this.messages += batch.length
+    return body
   }
 }

@@ -44,18 +44,19 @@ class Peer {
     }
   }
 
-  /** Takes so many frames, or all that may go. Each comes so many `times`: lost, as it was sent, or twice. */
+  #receive(body: Buffer): void {
+    if (!isFragment(body)) return this.#read(body)
+    this.parts++
+    for (const whole of this.#joiner.push(body) as ReadonlyArray<Buffer>) this.#read(whole)
+  }
+
+  /** Takes so many rounds of frames, or all that may go. Each comes so many `times`: lost, as it was sent, or twice. */
   take(frames = Infinity, times = 1): this {
     for (let n = 0; n < frames; n++) {
       const pieces = this.departures.next()
       if (pieces === undefined) break
-      const [body] = this.#splitter.push(Buffer.concat(pieces)) as ReadonlyArray<Buffer>
-      for (let k = 0; k < times; k++) {
-        if (isFragment(body!)) {
-          this.parts++
-          for (const whole of this.#joiner.push(body!) as ReadonlyArray<Buffer>) this.#read(whole)
-        } else this.#read(body!)
-      }
+      for (const body of this.#splitter.push(Buffer.concat(pieces)) as ReadonlyArray<Buffer>)
+        for (let k = 0; k < times; k++) this.#receive(body)
     }
     return this
   }

@@ -8,7 +8,7 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { encodeHello, encodeWelcome, protocolVersion } from "../../../../src/shell/transport/Handshake.ts"
-import { whileAway, whileConnected } from "../../../../src/shell/transport/Outbox.ts"
+import { sendLimits } from "../../../../src/shell/transport/SendQueue.ts"
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { maxFragmentsInFlight } from "../../../../src/shell/transport/Fragments.ts"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
@@ -172,6 +172,8 @@ describe("mail", () => {
 })
 
 describe("a peer that is away", () => {
+  const keptVotes = Math.floor(sendLimits.disconnected / 200)
+
   test("is found again after its next start", async () => {
     const [o1, o2] = await options(2)
     const s1 = await start(o1)
@@ -180,7 +182,7 @@ describe("a peer that is away", () => {
     await stop(first)
     await until("it is missed", () => !s1.counts("s2").out.connected)
     for (let n = 1; n <= 1000; n++) s1.send(vote("s1", "s2", n))
-    expect(s1.counts("s2").out.waiting).toBe(whileAway.messages)
+    expect(s1.counts("s2").out.waiting).toBe(keptVotes)
     const second = await start(o2)
     await flows(s1, second)
     await flows(second, s1)
@@ -194,9 +196,9 @@ describe("a peer that is away", () => {
     const s1 = await start(o1)
     for (let n = 1; n <= 5000; n++) s1.send(vote("s1", "s2", n))
     const { dropped, waiting } = s1.counts("s2").out
-    expect({ dropped, waiting }).toEqual({ dropped: 5000 - whileAway.messages, waiting: whileAway.messages })
+    expect({ dropped, waiting }).toEqual({ dropped: 5000 - keptVotes, waiting: keptVotes })
     const s2 = await start(o2)
-    await until("the latest", () => s2.received.length === whileAway.messages)
+    await until("the latest", () => s2.received.length === keptVotes)
     expect(s2.received.at(-1)!.number).toBe(5000)
   })
 
@@ -214,7 +216,7 @@ describe("a peer that is away", () => {
     await until("another attempt", () => taken >= 4)
     await flows(s3, s1)
     expect(lines(s1, "s1 has no connection to s2")).toEqual([expect.stringContaining("no response for 3000 ms")])
-    expect(s1.counts("s2").out.waiting).toBe(whileAway.messages)
+    expect(s1.counts("s2").out.waiting).toBe(1)
   })
 
   test("that falls silent after its welcome, is dialled anew", async () => {
@@ -393,11 +395,11 @@ describe("a peer that doesn't keep up", () => {
     for (let n = 1; n <= 3000; n++) s1.send(append("s1", "s2", n, bytes))
     const { dropped, messages, waiting } = s1.counts("s2").out
     expect(messages + dropped + waiting).toBe(3000)
-    expect(waiting * bytes).toBeLessThanOrEqual(whileConnected.bytes)
+    expect(waiting * bytes).toBeLessThanOrEqual(sendLimits.lane + bytes)
     expect(dropped).toBeGreaterThan(1000)
     await flows(s1, s3)
     expect(s1.counts("s2").out).toMatchObject({ connected: true, connections: 1 })
-    await until("the latest", () => s2.received.at(-1)?.number === 3000)
+    await until("all that was not dropped", () => s2.received.length === 3000 - dropped)
     expect(s1.counts("s2").out.waiting).toBe(0)
   })
 })
