@@ -22,6 +22,7 @@ import { textOf } from "../../src/wire/Address.ts"
 import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import type { Ports } from "./addressFromFlags.ts"
+import { continuingTrace } from "./continuingTrace.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
 
@@ -108,7 +109,11 @@ const reloadOnHangUp = Effect.fnUntraced(function*(
 
 export const serving = (flags: ServingFlags) =>
   Effect.gen(function*() {
-    const file = yield* Effect.provide(reloadOnHangUp(yield* fileFor(flags), flags.id), logs)
+    const given = yield* Effect.provide(
+      continuingTrace(yield* fileFor(flags), Option.getOrUndefined(flags.trace)),
+      logs
+    )
+    const file = yield* Effect.provide(reloadOnHangUp(given, flags.id), logs)
     const { configuration: { servers, settings }, sharing } = file
     const traceOf = (path: string, servers: ReadonlyArray<ServerId>) => layerTrace(path, servers, settings)
     const layerOf = (id: ServerId) => {
@@ -153,8 +158,10 @@ export const serving = (flags: ServingFlags) =>
         ])
       }).pipe(Effect.provide(layerOf(id)), Effect.provideService(OnClosing, deadline.set))
       // Who serves ends in order, which an interrupt would cut short.
-      const gaveUp = Effect.flatMap(Fiber.join(signal), () =>
-        serves ? Effect.never : Effect.andThen(Effect.sync(() => deadline.set(closingMs.usual)), stopped))
+      const gaveUp = Effect.flatMap(
+        Fiber.join(signal),
+        () => serves ? Effect.never : Effect.andThen(Effect.sync(() => deadline.set(closingMs.usual)), stopped)
+      )
       return Effect.raceFirst(started, gaveUp)
     }
     yield* Effect.gen(function*() {

@@ -11,6 +11,7 @@ import { once } from "node:events"
 import { mkdtempSync, statSync, writeFileSync } from "node:fs"
 import * as http from "node:http"
 import * as https from "node:https"
+import { connect } from "node:net"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest"
@@ -142,6 +143,21 @@ describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
   test("only their owner can read the keys", () => {
     const modeOf = (name: string): number => statSync(join(made.directory, name)).mode & 0o777
     expect(["ca.key", "s1/key.pem", "admin/key.pem", "s1"].map(modeOf)).toEqual([0o600, 0o600, 0o600, 0o700])
+  })
+
+  test("each port logs a failed TLS handshake, and no port probe", async () => {
+    const file = await fileWith({ tls: { ...made.pathsOf("s1"), roles: true } })
+    const log = await run(layerServer({ file, id: "s1", folder: mkdtempSync(join(directory, "data-")), joins: false }))
+    for (const name of ["peers", "clients", "http"] as const) {
+      for (const text of ["", "PING PING\r\n"]) {
+        const socket = connect(file.addresses.get("s1")![name]!).on("error", () => {}).end(text).resume()
+        await new Promise((resolve) => socket.once("close", resolve))
+      }
+    }
+    const subjects = log.filter((line) => line.includes("TLS handshake failed")).map((line) =>
+      line.split(" refused")[0]
+    )
+    expect(subjects).toEqual(["s1", "the client port", "the HTTP port"])
   })
 
   test.each(kinds)("%s: each route needs its role, and an unlisted route an administrator", async (_, kind) => {

@@ -98,6 +98,8 @@ export class SendQueue {
       return this.#put(this.#replies, parcel, bytes, this.#limits.replies)
     const lane = this.#byGroup.get(group) ?? this.#open(group)
     if (this.#isEarlyCopy(lane, message)) return
+    // A snapshot makes the waiting messages obsolete. For a hung peer, a chunk of every snapshot would pile up.
+    if (message.type === "InstallSnapshotRequest" && lane.bytes > this.#limits.large) this.#trim(lane, 0)
     const frames = bytes / this.#limits.large
     lane.latest = frames > 1 / 16 ? { message, copies: Math.floor(frames) } : undefined
     this.#put(lane, parcel, bytes, this.#limits.lane)

@@ -36,5 +36,7 @@ export const failedHandshakes = Effect.fnUntraced(function*(subject: string) {
     logged.add(line)
     run(Effect.logWarning(line))
   }
-  return <Listener extends Server>(listener: Listener): Listener => listener.prependListener("tlsClientError", failed)
+  // A socket remembers its address only if it was asked while it was open.
+  return <Listener extends Server>(listener: Listener): Listener =>
+    listener.on("connection", (tcp: Socket) => tcp.remoteAddress).prependListener("tlsClientError", failed)
 })

@@ -587,7 +587,7 @@ export abstract class Machines<Program extends Serving> {
       send: (parcels) => {
         if (life.over) return
         observed.leaving(id, parcels)
-        for (const parcel of parcels) this.#send(id, parcel, group)
+        for (const parcel of parcels) this.send(id, parcel, group)
       },
       listen: port.listen
     }
@@ -606,7 +606,7 @@ export abstract class Machines<Program extends Serving> {
   }
 
   /** As JSON: sender and receiver share nothing. */
-  #send(source: ServerId, parcel: Parcel, group: string): void {
+  protected send(source: ServerId, parcel: Parcel, group: string): void {
     const { dest } = parcel.message
     const text = JSON.stringify(parcel)
     this.deliver(source, dest, (life) => life.ports.get(group)?.put(JSON.parse(text) as Parcel))
@@ -615,10 +615,12 @@ export abstract class Machines<Program extends Serving> {
   /** Something for whatever life `dest` has then: it may be lost, late or repeated. */
   protected deliver(source: ServerId, dest: ServerId, put: (life: Life<Program>) => void): void {
     const machine = serverNameOf(dest)
-    this.network.carry(serverNameOf(source), machine, () => {
-      const life = this.#lives.get(machine)
-      if (life !== undefined) this.#hosts.get(machine)!.arrives(() => put(life))
-    })
+    this.network.carry(serverNameOf(source), machine, () => this.arrive(machine, put))
+  }
+
+  protected arrive(machine: ServerId, put: (life: Life<Program>) => void): void {
+    const life = this.#lives.get(machine)
+    if (life !== undefined) this.#hosts.get(machine)!.arrives(() => put(life))
   }
 
   /** Who leads no longer has told everybody who waits. */

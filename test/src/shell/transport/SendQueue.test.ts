@@ -83,6 +83,13 @@ test("the small messages of all groups are one frame, and a flush is one write",
   expect(numbersIn(writes[0]![0]!)).toEqual([4, 1, 2, 3])
 })
 
+test("a full socket gets no more frames", () => {
+  const queue = connected()
+  for (const n of range(3)) queue.add(append("s1", "s2", n, 200_000))
+  queue.flush(new Writable({ write: () => {} }))
+  expect(queue.waiting).toBe(2)
+})
+
 test("hung peers take half of the budget together, until their connections end", () => {
   const budget = new ByteBudget(4 * mebibyte)
   const queues = range(4).map(() => connected(budget))

@@ -35,6 +35,7 @@ describe("A configuration", () => {
     ["whose timeouts are the wrong way round", timeouts(300, 150), "electionTimeout.max: 150 is less than min, 300"],
     ["with a timeout of no time", timeouts(0, 300), "electionTimeout.min: expected milliseconds, more than 0"],
     ["with a heartbeat that never comes", { ...good, heartbeatInterval: Infinity }, "heartbeatInterval: expected milliseconds, more than 0"],
+    ["with a window beyond the queues", { ...good, settings: { ...figure2, maxInflightBytes: 2 ** 25 } }, "settings.maxInflightBytes: 33554432 exceeds the maximum, 16777216"],
     ["with an empty window", { ...good, settings: { ...figure2, maxInflight: 0 } }, "settings.maxInflight: expected at least 1"],
     ["with an empty batch", { ...good, settings: { ...figure2, maxBatchBytes: 0 } }, "settings.maxBatchBytes: expected at least 1"],
     ["with a log of less than nothing", { ...good, maxRaftStateBytes: -2 }, "maxRaftStateBytes: expected bytes, or -1 for never"],
