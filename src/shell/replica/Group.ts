@@ -36,7 +36,6 @@ import { MachineClock } from "./MachineClock.ts"
 import { Observer } from "./Observer.ts"
 import { PeerContact } from "./PeerContact.ts"
 import { persistent } from "./Perform.ts"
-import { ProbeThrottle } from "./ProbeThrottle.ts"
 import { readIndexSender } from "./ReadIndexMessages.ts"
 import { Reads } from "./Reads.ts"
 import { ReplicaMetrics } from "./ReplicaMetrics.ts"
@@ -102,7 +101,6 @@ export class Group {
   readonly contact: PeerContact
   readonly catchUp: CatchUp
   readonly heartbeats: Heartbeats = new Heartbeats()
-  readonly probes: ProbeThrottle = new ProbeThrottle()
 
   readonly failure: Deferred.Deferred<never, StorageError> = Deferred.makeUnsafe()
   readonly removal: Deferred.Deferred<void> = Deferred.makeUnsafe()

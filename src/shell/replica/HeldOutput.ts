@@ -160,13 +160,11 @@ export class HeldOutput {
   }
 
   /** Removes and returns the messages that are free to leave. */
-  release(): { readonly parcels: ReadonlyArray<Parcel>; readonly isHeartbeat: (step: number) => boolean } {
+  release(): ReadonlyArray<Parcel> {
     const free = this.#release(this.#isFree)
     const parcels: Array<Parcel> = []
     for (const held of free) for (const parcel of held.parcels) parcels.push(parcel)
-    const isHeartbeat = (step: number): boolean =>
-      free.some(({ taken }) => taken.number === step && taken.action === "HeartbeatTimeoutAction")
-    return { parcels, isHeartbeat }
+    return parcels
   }
 
   /** Delivers the replies that are free to leave. A step with messages waits for `release`. */

@@ -195,16 +195,15 @@ const save = (group: Group): void => {
 
 /** Stage 4: the messages of saved steps leave. A leader's new entries need not wait for its own disk. */
 const send = (group: Group): void => {
-  const { commitNotices, disk, heartbeats, held, metrics, probes, transport } = group
+  const { commitNotices, disk, heartbeats, held, metrics, transport } = group
   if (group.takesSteps) commitNotices.proceed()
   group.updatePeers()
-  const { parcels, isHeartbeat } = held.release()
+  const parcels = held.release()
   // A stalled disk silences the server, also if this output does not wait for the write that hangs.
   if (parcels.length === 0 || disk.isStalled) return
-  const outgoing = probes.leave(parcels, isHeartbeat)
-  metrics.sent += outgoing.length
-  heartbeats.leave(outgoing)
-  transport.send(outgoing)
+  metrics.sent += parcels.length
+  heartbeats.leave(parcels)
+  transport.send(parcels)
 }
 
 const flush = ({ transport }: Group): void => transport.flush?.()

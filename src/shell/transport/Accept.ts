@@ -32,7 +32,7 @@ import {
 import { ConnectionPool } from "./ConnectionPool.ts"
 import { isControlFrame, decodeControlFrame } from "./ControlFrames.ts"
 import { isPriorityFrame } from "./PriorityFrames.ts"
-import type { Line, PriorityChannels } from "./PriorityFrames.ts"
+import type { PriorityChannel, PriorityChannels } from "./PriorityFrames.ts"
 import { decodeParcels, type Way } from "./Parcels.ts"
 import { isFragment, Reassembler } from "./Fragments.ts"
 import type { Inbox } from "./Inboxes.ts"
@@ -106,7 +106,7 @@ export const accept = Effect.fnUntraced(function*(
     const joiner = new Reassembler()
     const account = peerAccount(budget)
     let way: Way | undefined
-    let line: Line | undefined
+    let line: PriorityChannel | undefined
     /** Dropped or refused: what else comes isn't heard. */
     let over = false
     /** Who it is, is being written down: nothing comes before the welcome. */

@@ -17,7 +17,7 @@ import { SendQueue } from "./SendQueue.ts"
 import { frame, FrameSplitter } from "./Frames.ts"
 import { decodeAnswer, encodeHello, type Hello, longestHello, silenceLimit, type Welcome } from "./Handshake.ts"
 import { isPriorityFrame } from "./PriorityFrames.ts"
-import type { Line, PriorityChannels } from "./PriorityFrames.ts"
+import type { PriorityChannel, PriorityChannels } from "./PriorityFrames.ts"
 import type { Point } from "./Peers.ts"
 import type { Reports } from "./Reports.ts"
 import { textOf } from "../../wire/Address.ts"
@@ -42,7 +42,7 @@ export interface Dialler {
   readonly send: (parcel: Parcel) => void
   readonly post: (text: string) => void
   /** `undefined`: there is no connection, or the peer takes no notes. */
-  readonly line: () => Line | undefined
+  readonly line: () => PriorityChannel | undefined
   /** What was sent goes on its way. */
   readonly flush: () => void
   /** The peer is there: if the next attempt waits, it waits no longer. */
@@ -83,7 +83,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   let connections = 0
   /** Once it is welcome. */
   let connection: net.Socket | undefined
-  let line: Line | undefined
+  let line: PriorityChannel | undefined
   let takes: ReadonlySet<Extension> | undefined
   let trying = false
   const woken = Latch.makeUnsafe(false)

@@ -25,9 +25,6 @@ export interface PriorityChannel {
   readonly take: (body: Buffer) => void
 }
 
-/** @deprecated Use `PriorityChannel`. */
-export type Line = PriorityChannel
-
 /** Opens the priority channel of a connection whose handshake is complete. */
 export type PriorityChannels = (peer: ServerId, socket: Writable) => PriorityChannel
 

@@ -1,6 +1,6 @@
 /**
  * Counts the buffers of peer connections in the process's budget. The budget never refuses them, because they have
- * bounds of their own. Together they take at most half of it, so that no number of slow peers starves the clients.
+ * bounds of their own. Together they take at most a quarter of it, so slow peers cannot starve the clients.
  */
 import type { ByteBudget } from "../Budget.ts"
 
@@ -8,7 +8,7 @@ const totals = new WeakMap<ByteBudget, number>()
 
 /** Returns a function with which one holder states the number of bytes that it holds now. */
 export const peerAccount = (budget: ByteBudget): (held: number) => void => {
-  const share = Math.floor(budget.limit / 2)
+  const share = Math.floor(budget.limit / 4)
   let stated = 0
   return (held) => {
     if (held === stated) return

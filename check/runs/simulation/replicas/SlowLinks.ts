@@ -3,7 +3,7 @@
  * behind and returns, and the other follower stops. Besides the properties of `World`, a run checks these:
  *
  * - `HeldBytesAreBounded`: a send queue and its socket hold at most two windows.
- * - `PeersLeaveBudget`: the links take at most half of a server's budget, and nothing once they are closed.
+ * - `PeersLeaveBudget`: the links take at most a quarter of a server's budget, and nothing once they are closed.
  * - `CatchUpIsEfficient`: the follower receives at most twice its gap.
  */
 import * as Effect from "effect/Effect"
@@ -91,8 +91,8 @@ class LinkedWorld extends World {
     const bytes = queue.waitingBytes + link.writableLength
     if (bytes > 2 * windowBytes) this.violate("HeldBytesAreBounded", `${source} holds ${bytes} bytes for ${dest}`)
     const { held, limit } = this.budgets.get(source)!
-    if (held === limit / 2) this.happens("shareOfBudgetFull")
-    if (held > limit / 2) this.violate("PeersLeaveBudget", `the links of ${source} take ${held} of ${limit} bytes`)
+    if (held === limit / 4) this.happens("shareOfBudgetFull")
+    if (held > limit / 4) this.violate("PeersLeaveBudget", `the links of ${source} take ${held} of ${limit} bytes`)
   }
 
   protected override finish(): void {

@@ -90,8 +90,8 @@ test("a full socket gets no more frames", () => {
   expect(queue.waiting).toBe(2)
 })
 
-test("hung peers take half of the budget together, until their connections end", () => {
-  const budget = new ByteBudget(4 * mebibyte)
+test("hung peers take a quarter of the budget together, until their connections end", () => {
+  const budget = new ByteBudget(8 * mebibyte)
   const queues = range(4).map(() => connected(budget))
   const held = queues.map((queue) => {
     queue.add(append("s1", "s2", 1, mebibyte))

@@ -39,7 +39,7 @@ test.each([
     "peers take the whole budget",
     "PeersLeaveBudget",
     "src/shell/transport/peerAccount.ts",
-    "budget.limit / 2",
+    "budget.limit / 4",
     "budget.limit"
   ],
   [
