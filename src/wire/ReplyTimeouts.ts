@@ -14,6 +14,7 @@ export interface ReplyTimeouts<Waiting> {
   readonly wait: (request: Waiting, milliseconds: number) => void
   /** Cancels the timeout of the request. */
   readonly forget: (request: Waiting) => void
+  readonly waiting: () => ReadonlyArray<Waiting>
   /** Runs the timer. When this effect is interrupted, all pending requests time out. */
   readonly run: Effect.Effect<never>
 }
@@ -49,6 +50,7 @@ export const makeReplyTimeouts = <Waiting>(
       wakeAt(until)
     },
     forget: (request) => pending.delete(request),
+    waiting: () => [...pending.keys()],
     run: Effect.ensuring(timer.run, Effect.sync(() => expire(Infinity)))
   }
 }

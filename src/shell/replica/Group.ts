@@ -223,12 +223,12 @@ export class Group {
    * Queues a request or its retry. A leader appends no copy of a request that it has accepted. Otherwise a large value
    * whose replication takes longer than the client's timeout would queue behind its own copies, and never complete.
    */
-  ask(request: unknown, timeoutMs: number | undefined): Effect.Effect<Answer<unknown>> {
+  ask(request: unknown, timeoutMs: number = Infinity): Effect.Effect<Answer<unknown>> {
     const { machine: { once }, requests, steps } = this
     if (this.phase !== "running") return Effect.succeed(this.toLeader)
     if (this.disk.isStalled) return Effect.succeed(this.unavailable!)
     const answer = Deferred.makeUnsafe<Answer<unknown>>()
-    if (timeoutMs !== undefined) requests.patience.wait(answer, timeoutMs)
+    requests.patience.wait(answer, timeoutMs)
     const id = once?.idOf(request)
     if (!requests.joins(id, answer)) {
       const reply = steps.server.role === "leader" && id !== undefined ? once!.replyIn(steps.state, request) : undefined
@@ -328,7 +328,10 @@ export class Group {
 
   /** Answers every pending request with the redirect, and every pending read with `toReads`. */
   #dismissAll(redirect: Redirect, toReads: Redirect = redirect): void {
-    for (const reply of [...this.requests.dismiss(redirect.leader), ...this.reads.end(toReads)]) reply()
+    const { reads, requests } = this
+    for (const reply of [...requests.dismiss(redirect.leader), ...reads.end(toReads)]) reply()
+    // The remaining replies wait for the disk.
+    for (const caller of requests.patience.waiting()) requests.tell(caller, redirect)()
   }
 
   /** Starts work whose failure stops the group. */

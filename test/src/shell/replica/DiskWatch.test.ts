@@ -7,9 +7,10 @@ import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { DiskWatch } from "../../../../src/shell/replica/DiskWatch.ts"
 import { counter } from "./Counter.ts"
-import { electionTimeout, onVirtualCluster } from "./virtualCluster.ts"
+import { budgetBytes, electionTimeout, onVirtualCluster } from "./virtualCluster.ts"
 
 const stalled = { type: "notLeader", reason: expect.stringMatching(/^the disk of s\d is stalled$/) }
 
@@ -86,6 +87,42 @@ test("a snapshot that hangs on an idle leader is a stall, and the leader is repl
     expect(yield* replica.status).toHaveProperty("stalledMs")
     expect(yield* leader(members.filter((one) => one.id !== id))).toBeDefined()
   }))
+
+test.each([
+  ["a save that hangs while snapshots are staged", { saveMs: 20_000, stageMs: 1 }],
+  ["a snapshot that hangs while saves complete", { saveMs: 1, stageMs: 20_000 }]
+])("%s is a stall", (_, times) =>
+  onVirtualCluster(counter, { maxRaftStateBytes: 50 }, function*({ leader, members }) {
+    const first = yield* leader()
+    const follower = members.find((one) => one !== first)!
+    yield* Effect.sleep(500)
+    Object.assign(follower, times)
+    for (let n = 0; n < 30; n++) {
+      yield* Effect.delay(first.replica.ask(1), 100)
+      yield* Effect.forkChild(follower.replica.snapshot)
+    }
+    expect(yield* follower.replica.status).toHaveProperty("stalledMs")
+    expect(follower.lines.filter((line) => line.includes("the disk"))).toHaveLength(1)
+  }))
+
+test("a follower whose disk hangs keeps half of its budget at most, also from a leader without a window", () => {
+  const value = "1".padStart(400_000)
+  const settings = { ...servedSettings, maxInflightBytes: 0 }
+  onVirtualCluster({ ...counter, encode: () => value }, { settings }, function*({ leader, members }) {
+    const first = yield* leader()
+    const { budget, disk, replica } = members.find((one) => one !== first)!
+    yield* Effect.sleep(500)
+    const before = yield* replica.status
+    disk.closeUnsafe()
+    for (let n = 0; n < 100; n++) yield* first.replica.ask(1)
+    const bytes = (yield* replica.status).logBytes - before.logBytes
+    expect(bytes).toBeLessThan(budgetBytes / 2 + value.length)
+    expect(budget.held).toBeGreaterThan(bytes)
+    disk.openUnsafe()
+    yield* Effect.sleep(2000)
+    expect([(yield* replica.status).lastApplied, budget.held]).toEqual([before.lastApplied + 100, 0])
+  })
+})
 
 test("a leader keeps its term through a slow fsync, and through a longer one of a large entry", () =>
   onVirtualCluster({ ...counter, encode: (n) => String(n).padStart(n) }, {}, function*({ leader }) {

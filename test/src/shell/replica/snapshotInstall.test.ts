@@ -110,3 +110,31 @@ test("a server that becomes the leader while it decodes a snapshot appends no re
     expect(yield* Fiber.join(reply)).toEqual({ type: "replied", reply: 7 })
   })
 })
+
+test("a second snapshot replaces one that is being decoded, and the log tells of it", () => {
+  const decoding = { isHeld: true, slices: 0 }
+  onVirtualCluster(heldMachine(decoding), {}, function*(cluster) {
+    const { first, follower } = yield* behindSnapshot(cluster)
+    // Decoding takes no virtual time, so only the test moves the clock meanwhile.
+    const installs = Effect.gen(function*() {
+      const { snapshotIndex } = yield* first.replica.status
+      follower.delay = () => 0
+      while ((yield* follower.replica.status).snapshotIndex < snapshotIndex) {
+        cluster.block(1)
+        yield* Effect.yieldNow
+      }
+      follower.delay = () => Infinity
+      return snapshotIndex
+    })
+    for (const member of cluster.members) Object.assign(member, { saveMs: 0, delay: () => 0 })
+    yield* installs
+    const applied = yield* Effect.forkChild(follower.replica.applied)
+    yield* first.replica.ask(2)
+    yield* first.replica.snapshot
+    const index = yield* installs
+    decoding.isHeld = false
+    expect(yield* Fiber.join(applied)).toMatchObject({ index, state: 7 })
+    expect(follower.lines.filter((line) => line.includes("snapshot")))
+      .toEqual([`${follower.id} has installed a snapshot of 1 bytes, up to index ${index}`])
+  })
+})

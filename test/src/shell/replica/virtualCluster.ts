@@ -10,6 +10,7 @@ import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 import type { Machine } from "../../../../src/raft/Machine.ts"
+import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { replicate } from "../../../../src/shell/replica/Replica.ts"
@@ -26,6 +27,9 @@ export interface Member<State> {
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
   saveMs: number
+  /** Milliseconds that each staged snapshot takes. Absent: as long as a save. */
+  stageMs?: number
+  readonly budget: ByteBudget
   /** Runs when a save starts. */
   onSave: () => void
   /** Milliseconds that a message takes to this server. `Infinity` loses it, and with 0 it needs no virtual time. */
@@ -42,6 +46,7 @@ export interface VirtualCluster<State> {
   readonly leader: (among?: ReadonlyArray<Member<State>>) => Effect.Effect<Member<State>>
 }
 
+export const budgetBytes = 2 ** 25
 export const electionTimeout = { min: 300, max: 600 }
 
 export const onVirtualCluster = <State, A>(
@@ -78,6 +83,7 @@ export const onVirtualCluster = <State, A>(
       id,
       disk: Latch.makeUnsafe(true),
       saveMs: 1,
+      budget: new ByteBudget(budgetBytes),
       onSave() {},
       delay: () => 1,
       lines: [] as Array<string>
@@ -97,8 +103,9 @@ export const onVirtualCluster = <State, A>(
       Effect.provideService(Storage, {
         ...storage,
         save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
-        stage: (data) => slowly(storage.stage(data))
+        stage: (data) => member.stageMs === undefined ? slowly(storage.stage(data)) : Effect.sleep(member.stageMs)
       }),
+      Effect.provideService(Budget, member.budget),
       Effect.provideService(Transport, {
         send: (parcels) => parcels.forEach(deliver),
         listen: inbox.listen,
