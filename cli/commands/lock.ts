@@ -63,11 +63,15 @@ const grace = Flag.Finite("grace").pipe(
   Flag.withDescription(`seconds that the command's processes have to exit before SIGKILL (default ${defaultGrace})`),
   Flag.withDefault(defaultGrace)
 )
+const ephemeral = Flag.Boolean("ephemeral").pipe(
+  Flag.withDescription("leave no key behind; the fencing token is then negative"),
+  Flag.withDefault(false)
+)
 const { cluster, servers } = flags
 
 export const lock = Command.make(
   "lock",
-  { name, words, lease, wait, grace, servers, cluster },
+  { name, words, lease, wait, grace, ephemeral, servers, cluster },
   Effect.fnUntraced(function*(given) {
     const patience = Option.getOrElse(given.wait, () => Infinity)
     if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
@@ -88,7 +92,11 @@ export const lock = Command.make(
     const code = yield* Effect.scoped(Effect.gen(function*() {
       const clerk = yield* makeClerk()
       const { lost, token } = yield* Effect.mapError(
-        take(clerk, given.name, { lease: Math.round(1000 * given.lease), patience: 1000 * patience }),
+        take(clerk, given.name, {
+          lease: Math.round(1000 * given.lease),
+          patience: 1000 * patience,
+          ephemeral: given.ephemeral
+        }),
         ({ message }) => new Ending({ ending: "undecided", message })
       )
       const isLost = new Ending({

@@ -66,6 +66,8 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
 
 /** What a "no" means; `undefined`: it isn't one. */
 const no = (operation: KeyOperation | Swap, response: Response): string | undefined => {
+  const isEphemeral = operation.op === "swap" && Number(operation.from[0]?.[1]) < 0
+  if (isEphemeral && response !== true) return "refused: the lock is no longer held with this token"
   if (operation.op === "swap") return response === true ? undefined : "refused: another client has taken the lock"
   const { key } = operation
   switch (operation.op) {

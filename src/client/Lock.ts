@@ -15,15 +15,31 @@ import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
 import { epochFrom, epochKey, isCurrent, TakeAbove, tokenFloor } from "../kv/Epochs.ts"
 import { maxDurationMs } from "../kv/Limits.ts"
-import { Guarded, isToken, Release, Renew, Take, tokenAfter, tokenKey } from "../kv/Locks.ts"
+import {
+  counterKey,
+  countOf,
+  ephemeralAfter,
+  fenceKey,
+  Guarded,
+  isCount,
+  isToken,
+  Release,
+  Renew,
+  Take,
+  TakeEphemeral,
+  tokenAfter,
+  tokenKey
+} from "../kv/Locks.ts"
 import type { Said } from "../kv/Map.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
-/** Another client has acquired the lock since. The write had no effect, and never will. */
+/** Another client has acquired the lock since, or an ephemeral lock has ended. The write had no effect, and never will. */
 export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: string; readonly token: number }> {
-  override readonly message = `not done: another client has taken the lock ${this.name} since token ${this.token}`
+  override readonly message = this.token < 0
+    ? `not done: the lock ${this.name} is no longer held with token ${this.token}`
+    : `not done: another client has taken the lock ${this.name} since token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
 }
 
@@ -35,6 +51,11 @@ export interface LockOptions {
   readonly lease?: number | undefined
   /** Milliseconds to wait until the lock is free; default 10,000. */
   readonly patience?: number | undefined
+  /**
+   * Whether the lock leaves no key behind. Its token is then negative, and valid only while the lock is held. The option
+   * has no effect on a name that was ever locked without it.
+   */
+  readonly ephemeral?: boolean | undefined
 }
 
 export interface Lock {
@@ -66,7 +87,7 @@ const renewalFraction = 1 / 3
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,
   name: string,
-  { lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions = {}
+  { ephemeral = false, lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions = {}
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
   if (!Number.isSafeInteger(asked) || asked < 1)
     return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
@@ -81,34 +102,42 @@ export const lock = Effect.fnUntraced(function*(
    * Tries to acquire the lock. The result is the token, and the time until which the lock is certain to be held. A
    * caller that is interrupted meanwhile releases the lock if possible.
    */
-  const tryAcquire = Effect.fnUntraced(function*(greatest: string | null) {
+  const tryAcquire = Effect.fnUntraced(function*(greatest: string | null, isEphemeral: boolean) {
     const epoch = yield* currentEpoch
     const until = now(clock) + lease
-    const token = tokenAfter(tokenFloor(greatest, epoch))
+    const token = (isEphemeral ? ephemeralAfter : tokenAfter)(tokenFloor(greatest, epoch))
     const release = Effect.ignore(clerk.execute(Release(name, token), lease))
     const done = yield* Effect.acquireRelease(
-      clerk.execute(TakeAbove(name, greatest, epoch, lease)),
+      clerk.execute(
+        isEphemeral ? TakeEphemeral(name, greatest, token, lease) : TakeAbove(name, greatest, epoch, lease)
+      ),
       (isTaken) => isTaken === true ? release : Effect.void
     )
     if (done !== true) return undefined
     // The cluster may have been restored since the token was computed.
-    return isCurrent(token, yield* currentEpoch) ? { token, until } : yield* Effect.as(release, undefined)
+    return isCurrent(countOf(token), yield* currentEpoch) ? { token, until } : yield* Effect.as(release, undefined)
   })
+
+  const unavailable = (greatest: string | null, reason: string): Unavailable =>
+    new Unavailable({ operation: Take(name, greatest, lease), reason })
+
+  const greatestIn = (key: string, isValid: typeof isToken): Effect.Effect<string | null, ClerkError> =>
+    Effect.filterOrFail(clerk.get(key), isValid, () => unavailable(null, `${key} has a value that is no token`))
 
   const acquire = Effect.gen(function*() {
     while (true) {
-      const greatest = yield* clerk.get(tokenKey(name))
-      if (!isToken(greatest)) {
-        const reason = `${tokenKey(name)} has a value that is no token`
-        return yield* new Unavailable({ operation: Take(name, null, lease), reason })
+      const greatest = yield* greatestIn(tokenKey(name), isToken)
+      const isEphemeral = ephemeral && greatest === null
+      if ((yield* clerk.get(name)) === null) {
+        const found = yield* tryAcquire(
+          isEphemeral ? yield* greatestIn(counterKey(name), isCount) : greatest,
+          isEphemeral
+        )
+        if (found !== undefined) return found
+        // The lock may still be free, if another name has used the counter. That retry is no wait for a holder.
+        if (isEphemeral && now(clock) < deadline + usualPatience) continue
       }
-      const found = (yield* clerk.get(name)) === null ? yield* tryAcquire(greatest) : undefined
-      if (found !== undefined) return found
-      if (now(clock) >= deadline)
-        return yield* new Unavailable({
-          operation: Take(name, greatest, lease),
-          reason: `another client holds the lock ${name}`
-        })
+      if (now(clock) >= deadline) return yield* unavailable(greatest, `another client holds the lock ${name}`)
       yield* Effect.sleep(
         Math.min(Math.max(1, deadline - now(clock)), maxPollIntervalMs * (1 + (yield* Random.next)) / 2)
       )
@@ -134,8 +163,9 @@ export const lock = Effect.fnUntraced(function*(
 
   const swap: Lock["swap"] = Effect.fnUntraced(function*(from, to) {
     const done = yield* clerk.execute(Guarded(name, token, { op: "swap", from: [...from], to: [...to] }))
-    // Tokens only grow, so a token that is still the greatest was also the greatest during the swap.
-    if (done === false && (yield* clerk.get(tokenKey(name))) !== `${token}`) return yield* new LockLost({ name, token })
+    // Tokens only grow, so a token that is still valid was also valid during the swap.
+    if (done === false && (yield* clerk.get(fenceKey(name, token))) !== `${token}`)
+      return yield* new LockLost({ name, token })
     return done as boolean
   })
   return { name, token, lost: Deferred.await(lost), swap, put: (key, value) => Effect.asVoid(swap([], [[key, value]])) }

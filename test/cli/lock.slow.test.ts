@@ -48,6 +48,17 @@ test("runs it with its token, ends with its exit code, and frees the lock", asyn
   expect([has("l"), has("l:token")]).toEqual([null, "8"])
 })
 
+test("--ephemeral leaves no key, and put accepts its token only while the lock is held", async () => {
+  const put = (token: string): string => {
+    const words = JSON.stringify([main(), "put", "k", "v", "--servers", cluster.servers[0]!.address, "--lock", "l"])
+    return `process.exit(child_process.spawnSync(process.execPath, [...${words}, "--token", ${token}], { stdio: "inherit" }).status)`
+  }
+  expect(await lock(put("process.env.LOCKSTEP_TOKEN"), "--ephemeral").ended).toMatchObject({ status: 0, stderr: "" })
+  expect(await lock(put("process.env.LOCKSTEP_TOKEN - 1"), "--ephemeral").ended)
+    .toMatchObject({ status: 1, stderr: "refused: the lock is no longer held with this token\n" })
+  expect([has("k"), has("l"), has("l:token")]).toEqual(["v", null, null])
+})
+
 test("doesn't run it while somebody else has the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
   expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({

@@ -37,7 +37,7 @@ test.for<readonly [command: string, violated: string, Edit]>([
   ["explore read-new-leader", "ReadsAreFresh", { file: "src/raft/Read.ts", from: "|| !KnowsCommitted(s)", to: "" }],
   ["explore locks", "OldTokensAreRefused", {
     file: "src/kv/Locks.ts",
-    from: "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})",
+    from: "({\n  ...swap,\n  from: [[fenceKey(name, token), `${token}`], ...swap.from]\n})",
     to: "swap"
   }]
 ])("%s violates %s when the rule is broken", ([command, violated, edit]) => {

@@ -1,5 +1,6 @@
 /** The models of spec/Locks.tla: expiring locks. */
 import { withEnds } from "../../../src/kv/expiringKeys.ts"
+import { tokenRange } from "../../../src/kv/Locks.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 import { actionsOf, InitWorld, keys, properties, sometimes, timeActions } from "../kv/Locks.ts"
@@ -20,25 +21,31 @@ const movesOf = (spec: LocksSpec): ReadonlyArray<Move<LocksWorld>> => [
   )
 ]
 
+/** `tokenRange` in the specification. */
+const specifiedRange = 1000
+
+const rescaled = <A>(value: A): A | number =>
+  typeof value === "number" && value < 0 ? value + specifiedRange - tokenRange : value
+
 /** A value is a text in the code. In the specification it is a number, or a tuple for the owner's key. */
-const textOf = (value: unknown): string | null =>
-  value === null ? null : Array.isArray(value) ? value.join(" ") : `${value as number}`
+const textOf = (value: unknown): string | null => value === null ? null : [value].flat().map(rescaled).join(" ")
 
 /** The entries of a table of the specification, under the code's keys. */
 const entriesOf = <A>(table: Table.Table<string, A>): ReadonlyArray<readonly [string, A]> =>
   Table.entries(table).map(([key, value]) => [keys[key]!, value])
 
 const holderOf = ({ seen, token, value }: Holder): Holder =>
-  ({ seen: seen.map(textOf), token, value: value.map(textOf) }) as unknown as Holder
+  ({ seen: seen.map(textOf), token: rescaled(token), value: value.map(textOf) }) as unknown as Holder
 
 const decode = (variables: Variables): LocksWorld => {
-  const { clients, kv, writes } = fieldsOf<LocksWorld>(variables, ["kv", "clients", "writes"])
+  const { clients, kv, latest, writes } = fieldsOf<LocksWorld>(variables, ["kv", "clients", "writes", "latest"])
   const data = Table.tableOf(entriesOf(kv.data).map(([key, value]) => [key, textOf(value)!]))
   const ends = Table.tableOf(entriesOf<number>(kv.ends ?? Table.empty), (end) => end)
   return {
     kv: withEnds({ time: kv.time, data, sessions: Table.empty }, ends),
     clients: Object.fromEntries(Object.entries(clients).map(([c, holder]) => [c, holderOf(holder)])),
-    writes
+    writes,
+    latest: rescaled(latest)
   }
 }
 

@@ -4,7 +4,21 @@
  * that clients send to servers.
  */
 import { isDeepStrictEqual } from "node:util"
-import { Guarded, Keep, ownerKey, Release, Renew, Take, TakeFor, tokenAfter, tokenKey } from "../../../src/kv/Locks.ts"
+import {
+  counterKey,
+  ephemeralAfter,
+  Guarded,
+  Keep,
+  Owned,
+  ownerKey,
+  Release,
+  Renew,
+  Take,
+  TakeEphemeral,
+  TakeFor,
+  tokenAfter,
+  tokenKey
+} from "../../../src/kv/Locks.ts"
 import { endsAfter, execute, valueOf } from "../../../src/kv/Map.ts"
 import type { Data, Swap } from "../../../src/kv/Map.ts"
 import { Advance, InitKV } from "../../../src/kv/Sessions.ts"
@@ -21,6 +35,7 @@ export const keys: Readonly<Record<string, string>> = {
   lock: name,
   token: tokenKey(name),
   owner: ownerKey(name),
+  counter: counterKey(name),
   guarded
 }
 
@@ -37,6 +52,7 @@ export interface LocksWorld {
   readonly kv: KV
   readonly clients: Readonly<Record<string, Holder>>
   readonly writes: number
+  readonly latest: number
 }
 
 /** What bounds a model; the constants of the same names in the specification. */
@@ -44,6 +60,8 @@ export interface Bounds {
   readonly clients: ReadonlyArray<string>
   /** Those of them who ask for the lock by their names; the others look, and take it. */
   readonly asking?: ReadonlyArray<string>
+  /** Whether clients may also acquire the lock as an ephemeral one. */
+  readonly ephemeral?: boolean
   readonly lease: number
   readonly pause: ReadonlyArray<number>
 }
@@ -51,7 +69,8 @@ export interface Bounds {
 export const InitWorld = ({ clients }: Bounds): LocksWorld => ({
   kv: InitKV,
   clients: Object.fromEntries(clients.map((c) => [c, InitHolder])),
-  writes: 0
+  writes: 0,
+  latest: 0
 })
 
 const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld => ({
@@ -59,7 +78,7 @@ const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld 
   clients: { ...w.clients, [c]: { ...w.clients[c]!, ...changed } }
 })
 
-const Holds = ({ token }: Holder): boolean => token > 0
+const Holds = ({ token }: Holder): boolean => token !== 0
 
 interface After {
   readonly kv: KV
@@ -77,26 +96,49 @@ const after = (kv: KV, operation: Swap): After => {
 
 type Action<Of> = (bounds: Bounds, w: LocksWorld, of: Of) => LocksWorld | undefined
 
-const LookAction: Action<string> = (_, w, c) => {
-  const { seen, token } = w.clients[c]!
-  return token > 0 || seen.length > 0 ? undefined : Become(w, c, { seen: [valueOf(w.kv.data, tokenKey(name))] })
+const Look = (w: LocksWorld, c: string, key: string): LocksWorld | undefined =>
+  Holds(w.clients[c]!) || w.clients[c]!.seen.length > 0 ? undefined : Become(w, c, { seen: [valueOf(w.kv.data, key)] })
+
+const LookAction: Action<string> = (_, w, c) => Look(w, c, tokenKey(name))
+
+const LookEphemeralAction: Action<string> = (_, w, c) => Look(w, c, counterKey(name))
+
+const Try = (w: LocksWorld, c: string, take: Swap, token: number): LocksWorld => {
+  const { isDone, kv } = after(w.kv, take)
+  return { ...Become(w, c, isDone ? { ...InitHolder, token } : InitHolder), kv, latest: isDone ? token : w.latest }
 }
 
 const TakeAction: Action<string> = ({ lease }, w, c) => {
   const [greatest] = w.clients[c]!.seen
-  if (greatest === undefined) return undefined
-  const { isDone, kv } = after(w.kv, Take(name, greatest, lease))
-  return { ...Become(w, c, isDone ? { ...InitHolder, token: tokenAfter(greatest) } : InitHolder), kv }
+  return greatest === undefined ? undefined : Try(w, c, Take(name, greatest, lease), tokenAfter(greatest))
+}
+
+const TakeEphemeralAction: Action<string> = ({ lease }, w, c) => {
+  const [count] = w.clients[c]!.seen
+  if (count === undefined) return undefined
+  return Try(w, c, TakeEphemeral(name, count, ephemeralAfter(count), lease), ephemeralAfter(count))
+}
+
+const Ask = (lease: number, w: LocksWorld, c: string, held: string | null, take: Swap, next: number): LocksWorld => {
+  const [kept, taken] = [after(w.kv, Keep(name, c, held, lease)), after(w.kv, take)]
+  const token = kept.isDone ? Number(held) : taken.isDone ? next : 0
+  return {
+    ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }),
+    kv: (kept.isDone ? kept : taken).kv,
+    latest: token === 0 ? w.latest : token
+  }
 }
 
 const AskAction: Action<string> = ({ lease }, w, c) => {
   const greatest = valueOf(w.kv.data, tokenKey(name))
-  const [kept, taken] = [Keep, TakeFor].map((ask) => after(w.kv, ask(name, c, greatest, lease))) as [After, After]
-  const token = kept.isDone ? Number(greatest) : taken.isDone ? tokenAfter(greatest) : 0
-  return {
-    ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }),
-    kv: (kept.isDone ? kept : taken).kv
-  }
+  return Ask(lease, w, c, greatest, TakeFor(name, c, greatest, lease), tokenAfter(greatest))
+}
+
+const AskEphemeralAction: Action<string> = ({ lease }, w, c) => {
+  const count = valueOf(w.kv.data, counterKey(name))
+  const token = ephemeralAfter(count)
+  const take = Owned(name, c, token, TakeEphemeral(name, count, token, lease), lease)
+  return Ask(lease, w, c, valueOf(w.kv.data, name), take, token)
 }
 
 const ForgetAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, InitHolder) : undefined
@@ -130,12 +172,16 @@ const PassAction: Action<number> = (_, w, pause) => ({ ...w, kv: Advance(w.kv, w
 export const clientActions: ReadonlyArray<{
   readonly name: string
   readonly asking?: boolean
+  readonly ephemeral?: true
   readonly spends?: "takes" | "writes"
   readonly outcome: Action<string>
 }> = [
   { name: "LookAction", asking: false, outcome: LookAction },
+  { name: "LookEphemeralAction", asking: false, ephemeral: true, outcome: LookEphemeralAction },
   { name: "TakeAction", asking: false, spends: "takes", outcome: TakeAction },
+  { name: "TakeEphemeralAction", asking: false, ephemeral: true, spends: "takes", outcome: TakeEphemeralAction },
   { name: "AskAction", asking: true, spends: "takes", outcome: AskAction },
+  { name: "AskEphemeralAction", asking: true, ephemeral: true, spends: "takes", outcome: AskEphemeralAction },
   { name: "ForgetAction", asking: true, outcome: ForgetAction },
   { name: "RenewAction", outcome: RenewAction },
   { name: "ReadAction", outcome: ReadAction },
@@ -144,8 +190,10 @@ export const clientActions: ReadonlyArray<{
 ]
 
 /** What this client may do. */
-export const actionsOf = ({ asking = [] }: Bounds, c: string) =>
-  clientActions.filter((action) => (action.asking ?? asking.includes(c)) === asking.includes(c))
+export const actionsOf = ({ asking = [], ephemeral = false }: Bounds, c: string) =>
+  clientActions.filter((action) =>
+    (action.asking ?? asking.includes(c)) === asking.includes(c) && (ephemeral || action.ephemeral !== true)
+  )
 
 export const timeActions: ReadonlyArray<
   { readonly name: string; readonly spends: "passes"; readonly outcome: Action<number> }
@@ -178,6 +226,15 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     }
   },
   {
+    name: "NothingIsLeft",
+    reads: "actors",
+    holds: ([world]) => {
+      const { data, ends = Table.empty } = world!.kv
+      const isPermanent = (key: string): boolean => valueOf(data, key) !== null && Table.get(ends, key) === undefined
+      return world!.latest >= 0 || ![name, tokenKey(name), ownerKey(name)].some(isPermanent)
+    }
+  },
+  {
     name: "NoUpdateIsLost",
     reads: "actors",
     holds: ([world]) => Number(valueOf(world!.kv.data, guarded) ?? 0) === world!.writes
@@ -187,7 +244,8 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     reads: "step",
     holds: ({ after, before }) => {
       const [greatest, next] = [greatestIn(before.kv.data), greatestIn(after.kv.data)]
-      return next === greatest || next === `${tokenAfter(greatest)}`
+      return (next === greatest || next === `${tokenAfter(greatest)}`)
+        && (before.latest === 0 || after.latest >= before.latest)
     }
   },
   {
@@ -208,9 +266,11 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     holds: ({ after, before, label }) => {
       const held = valueOf(before.kv.data, name)
       const owner = valueOf(before.kv.data, ownerKey(name))
+      const asks = (c: string): boolean =>
+        label === `AskEphemeralAction_${c}` || (Number(held) > 0 && label === `AskAction_${c}`)
       return held === null
         || Object.entries(after.clients).every(([c, { token }]) =>
-          label !== `AskAction_${c}` || owner !== `${held} ${c}` || `${token}` === held
+          !asks(c) || owner !== `${held} ${c}` || `${token}` === held
         )
     }
   },
@@ -220,7 +280,7 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     holds: ({ after, before }) =>
       after.writes === before.writes
       || Object.entries(before.clients).some(([c, client]) =>
-        !isDeepStrictEqual(client, after.clients[c]) && `${client.token}` === greatestIn(before.kv.data)
+        !isDeepStrictEqual(client, after.clients[c]) && client.token === before.latest
       )
   }
 ]
@@ -255,6 +315,8 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
       label.startsWith("AskAction") && !Object.values(before.clients).some(Holds)
       && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)
   ),
+  step("OrdinaryAfterEphemeral", ({ after, before }) => before.latest < 0 && after.latest > 0),
+  step("EphemeralWrite", ({ after, before }) => before.latest < 0 && after.writes > before.writes),
   step(
     "Renewed",
     ({ after, before, label }) => label.startsWith("RenewAction") && !isDeepStrictEqual(after.kv, before.kv)

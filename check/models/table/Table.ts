@@ -249,6 +249,8 @@ export const LocksSpec = Schema.Struct({
   clients: Schema.Array(Schema.String),
   /** Those of them who ask for the lock by their names, as `LOCKSTEP.LOCK` does. */
   asking: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** Whether clients may also acquire the lock as an ephemeral one. */
+  ephemeral: Schema.optionalKey(Schema.Boolean),
   /** How long the lock lasts, and how much time may pass at once. */
   lease: Count,
   pause: Schema.Array(Count),

@@ -92,6 +92,7 @@ const store: Sentences = {
 const locks: Sentences = {
   OneHolder: "Each fencing token belongs to one client.",
   LocksEnd: "The lock of a client that has disappeared is free once its TTL has passed.",
+  NothingIsLeft: "All keys of a lock expire if all of its acquisitions were ephemeral.",
   NoUpdateIsLost: "No write under a lock is based on a value that has changed since it was read.",
   TokensGrow: "A client that acquires the lock receives a greater fencing token than all earlier holders.",
   KeptUntilItsTime: "Until a lock's TTL has passed, only its holder can release it.",

@@ -54,7 +54,7 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "served-read-rounds",
     "apply"
   ],
-  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked"],
+  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked", "locks-ephemeral"],
   "src/shards": [
     "shards-move",
     "shards-there-and-back",

@@ -4,6 +4,7 @@ import type { Mutant } from "./Mutant.ts"
 const rules = "src/kv/Locks.ts"
 const spec = "spec/Locks.tla"
 const model = "locks"
+const ephemeral = "locks-ephemeral"
 
 export const locksMutants: ReadonlyArray<Mutant> = [
   {
@@ -12,10 +13,10 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     title: "a write omits its fencing token, so an expired holder overwrites the next holder's data",
     edits: [{
       file: rules,
-      from: "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})",
+      from: "({\n  ...swap,\n  from: [[fenceKey(name, token), `${token}`], ...swap.from]\n})",
       to: "swap"
     }],
-    spec: [{ file: spec, from: '[swap EXCEPT !.from = <<<<"token", token>>>> \\o @]', to: "swap" }],
+    spec: [{ file: spec, from: "[swap EXCEPT !.from = <<<<fenceKey(token), token>>>> \\o @]", to: "swap" }],
     expected: [{ model, name: "NoUpdateIsLost" }, { model, name: "OldTokensAreRefused" }]
   },
   {
@@ -75,13 +76,29 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     rule: "Lock.Owner",
     title: "the owner's key omits the token, so a former holder's retry returns the next holder's token",
     edits: [
-      { file: rules, from: "`${tokenAfter(greatest)} ${owner}`", to: "owner" },
+      { file: rules, from: "`${token} ${owner}`", to: "owner" },
       { file: rules, from: "`${greatest} ${owner}`", to: "owner" }
     ],
     spec: [
-      { file: spec, from: "<<tokenAfter(greatest), owner>>", to: "<<owner>>" },
+      { file: spec, from: "<<token, owner>>>>", to: "<<owner>>>>" },
       { file: spec, from: "<<greatest, owner>>", to: "<<owner>>" }
     ],
     expected: [{ model: "locks-asked", name: "OneHolder" }]
+  },
+  {
+    id: "LK7",
+    rule: "Lock.Ephemeral",
+    title: "a lock with a token key is acquired as ephemeral, so its former holder can still write",
+    edits: [{ file: rules, from: "[tokenKey(name), null], ", to: "" }],
+    spec: [{ file: spec, from: '<<"token", Nil>>, ', to: "" }],
+    expected: ["NothingIsLeft", "TokensGrow", "OldTokensAreRefused"].map((name) => ({ model: ephemeral, name }))
+  },
+  {
+    id: "LK8",
+    rule: "Lock.Below",
+    title: "ephemeral tokens are positive, so an ordinary acquisition repeats one",
+    edits: [{ file: rules, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
+    spec: [{ file: spec, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
+    expected: [{ model: ephemeral, name: "OneHolder" }]
   }
 ]

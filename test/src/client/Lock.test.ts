@@ -8,7 +8,11 @@ import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
+import type { Lock } from "../../../src/client/Lock.ts"
 import type { Servers } from "../../../src/client/Servers.ts"
+import { BeginEpoch } from "../../../src/kv/Epochs.ts"
+import { counterKey, counters, countOf } from "../../../src/kv/Locks.ts"
+import * as Table from "../../../src/kv/Table.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { plans } from "./Plans.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
@@ -122,7 +126,78 @@ describe("a lock", () => {
   })
 })
 
-test("whatever becomes of their commands, no client undoes under the lock what another has counted", () => {
+describe("an ephemeral lock", () => {
+  const options = { ephemeral: true, lease, patience: 0 }
+
+  test("leaves only the shared counters, and is not refused because other names use its counter", () => {
+    const servers = new ScriptedServers()
+    const names = Array.from({ length: 100 }, (_, n) => `order:${n}`)
+    run(
+      Effect.flatMap(
+        makeClerk(),
+        (clerk) =>
+          Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)), { concurrency: "unbounded" })
+      ),
+      servers
+    )
+    expect(new Set(Table.keys(servers.kv.data))).toEqual(new Set(names.map(counterKey)))
+    expect(servers.kv.data.size).toBeLessThanOrEqual(counters)
+  })
+
+  test("has the same counter in every version, for a text and for its bytes", () => {
+    const names = ["order:42", "größe:😀1", Buffer.from("größe:😀1").toString("latin1")]
+    expect(names.map(counterKey)).toEqual([47, 57, 57].map((n) => `lockstep:tokens:${n}`))
+  })
+
+  test.each([false, true])("excludes, outgrows and fences holders of both kinds (sharded: %s)", (isSharded) => {
+    const tokens = run(
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        const former: Array<Lock> = []
+        for (const ephemeral of [true, true, false, true]) {
+          yield* Effect.scoped(Effect.gen(function*() {
+            const held = yield* lock(clerk, "l", { ephemeral })
+            expect(yield* outcome(lock(clerk, "l", { ephemeral: !ephemeral, patience: 0 }))).toBe("Unavailable")
+            for (const { put } of former) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
+            yield* held.put("k", "v")
+            expect(yield* held.swap([["k", null]], [])).toBe(false)
+            former.push(held)
+          }))
+        }
+        return former.map(({ token }) => token)
+      }),
+      isSharded ? Object.assign(new ShardedServers(4), { looks: true }) : new ScriptedServers()
+    )
+    expect(tokens).toEqual([-999_999_999_999_999, -999_999_999_999_998, 1, 2])
+  })
+
+  test("continues above the epoch after a restore, which also undoes an ordinary acquisition", () => {
+    const servers = new ScriptedServers()
+    run(
+      Effect.scoped(Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        yield* clerk.put("session", "opened")
+        const backup = servers.kv
+        const lost = [yield* Effect.scoped(lock(clerk, "l", options)), yield* Effect.scoped(lock(clerk, "l"))]
+        servers.kv = BeginEpoch(backup, servers.decided.length, 5000)
+        const { token } = yield* lock(clerk, "l", options)
+        expect([token < 0, countOf(token)]).toEqual([true, 5001])
+        for (const { put } of lost) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
+      })),
+      servers
+    )
+  })
+
+  test.each(["x", "999999999999999"])("is refused if its counter holds %s", (count) => {
+    const take = Effect.flatMap(
+      makeClerk(),
+      (clerk) => Effect.andThen(clerk.put(counterKey("l"), count), lock(clerk, "l", options))
+    )
+    expect(() => run(Effect.scoped(take))).toThrow(`${counterKey("l")} has a value that is no token`)
+  })
+})
+
+test.each([false, true])("under faults, no client undoes what another has counted (ephemeral: %s)", (ephemeral) => {
   let [known, late] = [0, 0]
   fc.assert(
     fc.property(plans, ({ departures, script, seed }) => {
@@ -134,7 +209,7 @@ test("whatever becomes of their commands, no client undoes under the lock what a
         const clerk = yield* makeClerk({ patience: 2_000 })
         for (let n = 0; n < 3; n++) {
           yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
-            const { put, token } = yield* lock(clerk, "l", { lease, patience: 10_000 })
+            const { put, token } = yield* lock(clerk, "l", { ephemeral, lease, patience: 10_000 })
             tokens.push(token)
             const before = Number(yield* clerk.get("n"))
             // For the log, more time may pass than for the holder.
@@ -165,7 +240,7 @@ test("whatever becomes of their commands, no client undoes under the lock what a
       expect(new Set(tokens).size).toBe(tokens.length)
       expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
     }),
-    { numRuns: 100 }
+    { numRuns: ephemeral ? 20 : 100 }
   )
   expect([known > 0, late > 0]).toEqual([true, true])
 })

@@ -153,6 +153,11 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     Take: "A client acquires a lock if the lock is free and no newer token exists. The lock expires with its lease.",
     Renew: "A client extends its lease only if it still holds the lock with the same token.",
     Release: "A client releases a lock only if it still holds the lock with the same token.",
+    ephemeralAfter: "The token of an ephemeral lock is negative, so every ordinary token is greater.",
+    countOf: "A shared counter stores a positive number, from which an ephemeral token is derived.",
+    TakeEphemeral: "A client acquires a free lock with a token from a shared counter, unless the lock has a token key.",
+    Owned: "An acquisition records its owner together with its token.",
+    fenceKey: "An ephemeral token is valid while its lock is held, and any other token until the next acquisition.",
     TakeFor: "A client acquires a free lock and records itself as the owner.",
     Keep: "An owner that asks for its own lock again keeps its token, and its lease restarts.",
     Guarded: "A guarded write takes effect only if no newer fencing token exists."

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
-import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
+import { counterKey, ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Chance } from "../rules/Chance.ts"
 import type { History, Outcome } from "./History.ts"
@@ -20,7 +20,10 @@ const vanishWithinMs = 30
 const thinkMs = 25
 const reconnectMs = 40
 const lockName = "lock"
-export const lockKeys: ReadonlyArray<string> = [lockName, tokenKey(lockName), ownerKey(lockName), `${lockName} data`]
+/** One lock is always ephemeral. The other becomes an ordinary one, as it does beside an older client. */
+export const [ephemeralLock, mixedLock] = ["lock e", "lock m"]
+export const lockKeys: ReadonlyArray<string> = [lockName, ephemeralLock, mixedLock]
+  .flatMap((name) => [name, tokenKey(name), ownerKey(name), counterKey(name), `${name} data`])
 const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
 
 export class Clients {
@@ -88,8 +91,17 @@ export class Clients {
         () => Effect.andThen(client.lock(lockName, 300, chance.between(0, 80)), Effect.sleep(chance.between(50, 400)))
       )
     )
+    const ephemeralLocks = Effect.suspend(() => {
+      const name = chance.pick([ephemeralLock, mixedLock])
+      const isEphemeral = (): boolean => name === ephemeralLock || chance.percent(75)
+      return Effect.all([
+        Effect.delay(this.withRedis((client) => client.lock(name, 30, isEphemeral())), chance.between(0, 150)),
+        this.withLibrary((client) => client.lock(name, 300, chance.between(0, 80), isEphemeral())),
+        Effect.sleep(Math.min(end - this.#world.now, chance.between(400, 1000)))
+      ], { concurrency: "unbounded", discard: true })
+    })
     return Effect.forEach(
-      [redis, redis, redis, library, redisLocks, libraryLocks],
+      [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks],
       (life) => this.#repeat(() => this.#world.now < end, () => life),
       { concurrency: "unbounded", discard: true }
     )

@@ -15,6 +15,7 @@ export const gates: ReadonlyArray<string> = [
   "reservedKeys",
   "locksGranted",
   "fencedWrites",
+  "fencedWrites.ephemeral",
   "refusedAtQuota",
   "ttlWritesAfterRefusal",
   ...["key", "value", "append", "entry", "reply", "ttl"].map((name) => `limit.${name}`),

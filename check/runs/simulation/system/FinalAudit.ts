@@ -1,7 +1,8 @@
 /** The end of a run: once all faults are over, the cluster must be able to finish everything. */
 import * as Effect from "effect/Effect"
+import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import * as Table from "../../../../src/kv/Table.ts"
-import { lockKeys } from "./Clients.ts"
+import { ephemeralLock, lockKeys } from "./Clients.ts"
 import type { Outcome } from "./History.ts"
 import { heldKeys } from "./Monitor.ts"
 import { settle } from "./Operator.ts"
@@ -63,6 +64,14 @@ const awaitNoneHeld = Effect.fnUntraced(function*({ world }: Stage) {
   if (held().length > 0) world.violate("NoIntentStays", `transactions still hold ${held().join(", ")}`)
 })
 
+const checkEphemeralLock = ({ world }: Stage): void => {
+  for (const { content: { kv: { data, ends = Table.empty } } } of world.served.values()) {
+    const left = [ephemeralLock, tokenKey(ephemeralLock), ownerKey(ephemeralLock)]
+      .find((key) => Table.get(data, key) !== undefined && Table.get(ends, key) === undefined)
+    if (left !== undefined) world.violate("NothingIsLeft", `${left} never expires`)
+  }
+}
+
 /** Every migration ends, every key can be read, and no transaction stays unfinished. */
 export const readEverything = Effect.fnUntraced(function*(stage: Stage) {
   yield* settle(stage, recoveryLimitMs)
@@ -73,6 +82,7 @@ export const readEverything = Effect.fnUntraced(function*(stage: Stage) {
   yield* insist(stage, "a read of the lock", (client) => client.send([["MGET", ...lockKeys]]))
   yield* compareSize(stage)
   yield* awaitNoneHeld(stage)
+  checkEphemeralLock(stage)
 })
 
 /** Every key can be deleted, also at the quota. */

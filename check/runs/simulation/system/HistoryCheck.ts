@@ -90,7 +90,9 @@ export const judgeLocks = (
     for (const b of grants.slice(n + 1)) {
       if (a.name !== b.name) continue
       const detail = `${a.name}: ${text(a)} and ${text(b)}`
-      const hasFallen = a.grantedAt < b.askedAt && a.token > b.token
+      // A restore can undo the first ordinary acquisition of a lock, which is then ephemeral again.
+      const isUndone = a.token > 0 && b.token < 0 && restores.some((at) => a.askedAt <= at && at <= b.grantedAt)
+      const hasFallen = a.grantedAt < b.askedAt && a.token > b.token && !isUndone
       if (a.token === b.token || hasFallen) return { property: "NeverAgain", detail }
       const [older, newer] = a.token < b.token ? [a, b] : [b, a]
       const from = Math.min(a.askedAt, b.askedAt)

@@ -98,11 +98,11 @@ export class LibraryClient {
   }
 
   /** Takes a lock, waits, writes under it, and releases it. */
-  lock(name: string, ttlMs: number, holdMs: number): Effect.Effect<void> {
+  lock(name: string, ttlMs: number, holdMs: number, ephemeral = false): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
       const world = this.#world
       const askedAt = world.now
-      const { put, token } = yield* lock(this.#clerk, name, { lease: ttlMs, patience: 1 })
+      const { put, token } = yield* lock(this.#clerk, name, { lease: ttlMs, patience: 1, ephemeral })
       const grant: Grant = { name, token, askedAt, grantedAt: world.now, ttlMs, releasedAt: Infinity }
       this.#history.grants.push(grant)
       yield* Effect.addFinalizer(() => Effect.sync(() => grant.releasedAt = world.now))
@@ -110,7 +110,7 @@ export class LibraryClient {
       const wroteAt = world.now
       yield* put(`${name} data`, `${token}`)
       grant.wroteAt = wroteAt
-      world.happens("fencedWrites")
+      world.happens(token < 0 ? "fencedWrites.ephemeral" : "fencedWrites")
     }).pipe(Effect.scoped, Effect.ignore)
   }
 }

@@ -154,13 +154,17 @@ export class RedisClient {
   })
 
   /** Takes a lock for a new owner, and lets it expire. */
-  readonly lock = Effect.fnUntraced({ self: this }, function*(name: string, ttlMs: number) {
-    const askedAt = this.#world.now
-    const outcome = yield* this.send([["LOCKSTEP.LOCK", name, `c${this.#number}@${askedAt}`, `${ttlMs}`]])
-    if (outcome.type !== "done" || outcome.output === null) return
-    const token = outcome.output as number
-    this.#history.grants.push({ name, token, askedAt, grantedAt: this.#world.now, ttlMs, releasedAt: Infinity })
-  })
+  readonly lock = Effect.fnUntraced(
+    { self: this },
+    function*(name: string, ttlMs: number, isEphemeral: boolean = false) {
+      const askedAt = this.#world.now
+      const words = ["LOCKSTEP.LOCK", name, `c${this.#number}@${askedAt}`, `${ttlMs}`]
+      const outcome = yield* this.send([isEphemeral ? [...words, "EPHEMERAL"] : words])
+      if (outcome.type !== "done" || outcome.output === null) return
+      const token = outcome.output as number
+      this.#history.grants.push({ name, token, askedAt, grantedAt: this.#world.now, ttlMs, releasedAt: Infinity })
+    }
+  )
 }
 
 const mapOutput = (sent: Effect.Effect<Outcome>, change: (output: Json) => Json): Effect.Effect<Outcome> =>

@@ -60,6 +60,18 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: wrongReply,
     edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
   },
+  "lock-leftover": {
+    title: "LOCKSTEP.LOCK ignores EPHEMERAL",
+    profile: "contention",
+    properties: ["NothingIsLeft"],
+    edits: [edit("src/shell/resp/LockCommands.ts", "option !== undefined && greatest === null", "false")]
+  },
+  "lock-no-count": {
+    title: "an ephemeral lock does not advance its counter",
+    profile: "contention",
+    properties: ["NeverAgain"],
+    edits: [edit("src/kv/Locks.ts", ", [counterKey(name), `${countOf(token)}`]", "")]
+  },
   "keepttl-locks": {
     title: "the lock protocol treats an absent key with KEEPTTL as expired",
     profile: "contention",
