@@ -27,7 +27,7 @@ import { openData, openFolder } from "./GroupData.ts"
 import type { GroupDataOptions } from "./GroupData.ts"
 import { layerGracefulShutdownAll } from "./GracefulShutdown.ts"
 import { layerHttp } from "./Http.ts"
-import { allKnowIntents, withExpiryVersionGate } from "./VersionGate.ts"
+import { isLacking, supportOf, withExpiryVersionGate } from "./VersionGate.ts"
 import { hostGroups } from "./HostedGroups.ts"
 import type { HostedGroupsOptions } from "./HostedGroups.ts"
 import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
@@ -72,12 +72,10 @@ const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) =>
           )
       })
     )
-    const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
-    const support = (servers: ReadonlyArray<ServerId>): Support => {
-      const peers = Effect.runSync(Context.get(connections, TransportCounts))
-      const known = servers.filter((j) => j !== id).map((j) => peers.get(j)?.takes?.has("identity"))
-      return known.includes(false) ? "lacking" : known.includes(undefined) ? "unknown" : "all"
-    }
+    const peers = Context.get(connections, TransportCounts)
+    const converts = (): boolean => !isLacking(Effect.runSync(peers), "intents")
+    const support = (servers: ReadonlyArray<ServerId>): Support =>
+      supportOf(Effect.runSync(peers), "identity", servers.filter((j) => j !== id))
     const shards = yield* Effect.provideContext(
       serveShards({ sharing: roster, roster, id, converts, support }),
       transport

@@ -11,7 +11,19 @@ import { untilOf } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Replica } from "../replica/Replica.ts"
+import type { Support } from "../shards/TenureClaims.ts"
+import type { Extension } from "../transport/Transport.ts"
 import type { PeerCounts } from "../transport/Tcp.ts"
+
+type Peers = ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>
+
+/** Whether these peers have an extension. A peer that was never reached is `unknown`, and not an older version. */
+export const supportOf = (peers: Peers, extension: Extension, ids: Iterable<ServerId> = peers.keys()): Support => {
+  const known = Array.from(ids, (j) => peers.get(j)?.takes?.has(extension))
+  return known.includes(false) ? "lacking" : known.includes(undefined) ? "unknown" : "all"
+}
+
+export const isLacking = (peers: Peers, extension: Extension): boolean => supportOf(peers, extension) === "lacking"
 
 const needsNewerVersion = (request: Request): boolean =>
   request.type === "command"
@@ -50,18 +62,9 @@ const expiryRefusal: Answer = { type: "refused", reason: `${isOlder}, and can't 
 /** Proposes no swap with expiry times while a peer is known to run a version without them. */
 export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(
   ask: (request: Request, ...rest: Rest) => Effect.Effect<Answer>,
-  peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>
+  peers: Effect.Effect<Peers>
 ): typeof ask =>
 (request, ...rest) =>
   needsExpiryTimes(request)
-    ? Effect.flatMap(peers, (all) =>
-      [...all.values()].some(({ takes }) => takes?.has("until") === false)
-        ? Effect.succeed(expiryRefusal)
-        : ask(request, ...rest))
+    ? Effect.flatMap(peers, (all) => isLacking(all, "until") ? Effect.succeed(expiryRefusal) : ask(request, ...rest))
     : ask(request, ...rest)
-
-/** Whether no peer is known to run a version without intents. */
-export const allKnowIntents = (
-  peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>
-): Effect.Effect<boolean> =>
-  Effect.map(peers, (all) => ![...all.values()].some(({ takes }) => takes?.has("intents") === false))

@@ -41,6 +41,16 @@ describe("DBSIZE without shards", () => {
   })
 })
 
+test("LOCKSTEP.READ does not read an overdue key if its entry fails", () =>
+  runDialogue(
+    [["LOCKSTEP.READ linearizable k", `-${isDoubted}`]],
+    testServer(new MemoryGateway(() => Effect.fail(notDone("silence"))).service, memoryReplica(), {
+      ...memoryReplica(),
+      read: (_keys, mode, _shard, tell) =>
+        tell(mode === "linearizable" ? Effect.succeed({ type: "refused", reason: isDoubted }) : ["expired"])
+    })
+  ))
+
 describe("A listing of a shard", () => {
   const serverWith = (look: (key: string) => Effect.Effect<Values, Refusal>) =>
     testServer({ ...new MemoryGateway().service, read: ([key]) => look(key!) }, memoryReplica(), {
@@ -135,6 +145,28 @@ describe("The client inside a server", () => {
       result: ["a", "b"],
       steps: ["read", "end"]
     })
+  })
+
+  test.each<[string, Answer | undefined, ReadonlyArray<string>]>([
+    ["granted", undefined, ["read", "end"]],
+    ["refused by an older leader", older, ["read", "get"]],
+    ["refused at a limit", { type: "refused", reason: "OOM" }, ["read", "get"]]
+  ])("does not read an expired key after a reservation that was %s", (_, answer, expected) => {
+    const look = (mode: string, steps: ReadonlyArray<string>): Answer<Values> => {
+      if (steps.length === 0) return { type: "busy", locked: true }
+      if (mode === "linearizable") return { type: "refused", reason: isDoubted }
+      const hasEntry = answer === undefined || steps.includes("get")
+      return { type: "replied", reply: [hasEntry ? null : "expired", "b"] }
+    }
+    expect(run((gateway) => gateway.read(["k", "l"]), (step) => step === "read" ? answer : undefined, look))
+      .toEqual({ result: [null, "b"], steps: expected })
+  })
+
+  test("does not count a wait for an intent as an entry", () => {
+    let looks = 0
+    const look = (mode: string): Answer<Values> =>
+      looks++ === 0 ? { type: "busy", locked: true } : { type: "replied", reply: [mode] }
+    expect(run((gateway) => gateway.read(["k"]), undefined, look)).toEqual({ result: ["linearizable"], steps: [] })
   })
 
   test("reads by log time only after its entry has a reply, and is refused without one", () => {

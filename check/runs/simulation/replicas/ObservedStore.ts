@@ -139,6 +139,12 @@ export class ObservedStore extends Observed {
     return this.#machines.get(id)!
   }
 
+  override finish(): void {
+    super.finish()
+    for (const [id, { index }] of this.#early)
+      this.violate("ReadsAreTrue", `${id} has answered a read as of ${index}, and no server has applied that entry`)
+  }
+
   protected override applies(taken: Taken): void {
     this.check(this.#refinement.decide(this.ghost.committed))
     if (this.violation === undefined) this.#machineStep(taken)

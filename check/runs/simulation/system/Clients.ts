@@ -1,5 +1,6 @@
 /** The clients of a run: processes that start, send requests, and crash in the middle of a request. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
@@ -107,9 +108,13 @@ export class Clients {
     )
   }
 
-  /** One client at a time, on keys of its own, so that no request waits and none hides the effect of another. */
+  /** One scenario at a time, on keys of its own, so that no request waits and none hides the effect of another. */
   workAlone(): Effect.Effect<void> {
-    return Effect.forEach([1, 2], () => Effect.andThen(this.#interruptWrites(), this.#raceExpiry()), { discard: true })
+    return Effect.forEach(
+      [1, 2],
+      () => Effect.all([this.#interruptWrites(), this.#raceExpiry(), this.#raceWatches()]),
+      { discard: true }
+    )
   }
 
   /** Cuts transactions short at random points. */
@@ -141,6 +146,35 @@ export class Clients {
         yield* client.perform({ commands: [["GET", key]] })
       }
     }))
+  })
+
+  /**
+   * Clients WATCH two keys while one write creates both. One key is then deleted, so that the store holds half of the
+   * write. Only a WATCH that has seen this half lets its EXEC commit.
+   */
+  readonly #raceWatches = Effect.fnUntraced({ self: this }, function*() {
+    const [chance, workload] = [this.#chance, this.#workload]
+    const { keys } = workload.newFamily("mixed", 2)
+    for (const deleted of keys) {
+      const write = this.each([["MSET", ...keys.flatMap((key) => [key, workload.value(key)])]])
+      const halve = Effect.delay(this.each([["DEL", deleted]]), 2 * vanishWithinMs)
+      const writer = yield* Effect.forkChild(Effect.andThen(write, halve))
+      const watch = this.withRedis((client) =>
+        client.perform(
+          { commands: keys.map((key) => ["GET", key]), watched: chance.shuffled(keys) },
+          Fiber.join(writer)
+        )
+      )
+      yield* Effect.forEach([0, 3, 6, 10], (ms) => Effect.delay(watch, ms), { concurrency: "unbounded" })
+      yield* Fiber.join(writer)
+      // A WATCH that misses the write just before it aborts its EXEC without a cause.
+      yield* this.withRedis(Effect.fnUntraced(function*(client) {
+        for (const key of keys) {
+          yield* client.perform({ commands: [["SET", key, workload.value(key)]] })
+          yield* client.perform({ commands: [["GET", key], ["DEL", key]], watched: [key] })
+        }
+      }))
+    }
   })
 
   /** One client sends these commands, one after the other. */

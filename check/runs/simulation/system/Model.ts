@@ -176,14 +176,14 @@ const perform = (before: Cells, x: Operation, timing: Timing, waived: Waived | u
   const isUnknown = x.return === null
   if (commands[0]![0] === "WATCH") {
     // WATCH compares values.
-    cells[watch!] = { value: cells[commands[0]![1]!]?.value ?? "" }
+    cells[watch!] = { value: watchedValues(cells, watch!) }
     return cells
   }
   if (watch !== undefined) {
     const seen = cells[watch]
     if (seen === undefined) return undefined
     delete cells[watch]
-    const hasChanged = seen.value !== (cells[watchedKey(watch)]?.value ?? "")
+    const hasChanged = seen.value !== watchedValues(cells, watch)
     if (hasChanged) return isUnknown || x.output === aborted ? cells : undefined
   }
   if (x.output === aborted) return undefined
@@ -196,15 +196,17 @@ const perform = (before: Cells, x: Operation, timing: Timing, waived: Waived | u
   return fits ? cells : undefined
 }
 
-/** The name of the `nth` WATCH, of this key. */
-export const watchName = (key: string, nth: number): string => `${key} watch ${nth}`
+/** The name of the `nth` WATCH, of these keys. */
+export const watchName = (keys: Words, nth: number): string => `${keys.join(" ")} watch ${nth}`
 
-const watchedKey = (watch: string): string => watch.split(" ")[0]!
+const watchedKeys = (watch = ""): Words => watch.split(" ").filter(isKey)
+
+const watchedValues = (cells: Cells, watch: string): string => watchedKeys(watch).map((key) => cells[key]?.value).join()
 
 /** The maps that the request may find: each of its keys has expired or not, as far as the times allow. */
 const withExpiries = (cells: Cells, request: TimedRequest, waived: Waived | undefined): ReadonlyArray<Cells> => {
   const { commands, from, to, watch } = request
-  const keys = new Set([...commands.flat().filter(isKey), ...watch === undefined ? [] : [watchedKey(watch)]])
+  const keys = new Set([...commands.flat().filter(isKey), ...watchedKeys(watch)])
   const revives = waived === "NeverBack" && isRead(request)
   let all = [cells]
   for (const key of keys) {

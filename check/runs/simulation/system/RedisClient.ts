@@ -103,28 +103,37 @@ export class RedisClient {
     )
   }
 
-  readonly perform = Effect.fnUntraced({ self: this }, function*(task: Task): Effect.fn.Return<Outcome> {
-    const { commands, isOversized, watched } = task
-    const world = this.#world
-    if (isOversized === true) return yield* this.#oversized(commands)
-    const watch = watched === undefined ? {} : { watch: watchName(watched, 1000 * this.#number + ++this.#watches) }
-    if (watched !== undefined) {
-      const command = ["WATCH", watched]
-      const outcome = yield* this.#history.record(this.#number, { commands: [command], ...watch }, this.send([command]))
+  /** `afterWatch` runs between WATCH and MULTI. */
+  readonly perform = Effect.fnUntraced(
+    { self: this },
+    function*(task: Task, afterWatch: Effect.Effect<void> = Effect.void): Effect.fn.Return<Outcome> {
+      const { commands, isOversized, watched } = task
+      const world = this.#world
+      if (isOversized === true) return yield* this.#oversized(commands)
+      const watch = watched === undefined ? {} : { watch: watchName(watched, 1000 * this.#number + ++this.#watches) }
+      if (watched !== undefined) {
+        const command = ["WATCH", ...watched]
+        const outcome = yield* this.#history.record(
+          this.#number,
+          { commands: [command], ...watch },
+          this.send([command])
+        )
+        if (outcome.type !== "done") return outcome
+        yield* afterWatch
+      }
+      const [first] = commands as [Words]
+      const sent = commands.length === 1
+        ? mapOutput(this.send([onTheWire(first)], ...first[0] === "DISABLED" ? ["ERR"] : []), (reply) => [reply])
+        : mapOutput(this.send([["MULTI"], ...commands, ["EXEC"]]), (replies) => replies ?? aborted)
+      const outcome = yield* this.#history.record(this.#number, { commands, ...watch }, sent)
+      if (first[0] === "DISABLED" && outcome.type !== "unknown") world.happens("disabledScripts")
       if (outcome.type !== "done") return outcome
+      for (const [name] of commands) world.happens(`done.${name}`)
+      if (watched !== undefined) world.happens(outcome.output === aborted ? "watchAborts" : "watchCommits")
+      if (new Set(keysOf(task).map((key) => shardOf(key, world.shards))).size > 1) world.happens("crossShard")
+      return outcome
     }
-    const [first] = commands as [Words]
-    const sent = commands.length === 1
-      ? mapOutput(this.send([onTheWire(first)], ...first[0] === "DISABLED" ? ["ERR"] : []), (reply) => [reply])
-      : mapOutput(this.send([["MULTI"], ...commands, ["EXEC"]]), (replies) => replies ?? aborted)
-    const outcome = yield* this.#history.record(this.#number, { commands, ...watch }, sent)
-    if (first[0] === "DISABLED" && outcome.type !== "unknown") world.happens("disabledScripts")
-    if (outcome.type !== "done") return outcome
-    for (const [name] of commands) world.happens(`done.${name}`)
-    if (watched !== undefined) world.happens(outcome.output === aborted ? "watchAborts" : "watchCommits")
-    if (new Set(keysOf(task).map((key) => shardOf(key, world.shards))).size > 1) world.happens("crossShard")
-    return outcome
-  })
+  )
 
   #oversized(commands: ReadonlyArray<Words>): Effect.Effect<Outcome> {
     const pipeline = [["MULTI"], ...commands, ["SET", "oversized", oversized], ["EXEC"]]

@@ -22,8 +22,8 @@ export interface Family {
 
 export interface Task {
   readonly commands: ReadonlyArray<Words>
-  /** The key to WATCH before MULTI. */
-  readonly watched?: string
+  /** The keys to WATCH before MULTI. */
+  readonly watched?: Words
   /** The transaction also has a command above the size limit, and must be refused as a whole. */
   readonly isOversized?: true
 }
@@ -189,7 +189,7 @@ export class Workload {
           readTtls,
           multi,
           multi,
-          () => ({ ...multi(), watched: chance.pick(keys) }),
+          () => ({ ...multi(), watched: keys.slice(chance.below(keys.length)) }),
           () => chance.percent(50) ? { ...multi(), isOversized: true } : multi()
         ]
       }

@@ -12,6 +12,7 @@ describe("A known bug", () => {
     "recreated-group",
     "endless-lease",
     "dropped-ttl",
+    "torn-watch",
     "digest-too-early",
     "oversized-entry"
   ]

@@ -23,6 +23,8 @@ const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const multi = "src/shell/resp/TransactionCommands.ts"
+const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
 const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
 const prefixView = "src/client/PrefixView.ts"
@@ -59,6 +61,26 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "contention",
     properties: wrongReply,
     edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
+  },
+  "torn-watch": {
+    title: "WATCH reads its keys one by one, and sees half of a cross-shard write",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [
+      edit(multi, readWatched, "Effect.forEach(keys, (key) => Effect.map(server.gateway.read([key]), ([v]) => v))")
+    ]
+  },
+  "stale-watch": {
+    title: "WATCH reads the state that its server has applied",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(multi, readWatched, `server.gateway.read(keys, undefined, "stale")`)]
+  },
+  "first-watched": {
+    title: "EXEC compares only the first watched key",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(multi, "watched.filter(", "watched.slice(0, 1).filter(")]
   },
   "lock-leftover": {
     title: "LOCKSTEP.LOCK ignores EPHEMERAL",

@@ -2,7 +2,12 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import type { Operation } from "../../../../src/kv/Map.ts"
-import { withVersionGate, withExpiryVersionGate } from "../../../../src/shell/operating/VersionGate.ts"
+import {
+  isLacking,
+  supportOf,
+  withVersionGate,
+  withExpiryVersionGate
+} from "../../../../src/shell/operating/VersionGate.ts"
 import { memoryReplica } from "../resp/fakes.ts"
 
 test("a key is deleted by its value only when all programs know how", async () => {
@@ -47,4 +52,13 @@ test("a swap says when keys are to end only when all programs know what that mea
   })
   takes.add("until")
   expect(await swap(2, [["k", null]])).toMatchObject({ type: "replied", reply: { response: true } })
+})
+
+test.each(["until", "intents", "identity"] as const)("only a peer that was reached can lack %s", (extension) => {
+  const [newer, older, unreached] = [new Set([extension]), new Set(["members"] as const), undefined]
+  const clusters = [[newer, newer], [newer, unreached], [unreached, older], [older, newer]]
+    .map((all) => new Map(all.map((takes, n) => [`s${n}`, { takes }])))
+  expect(clusters.map((peers) => supportOf(peers, extension))).toEqual(["all", "unknown", "lacking", "lacking"])
+  expect(clusters.map((peers) => isLacking(peers, extension))).toEqual([false, false, true, true])
+  expect([["s1"], ["s1", "s9"]].map((ids) => supportOf(clusters[3]!, extension, ids))).toEqual(["all", "unknown"])
 })

@@ -174,6 +174,18 @@ describe("mail", () => {
 describe("a peer that is away", () => {
   const keptVotes = Math.floor(sendLimits.disconnected / 200)
 
+  test("does not count as an older version, before its first connection or after it", async () => {
+    const [o1, o2] = await options(2)
+    const s1 = await start(o1)
+    const version = () => [s1.counts("s2").in.isOlder, s1.counts("s2").takes?.has("intents")]
+    expect(version()).toEqual([false, undefined])
+    const s2 = await start(o2)
+    await flows(s1, s2)
+    await stop(s2)
+    await until("it is missed", () => !s1.counts("s2").out.connected)
+    expect(version()).toEqual([false, true])
+  })
+
   test("is found again after its next start", async () => {
     const [o1, o2] = await options(2)
     const s1 = await start(o1)

@@ -33,3 +33,9 @@ test.each([[null, undefined], ["wrong", "ReadsAreTrue"]])(
     expect(store.violation?.property).toBe(property)
   }
 )
+
+test("an early read that is still not judged at the end of the run is a violation", () => {
+  const { store } = afterEarlyRead(null)
+  store.finish()
+  expect(store.violation?.property).toBe("ReadsAreTrue")
+})

@@ -59,7 +59,7 @@ describe("A transaction", () => {
   })
 
   it("is aborted exactly if its watched key has changed", () => {
-    const watch = watchName("k0a", 1)
+    const watch = watchName(["k0a"], 1)
     const ending = (between: string, output: Json) =>
       verdict([at(0, "WATCH k0a", "OK", watch), at(20, between, ["OK"]), at(40, "DEL k0c", output, watch)])
     expect([ending("SET k0a 1", aborted), ending("SET k0b 1", [0])]).toEqual([undefined, undefined])
