@@ -18,7 +18,7 @@ export interface WatchUpdate {
   readonly entries: ReadonlyMap<string, string>
   /** The differences from the previous update, sorted by key. The first update has every entry here. */
   readonly changes: ReadonlyArray<WatchChange>
-  /** Whether the cluster was restored from a backup since the previous update. The entries may then be older. */
+  /** Whether the cluster was restored or rebuilt since the previous update. The entries may then be older. */
   readonly restored: boolean
 }
 

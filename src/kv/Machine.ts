@@ -110,6 +110,11 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     // A compare-and-swap counts as growth even if it shrinks the state: a client can delete instead.
     grows: (request) => request.type === "command" && writes(request.operation)
   },
+  firstEpoch: {
+    // A session expires only when log time has passed.
+    isDue: ({ data, restored, sessions, time }) => restored === undefined && time + sessions.size + data.size === 0,
+    placeholder: { ...pulse }
+  },
   demands: mapDemands,
   once,
   gauges: {

@@ -66,7 +66,7 @@ export interface KV<D = Data> {
   readonly ends?: Ends
   /** Measured by their `deadline`. */
   readonly sessions: Table.Table<SessionId, Session>
-  /** Absent: the state was never restored from a backup. */
+  /** Absent: the state has no epoch. */
   readonly restored?: Restore
 }
 

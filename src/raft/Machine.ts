@@ -126,6 +126,13 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
     readonly bytes: (state: State) => number
     readonly grows: (request: Request) => boolean
   }
+  /** With this member, a new cluster begins with an epoch, so that it repeats no session id of an earlier cluster. */
+  readonly firstEpoch?: {
+    /** Whether the state has no epoch, and no client has used it. */
+    readonly isDue: (state: State) => boolean
+    /** A request without an effect, which no other code submits. The epoch's entry replaces it if that is due. */
+    readonly placeholder: Request
+  }
   readonly demands?: Demands<State, Request>
   /**
    * Deduplication, for requests that take effect once however many copies are in the log. With this member, a leader

@@ -8,9 +8,7 @@ import { sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 
 export interface GroupEpoch {
-  /**
-   * The epoch of the latest restore, for shards that the group has yet to create. Absent: the group was never restored.
-   */
+  /** The epoch for shards that the group has yet to create. Absent: an earlier version began the group. */
   readonly epoch?: number
 }
 

@@ -84,7 +84,7 @@ export interface Change {
   readonly sessions: Table.Table<SessionId, Session>
   /** Absent: the shard is not converted. */
   readonly ledger?: LedgerChange
-  /** Absent: the shard was never restored from a backup (Epoch.Travels). */
+  /** Absent: the shard has no epoch (Epoch.Travels). */
   readonly epoch?: number
 }
 

@@ -2,6 +2,7 @@
 import type { Machine, Sliced } from "../raft/Machine.ts"
 import type { Entry, Term } from "../raft/Server.ts"
 import { writes } from "../kv/Demands.ts"
+import { pulse } from "../kv/Expiry.ts"
 import { keptReply } from "../kv/Machine.ts"
 import type { KV, Request, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
@@ -243,6 +244,10 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
   },
   restore: restoreWithSizes,
   size: { bytes: ({ bytes }) => bytes, grows },
+  firstEpoch: {
+    isDue: ({ arriving, config, epoch }) => epoch === undefined && config.num + arriving.size === 0,
+    placeholder: { type: "serve", shard: 1, request: pulse }
+  },
   demands: groupDemands(i),
   once: {
     idOf,

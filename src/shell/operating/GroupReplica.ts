@@ -6,11 +6,11 @@ import type { Configuration as Members, Index, ServerId } from "../../raft/Serve
 import { proposeEpoch } from "../backup/firstStart.ts"
 import { Budget } from "../Budget.ts"
 import type { Configuration } from "../Configuration.ts"
-import { replicate } from "../replica/Replica.ts"
 import type { RunningReplica, Status } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import { defaultGroup, SharedTransport, Transport } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
+import { replicateWithEpoch } from "./firstEpoch.ts"
 
 /** A configuration that has come into force at the replica, or that is the latest committed one. */
 export interface Heeded {
@@ -51,7 +51,7 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
   Effect.flatMap(
     Effect.andThen(proposeEpoch(id), SharedTransport.use((shared) => shared.of(group))),
     (transport) =>
-      Effect.provideService(replicate(machine, id, configuration), Transport, {
+      Effect.provideService(replicateWithEpoch(machine, id, configuration), Transport, {
         ...transport,
         goBy: (configuration, index, committed, term) =>
           Effect.andThen(

@@ -35,6 +35,7 @@ interface Backup {
 export class Backups {
   readonly #world: SystemWorld
   readonly #all: Array<Backup> = []
+  readonly #rebuilds: Array<number> = []
 
   constructor(world: SystemWorld) {
     this.#world = world
@@ -55,6 +56,20 @@ export class Backups {
     return this.#keep(yield* Effect.catch(taken, Effect.succeed), from)
   })
 
+  /** BackupIsConfirmed: a leader that is cut off may have a successor, whose writes its state lacks. */
+  readonly askIsolatedLeader = Effect.fnUntraced({ self: this }, function*() {
+    const world = this.#world
+    const log = world.logOf(1)
+    const leader = world.leaderOf(log)
+    if (leader === undefined || world.logs.get(log)!.length === 1) return
+    world.disconnect(leader)
+    if ((yield* this.take(0)) === undefined) {
+      world.violate("BackupIsConfirmed", `${leader} reaches no other server, and gives a confirmed backup`)
+    }
+    world.connect(leader)
+    world.happens(world.sharing === undefined ? "isolatedBackups.unsharded" : "isolatedBackups.sharded")
+  })
+
   /** A cluster without shards loses all servers but the follower with the longest log, which makes a backup. */
   readonly takeFromSurvivor = Effect.fnUntraced({ self: this }, function*() {
     const world = this.#world
@@ -62,7 +77,7 @@ export class Backups {
     const survivor = world.statusesOf(defaultGroup).find(({ role }) => role === "follower")?.id
     if (survivor === undefined) return
     for (const id of world.ids) if (id !== survivor) world.crash(id)
-    if (this.#keep(yield* this.#takeWhole(survivor), from) === undefined) world.happens("backupsOfSurvivor")
+    if (this.#keep(yield* this.#takeWhole(survivor, true), from) === undefined) world.happens("backupsOfSurvivor")
   })
 
   /**
@@ -100,11 +115,12 @@ export class Backups {
   }
 
   /** The backup of a cluster without shards, by this server. */
-  #takeWhole(id: ServerId | undefined): Effect.Effect<Cut | string> {
+  #takeWhole(id: ServerId | undefined, isSurvivor = false): Effect.Effect<Cut | string> {
     const backup = id === undefined ? undefined : this.#world.program(id)?.unsharded?.backup
     if (backup === undefined) return Effect.succeed("no server can take the backup")
     return Effect.match(Effect.timeout(this.#world.within(id!, backup), 10 * requestTimeoutMs), {
-      onSuccess: (taken) => new Map([[defaultGroup, taken]]),
+      onSuccess: (taken) =>
+        taken.isUnconfirmed && !isSurvivor ? `no quorum confirms ${id}` : new Map([[defaultGroup, taken]]),
       onFailure: () => `${id} does not reply`
     })
   }
@@ -163,6 +179,19 @@ export class Backups {
     }
     world.tell("adm", `restores the backup of ${backup.to.toFixed(0)}`)
     world.happens(backup.restores.push(world.now) === 1 ? "restores" : "restoresAgain")
+    yield* this.#replaceCluster(disks)
+  })
+
+  /** Replaces the cluster by an empty one. To the model, that is the restore of a backup from before the first write. */
+  readonly rebuild = Effect.fnUntraced({ self: this }, function*() {
+    const world = this.#world
+    world.tell("adm", "deletes all data, and starts a new cluster")
+    this.#rebuilds.push(world.now)
+    yield* this.#replaceCluster(new Map(world.ids.map((id) => [id, new ForgetfulDisk()])))
+  })
+
+  readonly #replaceCluster = Effect.fnUntraced({ self: this }, function*(disks: ReadonlyMap<ServerId, ForgetfulDisk>) {
+    const world = this.#world
     world.discardCluster()
     for (const [id, disk] of disks) world.giveDisk(id, disk)
     yield* Effect.sleep(world.chance.between(50, 200))
@@ -175,7 +204,8 @@ export class Backups {
    */
   record(history: History, families: ReadonlyArray<Family>): void {
     const done = (commands: ReadonlyArray<Words>): Outcome => ({ type: "done", output: commands.map(() => "OK") })
-    for (const { from, restores, to } of this.#all.filter((backup) => backup.restores.length > 0)) {
+    const empty = { from: 0, to: 0, restores: this.#rebuilds }
+    for (const { from, restores, to } of [empty, ...this.#all].filter((backup) => backup.restores.length > 0)) {
       const name = from.toFixed(0)
       for (const { keys, kind } of families) {
         const commands = (kind === "twins" ? [keys] : keys.map((key) => [key])).map((some) => ["BACKUP", name, ...some])

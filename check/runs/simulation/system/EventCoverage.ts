@@ -62,12 +62,16 @@ export const gates: ReadonlyArray<string> = [
   "requestsAcrossRestore",
   "outlivedRestore",
   "sessionsAfterRestore",
+  ...["sharded", "unsharded", "leaderCrashed"].map((name) => `rebuilds.${name}`),
   "serversAdded",
   "addedServersLead",
   "groupsRecreated",
   "recreatedGroupsJoined",
   "salvages.migration",
   "salvages.failover",
+  "salvages.sameTerm",
+  "isolatedBackups.sharded",
+  "isolatedBackups.unsharded",
   // Watchers: what their views have followed, and what has ended their watches.
   ...["lists", "first", "current", "merged", "expiry", "intents", "locks", "migration", "snapshot", "reconnect"]
     .concat("restored", "inParts")

@@ -6,6 +6,7 @@ import { probeLimits } from "./LimitProbes.ts"
 import { convert, drain, evacuate, grow, leave, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import type { Event } from "./Plan.ts"
 import { raceQuota } from "./QuotaRace.ts"
+import { rebuild } from "./Rebuild.ts"
 import { salvageDisks } from "./Salvage.ts"
 import type { Stage } from "./Stage.ts"
 import { fallBehind, flood, strand } from "./WatchFaults.ts"
@@ -90,6 +91,12 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
     }
     case "restore":
       yield* backups.restore()
+      return wasFault()
+    case "rebuild":
+      yield* rebuild(stage, event.crashesLeader)
+      return wasFault()
+    case "isolatedBackup":
+      yield* backups.askIsolatedLeader()
       return wasFault()
     case "disaster":
       yield* clients.each([["SET", ...lastWrite(workload)]])

@@ -37,6 +37,10 @@ export type Event =
     /** `isFileStale`: the first attempt is made with a cluster file that lacks group 2. */
     | { readonly type: "backup"; readonly isFileStale: boolean }
     | { readonly type: "restore" }
+    /** All data is deleted, and a new cluster starts at the same addresses. Its first leader may lose power. */
+    | { readonly type: "rebuild"; readonly crashesLeader: boolean }
+    /** A leader is cut off, and asked for a backup. */
+    | { readonly type: "isolatedBackup" }
     /** Right after a write, all servers but a follower are lost. Its backup is restored. */
     | { readonly type: "disaster" }
     | { readonly type: "convert" }
@@ -335,6 +339,17 @@ const variations = {
       ...round % 3 === 2 ? [] : [{ at: 2100, type: "turn", group: 1 + chance.below(2) } as const],
       { at: 2700, type: "flood" },
       { at: 3200, type: "strand", troubles: round % 2 === 0 ? ["partition"] : ["stall", "pause"] }
+    ]
+  }),
+
+  /** The cluster is rebuilt under running clients and watchers. */
+  rebuild: (chance, _, round) => ({
+    ...round % 2 === 0 ? { shards: 0 } : {},
+    hasWatchers: true,
+    events: [
+      work(0, 2000),
+      { at: 300 + chance.below(200), type: "rebuild", crashesLeader: round % 3 !== 1 },
+      { at: 2500, type: "isolatedBackup" }
     ]
   })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>

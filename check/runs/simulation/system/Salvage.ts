@@ -18,6 +18,21 @@ const waitLimitMs = 3000
 /** More writes than a new leader takes before the power cut. */
 const strandedWrites = 40
 
+/** The new leader crashes, and the former one learns its term, so that only the last entries rank the two logs. */
+const learnTerm = Effect.fnUntraced(function*(world: Stage["world"], log: string, former: ServerId) {
+  const own = () => world.statusesOf(log).find(({ id }) => id === former)!
+  const [{ lastIndex, term }, end] = [own(), world.now + waitLimitMs]
+  const successor = world.leaderOf(log) ?? former
+  if (successor === former) return
+  world.crash(successor)
+  world.connect(former)
+  while (own().term === term && world.now < end) yield* Effect.sleep(1)
+  world.disconnect(former)
+  // The term must reach the disk.
+  yield* Effect.sleep(50)
+  if (own().term > term && own().lastIndex === lastIndex) world.happens("salvages.sameTerm")
+})
+
 /** Waits for the moment; returns whether it has come. `isolated` is a server of shard 1 that reaches no other. */
 const reach = Effect.fnUntraced(function*({ clients, workload, world }: Stage, moment: Moment, isolated: ServerId) {
   const end = world.now + waitLimitMs
@@ -33,7 +48,9 @@ const reach = Effect.fnUntraced(function*({ clients, workload, world }: Stage, m
       world.leaderOf(log) ?? isolated
     ])
     const [longest] = world.statusesOf(log).toSorted((a, b) => b.lastIndex - a.lastIndex)
-    return outcome?.type === "done" && longest?.id === isolated
+    if (outcome?.type !== "done" || longest?.id !== isolated) return false
+    yield* learnTerm(world, log, isolated)
+    return true
   }
   yield* Effect.sleep(world.chance.between(100, 500))
   if (moment === "migration") yield* Effect.forkChild(reconfigure(world, leave(1 + world.chance.below(2)), waitLimitMs))

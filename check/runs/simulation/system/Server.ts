@@ -84,7 +84,7 @@ export interface Server {
     /** Calls back with the applied state, if the server can tell it at once. */
     readonly read: (see: (kv: KV, index: number) => void) => void
     /** What `GET /backup` sends. */
-    readonly backup: Effect.Effect<Taken>
+    readonly backup: Effect.Effect<Taken & { readonly isUnconfirmed: boolean }>
   }
 }
 
@@ -142,7 +142,7 @@ export const startUnsharded = Effect.fnUntraced(function*(
         ),
       backup: Effect.map(
         backupState(replica),
-        ({ index, state, term }) => ({ index: Math.max(index, 1), term, pieces: piecesOf(mapMachine, state) })
+        ({ index, state, ...rest }) => ({ ...rest, index: Math.max(index, 1), pieces: piecesOf(mapMachine, state) })
       )
     }
   }

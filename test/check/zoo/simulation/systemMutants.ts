@@ -16,6 +16,7 @@ const lockProtocol = "src/client/LockProtocol.ts"
 const intents = "src/shards/Intents.ts"
 const logTime = "src/kv/LogTime.ts"
 const firstStart = "src/shell/backup/firstStart.ts"
+const firstEpoch = "src/shell/operating/firstEpoch.ts"
 const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
@@ -27,6 +28,7 @@ const multi = "src/shell/resp/TransactionCommands.ts"
 const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
 const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
+const survivor = "src/shell/replica/survivorState.ts"
 const prefixView = "src/client/PrefixView.ts"
 const backlog = "src/shell/watch/Backlog.ts"
 
@@ -167,6 +169,18 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["NeverAgain"],
     edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "1e9")]
   },
+  "no-first-epoch": {
+    title: "session ids start again in a rebuilt cluster",
+    profile: "rebuild",
+    properties: ["NeverAgain"],
+    edits: [edit(firstEpoch, "let isSettled = false", "let isSettled = true")]
+  },
+  "no-group-epoch": {
+    title: "session ids start again in the shards of a rebuilt cluster",
+    profile: "rebuild",
+    properties: ["NeverAgain"],
+    edits: [edit("src/shards/Machine.ts", "epoch === undefined && config.num + arriving.size === 0", "false")]
+  },
   "token-repeats": {
     title: "fencing tokens start again from the backup after a restore",
     profile: "restore",
@@ -197,7 +211,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "unsharded",
     properties: wrongReply,
     edits: [
-      edit("src/shell/replica/survivorState.ts", "let { state } = applied", "return applied\n  let { state } = applied")
+      edit(survivor, "let { state } = applied", "return applied\n  let { state } = applied")
     ]
   },
   "quota-locks": {
@@ -333,6 +347,42 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "salvage",
     properties: [...wrongReply, "NeverAgain"],
     edits: [edit(salvage, "(log.lastTerm - best.lastTerm || log.index - best.index)", "log.index - best.index")]
+  },
+  "current-term": {
+    title: "a salvage ranks the logs by their current terms",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(salvage, "log.lastTerm - best.lastTerm", "log.term - best.term")]
+  },
+  "directory-term": {
+    title: "a data directory reports its current term as that of its last entry",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit("src/shell/operating/StoppedData.ts", "return { index, lastTerm,", "return { index, lastTerm: term,")]
+  },
+  "survivor-term": {
+    title: "a survivor reports its current term as that of its last entry",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(survivor, "lastTerm: termAt(log, lastIndex(log))", "lastTerm: applied.term")]
+  },
+  "stale-backup": {
+    title: "a leader gives a backup without asking a quorum",
+    profile: "rebuild",
+    properties: ["BackupIsConfirmed"],
+    edits: [edit(survivor, `replica.read("follower"`, `replica.read("stale"`)]
+  },
+  "unmarked-backup": {
+    title: "a backup that no quorum has confirmed is not marked",
+    profile: "rebuild",
+    properties: ["BackupIsConfirmed"],
+    edits: [edit(survivor, "isUnconfirmed: !leads", "isUnconfirmed: false")]
+  },
+  "stale-cut": {
+    title: "a group's leader gives its part of a backup without asking a quorum",
+    profile: "rebuild",
+    properties: ["BackupIsConfirmed"],
+    edits: [edit("src/shell/operating/HostedGroups.ts", `"linearizable"`, `"stale"`)]
   },
   "frozen-lost": {
     title: "a salvage loses a shard that is in flight",

@@ -1,17 +1,20 @@
 // Goal: no session id or fencing token repeats after a restore. Method: processes; one backup is restored twice, with
 // `restore --id` for each server, while a library client lives on.
+import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { SessionExpired } from "../../../../src/client/index.ts"
+import { epochAt } from "../../../../src/kv/Epochs.ts"
 import { administer, backupFileOf, integerReply, restoreEach } from "./restoreSteps.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test.each([
   { name: "without shards", fields: {} },
   { name: "with shards", fields: { shards: 1, groups: { 1: ["s1", "s2"], 2: ["s3"] }, controller: ["s1"] } }
-])("ids and tokens grow through two restores of one backup, $name", async ({ fields }) => {
+])("ids and tokens grow through two restores of one backup and a rebuild, $name", async ({ fields }) => {
   const isSharded = "shards" in fields
   const cluster = await ServedCluster.make(fields)
   onTestFinished(() => cluster.remove())
+  const began = Date.now()
   cluster.start()
   if (isSharded) await administer(cluster, "join", "1")
   const survivor = cluster.client()
@@ -26,7 +29,8 @@ test.each([
     expect(await integerReply(cluster, "LOCKSTEP.LOCK command me 900000")).toBe(issued.command.at(-1))
   }
   await issue()
-  expect([issued.library, issued.command]).toEqual([[1], [1]])
+  expect(issued.command).toEqual(issued.library)
+  expect(issued.library[0]).toBeGreaterThan(epochAt(began))
   const file = backupFileOf(cluster)
   await administer(cluster, "backup", file)
 
@@ -59,6 +63,16 @@ test.each([
     await administer(cluster, "join", "2")
     await administer(cluster, "leave", "1")
   }
+  await issue()
+  expect(await integerReply(cluster, "DBSIZE")).toBe(4)
+
+  const updates = survivor.watch("library")
+  await updates.next()
+  await cluster.killAll()
+  for (const id of cluster.ids) rmSync(cluster.folderOf(id), { recursive: true })
+  cluster.start()
+  if (isSharded) await administer(cluster, "join", "1")
+  expect((await updates.next()).value).toMatchObject({ restored: true, changes: [{ value: null }] })
   await issue()
   for (const [kind, numbers] of Object.entries(issued)) {
     expect(numbers, kind).toEqual([...new Set(numbers)].toSorted((a, b) => a - b))
