@@ -122,6 +122,9 @@ const usageError = (message: string): string =>
     .reduce((text, secret) => text.replaceAll(secret, "***"), message)
     .replace(/\s+/g, " ")
 
+/** The build goes to stderr, because scripts parse stdout. */
+const showBuild = Effect.flatMap(Effect.promise(() => import("../src/wire/build.ts")), ({ build }) => Console.error(`build ${build}`))
+
 /** Bad usage is one line on stderr, like any other bad input. */
 const presenter = CliOutput.layerPresenter({
   present: (event) =>
@@ -129,7 +132,7 @@ const presenter = CliOutput.layerPresenter({
       ? Console.error(
         `${event.commandPath.join(" ")}: ${event.errors.map((e) => usageError(e.message)).join("; ")} (see ${event.commandPath.join(" ")} --help)`
       )
-      : CliOutput.defaultPresenter.present(event)
+      : Effect.andThen(CliOutput.defaultPresenter.present(event), event._tag === "Version" ? showBuild : Effect.void)
 })
 
 // `serve` and `lock` shut down gracefully, with deadlines of their own.

@@ -31,6 +31,9 @@ if (node === process.execPath && parseInt(process.versions.node) < 24) {
 const tsc = "node_modules/typescript/bin/tsc"
 rmSync("dist", { recursive: true, force: true })
 run(node, tsc, "-p", "tsconfig.build.json")
+// The package lacks the sources from which a checkout computes its build id.
+const buildModule = "`export const build = '${(await import('./src/wire/build.ts')).build}'`"
+run(node, "--input-type=module", "-e", `fs.writeFileSync("dist/src/wire/build.js", ${buildModule})`)
 run(node, tsc, "-p", "check/tools/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
 execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], {
   stdio: ["ignore", "ignore", 2],

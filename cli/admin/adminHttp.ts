@@ -16,6 +16,7 @@ import { tlsOptions } from "../../src/shell/transport/Tls.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { namesServer } from "../../src/wire/Certificates.ts"
+import { clusterHeader, encodeName } from "../../src/wire/clusterName.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 import { refusalReply } from "./adminReplies.ts"
 import type { ReplyDecoder } from "./adminReplies.ts"
@@ -67,7 +68,11 @@ export const send = (
 ): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const tls = file?.roles === true ? file.certificates : undefined
-    const options = { method, signal, headers: body === undefined ? {} : { "content-type": "application/json" } }
+    const headers = {
+      ...file === undefined ? {} : { [clusterHeader]: encodeName(file.cluster) },
+      ...body === undefined ? {} : { "content-type": "application/json" }
+    }
+    const options = { method, signal, headers }
     const sent = tls === undefined
       ? ask(`http://${textOf(http)}${path}`, options, resolve)
       : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)

@@ -67,6 +67,7 @@ const server = {
   id: Schema.String,
   machine: Schema.optionalKey(Schema.String),
   version: Schema.optionalKey(Schema.String),
+  build: Schema.optionalKey(Schema.String),
   problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
   waitsFor: Schema.optionalKey(Names),
   lost: Schema.optionalKey(Names)

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import { Members } from "../../src/raft/Server.ts"
 import type { Configuration, ServerId } from "../../src/raft/Server.ts"
 import { textOf } from "../../src/wire/Address.ts"
+import { ofAnotherCluster } from "../../src/wire/clusterName.ts"
 import { placeOf, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 import type { Addresses, ClusterFile } from "../../src/shell/ClusterFile.ts"
@@ -16,6 +17,8 @@ import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.t
 import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
+import { badInput } from "../common/Ending.ts"
+import type { Ending } from "../common/Ending.ts"
 import { askAll } from "./adminHttp.ts"
 import type { Asked } from "./adminHttp.ts"
 import { shardedStatusReply, statusReply } from "./adminReplies.ts"
@@ -56,7 +59,7 @@ export const pause = 250
 
 /** Looks again until it has found enough: a busy machine answers late. */
 export const discoverUntil = Effect.fnUntraced(
-  function*<A>(look: Effect.Effect<A>, suffices: (found: A) => boolean): Effect.fn.Return<A> {
+  function*<A, E>(look: Effect.Effect<A, E>, suffices: (found: A) => boolean): Effect.fn.Return<A, E> {
     const deadline = (yield* Clock.currentTimeMillis) + discoveryTimeoutMs
     for (;;) {
       const found = yield* look
@@ -66,12 +69,12 @@ export const discoverUntil = Effect.fnUntraced(
   }
 )
 
-/** Asks the servers of the file, and then all whom these name. */
+/** Asks the servers of the file, and then all whom these name. Fails if only another cluster replies. */
 const askEverybody = Effect.fnUntraced(function*<A>(
   addresses: ClusterFile["addresses"],
   decode: ReplyDecoder<A>,
   latest: (answers: ReadonlyArray<A>) => ReadonlyArray<Configuration | undefined>
-): Effect.fn.Return<ReadonlyArray<Asked<A>>> {
+): Effect.fn.Return<ReadonlyArray<Asked<A>>, Ending> {
   const asked = new Set<string>()
   let answers: ReadonlyArray<Asked<A>> = []
   for (let next = new Map<ServerId, Addresses>(addresses); next.size > 0;) {
@@ -85,7 +88,10 @@ const askEverybody = Effect.fnUntraced(function*<A>(
       }
     }
   }
-  return answers
+  const silent = answers.filter((one) => "unreachable" in one)
+  const foreign = silent.find(({ unreachable }) => unreachable.startsWith(ofAnotherCluster))
+  if (foreign === undefined || silent.length < answers.length) return answers
+  return yield* badInput(`${foreign.id}: ${foreign.unreachable}`)
 })
 
 const groupIn = ({ controller, groups }: ShardedStatus, name: GroupName): ReplicaStatus | undefined =>
@@ -107,7 +113,7 @@ export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): Readonl
 /** Discovers all servers of a sharded cluster. */
 export const findShardedServers = (
   addresses: ClusterFile["addresses"]
-): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>> =>
+): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>, Ending> =>
   askEverybody(addresses, shardedStatusReply, (answers) => [...configurationsIn(answers).values()])
 
 /** Who leads each group, and where it is reached. */
@@ -128,7 +134,7 @@ const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
 
 /** Discovers the servers. In a sharded cluster, `group` selects the group. */
 export const findServers = Effect.fnUntraced(
-  function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
+  function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found, Ending> {
     const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
       ? yield* askEverybody(addresses, statusReply, (answers) => [latestIn(answers)])
       : (yield* findShardedServers(addresses)).map((one) =>
@@ -166,7 +172,7 @@ export const findServers = Effect.fnUntraced(
 export const findPlaces = (
   addresses: ClusterFile["addresses"],
   shared = false
-): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>> =>
+): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>, Ending> =>
   Effect.map(
     shared
       ? Effect.map(findShardedServers(addresses), (all) => [

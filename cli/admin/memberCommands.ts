@@ -90,7 +90,7 @@ const named = Effect.fnUntraced(
 type Configurations = ReadonlyMap<GroupName | undefined, Configuration>
 
 /** As far as servers answer. */
-const known = ({ addresses, groups }: Named): Effect.Effect<Configurations> =>
+const known = ({ addresses, groups }: Named): Effect.Effect<Configurations, Ending> =>
   groups === undefined
     ? Effect.map(
       discoverUntil(findServers(addresses), ({ servers }) => servers.some((one) => "answer" in one)),

@@ -14,6 +14,7 @@ import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
+import type { Ending } from "../common/Ending.ts"
 import { nameOf } from "./membershipChanges.ts"
 import { configurationsIn, findShardedServers, pause } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
@@ -127,7 +128,7 @@ export const lossText = (shards: ReadonlyArray<Shard>): string =>
  */
 export const lookAtShards = Effect.fnUntraced(function*(
   addresses: ClusterFile["addresses"]
-): Effect.fn.Return<Servers> {
+): Effect.fn.Return<Servers, Ending> {
   const deadline = (yield* Clock.currentTimeMillis) + 2000
   for (;;) {
     const servers = yield* findShardedServers(addresses)

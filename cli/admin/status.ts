@@ -80,12 +80,15 @@ export const outageIn = (answers: ReadonlyArray<Diagnosed>): ReadonlyArray<strin
     ? []
     : ["unavailable: no server can serve"]
 
-/** One line, or none if no server replies. */
-export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "version">>): ReadonlyArray<string> => {
-  const versions = [...Map.groupBy(answers, ({ version }) => version ?? "earlier")]
-    .map(([version, servers]) => `${version} (${servers.map(({ id }) => id).join(" ")})`)
-  return versions.length === 0 ? [] : [`versions: ${versions.join(", ")}`]
-}
+/** A line for the versions and one for the builds, or none if no server replies. */
+export const versionsIn = (
+  answers: ReadonlyArray<Pick<ServerStatus, "build" | "id" | "version">>
+): ReadonlyArray<string> =>
+  (["version", "build"] as const).flatMap((field) => {
+    const found = [...Map.groupBy(answers, (answer) => answer[field] ?? "earlier")]
+      .map(([value, servers]) => `${value} (${servers.map(({ id }) => id).join(" ")})`)
+    return found.length === 0 ? [] : [`${field}s: ${found.join(", ")}`]
+  })
 
 /** The name of a user's machine, and the group's version of it, which never falls. */
 const machineIn = (answers: ReadonlyArray<ServerStatus>): ReadonlyArray<string> => {

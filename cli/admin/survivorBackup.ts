@@ -116,7 +116,8 @@ const fromServers = Effect.fnUntraced(function*(
 const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, sharing: Sharding, scratch: string) {
   const { cluster: { addresses }, fetched } = options
   const servers = overHttp({ addresses, fetched, sharing, file: path.join(scratch, "leader") })
-  const cut = yield* takeLeaders(servers)
+  // Another cluster may run at the addresses of the lost one.
+  const cut = yield* takeLeaders({ ...servers, leaders: Effect.orElseSucceed(servers.leaders, () => new Map()) })
   if (typeof cut === "string") return yield* badInput(`no backup: ${cut}`)
   return [...cut].map(([group, { about, file }]) => candidateOf(group, "its leader", file, about))
 })

@@ -25,11 +25,12 @@ import { statusOf } from "../admin/status.ts"
 import type { Shown } from "../admin/status.ts"
 import { configOf, wishFor } from "../admin/controllerRequests.ts"
 import { add, promote, remove, replace, transfer } from "../admin/memberCommands.ts"
+import type { Ending } from "../common/Ending.ts"
 
 const cluster = clusterFlag("cluster file with the servers' HTTP addresses")
 
 /** What the servers say, and what to make of that. */
-const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }> =>
+const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }, Ending> =>
   sharing === undefined
     ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
     : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
@@ -46,6 +47,7 @@ const status = Command.make("status", { cluster, json, timeout }, (flags) =>
       return yield* badInput(`--timeout ${flags.timeout}: expected more than 0, and at most ${maxTimeout}`)
     }
     const file = yield* readClusterFile(flags.cluster)
+    for (const warning of file.warnings ?? []) console.error(`warning: ${flags.cluster}: ${warning}`)
     const { servers, text, works } = yield* Effect.provideService(look(file), ReplyTimeout, Math.ceil(1000 * flags.timeout))
     yield* result(flags.json, { servers, works }, text)
     if (!works) return yield* violated

@@ -49,7 +49,7 @@ const bad = (message: string): Told => ({ output: undefined, ending: "badInput",
 export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlags): Effect.fn.Return<RemoteOptions | Told> {
   if (servers !== undefined && cluster !== undefined) return bad("use either --servers HOST:PORT,... or --cluster FILE, not both")
   if (servers !== undefined) {
-    const addresses = servers.split(",").map((text) => [text, addressOf(text)] as const)
+    const addresses = servers.split(",").map((text) => [text.trim(), addressOf(text)] as const)
     const [wrong] = addresses.find(([, address]) => address === undefined) ?? []
     return wrong === undefined
       ? { servers: new Map(addresses.map(([text, address]) => [text, address!])) }
@@ -61,7 +61,7 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
   const file = yield* Effect.result(readStoreFile(cluster ?? defaultClusterFile))
   if (Result.isFailure(file)) return bad(file.failure.message)
   const { addresses, certificates } = file.success
-  return { servers: clientAddressesOf(addresses), certificates }
+  return { servers: clientAddressesOf(addresses), certificates, cluster: file.success.cluster }
 })
 
 /** What a "no" means; `undefined`: it isn't one. */

@@ -14,6 +14,7 @@ import { Standing } from "../../src/shell/identity/IdentityService.ts"
 import { reloadCertificates } from "../../src/shell/operating/CertificateReload.ts"
 import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
 import { presentId } from "../../src/shell/operating/Identity.ts"
+import { logStart } from "../../src/shell/operating/Ports.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
 import type { ShardedServerOptions } from "../../src/shell/operating/ShardedServer.ts"
 import { Replica } from "../../src/shell/replica/Replica.ts"
@@ -149,6 +150,7 @@ export const serving = (flags: ServingFlags) =>
         const { failed, removed } = yield* Replica
         const { adopted } = yield* Standing
         const { clients } = file.addresses.get(serverNameOf(id))!
+        yield* logStart(file, id)
         yield* log(id, `serves clients on ${textOf(clients!)}`)
         return yield* Effect.raceAllFirst([
           failed,

@@ -40,6 +40,8 @@ export interface RemoteOptions {
   /** By id, or by address where the id isn't known. */
   readonly servers: ReadonlyMap<ServerId, Address>
   readonly certificates?: Certificates | undefined
+  /** The name of the cluster. With it, a server of another cluster gets no request. */
+  readonly cluster?: string | undefined
   /** No request is sent to a server for which more bytes wait, so that retries do not pile up. */
   readonly maxBufferedBytes?: number
 }
@@ -184,7 +186,7 @@ const usable = ({ ca, cert, key }: Certificates): Effect.Effect<void> =>
     }
   })
 
-const remoteServers = Effect.fnUntraced(function*({ certificates, maxBufferedBytes = Infinity, servers }: RemoteOptions, text: Text, areForGood: boolean): Effect.fn.Return<
+const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBufferedBytes = Infinity, servers }: RemoteOptions, text: Text, areForGood: boolean): Effect.fn.Return<
   Remote,
   never,
   Scope.Scope
@@ -195,7 +197,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, maxBufferedByt
   /** How many there are, as soon as a server has said so. */
   let shards: number | undefined
   let hashTags = false
-  const known = new KnownServers(servers, areForGood, (address, server) => links({ address, server, certificates }, scope, clock))
+  const known = new KnownServers(servers, areForGood, (address, server) => links({ address, server, cluster, certificates }, scope, clock))
   const named = ([id, at]: ReadonlyArray<string>): ServerId | null => id === undefined ? null : known.named([id, at])
 
   const answerIn = (value: RespValue, request: Request): Answer => {

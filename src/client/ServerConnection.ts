@@ -4,8 +4,10 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Scope from "effect/Scope"
 import type { ServerId } from "../raft/Server.ts"
+import { textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
+import { clusterMismatch, encodeName } from "../wire/clusterName.ts"
 import { serverNameOf } from "../wire/ServerAddresses.ts"
 import { now } from "../wire/Timer.ts"
 import { connect, ConnectionLost } from "./RespConnection.ts"
@@ -16,6 +18,7 @@ export interface LinkOptions {
   /** The server whose certificate is expected, if that is known. */
   readonly server?: ServerId | undefined
   readonly certificates?: Certificates | undefined
+  readonly cluster?: string | undefined
 }
 
 /** The connection timeout in milliseconds, equal to a clerk's timeout for a reply. */
@@ -33,7 +36,29 @@ export interface Link {
   readonly fails: boolean
 }
 
-export const link = ({ address, certificates, server }: LinkOptions, scope: Scope.Scope, clock: Clock.Clock): Link => {
+/** Why the connection must carry no request for this cluster; `undefined`: it may. */
+const refusalOf = (connection: RespConnection, cluster: string): Effect.Effect<string | undefined, ConnectionLost> =>
+  // A server at its limit of clients admits a connection by its first command.
+  Effect.sync(() => connection.send(["LOCKSTEP.SERVERS"], () => {})).pipe(
+    Effect.andThen(connection.command(["INFO", "server"])),
+    Effect.map((info) =>
+      info.type === "bulk"
+        ? clusterMismatch(/^lockstep_cluster:(.*)/m.exec(info.value)?.[1], encodeName(cluster))
+        : info.type === "error"
+        ? info.text
+        : `answered by ${info.type}`
+    ),
+    Effect.timeoutOrElse({
+      duration: connectTimeout,
+      orElse: () => Effect.succeed(`no reply within ${connectTimeout} ms`)
+    })
+  )
+
+export const link = (
+  { address, certificates, cluster, server }: LinkOptions,
+  scope: Scope.Scope,
+  clock: Clock.Clock
+): Link => {
   // A server renews its certificates in place, so each connection reads them again.
   const tls = () =>
     certificates && { tls: { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } } }
@@ -44,6 +69,10 @@ export const link = ({ address, certificates, server }: LinkOptions, scope: Scop
 
   const holdConnection = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
     connect({ ...address, connectTimeout, ...tls() }).pipe(
+      Effect.tap(Effect.fnUntraced(function*(connection) {
+        const reason = cluster === undefined ? undefined : yield* refusalOf(connection, cluster)
+        if (reason !== undefined) return yield* new ConnectionLost({ address: textOf(address), reason })
+      })),
       Effect.tap((connection) => {
         backoffMs = minBackoffMs
         lastFailure = undefined

@@ -57,6 +57,8 @@ export interface ConnectOptions extends ClerkOptions {
   readonly servers: ReadonlyArray<string>
   /** For a cluster with TLS, PEM texts. */
   readonly certificates?: Certificates | undefined
+  /** The name of the cluster. With it, a server of another cluster gets no request. */
+  readonly cluster?: string | undefined
 }
 
 export interface CallOptions {
@@ -105,13 +107,14 @@ export interface WatchingClient extends Client {
 }
 
 /** Connections are made when they are needed. Throws without an address, or if one isn't any. */
-export const connect = ({ certificates, servers, ...options }: ConnectOptions): WatchingClient => {
+export const connect = ({ certificates, cluster, servers, ...options }: ConnectOptions): WatchingClient => {
   if (servers.length === 0) throw new TypeError("no servers")
+  if (cluster !== undefined && typeof cluster !== "string") throw new TypeError("cluster: expected the name of the cluster")
   const addresses = new Map(servers.map((text) => [text, addressIn(text)]))
   const scope = Scope.makeUnsafe()
   const [clerk, watches] = Effect.runSync(
     Effect.flatMap(
-      Layer.buildWithScope(layer({ servers: addresses, certificates }), scope),
+      Layer.buildWithScope(layer({ servers: addresses, certificates, cluster }), scope),
       (context) => Effect.provideContext(Effect.zip(makeClerk(options), prefixWatches(options)), context)
     )
   )

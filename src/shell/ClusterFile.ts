@@ -18,7 +18,9 @@ import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { decodeText } from "../wire/decodeText.ts"
+import { badLine, repeatedFields } from "../wire/jsonText.ts"
 import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
+import { addressConflict, likelyMistakes } from "./clusterFileChecks.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
 import { heapShare } from "./heapShare.ts"
@@ -56,6 +58,8 @@ export interface ClusterFile {
   /** More host names under which the HTTP port serves administration. */
   readonly httpHosts?: ReadonlyArray<string>
   readonly insecure: boolean
+  /** Likely mistakes, each as `FIELD: REASON`. */
+  readonly warnings?: ReadonlyArray<string>
 }
 
 /** The cluster file that was read last. A command reads one, and its HTTP requests use that file's certificates. */
@@ -162,31 +166,6 @@ export class ClusterFileError extends Data.TaggedError("ClusterFileError")<{
   override readonly [Runtime.errorExitCode] = 2
 }
 
-/** The line, from 1, that keeps the text from being JSON: up to the one before it, only the end was missing. */
-const badLine = (text: string): number => {
-  const lines = text.split("\n")
-  for (let n = 1; n < lines.length; n++) {
-    const part = lines.slice(0, n).join("\n")
-    try {
-      JSON.parse(part)
-    } catch (error) {
-      const { message } = error as Error
-      if (!message.includes("end of JSON") && Number(/position (\d+)/.exec(message)?.[1]) !== part.length) return n
-    }
-  }
-  return lines.length
-}
-
-/** The line, from 1, that names a server for the second time, and which: JSON would forget the first one. */
-const namedTwice = (text: string): readonly [line: number, id: string] | undefined => {
-  const found = new Set<string>()
-  for (const { 1: id = "", index } of text.matchAll(/"(s\d+)"\s*:/g)) {
-    if (found.has(id)) return [text.slice(0, index).split("\n").length, id]
-    found.add(id)
-  }
-  return undefined
-}
-
 const decode = Schema.decodeUnknownResult(File, { onExcessProperty: "error", errors: "all" })
 const problemsOf = SchemaIssue.makeFormatterStandardSchemaV1()
 
@@ -207,10 +186,13 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     try: () => JSON.parse(text) as unknown,
     catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: "not JSON" })
   })
-  const twice = namedTwice(text)
-  if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice[0]}`, reason: `${twice[1]} is listed twice` })
+  const repeated = repeatedFields(text)
+  const twice = repeated.find(({ path }) => path.length === 2 && path[0] === "servers")
+  if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice.line}`, reason: `${twice.path[1]} is listed twice` })
+  const read = yield* clusterFrom(file, input)
+  const replaced = repeated.map(({ line, path }) => `${path.join(".")}: the field is given twice, and line ${line} replaces the earlier value`)
   const current = yield* CurrentCluster
-  return current.file = yield* clusterFrom(file, input)
+  return current.file = { ...read, warnings: [...replaced, ...read.warnings ?? []] }
 })
 
 /** The client address of each server that has one. */
@@ -259,7 +241,7 @@ export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unkn
       ...listen === undefined ? {} : { listen: located(listen) }
     }])
   )
-  const problem = shardingProblem({ controller, groups, hashTags, shards }, addresses)
+  const problem = shardingProblem({ controller, groups, hashTags, shards }, [...addresses.keys()])
   if (problem !== undefined) return yield* bad(problem)
   const sharing = groups === undefined ? undefined : shardingOf({ controller, groups, hashTags, shards })
   const configuration = readConfiguration({
@@ -272,7 +254,7 @@ export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unkn
     settings: { ...servedSettings, ...settings }
   })
   if (Result.isFailure(configuration)) return yield* bad(configuration.failure.message.replace(/^configuration: /, ""))
-  const read: ClusterFile = {
+  const given: ClusterFile = {
     cluster,
     addresses,
     configuration: configuration.success,
@@ -282,6 +264,9 @@ export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unkn
     ...httpHosts === undefined ? {} : { httpHosts },
     insecure
   }
+  const conflict = addressConflict(given)
+  if (conflict !== undefined) return yield* bad(conflict)
+  const read = { ...given, warnings: likelyMistakes(given) }
   if (tls === undefined) return read
   const beside = (name: string) => path.resolve(path.dirname(file), name)
   const certificatePaths = { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) }

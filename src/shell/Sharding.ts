@@ -1,8 +1,6 @@
 /** The sharding section of the cluster file: the servers that make up each group. */
 import type { ServerId } from "../raft/Server.ts"
 import type { GroupId, Shard } from "../shards/Configs.ts"
-import { textOf } from "../wire/Address.ts"
-import type { Address } from "../wire/Address.ts"
 
 export interface Sharding {
   /** The number of shards. */
@@ -39,29 +37,11 @@ const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<Server
   return duplicate === undefined ? undefined : `${duplicate} is listed twice`
 }
 
-type ServerAddresses = Readonly<Partial<Record<"peers" | "clients" | "http", Address>>>
-
-/** The error for an address that is used twice: a request for one server would reach the other. */
-const sharedAddress = (servers: ReadonlyMap<ServerId, ServerAddresses>): string | undefined => {
-  const users = new Map<string, string>()
-  for (const [id, { clients, http, peers }] of servers) {
-    for (const [port, address] of Object.entries({ peers, clients, http })) {
-      if (address === undefined) continue
-      const [at, user] = [textOf(address), `servers.${id}.${port}`]
-      const other = users.get(at)
-      if (other !== undefined) return `${user}: ${at} is already used by ${other}`
-      users.set(at, user)
-    }
-  }
-  return undefined
-}
-
 /** The first error in the fields, in one line; `undefined` if they are valid. */
 export const shardingProblem = (
   { controller, groups, hashTags, shards }: ShardingFields,
-  addresses: ReadonlyMap<ServerId, ServerAddresses>
+  servers: ReadonlyArray<ServerId>
 ): string | undefined => {
-  const servers = [...addresses.keys()]
   if (groups === undefined) {
     const [stray] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
     return stray === undefined ? undefined : `${stray[0]}: this field requires groups`
@@ -82,7 +62,7 @@ export const shardingProblem = (
     if (problem !== undefined) return `${field}: ${problem}`
   }
   const idle = servers.find((id) => !all.some(([, ids]) => ids.includes(id)) && controller?.includes(id) !== true)
-  return idle === undefined ? sharedAddress(addresses) : `servers.${idle}: the server is in no group`
+  return idle === undefined ? undefined : `servers.${idle}: the server is in no group`
 }
 
 /** The sharding that valid fields describe. */

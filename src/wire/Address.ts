@@ -5,9 +5,9 @@ export interface Address {
   readonly port: number
 }
 
-/** The address in `HOST:PORT`, an IPv6 host in brackets; `undefined`: there is none. */
+/** The address in `HOST:PORT`, an IPv6 host in brackets, with any spaces around it; `undefined`: there is none. */
 export const addressOf = (text: string): Address | undefined => {
-  const [, bracketed, host = bracketed, port] = /^(?:\[([^\]]+)\]|([^:]+)):([0-9]{1,5})$/.exec(text) ?? []
+  const [, bracketed, host = bracketed, port] = /^(?:\[([^\]\s]+)\]|([^:\s,/]+)):([0-9]{1,5})$/.exec(text.trim()) ?? []
   const number = Number(port)
   return host === undefined || number < 1 || number > 65_535 ? undefined : { host, port: number }
 }

@@ -58,6 +58,11 @@ const files = (project: string): ReadonlyMap<string, string> => {
 }
 const paths = Object.keys(packageJson.exports).map((path) => path.replace(".", "lockstep"))
 
+test("the package has the build of its checkout", () => {
+  const build = output(join(here, "clone"), process.execPath, "-p", `require("./src/wire/build.ts").build`).trim()
+  expect(files(user).get("dist/src/wire/build.js")).toBe(`export const build = '${build}'`)
+})
+
 test("what git brings and what npm packs are the same files", () => {
   const [git, tarball] = [files(fromGit), files(user)]
   expect([...git.keys()]).toEqual([...tarball.keys()])

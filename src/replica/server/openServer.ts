@@ -10,6 +10,7 @@ import { Standing } from "../../shell/identity/IdentityService.ts"
 import { assemble } from "../../shell/operating/Assembly.ts"
 import type { ServerOptions, Service } from "../../shell/operating/Assembly.ts"
 import { presentId } from "../../shell/operating/Identity.ts"
+import { logStart } from "../../shell/operating/Ports.ts"
 import { layerProcessHealth } from "../../shell/operating/ProcessHealth.ts"
 import { Mail } from "../../shell/Transport.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
@@ -45,6 +46,7 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
     return { replica, scope, mail: Context.get(services, Mail), adopted: Context.get(services, Standing).adopted }
   })
   const first = yield* begin(yield* presentId(server.folder, server.id))
+  yield* logStart(file, first.replica.id)
   const lasting = new Lasting(first)
   const started = Effect.gen(function*() {
     for (let life = first;;) {

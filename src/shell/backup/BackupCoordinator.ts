@@ -24,7 +24,7 @@ export type CutStep = "hold" | "take" | "release"
 /** The servers of a sharded cluster. Any text may name a server, such as its id or its address. */
 export interface CutServers<Part extends Taken, E> {
   /** The leader of each group, and of the controller, as far as one can be found. */
-  readonly leaders: Effect.Effect<ReadonlyMap<GroupName, string>>
+  readonly leaders: Effect.Effect<ReadonlyMap<GroupName, string>, E>
   /** Runs a step of `ConsistentCuts` on a server. The result is the reason for a failure, or `undefined`. */
   readonly tell: (
     server: string,

@@ -7,6 +7,7 @@ import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import packageJson from "../../../package.json" with { type: "json" }
+import { build } from "../../wire/build.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { error, healthOf, replicaProblems } from "./Health.ts"
 import type { Problem } from "./Health.ts"
@@ -37,7 +38,10 @@ export const healthRoutes = <Status extends object>(
       HttpRouter.add(
         "GET",
         "/status",
-        Effect.map(examined, (found) => HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version }))
+        Effect.map(
+          examined,
+          (found) => HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version, build })
+        )
       ),
       HttpRouter.add(
         "GET",

@@ -21,8 +21,9 @@ export interface ServerStatus extends Omit<Status, "keys"> {
   readonly machine?: string
   /** The version of a user's machine at which the group is. */
   readonly machine_version?: number
-  /** The version of Lockstep. Earlier versions omit the field. */
+  /** The version of Lockstep, and its build. Earlier versions omit the fields. */
   readonly version?: string
+  readonly build?: string
   /**
    * The peers that have yet to record this server's disk; absent once the disk is admitted. A peer that knows another
    * disk may never record this one.

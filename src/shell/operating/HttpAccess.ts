@@ -1,12 +1,11 @@
-/**
- * Access control of the HTTP port, before routing: requests from web pages or without the required role are refused.
- */
+/** Access control of the HTTP port, before routing: by the origin, the host name, the role and the cluster. */
 import type { IncomingMessage } from "node:http"
 import type { Http2ServerRequest } from "node:http2"
 import { isIP } from "node:net"
 import { hostname } from "node:os"
 import type { ServerId } from "../../raft/Server.ts"
 import { denial, roleForRoute, roleOf, unrestricted } from "../../wire/Authorization.ts"
+import { clusterHeader, clusterMismatch, encodeName } from "../../wire/clusterName.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 
@@ -14,18 +13,23 @@ export interface HttpPolicy {
   /** The host names that the server replies under, besides any IP address. */
   readonly hosts: ReadonlySet<string>
   readonly roles: boolean
+  readonly cluster: string
 }
 
 /** A host name without its port, its brackets and its final dot. */
 const normalized = (host: string): string => host.toLowerCase().replace(/^\[(.*)\](:\d*)?$|\.?(:\d*)?$/, "$1")
 
-export const policyOf = ({ addresses, httpHosts = [], roles = false }: ClusterFile, id: ServerId): HttpPolicy => {
+export const policyOf = (
+  { addresses, cluster, httpHosts = [], roles = false }: ClusterFile,
+  id: ServerId
+): HttpPolicy => {
   const configured = [...addresses.values()].flatMap(({ listen = {}, ...reached }) =>
     [...Object.values(reached), ...Object.values(listen)].map(({ host }) => host)
   )
   return {
     hosts: new Set(["localhost", hostname(), serverNameOf(id), ...configured, ...httpHosts].map(normalized)),
-    roles
+    roles,
+    cluster
   }
 }
 
@@ -50,4 +54,5 @@ export const refusalOf = (
     return `unknown host name ${host}: use an address, or add the name to httpHosts in the cluster file`
   }
   return denial(policy.roles ? roleOf(socket) : unrestricted, needed, route)
+    ?? clusterMismatch(encodeName(policy.cluster), headers[clusterHeader])
 }

@@ -2,7 +2,9 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import packageJson from "../../../package.json" with { type: "json" }
 import type { Machine } from "../../raft/Machine.ts"
+import { build } from "../../wire/build.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
 import { Budget } from "../Budget.ts"
@@ -102,6 +104,7 @@ const addClientPort = (out: Exposition, { clients = 0, maxClients, refusedClient
 }
 
 const addProcess = (out: Exposition, figures: ProcessFigures): void => {
+  out.gauge("build_info", "1, with the version and the build as labels", 1, { version: packageJson.version, build })
   out.gauge("resident_bytes", "resident memory of the process", process.memoryUsage.rss())
   out.gauge("heap_bytes", "used JavaScript heap, including garbage", figures.heapBytes)
   out.gauge("heap_limit_bytes", "the heap size at which the process exits", figures.maxHeapBytes)

@@ -1,9 +1,11 @@
 /** The setup that every server derives from its cluster file: listen addresses, their security, and the client port. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import packageJson from "../../../package.json" with { type: "json" }
 import { layerClerks } from "../../client/Clerks.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
+import { build } from "../../wire/build.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { Place } from "../../wire/ServerAddresses.ts"
 import { clientAddressesOf } from "../ClusterFile.ts"
@@ -26,6 +28,12 @@ export const portsOf = (
   const { listen, ...reached } = addresses.get(serverNameOf(id))!
   return { ...reached, ...listen }
 }
+
+export const logStart = ({ warnings = [] }: ClusterFile, id: ServerId): Effect.Effect<void> =>
+  Effect.logInfo(`${id} runs Lockstep ${packageJson.version}, build ${build}`).pipe(
+    Effect.tap(Effect.forEach(warnings, (text) => Effect.logWarning(`the cluster file may have a mistake: ${text}`))),
+    Effect.annotateLogs({ server: id })
+  )
 
 /** Waits until the server's own host names resolve. */
 export const whenHostsAreKnown = (file: ClusterFile, id: ServerId): Effect.Effect<void> =>
@@ -56,6 +64,7 @@ export const layerClients = (file: ClusterFile, id: ServerId, addressBook: Addre
     maxPending: budget.pendingClients,
     commandTimeout,
     addresses: addressBook,
+    cluster: file.cluster,
     roles: file.roles === true,
     ...securedOf(file)
   })

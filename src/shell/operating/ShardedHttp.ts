@@ -47,8 +47,9 @@ export interface GroupStatus extends ReplicaStatus {
 
 export interface ShardedStatus {
   readonly id: string
-  /** The version of Lockstep. Earlier versions omit the field. */
+  /** The version of Lockstep, and its build. Earlier versions omit the fields. */
   readonly version?: string
+  readonly build?: string
   /** Earlier versions omit the field. */
   readonly problems?: ReadonlyArray<Problem>
   readonly controller?: Status

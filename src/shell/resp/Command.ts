@@ -83,6 +83,7 @@ export interface Surroundings {
   /** Only for what it says of itself. */
   readonly replica: Pick<Replica["Service"], "status">
   readonly addresses: Directory
+  readonly cluster?: string | undefined
   readonly limits: Limits
   readonly intake: Intake
   readonly turns: OptimisticCommands

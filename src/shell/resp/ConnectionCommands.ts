@@ -5,6 +5,8 @@ import type { Status } from "../replica/Replica.ts"
 import { atFirst, type Client, type Command, type Later, ok, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { isInSubscribedMode } from "./NotificationCommands.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
+import { build } from "../../wire/build.ts"
+import { encodeName } from "../../wire/clusterName.ts"
 
 /** Whose answers ours are like, for clients that ask what they can use. */
 const redisVersion = "7.2.0"
@@ -109,6 +111,8 @@ const sections = (status: Status, server: Surroundings): ReadonlyArray<readonly 
     redis_version: redisVersion,
     redis_mode: "standalone",
     lockstep_version: packageJson.version,
+    lockstep_build: build,
+    ...server.cluster === undefined ? {} : { lockstep_cluster: encodeName(server.cluster) },
     process_id: process.pid,
     uptime_in_seconds: Math.floor((server.now() - server.startedAt) / 1000)
   }],

@@ -46,6 +46,7 @@ export interface RespServerOptions {
   readonly insecure?: boolean
   /** For those who look for the leader. */
   readonly addresses: Directory
+  readonly cluster?: string | undefined
   readonly maxClients?: number
   /** Further connections, for servers that forward commands; absent: none. */
   readonly maxForwarders?: number
@@ -108,6 +109,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     servers: Option.getOrUndefined(yield* Effect.serviceOption(Servers)),
     replica,
     addresses,
+    cluster: options.cluster,
     limits,
     commandTimeout,
     intake: new Intake(budget),

@@ -33,7 +33,8 @@ test.each([
     const state = { ...mapMachine.init, restored: { epoch: 50, offset: 1 } }
     const replica = Replica.of({
       ...memoryReplica(),
-      kept: Effect.succeed({ state, index: 9, term: 6, lastTerm: 4, leader: null }),
+      // The server believes that it leads.
+      kept: Effect.succeed({ state, index: 9, term: 6, lastTerm: 4, leader: status.id }),
       // Only a read that a quorum confirms may count.
       read: (mode, look) =>
         Effect.succeed(

@@ -1,0 +1,38 @@
+/** What `JSON.parse` does not tell about a text. Lines count from 1. */
+
+/** The line that keeps the text from being JSON: up to the line before it, only the end was missing. */
+export const badLine = (text: string): number => {
+  const lines = text.split("\n")
+  for (let n = 1; n < lines.length; n++) {
+    const part = lines.slice(0, n).join("\n")
+    try {
+      JSON.parse(part)
+    } catch (error) {
+      const { message } = error as Error
+      if (!message.includes("end of JSON") && Number(/position (\d+)/.exec(message)?.[1]) !== part.length) return n
+    }
+  }
+  return lines.length
+}
+
+export interface RepeatedField {
+  readonly path: ReadonlyArray<string>
+  readonly line: number
+}
+
+/** The fields of valid JSON that replace an earlier field of the same object. */
+export const repeatedFields = (text: string): ReadonlyArray<RepeatedField> => {
+  const repeated: Array<RepeatedField> = []
+  /** The names so far in each enclosing object. */
+  const objects: Array<Array<string>> = []
+  for (const { 0: token, 1: string, 2: colon, index } of text.matchAll(/("(?:[^"\\]|\\.)*")(\s*:)?|[{}]/g)) {
+    if (token === "{") objects.push([])
+    if (token === "}") objects.pop()
+    if (colon === undefined) continue
+    const [names, name] = [objects.at(-1)!, JSON.parse(string!) as string]
+    names.push(name)
+    if (names.indexOf(name) === names.length - 1) continue
+    repeated.push({ path: objects.map((all) => all.at(-1)!), line: text.slice(0, index).split("\n").length })
+  }
+  return repeated
+}
