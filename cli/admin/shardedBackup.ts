@@ -10,7 +10,7 @@ import { controllerIn, groupsAmong, takeCut } from "../../src/shell/backup/Backu
 import type { Cut, CutServers } from "../../src/shell/backup/BackupCoordinator.ts"
 import type { Taken } from "../../src/shell/backup/ConsistentCut.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
-import type { MomentWish } from "../../src/shell/operating/BackupHttp.ts"
+import type { CutRequest } from "../../src/shell/operating/BackupHttp.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { StorageError } from "../../src/shell/Storage.ts"
@@ -62,7 +62,7 @@ export const overHttp = (
       return leaders
     }),
     tell: (server, step, id, groups) => {
-      const question = { method: "POST", path: `/backup/${step}`, body: { id, groups } satisfies MomentWish } as const
+      const question = { method: "POST", path: `/backup/${step}`, body: { id, groups } satisfies CutRequest } as const
       return Effect.match(request({ http: known.get(server)! }, question, refusalReply), {
         onSuccess: ({ answer: { reason } }) => reason === undefined ? undefined : `${server} ${reason}`,
         onFailure: ({ message }) => `${server}: ${message}`

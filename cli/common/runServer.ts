@@ -10,6 +10,7 @@ import packageJson from "../../package.json" with { type: "json" }
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readStoreFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { portConflict } from "../../src/shell/clusterFileChecks.ts"
 import { Standing } from "../../src/shell/identity/IdentityService.ts"
 import { reloadCertificates } from "../../src/shell/operating/CertificateReload.ts"
 import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
@@ -79,7 +80,10 @@ const fileFor = Effect.fnUntraced(
       if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
       return { ...file, addresses: new Map([...file.addresses, [flags.id, place]]) }
     }
-    if (file.addresses.has(flags.id)) return file
+    if (file.addresses.has(flags.id)) {
+      const conflict = portConflict(file, flags.id)
+      return conflict === undefined ? file : yield* badInput(`${flags.cluster}: ${conflict}`)
+    }
     const there = `no server ${flags.id} (there are ${[...file.addresses.keys()].join(", ")})`
     return yield* badInput(
       `${flags.cluster}: ${there}${flags.join ? ": give its addresses with --peers and --clients" : ""}`

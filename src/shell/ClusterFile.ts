@@ -20,7 +20,7 @@ import type { Certificates } from "../wire/Certificates.ts"
 import { decodeText } from "../wire/decodeText.ts"
 import { badLine, repeatedFields } from "../wire/jsonText.ts"
 import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
-import { addressConflict, likelyMistakes } from "./clusterFileChecks.ts"
+import { likelyMistakes, repeatedAddress } from "./clusterFileChecks.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
 import { heapShare } from "./heapShare.ts"
@@ -264,7 +264,7 @@ export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unkn
     ...httpHosts === undefined ? {} : { httpHosts },
     insecure
   }
-  const conflict = addressConflict(given)
+  const conflict = sharing && repeatedAddress(given)
   if (conflict !== undefined) return yield* bad(conflict)
   const read = { ...given, warnings: likelyMistakes(given) }
   if (tls === undefined) return read

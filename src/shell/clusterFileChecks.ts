@@ -1,4 +1,5 @@
 /** Mistakes in a cluster file that its Schema cannot see: those with which no cluster works, and likely ones. */
+import * as Struct from "effect/Struct"
 import { isLoopback, textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { ClusterFile } from "./ClusterFile.ts"
@@ -9,7 +10,7 @@ const fieldsOf = (id: string, addresses: Readonly<Record<string, Address>>): Rea
   Object.entries(addresses).map(([port, address]) => [`servers.${id}.${port}`, address])
 
 const advertised = ({ addresses }: ClusterFile): ReadonlyArray<Port> =>
-  [...addresses].flatMap(([id, { listen: _, ...reached }]) => fieldsOf(id, reached))
+  [...addresses].flatMap(([id, ports]) => fieldsOf(id, Struct.omit(ports, ["listen"])))
 
 const peerPorts = (file: ClusterFile): ReadonlyArray<Port> => advertised(file).filter(([at]) => at.endsWith(".peers"))
 
@@ -18,12 +19,16 @@ const clashes = (ports: ReadonlyArray<Port>, alias = (text: string): string => t
     more.map(([field, address]) => `${field}: ${textOf(address)} is already used by ${first![0]}`)
   )
 
-/** Unsharded servers on different machines work with the same local address for clients or HTTP. */
-export const addressConflict = (file: ClusterFile): string | undefined =>
-  [
-    file.sharing === undefined ? peerPorts(file) : advertised(file),
-    ...[...file.addresses].map(([id, { listen, ...reached }]) => fieldsOf(id, { ...reached, ...listen }))
-  ].flatMap((ports) => clashes(ports))[0]
+export const repeatedAddress = (file: ClusterFile): string | undefined => clashes(advertised(file))[0]
+
+/**
+ * Why this server cannot work. A client works with any `peers`, and unsharded servers on different machines work with
+ * the same local address for clients or HTTP.
+ */
+export const portConflict = (file: ClusterFile, id: string): string | undefined => {
+  const { listen, ...reached } = file.addresses.get(id)!
+  return clashes(peerPorts(file))[0] ?? clashes(fieldsOf(id, { ...reached, ...listen }))[0]
+}
 
 export const likelyMistakes = (file: ClusterFile): ReadonlyArray<string> => {
   const { electionTimeout: { max, min }, heartbeatInterval, maxRaftStateBytes, maxStateBytes = 0 } = file.configuration

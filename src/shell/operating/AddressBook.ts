@@ -45,9 +45,6 @@ export class AddressBook extends Map<ServerId, string> {
   }
 }
 
-/** @deprecated Use `AddressBook`. */
-export { AddressBook as Directory }
-
 /**
  * One line on how the configuration in force differs from the cluster file; `undefined` if they agree. The file is used
  * only for the bootstrap, and for settings that the log lacks.

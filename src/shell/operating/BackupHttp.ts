@@ -64,9 +64,6 @@ export interface CutRequest {
   readonly groups: ReadonlyArray<string>
 }
 
-/** @deprecated Use `CutRequest`. */
-export type MomentWish = CutRequest
-
 const CutRequestSchema: Schema.Codec<CutRequest> = Schema.Struct({
   id: Schema.String,
   groups: Schema.Array(Schema.String)

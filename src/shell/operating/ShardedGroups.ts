@@ -36,7 +36,4 @@ export class ShardedGroups extends Context.Service<ShardedGroups, {
   /** Completes once the server has been removed from all groups. */
   readonly removed: Effect.Effect<void>
   readonly failed: Effect.Effect<never, StorageError>
-}>()("lockstep/shell/SharedGroups") {}
-
-/** @deprecated Use `ShardedGroups`. */
-export { ShardedGroups as SharedGroups }
+}>()("lockstep/shell/ShardedGroups") {}

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { CurrentCluster, readClusterFile } from "../../../src/shell/ClusterFile.ts"
+import { portConflict } from "../../../src/shell/clusterFileChecks.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
 
 /** The reason for a refusal, or the warnings. `more`: further fields, as text. */
@@ -11,7 +12,7 @@ const verdictOn = (s2: object, more = ""): string | ReadonlyArray<string> | unde
   const servers = { s1: { peers: "a:1", http: "127.0.0.1:3" }, s2: { peers: "b:1", ...s2 } }
   writeFileSync(file, `{ "cluster": "}\\"cluster\\":", "servers": ${JSON.stringify(servers)}${more && `,\n${more}`} }`)
   return readClusterFile(file).pipe(
-    Effect.match({ onFailure: ({ reason }) => reason, onSuccess: ({ warnings }) => warnings }),
+    Effect.match({ onFailure: ({ reason }) => reason, onSuccess: (read) => portConflict(read, "s2") ?? read.warnings }),
     Effect.provideService(CurrentCluster, {}),
     Effect.runSync
   )

@@ -24,7 +24,7 @@ import { layerLocalRouting } from "../../../../src/shell/operating/LocalRouting.
 import { serveGroup } from "../../../../src/shell/operating/GroupReplica.ts"
 import * as MapFront from "../../../../src/shell/operating/UnshardedFront.ts"
 import { hostGroups } from "../../../../src/shell/operating/HostedGroups.ts"
-import { SharedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
+import { ShardedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
 import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/operating/ShardedServer.ts"
 import { backupState } from "../../../../src/shell/replica/survivorState.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
@@ -79,7 +79,7 @@ export type LogReplica = Omit<Replicated<never, unknown>, "ask">
 export interface Server {
   readonly replicaOf: (log: string) => LogReplica | undefined
   readonly failed: Effect.Effect<never, StorageError>
-  readonly sharded?: SharedGroups["Service"] & { readonly replicas: ReadonlyMap<GroupId, GroupReplica> }
+  readonly sharded?: ShardedGroups["Service"] & { readonly replicas: ReadonlyMap<GroupId, GroupReplica> }
   readonly unsharded?: {
     /** Calls back with the applied state, if the server can tell it at once. */
     readonly read: (see: (kv: KV, index: number) => void) => void
@@ -203,11 +203,11 @@ export const startSharded = Effect.fnUntraced(function*(
     { file: { addresses: new Map(), configuration }, id, sharing, observer: () => Layer.empty },
     { data: { first, open, opened: new Map(), standing, used }, roster, shards, transport }
   )
-  const groups = SharedGroups.of({ ...part, sharing: roster, shards })
+  const groups = ShardedGroups.of({ ...part, sharing: roster, shards })
   yield* Effect.orDie(Layer.build(layerLocks.pipe(
     Layer.provide(clientPort(surroundings)),
     Layer.provide(Layer.merge(layerFront, layerReplica)),
-    Layer.provide(Layer.succeed(SharedGroups, groups)),
+    Layer.provide(Layer.succeed(ShardedGroups, groups)),
     Layer.provide(Layer.succeed(TransportCounts, Effect.succeed(new Map())))
   )))
   return {

@@ -64,6 +64,10 @@ it.each([
   [{ drainTimeout: -1 }, "drainTimeout: expected"],
   [{ drainTimeout: Infinity }, "drainTimeout: expected"],
   [{ cluster: null }, "cluster: expected"],
+  [
+    { id: "s1", cluster: { cluster: "c", servers: { s1: { peers: "127.0.0.1:1" }, s2: { peers: "127.0.0.1:1" } } } },
+    "cluster: servers.s2.peers: 127.0.0.1:1 is already used by servers.s1.peers"
+  ],
   [{ cluster: { cluster: "c", servers: { s1: { peers: "none" } } } }, "cluster: servers.s1.peers: expected HOST:PORT"]
 ])("start explains what is wrong with %j", async (option, message) => {
   await expect(start(adder, { ...options("invalid"), ...option as object })).rejects.toThrow(message)

@@ -1,7 +1,7 @@
 // Goal: clients are told where servers are by the log, and people where their file is out of date. Method: configurations, and a file.
 import { expect, test } from "vitest"
 import { Configuration, NoConfiguration } from "../../../../src/raft/Server.ts"
-import { differenceFrom, Directory } from "../../../../src/shell/operating/AddressBook.ts"
+import { differenceFrom, AddressBook } from "../../../../src/shell/operating/AddressBook.ts"
 import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 
 const at = (port: number) => ({ host: "127.0.0.1", port })
@@ -9,7 +9,7 @@ const placeOf = (n: number) => ({ peers: at(10 + n), clients: at(20 + n) })
 const file = new Map([["s1", placeOf(1)], ["s2", placeOf(2)]])
 
 test("the log says where servers are, and of whom it doesn't, the cluster file", () => {
-  const directory = new Directory(file)
+  const directory = new AddressBook(file)
   directory.goBy(NoConfiguration, 0)
   expect([directory.index, ...directory]).toEqual([0, ["s1", "127.0.0.1:21"], ["s2", "127.0.0.1:22"]])
   directory.goBy(Configuration([["s2.2", "s3"]], [], { s3: placeText(placeOf(3)) }), 7)

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { checkBackup, storedPieces } from "../../../../src/shell/backup/BackupFile.ts"
 import { backupRoute, momentRoutes, ownLog } from "../../../../src/shell/operating/BackupHttp.ts"
-import { SharedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
+import { ShardedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { memoryReplica, status } from "../resp/fakes.ts"
@@ -64,8 +64,8 @@ test("a sharded server runs each step of a cut, and sends a group's state of tha
       hand: (id: string, group: string) =>
         id === "a" ? { index: 7, term: 3, pieces: () => [`cut of ${group}`] } : undefined
     }
-  } as unknown as SharedGroups["Service"]
-  const routes = Layer.provide(momentRoutes("c"), Layer.succeed(SharedGroups, groups))
+  } as unknown as ShardedGroups["Service"]
+  const routes = Layer.provide(momentRoutes("c"), Layer.succeed(ShardedGroups, groups))
   const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
   onTestFinished(dispose)
   const get = (path: string) => handler(new Request(url(`/backup/${path}`)))

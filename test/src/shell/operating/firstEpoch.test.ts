@@ -4,7 +4,6 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import * as Queue from "effect/Queue"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
@@ -34,16 +33,14 @@ const run = (scenario: Effect.Effect<void, unknown, Scope.Scope>, unixMs = start
 
 /** s1 has the shortest election timeout. `older`: the members without intents. */
 const cluster = (servers: ReadonlyArray<string>, older: ReadonlyArray<string> = []) => {
-  const inboxes = new Map<string, Queue.Queue<Parcel>>()
+  const inboxes = new Map<string, (parcel: Parcel) => void>()
   const listeners: Array<readonly [string, Parameters<Mail["Service"]["listen"]>[0]]> = []
   const disks = new Map(servers.map((id): [string, Array<StorageRecord>] => [id, []]))
   const network: { loses: (parcel: Parcel) => boolean } = { loses: () => false }
   const start = Effect.fnUntraced(function*(id: string, program: typeof replicate = replicateWithEpoch) {
-    const inbox = yield* Queue.unbounded<Parcel>()
-    inboxes.set(id, inbox)
     const deliver = (parcel: Parcel): void => {
       const to = inboxes.get(parcel.message.dest)
-      if (to !== undefined && !network.loses(parcel)) Queue.offerUnsafe(to, parcel)
+      if (to !== undefined && !network.loses(parcel)) queueMicrotask(() => to(parcel))
     }
     const mail: Pick<Mail["Service"], "listen" | "post"> = {
       listen: (listener) => void listeners.push([id, listener]),
@@ -51,8 +48,8 @@ const cluster = (servers: ReadonlyArray<string>, older: ReadonlyArray<string> = 
         queueMicrotask(() => listeners.forEach(([own, listener]) => own === dest && listener({ source: id, text })))
     }
     const transport = Layer.succeed(Transport, {
-      send: (parcels) => Effect.sync(() => parcels.forEach(deliver)),
-      receive: Queue.takeAll(inbox),
+      send: (parcels) => parcels.forEach(deliver),
+      listen: (listener) => void inboxes.set(id, listener),
       understood: (extension) => extension === "intents" ? older : [],
       mail: mail as Mail["Service"]
     })

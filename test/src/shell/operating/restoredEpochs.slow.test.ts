@@ -73,6 +73,8 @@ test.each([
   cluster.start()
   if (isSharded) await administer(cluster, "join", "1")
   expect((await updates.next()).value).toMatchObject({ restored: true, changes: [{ value: null }] })
+  // A client that has had to retry cannot know what the old cluster did with its first command.
+  await survivor.delete("late").catch((error: unknown) => expect(error).toBeInstanceOf(SessionExpired))
   await issue()
   for (const [kind, numbers] of Object.entries(issued)) {
     expect(numbers, kind).toEqual([...new Set(numbers)].toSorted((a, b) => a - b))
