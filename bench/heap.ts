@@ -1,8 +1,8 @@
 /**
  * What a state costs in heap, and how long its snapshot takes to load: `node --expose-gc bench/heap.ts [KEYS...]`.
  *
- * The first table compares the measured peak (two states and two snapshots) with the estimate of the memory guard. The
- * second gives the CPU time to load snapshots of so many 32-byte keys (1,000,000 and 5,000,000).
+ * The first table compares the measured peak (two states, two snapshots and the index of prefixes) with the estimate of
+ * the memory guard. The second gives the CPU time to load snapshots of so many 32-byte keys (1,000,000 and 5,000,000).
  *
  * Exit codes: 0 every estimate covers its peak; 1 one does not; 2 bad usage.
  */
@@ -13,6 +13,7 @@ import type { Operation } from "../src/kv/Map.ts"
 import { inPieces, netstring } from "../src/kv/Netstrings.ts"
 import type { Request } from "../src/kv/Sessions.ts"
 import { placeOfKey } from "../src/kv/Table.ts"
+import { KeyIndex } from "../src/shell/watch/KeyIndex.ts"
 
 const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [1_000_000, 5_000_000]
 const collect = globalThis.gc
@@ -67,12 +68,15 @@ const stateAfter = (count: number, request: (n: number) => Request): MeasuredKV 
 const measure = (count: number, request: (n: number) => Request): Record<"state" | "peak" | "estimate", number> => {
   const empty = heapUsed()
   const state = stateAfter(count, request)
+  const index = new KeyIndex()
+  Array.from(index.update(state.data))
   const one = heapUsed() - empty
   const snapshots = [0, 1].map(() => [...mapMachine.piecesOf(state, pieceSize)])
   const installed = mapMachine.fromPieces(snapshots[1]!)
   const peak = heapUsed() - empty
   const { keys, sessions } = mapMachine.demands!.growth(mapMachine.init, installed)
-  // The states and the snapshots must be alive until here.
+  // The states, the index and the snapshots must be alive until here.
+  Array.from(index.update(state.data))
   if (snapshots[0]!.length === 0 || installed.bytes !== state.bytes) throw new Error("the snapshot lacks keys")
   const each = (bytes: number): number => Math.round(bytes / count)
   return { state: each(one), peak: each(peak), estimate: each(heapPerByte * state.bytes + keys + sessions) }

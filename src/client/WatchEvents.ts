@@ -20,7 +20,10 @@ export interface WatchRequest {
   readonly prefix: string
   /** Required in a sharded cluster, and absent otherwise. */
   readonly shard?: Shard | undefined
-  /** `false`: the first view is empty, and only marks the moment from which changes are sent. */
+  /**
+   * `false`: the first view is empty, and only marks the moment from which changes are sent. The watch reports every
+   * expiry, and does not pause for a full connection.
+   */
   readonly lists: boolean
 }
 

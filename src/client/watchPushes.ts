@@ -1,5 +1,6 @@
 /** The pushes of LOCKSTEP.WATCH, as a server writes them and a client reads them (docs/reference/wire-protocol.md). */
-import { array, bulk, encode, integer, push } from "../wire/Resp.ts"
+import { chunkBytes } from "../wire/Pushes.ts"
+import { bulk, encode, integer, push } from "../wire/Resp.ts"
 import type { Bytes, Protocol, RespValue } from "../wire/Resp.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 
@@ -17,14 +18,31 @@ const itemsOf = ([key, value, hasExpired]: KeyChange): ReadonlyArray<RespValue> 
   value === null ? integer(hasExpired === true ? expired : deleted) : bulk(value)
 ]
 
-/** Watchers share parts, so the changes of each are encoded once. */
-const encodedChanges = new WeakMap<ViewPart, Bytes>()
+/** A long value is a chunk of its own, so that it is never copied as a whole. */
+const chunksOf = (changes: ReadonlyArray<KeyChange>): ReadonlyArray<Bytes> => {
+  const chunks: Array<Bytes> = []
+  let texts = [`*${2 * changes.length}\r\n`]
+  for (const item of changes.flatMap(itemsOf)) {
+    if (item.type === "bulk" && item.value.length >= chunkBytes) {
+      chunks.push([...texts, `$${item.value.length}\r\n`].join(""), item.value)
+      texts = ["\r\n"]
+    } else texts.push(encode(item, 2))
+  }
+  return [...chunks, texts.join("")]
+}
 
-export const encodePart = (id: number, part: ViewPart, protocol: Protocol): Bytes => {
+/** Watchers share parts, so the changes of each are encoded once. */
+const encodedChanges = new WeakMap<ViewPart, ReadonlyArray<Bytes>>()
+
+export const encodePart = (
+  id: number,
+  part: ViewPart,
+  protocol: Protocol
+): readonly [header: Bytes, changes: ReadonlyArray<Bytes>] => {
   let changes = encodedChanges.get(part)
-  if (changes === undefined) encodedChanges.set(part, changes = encode(array(part.changes.flatMap(itemsOf)), protocol))
+  if (changes === undefined) encodedChanges.set(part, changes = chunksOf(part.changes))
   const kind = part.isLast ? "view" : "part"
-  return `${protocol === 3 ? ">" : "*"}4\r\n$4\r\n${kind}\r\n:${id}\r\n:${part.epoch}\r\n${changes}`
+  return [`${protocol === 3 ? ">" : "*"}4\r\n$4\r\n${kind}\r\n:${id}\r\n:${part.epoch}\r\n`, changes]
 }
 
 export const encodeEnd = (id: number, error: Bytes, protocol: Protocol): Bytes =>

@@ -72,6 +72,8 @@ export interface Pending<State, Request, Reply, Gauges extends string> extends R
   readonly readThen: RunningReplica<State, Request, Reply, Gauges>["readThen"] | undefined
   readonly read: RunningReplica<State, Request, Reply, Gauges>["read"] | undefined
   readonly subscribe: RunningReplica<State, Request, Reply, Gauges>["subscribe"] | undefined
+  readonly onApplied: RunningReplica<State, Request, Reply, Gauges>["onApplied"] | undefined
+  readonly applied: RunningReplica<State, Request, Reply, Gauges>["applied"] | undefined
   readonly kept: Kept<State>["kept"] | undefined
   readonly started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>
 }
@@ -123,6 +125,12 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
     },
     get subscribe() {
       return running?.subscribe
+    },
+    get onApplied() {
+      return running?.onApplied
+    },
+    get applied() {
+      return running?.applied
     },
     get kept() {
       return running?.kept

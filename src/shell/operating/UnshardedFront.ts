@@ -57,10 +57,18 @@ const watchSourceOf = (replica: Replica["Service"]): WatchSource<KV> => {
   const watched: WatchedReplica<KV> = {
     readThen: (mode, view, callback) => replica.readThen!(mode, view, callback),
     subscribe: (listener, options) => replica.subscribe!(listener, options),
+    onApplied: (listener) => replica.onApplied!(listener),
+    changed: () => [0],
     visible: (kv) => ({ kv }),
     timeOf: (kv) => kv.time
   }
-  return { replicaOf: () => replica.subscribe === undefined ? undefined : watched, elsewhere: () => notStarted }
+  return {
+    replicaOf: () => replica.subscribe === undefined ? undefined : watched,
+    stores: Effect.suspend(() =>
+      replica.applied?.pipe(Effect.map(({ state }) => new Map([[0, { kv: state }]]))) ?? Effect.succeed(new Map())
+    ),
+    elsewhere: () => notStarted
+  }
 }
 
 export const layerFront = Layer.effect(

@@ -49,6 +49,8 @@ export interface OfMap {
   readonly readThen?: Readable<MeasuredKV, Request, Reply>["readThen"] | undefined
   /** Absent: the replica serves no watches, or none yet. */
   readonly subscribe?: RunningReplica<MeasuredKV, Request, Reply>["subscribe"] | undefined
+  readonly onApplied?: RunningReplica<MeasuredKV, Request, Reply>["onApplied"] | undefined
+  readonly applied?: RunningReplica<MeasuredKV, Request, Reply>["applied"] | undefined
 }
 
 /** A replica of the key-value store, from which clients are served. */

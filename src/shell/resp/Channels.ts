@@ -23,12 +23,13 @@ export interface KeyRange {
 export const keyspace = "__keyspace@0__:"
 export const keyevent = "__keyevent@0__:"
 const { prefixBytes } = watchLimits()
-const eventChannels = ["set", "del", "expired"].map((event) => keyevent + event)
+/** No key is ever evicted, so that channel is silent, as in a Redis with `noeviction`. */
+const eventChannels = ["set", "del", "expired", "evicted"].map((event) => keyevent + event)
 
 const matches = ({ kind, name }: Subscription, channel: Bytes): boolean =>
   kind === "channel" ? name === channel : fits(name)(channel)
 
-/** Whether any notification can match the subscription. */
+/** Whether the subscription matches a channel of this server. */
 export const isNotified = (subscription: Subscription): boolean => {
   const { kind, name } = subscription
   return (kind === "channel" ? name.startsWith(keyspace) : mayBeginWith(name, keyspace))

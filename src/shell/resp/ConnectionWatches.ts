@@ -1,6 +1,7 @@
 /**
  * The watches of one connection. While the connection is full, each watch holds at most one part, which is not encoded
- * yet. The waiting watches then take turns, so that a long listing does not starve the others.
+ * yet. The waiting watches then take turns, so that a long listing does not starve the others. A watch without a
+ * listing never waits.
  */
 import type { Answer } from "../../client/Servers.ts"
 import type { ViewPart, Watch, WatchHandle, WatchRequest } from "../../client/WatchEvents.ts"
@@ -40,7 +41,7 @@ export class ConnectionWatches {
       onEnd: () => this.#open.forEach(({ id }) => this.close(id))
     })
     watch.handle = source(request, {
-      send: (part) => this.#send(watch, part),
+      send: (part) => request.lists ? this.#send(watch, part) : this.#push(id, part),
       end: (answer) => this.#end(id, answer)
     })
     if (!this.has(id)) watch.handle.close()
@@ -69,14 +70,17 @@ export class ConnectionWatches {
     else pushes.send(encodeEnd(id, this.#errorOf(answer), protocol))
   }
 
+  #push(id: number, part: ViewPart): boolean {
+    return this.#client.pushes.send(...encodePart(id, part, this.#client.protocol))
+  }
+
   /** Returns whether the watch may send another part at once. */
   #send(watch: OpenWatch, part: ViewPart): boolean {
-    const { protocol, pushes } = this.#client
-    if (pushes.isFull) {
+    if (this.#client.pushes.isFull) {
       this.#waiting.set(watch, part)
       return false
     }
-    const hasRoom = pushes.send(encodePart(watch.id, part, protocol))
+    const hasRoom = this.#push(watch.id, part)
     if (watch.once && part.isLast) {
       this.close(watch.id)
       return false

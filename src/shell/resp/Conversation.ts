@@ -78,7 +78,8 @@ const soon = (go: () => void): void => {
 }
 
 export class Conversation implements Holder {
-  held = 0
+  /** Its bytes in the budget, apart from its pushes, which count themselves. */
+  #counted = 0
   moved = 0
   readonly #client: Client
   readonly #server: Surroundings
@@ -149,7 +150,7 @@ export class Conversation implements Holder {
   abandon(): void {
     this.#over = true
     this.#watchdog?.interruptUnsafe()
-    this.#client.pushes.endSources()
+    this.#client.pushes.discard()
     for (const slot of this.#slots.splice(0)) {
       // A replica or a socket may still hold a large request, so it runs to its end and counts until then.
       if (slot.bytes === undefined && slot.hurry === undefined && slot.weight > this.#server.intake.budget.smallBytes) continue
@@ -161,6 +162,10 @@ export class Conversation implements Holder {
     this.#unsent = 0
     this.#server.intake.leave(this)
     this.#count()
+  }
+
+  get held(): number {
+    return this.#counted + this.#client.pushes.length
   }
 
   get awaitsClient(): boolean {
@@ -188,8 +193,8 @@ export class Conversation implements Holder {
     const { intake } = this.#server
     const own = this.#weight + this.#parser.weight + keptBytes(this.#client)
     const ahead = this.#isBlocked ? 0 : Math.max(0, this.#parser.held - this.#parser.weight)
-    const change = own + ahead + this.#unsent - this.held
-    this.held += change
+    const change = own + ahead + this.#unsent - this.#counted
+    this.#counted += change
     if (change < 0) intake.budget.release(-change)
     else intake.budget.take(change)
     intake.settle(this, own)
@@ -265,10 +270,8 @@ export class Conversation implements Holder {
 
   /** Puts the buffered pushes before the reply of the next command. */
   #queuePushes(): void {
-    const bytes = this.#client.pushes.take()
-    if (bytes === "") return
-    this.#slots.push({ bytes, weight: bytes.length, hurry: undefined, breakOff: undefined })
-    this.#weight += bytes.length
+    const bytes = this.#client.pushes.claim()
+    if (bytes !== undefined) this.#slots.push({ bytes, weight: 0, hurry: undefined, breakOff: undefined })
   }
 
   #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {

@@ -22,7 +22,7 @@ const refusalOf = (kind: Kind, name: Bytes, { limits }: Surroundings): RespValue
   if (kind === "channel" && name.length > keyspace.length + limits.key) return error(exceeded.key(limits))
   return isNotified({ kind, name }) ? undefined : error(
     `ERR ${kind} '${name.slice(0, 128)}' is not supported: `
-      + `the only channels are ${keyspace}KEY and ${keyevent}set, del and expired`
+      + `the only channels are ${keyspace}KEY and ${keyevent}set, del, expired and evicted`
   )
 }
 

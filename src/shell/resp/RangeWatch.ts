@@ -24,7 +24,6 @@ const unavailable: Watch = (_, sink) => {
   return { resume() {}, close() {} }
 }
 
-/** A remote watch shares its connection with others, so it never pauses, whatever `send` returns. */
 const remoteWatch = (watch: NonNullable<Servers["Service"]["watch"]>, server: ServerId): Effect.Effect<Watch> =>
   Effect.map(Effect.context<never>(), (context) => ({ prefix, shard }, sink) => {
     const ended = watch(server, { prefix, shard, mode: "changes" }, attemptTimeout, (part) => void sink.send(part))
@@ -39,7 +38,7 @@ const watchAt = ({ front, servers }: WatchSources, server: ServerId): Effect.Eff
     ? Effect.succeed(unavailable)
     : remoteWatch(servers.watch, server)
 
-export class RangeWatch implements WatchHandle {
+export class RangeWatch {
   readonly #range: KeyRange
   readonly #sink: WatchSink
   #handle: WatchHandle | undefined
@@ -66,10 +65,6 @@ export class RangeWatch implements WatchHandle {
       Effect.flatMap((leaderOf) => leaderOf(sources.front.id, this.#range.shard).find(attempt, deadline)),
       Effect.flatMap(({ reply, trouble }) => reply ? Effect.void : Effect.fail({ reason: trouble, isFinal }))
     )
-  }
-
-  resume(): void {
-    this.#handle?.resume()
   }
 
   close(): void {

@@ -17,6 +17,7 @@ import { roleOf, unrestricted } from "../../wire/Authorization.ts"
 import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { Pushes } from "../../wire/Pushes.ts"
+import { PushPool } from "../../wire/PushPool.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Budget } from "../Budget.ts"
 import { Replica } from "../replica/Replica.ts"
@@ -24,6 +25,7 @@ import { ConnectionPool } from "../transport/ConnectionPool.ts"
 import { failedHandshakes } from "../transport/failedHandshakes.ts"
 import { followRenewals } from "../transport/RenewableCertificates.ts"
 import { ReservedSlots } from "../transport/ReservedSlots.ts"
+import { dropReporter } from "../watch/dropReporter.ts"
 import { atFirst, type Client, type Directory, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
 import { withBudgetedReads, withBudgetedWrites } from "./budgetedGateway.ts"
@@ -121,6 +123,8 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     clients: () => [...connected.keys()]
   }
   yield* Effect.forkScoped(Effect.forever(Effect.map(Effect.sleep(budget.periodMs), () => server.intake.check(connected.values()))))
+  const pushPool = new PushPool(budget)
+  const reportDrop = yield* dropReporter
   let lastId = 0
   let refused = 0
   const reserved = new ReservedSlots(maxForwarders)
@@ -141,7 +145,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       since: now(),
       role: options.roles === true ? roleOf(socket) : unrestricted,
-      pushes: new Pushes(),
+      pushes: new Pushes(pushPool, () => reportDrop(`${client.address} left more unread than the memory budget allows`)),
       ...atFirst,
       library: { name: "", version: "" },
       leaving: false

@@ -1,6 +1,7 @@
 /**
  * The subscriptions of one connection. Subscriptions to the same key range share a watch, so they see the changes of a
- * key in one order. A Redis client cannot be told of a gap, so the connection is closed when any watch ends.
+ * key in one order. A Redis client cannot be told of a gap, so the connection is closed when any watch ends. The
+ * watches never pause: messages wait in the connection, until `PushPool` drops it.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
@@ -21,28 +22,6 @@ interface Feed {
   readonly subscriptions: Set<Subscription>
 }
 
-/** The bytes of messages that all connections of the process together may hold beyond their full buffers. */
-export const maxBacklogBytes = 32 * 2 ** 20
-
-/** The connections whose buffers are full, in the order in which they filled up, and the bytes added since. */
-const backlogs = new Map<Pushes, number>()
-let backlogBytes = 0
-
-const clearBacklog = (pushes: Pushes): void => {
-  backlogBytes -= backlogs.get(pushes) ?? 0
-  backlogs.delete(pushes)
-}
-
-const addBacklog = (pushes: Pushes, bytes: number): void => {
-  backlogs.set(pushes, (backlogs.get(pushes) ?? 0) + bytes)
-  backlogBytes += bytes
-  for (const slowest of backlogBytes > maxBacklogBytes ? backlogs.keys() : []) {
-    clearBacklog(slowest)
-    slowest.close()
-    if (backlogBytes <= maxBacklogBytes) return
-  }
-}
-
 export class Subscriptions {
   readonly #connection: Connection
   readonly #feeds = new Map<string, Feed>()
@@ -57,12 +36,7 @@ export class Subscriptions {
   constructor(connection: Connection, onEnd: () => void) {
     this.#connection = connection
     connection.pushes.add({
-      onDrain: () => {
-        clearBacklog(connection.pushes)
-        for (const { watch } of this.#feeds.values()) watch.resume()
-      },
       onEnd: () => {
-        clearBacklog(connection.pushes)
         for (const kind of ["channel", "pattern"] as const) for (const name of this.names(kind)) this.remove(kind, name)
         onEnd()
         this.#ended.openUnsafe()
@@ -137,12 +111,10 @@ export class Subscriptions {
     const { protocol, pushes } = this.#connection
     for (const change of changes) {
       for (const message of messagesOf(change, subscriptions)) {
-        const [bytes, wasFull] = [encode(message, protocol), pushes.isFull]
         this.#messages++
-        pushes.send(bytes)
-        if (wasFull) addBacklog(pushes, bytes.length)
+        pushes.send(encode(message, protocol))
       }
     }
-    return !pushes.isFull
+    return true
   }
 }

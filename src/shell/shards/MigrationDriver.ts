@@ -35,7 +35,7 @@ export type GroupReplica =
     Readable<GroupState, GroupCommand, GroupReply>,
     "applied" | "ask" | "id" | "readThen"
   >
-  & Partial<Pick<Supervised<GroupState>, "subscribe">>
+  & Partial<Pick<Supervised<GroupState>, "onApplied" | "subscribe">>
 
 /** The maximum time between two polls of the group's applied state. */
 const pollIntervalMs = 50

@@ -26,7 +26,7 @@ import type { GroupReply, GroupState } from "../../shards/Machine.ts"
 import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import type { Blocked } from "../queueing/KeyQueue.ts"
-import type { WatchSource } from "../watch/WatchSource.ts"
+import type { Store, WatchSource } from "../watch/WatchSource.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import { watchedGroup } from "./groupWatches.ts"
 import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
@@ -227,6 +227,9 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         const found = localGroup(shard)
         return found && watchedGroup(found.g, found.replica)
       },
+      stores: Effect.sync(() =>
+        new Map(here.values().flatMap(({ seen }) => Table.walk<Shard, Store>(seen()?.state.shards ?? Table.empty)))
+      ),
       elsewhere,
       onLocked: (keys) => keys.slice(0, maxBlockers).forEach((key) => Queue.offerUnsafe(locked, key))
     },

@@ -10,11 +10,13 @@ const known = new WeakMap<GroupReplica, WatchedReplica<GroupState>>()
 
 /** The same object for the same replica; `undefined` if the replica offers no subscription. */
 export const watchedGroup = (g: GroupId, replica: GroupReplica): WatchedReplica<GroupState> | undefined => {
-  const { readThen, subscribe } = replica
-  if (subscribe !== undefined && !known.has(replica)) {
+  const { onApplied, readThen, subscribe } = replica
+  if (subscribe !== undefined && onApplied !== undefined && !known.has(replica)) {
     known.set(replica, {
       readThen,
       subscribe,
+      onApplied,
+      changed: (before, after) => Table.changes(before.shards, after.shards).map(([shard]) => shard),
       visible: (state, shard) => Visible(state, g, shard),
       timeOf: (state, shard) => state.time + (Table.get(state.ahead, shard) ?? 0)
     })

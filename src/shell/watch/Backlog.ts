@@ -7,7 +7,8 @@ import { valueOf } from "../../kv/Map.ts"
 import type { Time } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { TransactionId } from "../../shards/Ledger.ts"
-import { lockOf, locksIn, reservedIn } from "../../shards/Transactions.ts"
+import { lockOf, locksIn } from "../../shards/Transactions.ts"
+import type { KeyIndex } from "./KeyIndex.ts"
 import type { Store } from "./WatchSource.ts"
 import { inSteps } from "./Worker.ts"
 import type { Task } from "./Worker.ts"
@@ -21,19 +22,20 @@ export interface Backlog {
   readonly locks: Array<{ readonly key: string; readonly text: string }>
 }
 
-const keysPerScan = 8192
-
-export function* backlogOf({ kv, ledger }: Store, reading: Time, prefix: string, hasLocks: boolean): Task<Backlog> {
+/** `keys`: the index of a store that has the lock protocol. */
+export function* backlogOf({ kv, ledger }: Store, reading: Time, prefix: string, keys?: KeyIndex): Task<Backlog> {
   const backlog: Backlog = { reading, intents: [], locks: [] }
   if (ledger !== undefined) {
     yield* inSteps(Table.walk(ledger.intents), ([id, { to }]) => {
       if (to.some(([key]) => key.startsWith(prefix))) backlog.intents.push(id)
       return 1 + to.length
     })
-  } else if (hasLocks) {
-    // The scan caches its results, so that `locksIn` need not look at every key at once.
-    yield* inSteps(Table.partsOf(kv.data, keysPerScan), (part) => reservedIn(part).length + keysPerScan / 32)
-    for (const lock of locksIn(kv.data)) if (lock.key.startsWith(prefix)) backlog.locks.push(lock)
+  } else if (keys !== undefined) {
+    const name = lockOf(prefix)
+    yield* inSteps(Table.walk(yield* keys.select(kv.data, [name])), (entry) => {
+      if (entry[0].startsWith(name)) backlog.locks.push(...locksIn(Table.tableOf([entry])))
+      return 1
+    })
   }
   return backlog
 }

@@ -3,6 +3,8 @@
  * and those with the same prefix share each part. A listing is a comparison with the empty state.
  */
 import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
+import * as Table from "../../kv/Table.ts"
+import { isReserved } from "../../shards/Transactions.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison, Progress, Visitor } from "./Comparison.ts"
 import { PrefixIndex } from "./PrefixIndex.ts"
@@ -10,11 +12,12 @@ import { changeOf } from "./View.ts"
 import type { View } from "./View.ts"
 import { sendCost } from "./Watcher.ts"
 import type { Watcher } from "./Watcher.ts"
-import { inSteps } from "./Worker.ts"
+import { inSteps, sliceCost } from "./Worker.ts"
 import type { Task } from "./Worker.ts"
 
 /** The bytes that count as one unit of cost, so that a slice adds at most 64 KiB and one more change to a part. */
 const bytesPerUnit = 16
+const removalCost = 8
 
 /** A draft is ready when one of its parts has this many bytes, or all of them together have this many changes. */
 const partBytes = 16_384
@@ -94,10 +97,33 @@ export class Cohort {
     return { draft, pairs, rest }
   }
 
+  /** Tells subscribers of these expired keys, and returns their view without the keys. */
+  *expire(view: View, keys: Iterable<string>): Task<View> {
+    let [{ data }, draft, cost] = [view, new Draft(), 0]
+    const common = { isLast: false, epoch: view.epoch }
+    for (const key of keys) {
+      if (this.watchers.size === 0) break
+      const prefixes = isReserved(key) ? [] : this.watchers.prefixesOf(key)
+      if (prefixes.length > 0) data = Table.remove(data, key)
+      for (const prefix of prefixes) {
+        draft.add(prefix, [key, null, true])
+        this.#unfinished.add(prefix)
+      }
+      cost += this.watchers.lookups + removalCost * prefixes.length
+      if (cost < sliceCost && !draft.isReady) continue
+      yield cost
+      cost = 0
+      yield* this.send(draft, common)
+      draft = new Draft()
+    }
+    yield* this.send(draft, common)
+    return { ...view, data, ends: Table.empty }
+  }
+
   /** Sends each prefix its part. A watcher whose connection is full misses the part, and goes to `onFull`. */
-  send(draft: Draft, common: Omit<ViewPart, "changes">, onFull: (watcher: Watcher) => void): Task {
+  send(draft: Draft, common: Omit<ViewPart, "changes">, onFull?: (watcher: Watcher) => void): Task {
     return inSteps(this.#deliveries(draft, common), ([watcher, part]) => {
-      if (watcher.isFull) onFull(watcher)
+      if (watcher.isFull) onFull?.(watcher)
       else watcher.send(part)
       return sendCost + part.changes.length
     })

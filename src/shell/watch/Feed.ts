@@ -1,10 +1,13 @@
-/** The watchers of one shard on one replica. The feed leads each of them to the latest view. */
+/** The subscribers, or the other watchers, of one shard on one replica. The feed leads each to the latest view. */
 import type { Index } from "../../raft/Server.ts"
+import type { Shard } from "../../shards/Configs.ts"
 import { Continue, Open } from "../../shards/Watch.ts"
 import type { Sighting } from "../../shards/Watch.ts"
 import { isSettled } from "./Backlog.ts"
 import type { Backlog } from "./Backlog.ts"
 import { Cohort } from "./Cohort.ts"
+import type { Expiry } from "./Expiries.ts"
+import type { KeyIndex } from "./KeyIndex.ts"
 import { Leg } from "./Leg.ts"
 import type { LegEvents, Position } from "./Leg.ts"
 import { emptyView, viewOf } from "./View.ts"
@@ -19,12 +22,16 @@ import type { Task, Worker } from "./Worker.ts"
 export interface Opening {
   readonly read: Index
   readonly since: number
-  readonly lists: boolean
   readonly backlog: Backlog
 }
 
-/** The listings of one shard that run at once. */
-const maxListings = 4
+export interface FeedOptions {
+  readonly shard: Shard
+  readonly forSubscribers: boolean
+  readonly keys: () => KeyIndex
+  readonly worker: Worker
+  readonly requestRound: () => void
+}
 
 export class Feed {
   /** All watchers. Each is also opening, stalled, or in a cohort, once its backlog is known. */
@@ -37,16 +44,16 @@ export class Feed {
   /** The legs that run, and those of them that begin to run in the next round. */
   readonly #legs = new Set<Leg>()
   readonly #due = new Set<Leg>()
-  /** The listings that have not stopped yet. Watchers that open meanwhile wait for a keepalive, and share the next. */
-  readonly #listings = new Set<Leg>()
-  #hasWaited = false
+  /** The expiries that a leg has yet to take, in log order. */
+  expiries: Array<Expiry> = []
+  /** Whether expiries may have gone unnoted. The next round ends the feed. */
+  hasGap = false
   /** The number of cohorts that send their last parts. Rounds wait for them, so that cohorts meet at one view. */
   #finishing = 0
   #seen: Sighting<Store>
   #view: View
   #isBeating = false
-  readonly #worker: Worker
-  readonly #requestRound: () => void
+  readonly options: FeedOptions
   readonly #events: LegEvents = {
     onStall: (watcher, position, isOnlyPart) => {
       watcher.moveTo(this.#stalled)
@@ -56,15 +63,14 @@ export class Feed {
     onArrival: (cohort, view) => {
       this.#finishing--
       this.#rest(cohort, view)
-      this.#requestRound()
+      this.options.requestRound()
     }
   }
 
-  constructor(first: Sighting<Store>, worker: Worker, requestRound: () => void) {
+  constructor(first: Sighting<Store>, options: FeedOptions) {
     this.#seen = first
     this.#view = viewOf(first.index, first.content!.kv)
-    this.#worker = worker
-    this.#requestRound = requestRound
+    this.options = options
   }
 
   get view(): View {
@@ -74,7 +80,7 @@ export class Feed {
   open(watcher: Watcher, opening: Opening): void {
     watcher.moveTo(this.#opening)
     this.#opening.set(watcher, opening)
-    this.#requestRound()
+    this.options.requestRound()
   }
 
   /** Takes a state of the replica, and returns whether the watches go on. */
@@ -83,6 +89,7 @@ export class Feed {
     if (decision !== "show") return decision === "keep"
     const { kv } = seen.content!
     const isSame = kv.data === this.#view.data && kv.ends === this.#seen.content!.kv.ends
+      && (this.expiries.at(-1)?.index ?? 0) <= this.#view.index
     this.#seen = seen
     if (!isSame) this.#view = viewOf(seen.index, kv)
     return true
@@ -98,27 +105,28 @@ export class Feed {
       this.#depart(cohort, view)
     }
     if (this.#opening.size > 0) this.#startFirstViews()
-    for (const leg of this.#due) this.#worker.add(this.#run(leg))
+    for (const leg of this.#due) this.options.worker.add(this.#run(leg))
     this.#due.clear()
+    if (this.expiries.length > 0) {
+      const taken = this.#legs.values().reduce((least, { to }) => Math.min(least, to.index), this.#view.index)
+      if (this.expiries[0]!.index <= taken) this.expiries = this.expiries.filter(({ index }) => index > taken)
+    }
     return cost
   }
 
   #startFirstViews(): void {
-    const mayList = this.#listings.size < (this.#hasWaited ? maxListings : 1)
-    const [listing, marking] = [new Cohort(), new Cohort()]
-    for (const [watcher, { backlog, lists, read }] of this.#opening) {
-      if (lists && !mayList || Open(read, this.#seen) !== "show" || !isSettled(backlog, this.#seen.content!)) continue
-      ;(lists ? listing : marking).add(watcher)
-    }
-    this.#hasWaited = false
-    if (listing.watchers.size > 0) this.#listings.add(this.#depart(listing, emptyView))
-    if (marking.watchers.size > 0) this.#depart(marking, this.#view)
+    const cohort = new Cohort()
+    for (const [watcher, { backlog, read }] of this.#opening)
+      if (Open(read, this.#seen) === "show" && isSettled(backlog, this.#seen.content!)) cohort.add(watcher)
+    if (cohort.watchers.size > 0) this.#depart(cohort, this.options.forSubscribers ? this.#view : emptyView)
   }
 
-  #depart(cohort: Cohort, from: View): Leg {
-    const leg = new Leg(from, this.#view)
-    this.#enter(cohort, leg.start)
-    return leg
+  #depart(cohort: Cohort, from: View): void {
+    const { forSubscribers, keys, worker } = this.options
+    const isBetween = ({ index }: Expiry): boolean => index > from.index && index <= this.#view.index
+    const leg = new Leg(cohort, from, this.#view, forSubscribers ? this.expiries.filter(isBetween) : undefined)
+    this.#legs.add(leg)
+    worker.add(this.#run(leg, leg.begin(keys())))
   }
 
   #enter(cohort: Cohort, position: Position): void {
@@ -127,11 +135,11 @@ export class Feed {
     this.#legs.add(position.leg)
   }
 
-  *#run(leg: Leg): Task {
+  *#run(leg: Leg, beginning: Iterable<number> = []): Task {
+    yield* beginning
     yield* leg.run(this.#events)
     this.#legs.delete(leg)
-    this.#listings.delete(leg)
-    this.#requestRound()
+    this.options.requestRound()
   }
 
   #rest(cohort: Cohort, view: View): void {
@@ -146,7 +154,7 @@ export class Feed {
     cohort.add(watcher)
     if ("leg" in stop) this.#enter(cohort, stop)
     else this.#rest(cohort, stop)
-    this.#requestRound()
+    this.options.requestRound()
   }
 
   /** The states that watchers keep, oldest first for each group of watchers. */
@@ -154,6 +162,11 @@ export class Feed {
     const viewsOf = ({ from, to }: Leg): ReadonlyArray<View> => from === emptyView ? [to] : [from, to]
     for (const leg of this.#legs) yield [viewsOf(leg), leg.watchers()]
     for (const [watcher, stop] of this.#stalled) yield ["leg" in stop ? viewsOf(stop.leg) : [stop], [watcher]]
+  }
+
+  /** The legs that run, or on which a watcher is stalled. */
+  legs(): ReadonlySet<Leg> {
+    return new Set([...this.#legs, ...this.#stalled.values().flatMap((stop) => "leg" in stop ? [stop.leg] : [])])
   }
 
   /** The keys whose locks delay first views. */
@@ -164,8 +177,6 @@ export class Feed {
   /** Sends each watcher an empty part, and ends those that have waited, or have been full, for more than `lagMs`. */
   *keepAlive(time: number, lagMs: number): Task {
     const tooEarly = time - lagMs
-    this.#hasWaited = this.#opening.size > 0
-    if (this.#hasWaited) this.#requestRound()
     if (this.#isBeating) return
     this.#isBeating = true
     const { epoch } = this.#view
@@ -173,7 +184,7 @@ export class Feed {
     yield* inSteps(this.watchers, (watcher) => {
       if ((this.#opening.get(watcher)?.since ?? time) < tooEarly) watcher.end({ type: "busy", locked: true })
       else if (!watcher.isFull) watcher.send(watcher.isMidView ? midView : last)
-      else if ((watcher.fullSince ??= time) < tooEarly) watcher.endForLag()
+      else if ((watcher.fullSince ??= time) < tooEarly) watcher.end({ type: "busy" }, `was not read for ${lagMs} ms`)
       return sendCost
     })
     this.#isBeating = false

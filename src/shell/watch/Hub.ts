@@ -7,6 +7,7 @@ import { Continue, Open, OpeningRead, ProbeRead, Survives } from "../../shards/W
 import type { Sighting } from "../../shards/Watch.ts"
 import { backlogOf } from "./Backlog.ts"
 import { Feed } from "./Feed.ts"
+import type { KeyIndex } from "./KeyIndex.ts"
 import { sendCost } from "./Watcher.ts"
 import type { Watcher } from "./Watcher.ts"
 import type { WatchLimits } from "./watchLimits.ts"
@@ -17,6 +18,7 @@ import type { Task, Worker } from "./Worker.ts"
 export interface HubOptions extends Pick<WatchSource<unknown>, "onLocked"> {
   readonly limits: WatchLimits
   readonly worker: Worker
+  readonly indexOf: (shard: Shard) => KeyIndex
   readonly now: () => number
   readonly elsewhere: (shard: Shard) => Answer<never>
 }
@@ -30,15 +32,23 @@ interface Seen<State> {
 }
 
 const noAnswer: Answer<never> = { type: "notLeader", leader: null }
+const skipped: Answer<never> = { type: "notLeader", leader: null, reason: "the server may have missed an expiry" }
+
+const feedId = (shard: Shard, forSubscribers: boolean): number => 2 * shard + Number(forSubscribers)
 
 export class Hub<State> {
-  readonly feeds = new Map<Shard, Feed>()
+  /** By `feedId`. */
+  readonly feeds = new Map<number, Feed>()
+  /** The subscribers that have a feed. */
+  readonly #subscribers = new Set<Watcher>()
   /** Every watcher, with its feed once the opening read has succeeded. */
   readonly #watchers = new Map<Watcher, Feed | undefined>()
   readonly #replica: WatchedReplica<State>
   readonly #options: HubOptions
   readonly #unsubscribe: () => void
   #latest: Seen<State> | undefined
+  /** The state after the latest entry, which may not be durable yet. */
+  #applied: Seen<State> | undefined
   #isRoundDue = false
   #isProbing = false
   /** The time since the latest successful probe. It is counted in ticks, so a pause of the process ends no watch. */
@@ -55,12 +65,12 @@ export class Hub<State> {
     }, { isPrompt: true })
   }
 
-  open(watcher: Watcher, shard: Shard, lists: boolean): void {
+  open(watcher: Watcher): void {
     this.#watchers.set(watcher, undefined)
     this.#replica.readThen(OpeningRead, (state, index, elapsed) => ({ state, index, elapsed }), (answer) => {
       if (answer.type !== "replied") return watcher.end(answer)
       this.#observe(answer.reply)
-      this.#options.worker.add(this.#admit(watcher, shard, lists, answer.reply))
+      this.#options.worker.add(this.#admit(watcher, answer.reply))
     })
   }
 
@@ -69,13 +79,37 @@ export class Hub<State> {
   }
 
   /** Forgets a closed watcher, and returns whether it was the last. The hub is of no use after that. */
-  remove(watcher: Watcher, shard: Shard): boolean {
+  remove(watcher: Watcher): boolean {
+    const id = feedId(watcher.shard, watcher.isSubscriber)
     const feed = this.#watchers.get(watcher)
     feed?.watchers.delete(watcher)
-    if (feed?.watchers.size === 0 && this.feeds.get(shard) === feed) this.feeds.delete(shard)
+    if (feed?.watchers.size === 0 && this.feeds.get(id) === feed) this.feeds.delete(id)
+    this.#subscribers.delete(watcher)
     this.#watchers.delete(watcher)
     if (this.#watchers.size === 0) this.#unsubscribe()
     return this.#watchers.size === 0
+  }
+
+  /** Notes the expiries of an entry for the subscribers. */
+  applied(index: Index, state: State): void {
+    const before = this.#applied
+    if (before?.index !== index - 1) return this.#skipTo({ state, index })
+    this.#applied = { state, index }
+    if (this.#subscribers.size === 0) return
+    for (const shard of this.#replica.changed(before.state, state)) {
+      const ends = this.#replica.visible(before.state, shard)?.kv.ends
+      const time = this.#replica.visible(state, shard)?.kv.time
+      const feed = this.feeds.get(feedId(shard, true))
+      if (feed === undefined) continue
+      if (time === undefined) feed.hasGap = true
+      else if (ends !== undefined && ends.least < time) feed.expiries.push({ index, ends, time })
+    }
+  }
+
+  /** An installed snapshot hides the expiries of the entries that it covers. */
+  #skipTo(seen: Seen<State>): void {
+    this.#applied = seen
+    for (const feed of this.feeds.values()) feed.hasGap = feed.options.forSubscribers
   }
 
   /** Begins a probe if one is due, or ends all watches if none has succeeded for too long. */
@@ -110,6 +144,7 @@ export class Hub<State> {
   #observe({ index, state }: Seen<State>): void {
     if (Continue(this.#latest?.index ?? -1, { index, content: state }) === "keep") return
     this.#latest = { state, index }
+    if (index > (this.#applied?.index ?? -1)) this.#skipTo(this.#latest)
     this.#requestRound()
   }
 
@@ -117,19 +152,23 @@ export class Hub<State> {
     return { index, content: this.#replica.visible(state, shard) }
   }
 
-  *#admit(watcher: Watcher, shard: Shard, lists: boolean, read: Seen<State> & { readonly elapsed: number }): Task {
-    const { elsewhere, now, onLocked, worker } = this.#options
+  *#admit(watcher: Watcher, read: Seen<State> & { readonly elapsed: number }): Task {
+    const { elsewhere, indexOf, now, onLocked, worker } = this.#options
+    const { isSubscriber: forSubscribers, prefix, shard } = watcher
     const seen = this.#sighting(read, shard)
     if (watcher.isClosed) return
     if (Open(read.index, seen) === "end") return watcher.end(elsewhere(shard))
-    const feed = this.feeds.get(shard) ?? new Feed(seen, worker, () => this.#requestRound())
-    this.feeds.set(shard, feed)
+    const [id, keys] = [feedId(shard, forSubscribers), () => indexOf(shard)]
+    const feed = this.feeds.get(id)
+      ?? new Feed(seen, { shard, forSubscribers, keys, worker, requestRound: () => this.#requestRound() })
+    this.feeds.set(id, feed)
+    if (forSubscribers) this.#subscribers.add(watcher)
     this.#watchers.set(watcher, feed)
     feed.watchers.add(watcher)
     const reading = this.#replica.timeOf(read.state, shard) + read.elapsed
-    const backlog = yield* backlogOf(seen.content!, reading, watcher.prefix, onLocked !== undefined)
+    const backlog = yield* backlogOf(seen.content!, reading, prefix, onLocked && keys())
     onLocked?.(backlog.locks.map(({ key }) => key))
-    if (!watcher.isClosed) feed.open(watcher, { read: read.index, since: now(), lists, backlog })
+    if (!watcher.isClosed) feed.open(watcher, { read: read.index, since: now(), backlog })
     yield sendCost
   }
 
@@ -143,10 +182,12 @@ export class Hub<State> {
   *#round(): Task {
     const { elsewhere, worker } = this.#options
     this.#isRoundDue = false
-    yield* inSteps(this.feeds, ([shard, feed]) => {
-      if (feed.observe(this.#sighting(this.#latest!, shard))) return feed.round()
-      this.feeds.delete(shard)
-      worker.add(endAll(feed.watchers, () => elsewhere(shard)))
+    yield* inSteps(this.feeds, ([id, feed]) => {
+      const { shard } = feed.options
+      const isServed = feed.observe(this.#sighting(this.#latest!, shard))
+      if (isServed && !feed.hasGap) return feed.round()
+      this.feeds.delete(id)
+      worker.add(endAll(feed.watchers, () => isServed ? skipped : elsewhere(shard)))
       return 1
     })
   }

@@ -4,6 +4,11 @@
  */
 import { Cohort } from "./Cohort.ts"
 import type { Comparison } from "./Comparison.ts"
+import { expiredKeys } from "./Expiries.ts"
+import type { Expiry } from "./Expiries.ts"
+import { madeEntries } from "./KeyIndex.ts"
+import type { KeyIndex } from "./KeyIndex.ts"
+import { emptyView } from "./View.ts"
 import type { View } from "./View.ts"
 import type { Watcher } from "./Watcher.ts"
 import type { Task } from "./Worker.ts"
@@ -24,19 +29,30 @@ export interface LegEvents {
 }
 
 export class Leg {
-  readonly from: View
+  from: View
   readonly to: View
+  /** The expiries between the views, on a leg of subscribers. */
+  readonly expiries: ReadonlyArray<Expiry> | undefined
+  /** The entries that the index has made for a listing. */
+  selected = 0
   /** By `done`. */
   readonly #waiting = new Map<number, { readonly cohort: Cohort; readonly position: Position }>()
   #travelling: Cohort | undefined
 
-  constructor(from: View, to: View) {
+  constructor(cohort: Cohort, from: View, to: View, expiries: Leg["expiries"]) {
+    this.#travelling = cohort
     this.from = from
     this.to = to
+    this.expiries = expiries
   }
 
-  get start(): Position {
-    return { leg: this, rest: { from: this.from.data, to: this.to.data }, done: 0 }
+  /** Finds the tables to compare. Only the watchers of the first cohort ever enter the leg. */
+  *begin(keys: KeyIndex): Task {
+    const cohort = this.#travelling!
+    if (this.expiries !== undefined) this.from = yield* cohort.expire(this.from, expiredKeys(this.expiries))
+    const to = this.from === emptyView ? yield* keys.select(this.to.data, cohort.watchers.prefixes) : this.to.data
+    if (to !== this.to.data) this.selected = madeEntries(to)
+    this.enter(cohort, { leg: this, rest: { from: this.from.data, to }, done: 0 })
   }
 
   /** Lets the cohort go on from the position, in the current or the next `run`. */

@@ -8,6 +8,10 @@ export class PrefixIndex<A> {
     return this.#byLength.size
   }
 
+  get prefixes(): ReadonlyArray<string> {
+    return [...this.#byLength.values()].flatMap((prefixes) => [...prefixes.keys()])
+  }
+
   get(prefix: string): ReadonlySet<A> | undefined {
     return this.#byLength.get(prefix.length)?.get(prefix)
   }

@@ -10,10 +10,12 @@ import type { Readable, Supervised } from "../replica/Replicated.ts"
 export type Store = Pick<Content, "kv" | "ledger">
 
 export interface WatchedReplica<State>
-  extends Pick<Readable<State, never, unknown>, "readThen">, Pick<Supervised<State>, "subscribe">
+  extends Pick<Readable<State, never, unknown>, "readThen">, Pick<Supervised<State>, "onApplied" | "subscribe">
 {
   /** What a watch may show of the shard in this state. */
   readonly visible: (state: State, shard: Shard) => Store | undefined
+  /** The shards that may differ between two states. */
+  readonly changed: (before: State, after: State) => Iterable<Shard>
   /** The log time of the shard in this state. */
   readonly timeOf: (state: State, shard: Shard) => Time
 }
@@ -21,6 +23,8 @@ export interface WatchedReplica<State>
 export interface WatchSource<State> {
   /** The local replica that has the shard. One replica is always the same object. */
   readonly replicaOf: (shard: Shard) => WatchedReplica<State> | undefined
+  /** A recent state of each shard that this server has. */
+  readonly stores: Effect.Effect<ReadonlyMap<Shard, Store>>
   /** The answer for a shard that this server does not serve. The effect is synchronous. */
   readonly elsewhere: (shard: Shard) => Effect.Effect<Answer<never>>
   /** Reports keys whose locks delay a listing, so that they are recovered. Absent: the store has no lock protocol. */

@@ -1,7 +1,7 @@
 /** One watch, and the state of its connection. */
 import type { Answer } from "../../client/Servers.ts"
-import type { ViewPart, WatchSink } from "../../client/WatchEvents.ts"
-import { watchMetrics } from "./WatchMetrics.ts"
+import type { ViewPart, WatchRequest, WatchSink } from "../../client/WatchEvents.ts"
+import type { Shard } from "../../shards/Configs.ts"
 
 /** A collection of watchers. */
 export interface Home {
@@ -13,6 +13,9 @@ export const sendCost = 128
 
 export class Watcher {
   readonly prefix: string
+  readonly shard: Shard
+  /** A subscriber gets no listing, and hears of every expiry. It never pauses: its connection queues the parts. */
+  readonly isSubscriber: boolean
   /** Whether the client waits for the last part of a view, or for its first view. */
   isMidView = true
   /** While the connection is full: the changes of the latest part, which the connection may still hold. */
@@ -21,11 +24,13 @@ export class Watcher {
   fullSince: number | undefined
   isClosed = false
   readonly #sink: WatchSink
-  readonly #onClose: () => void
+  readonly #onClose: (lag?: string) => void
   #home: Home | undefined
 
-  constructor(prefix: string, sink: WatchSink, onClose: () => void) {
+  constructor({ lists, prefix, shard = 0 }: WatchRequest, sink: WatchSink, onClose: (lag?: string) => void) {
     this.prefix = prefix
+    this.shard = shard
+    this.isSubscriber = !lists
     this.#sink = sink
     this.#onClose = onClose
   }
@@ -42,24 +47,20 @@ export class Watcher {
 
   send(part: ViewPart): void {
     this.isMidView = !part.isLast
-    if (!this.#sink.send(part)) this.held = part.changes
+    if (!this.#sink.send(part) && !this.isSubscriber) this.held = part.changes
   }
 
-  close(): void {
+  /** `lag`: how the watcher has fallen behind, if that is the cause. */
+  close(lag?: string): void {
     if (this.isClosed) return
     this.isClosed = true
     this.moveTo(undefined)
-    this.#onClose()
+    this.#onClose(lag)
   }
 
-  end(answer: Answer<never>): void {
+  end(answer: Answer<never>, lag?: string): void {
     if (this.isClosed) return
-    this.close()
+    this.close(lag)
     this.#sink.end(answer)
-  }
-
-  endForLag(): void {
-    if (!this.isClosed) watchMetrics.endedByLag++
-    this.end({ type: "busy" })
   }
 }

@@ -2,6 +2,7 @@
 import type { KeyChange } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison } from "./Comparison.ts"
+import { expiredKeys } from "./Expiries.ts"
 import type { Feed } from "./Feed.ts"
 import type { View } from "./View.ts"
 import { sendCost } from "./Watcher.ts"
@@ -13,9 +14,14 @@ import type { Task } from "./Worker.ts"
 const entryBytes = 300
 /** The memory of a change in a part. Its key and its value belong to a state. */
 const changeBytes = 80
+/** The branches that only one noted expiry keeps. */
+const expiryBytes = 1000
+
+/** The part of the budget for what this file counts. Redis commands share its first half, and must still find room. */
+export const retainedShare = 3 / 8
 
 const endForLag = (watcher: Watcher): number => {
-  watcher.endForLag()
+  watcher.end({ type: "busy" }, "kept more old data than the memory budget allows")
   return sendCost
 }
 
@@ -35,25 +41,42 @@ function* unsharedBytes(older: View, newer: View, limit: number): Task<number> {
   return bytes
 }
 
-/** The index of the oldest view that can be kept within the limit, together with all later ones. */
-function* oldestAffordable(latest: View, views: ReadonlySet<View>, limit: number): Task<number> {
-  let [newer, room] = [latest, limit]
+/** The memory beside the states, by the index of the oldest view that needs it: selected keys and noted expiries. */
+function* extraBytes(feed: Feed): Task<ReadonlyMap<number, number>> {
+  const extra = new Map<number, number>()
+  for (const { expiries, selected, to } of feed.legs()) {
+    const later = feed.expiries.filter(({ index }) => index > to.index)
+    let bytes = changeBytes * selected + expiryBytes * (later.length + (expiries?.length ?? 0))
+    yield* inSteps(expiredKeys(later), (key) => {
+      bytes += key.length
+      return 1
+    })
+    extra.set(to.index, (extra.get(to.index) ?? 0) + bytes)
+  }
+  return extra
+}
+
+/** The index of the oldest view that can be kept within the limit, together with all later ones, and their bytes. */
+function* oldestAffordable(feed: Feed, views: ReadonlySet<View>, limit: number): Task<readonly [number, number]> {
+  let [newer, bytes] = [feed.view, 0]
+  const extra = yield* extraBytes(feed)
   for (const view of [...views].toSorted((a, b) => b.index - a.index)) {
-    room -= yield* unsharedBytes(view, newer, room)
-    if (room < 0) break
+    const more = (extra.get(view.index) ?? 0) + (yield* unsharedBytes(view, newer, limit - bytes))
+    if (bytes + more > limit) return [view.index + 1, bytes]
+    bytes += more
     newer = view
   }
-  return newer.index
+  return [-Infinity, bytes]
 }
 
 /** Ends the watchers of the feed that are furthest behind, until the rest keep at most `limit` bytes of old states. */
-function* limitStates(feed: Feed, limit: number): Task {
+function* limitStates(feed: Feed, limit: number): Task<number> {
   const views = new Set<View>()
   yield* inSteps(feed.kept(), ([kept]) => {
     for (const view of kept) views.add(view)
     return 2
   })
-  const bound = yield* oldestAffordable(feed.view, views, limit)
+  const [bound, bytes] = yield* oldestAffordable(feed, views, limit)
   // A watcher may have caught up meanwhile.
   const behind: Array<Watcher> = []
   yield* inSteps(feed.kept(), ([[oldest], watchers]) => {
@@ -61,6 +84,7 @@ function* limitStates(feed: Feed, limit: number): Task {
     return 2
   })
   yield* inSteps(behind, endForLag)
+  return bytes
 }
 
 /** Ends the latest watchers whose full connections may hold a part, until the parts take at most `limit` bytes. */
@@ -78,9 +102,14 @@ function* limitParts(watchers: Iterable<Watcher>, limit: number): Task<number> {
   return bytes
 }
 
-/** Ends watchers until the rest keep at most `limit` bytes. Parts get up to half, and feeds share the rest equally. */
-export function* endLaggards(watchers: Iterable<Watcher>, feeds: ReadonlyArray<Feed>, limit: number): Task {
-  const room = limit - (yield* limitParts(watchers, limit / 2))
+/**
+ * Ends watchers until the rest keep at most `limit` bytes, and returns what they keep. Parts get up to half, and feeds
+ * share the rest equally.
+ */
+export function* endLaggards(watchers: Iterable<Watcher>, feeds: ReadonlyArray<Feed>, limit: number): Task<number> {
+  let bytes = yield* limitParts(watchers, limit / 2)
+  const room = limit - bytes
   const keeping = feeds.filter((feed) => feed.kept().next().done !== true)
-  for (const feed of keeping) yield* limitStates(feed, room / keeping.length)
+  for (const feed of keeping) bytes += yield* limitStates(feed, room / keeping.length)
+  return bytes
 }

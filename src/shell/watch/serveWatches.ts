@@ -7,9 +7,12 @@ import type { Answer } from "../../client/Servers.ts"
 import { keepaliveMs } from "../../client/WatchEvents.ts"
 import type { Watch, WatchHandle, WatchSink } from "../../client/WatchEvents.ts"
 import { now } from "../../wire/Timer.ts"
+import { Budget } from "../Budget.ts"
+import { dropReporter } from "./dropReporter.ts"
 import { Hub, tickMs } from "./Hub.ts"
 import type { HubOptions } from "./Hub.ts"
-import { endLaggards } from "./retention.ts"
+import { keepIndexes } from "./keepIndexes.ts"
+import { endLaggards, retainedShare } from "./retention.ts"
 import { Watcher } from "./Watcher.ts"
 import { watchLimits } from "./watchLimits.ts"
 import type { WatchLimits } from "./watchLimits.ts"
@@ -26,29 +29,48 @@ const refuse = (sink: WatchSink, answer: Answer<never>): WatchHandle => {
 /** An answer that sends the client to another server. */
 const notHere = (reason: string): Answer<never> => ({ type: "notLeader", leader: null, reason })
 
-/** Serves watches until the scope closes. While there are none, nothing is subscribed and no timer runs. */
+/** Serves watches until the scope closes. While there are none, only the indexes are kept. */
 export const serveWatches = Effect.fnUntraced(function*<State>(
   source: WatchSource<State>,
   limits: WatchLimits = watchLimits()
 ): Effect.fn.Return<Watch, never, Scope.Scope> {
   const clock = yield* Clock.Clock
   const runSync = Effect.runSyncWith(yield* Effect.context<never>())
+  const budget = yield* Budget
+  const reportDrop = yield* dropReporter
   const worker = new Worker(clock)
   const options: HubOptions = {
     ...source,
     limits,
     worker,
+    indexOf: yield* keepIndexes(source.stores),
     now: () => now(clock),
     elsewhere: (shard) => runSync(source.elsewhere(shard))
   }
   const hubs = new Map<WatchedReplica<State>, Hub<State>>()
+  /** The replicas that report their entries. That cannot be cancelled, so it outlasts a hub. */
+  const followed = new WeakSet<WatchedReplica<State>>()
   const watchers = new Set<Watcher>()
   const hasWatchers = Latch.makeUnsafe(false)
   let isStopped = false
   let measureAt = 0
+  let retained = 0
+
+  const retain = (bytes: number): void => {
+    budget.take(bytes)
+    budget.release(retained)
+    retained = bytes
+  }
+
+  const follow = (replica: WatchedReplica<State>): void => {
+    followed.add(replica)
+    replica.onApplied((index, state) => hubs.get(replica)?.applied(index, state))
+  }
 
   function* measure(): Task {
-    yield* endLaggards(watchers, [...hubs.values()].flatMap(({ feeds }) => [...feeds.values()]), limits.lagBytes)
+    const feeds = [...hubs.values()].flatMap((hub) => [...hub.feeds.values()])
+    const bytes = yield* endLaggards(watchers, feeds, retainedShare * budget.limit)
+    retain(watchers.size === 0 ? 0 : Math.ceil(bytes))
     measureAt = now(clock) + keepaliveMs - tickMs
   }
 
@@ -75,7 +97,8 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
   for (const step of [worker.step, Effect.andThen(hasWatchers.await, Effect.delay(tick, tickMs))])
     yield* Effect.forkScoped(Effect.forever(Effect.catchDefect(step, recover), { disableYield: true }))
 
-  return ({ lists, prefix, shard = 0 }, sink) => {
+  return (request, sink) => {
+    const { prefix, shard = 0 } = request
     if (isStopped) return refuse(sink, notHere("the server stops"))
     if (prefix.length > limits.prefixBytes)
       return refuse(sink, { type: "refused", reason: `ERR prefix of more than ${limits.prefixBytes} bytes` })
@@ -85,18 +108,22 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
       watchMetrics.refused++
       return refuse(sink, notHere(`the server has its limit of ${limits.watches} watches`))
     }
+    if (!followed.has(replica)) follow(replica)
     const hub = hubs.get(replica) ?? new Hub(replica, options)
-    const watcher = new Watcher(prefix, sink, () => {
+    const watcher = new Watcher(request, sink, (lag) => {
+      if (lag !== undefined) reportDrop(`the watch of ${JSON.stringify(prefix.slice(0, 64))} ${lag}`)
       watchers.delete(watcher)
       watchMetrics.open--
-      if (hub.remove(watcher, shard)) hubs.delete(replica)
-      if (watchers.size === 0) hasWatchers.closeUnsafe()
+      if (hub.remove(watcher)) hubs.delete(replica)
+      if (watchers.size > 0) return
+      hasWatchers.closeUnsafe()
+      retain(0)
     })
     hubs.set(replica, hub)
     watchers.add(watcher)
     watchMetrics.open++
     hasWatchers.openUnsafe()
-    hub.open(watcher, shard, lists)
+    hub.open(watcher)
     return {
       resume: () => {
         watcher.held = watcher.fullSince = undefined

@@ -22,7 +22,7 @@ interface Watcher {
 type OnWrite = (change: KeyChange, watchers: ReadonlyArray<Watcher>) => void
 
 const send = ({ socket }: Watcher, changes: ReadonlyArray<KeyChange>, isLast = true): void =>
-  void socket.write(encodePart(1, { changes, isLast, epoch: 0 }, 2))
+  void socket.write(encodePart(1, { changes, isLast, epoch: 0 }, 2).flat().join(""))
 
 const sendToAll: OnWrite = (change, watchers) => watchers.forEach((watcher) => send(watcher, [change]))
 

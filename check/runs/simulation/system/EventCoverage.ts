@@ -77,7 +77,7 @@ export const gates: ReadonlyArray<string> = [
     .concat("restored", "inParts")
     .map((name) => `views.${name}`),
   ...["partition", "pause", "stall"].map((name) => `watchersLeft.${name}`),
-  ...["set", "del", "expired", "current"].map((name) => `events.${name}`),
+  ...["set", "del", "expired", "current", "late"].map((name) => `events.${name}`),
   "watchEnds.elsewhere",
   "watchEnds.unreachable",
   "connectionsFull"

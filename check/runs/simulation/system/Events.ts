@@ -116,13 +116,13 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       yield* stallDisk(stage, event.role)
       return wasFault()
     case "strand":
-      for (const trouble of event.troubles) yield* strand(stage, trouble)
+      for (const trouble of event.troubles) yield* stage.watchers!.oneFault.withPermit(strand(stage, trouble))
       return wasFault()
     case "fallBehind":
       yield* fallBehind(stage)
       return wasFault()
     case "flood":
-      return yield* flood(stage)
+      return yield* stage.watchers!.oneFault.withPermit(flood(stage))
     case "salvage":
       yield* salvageDisks(stage, event.during)
       return wasFault()

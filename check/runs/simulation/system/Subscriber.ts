@@ -15,10 +15,12 @@ import { addressOf, commandTimeoutMs } from "./Server.ts"
 import { Process } from "./Sockets.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import { visibleIn } from "./ViewCheck.ts"
-import { catchUpLimitMs } from "./Watchers.ts"
+import { catchUpLimitMs, windowBytes } from "./Watchers.ts"
 
 const channel = "__keyspace@0__:"
 const reconnectMs = 100
+/** So many long patterns multiply the events of a flood until they fill a server's buffer for the connection. */
+const floodPatterns = 12
 
 /** The subscriber knows that the key exists, or knows nothing of it until its next event. */
 const exists = Symbol("exists")
@@ -43,6 +45,10 @@ export class Subscriber {
   readonly #chance: Chance
   /** Absent: the client has no confirmed subscription. */
   #known: Knowledge | undefined
+  readonly #patterns = [`${channel}*`]
+  readonly #expired = new Set<string>()
+  /** The events of its socket, while the client does not read. */
+  #unread: Array<() => void> | undefined
 
   constructor(world: SystemWorld, chance: Chance) {
     this.servers = world.ids
@@ -54,7 +60,12 @@ export class Subscriber {
   readonly run: Effect.Effect<never> = Effect.suspend(() => this.#subscribe()).pipe(
     Effect.andThen(Effect.sleep(reconnectMs)),
     Effect.forever,
-    Effect.provideService(Process, { address: "subscriber", isAlive: () => true, run: (callback) => callback() })
+    Effect.provideService(Process, {
+      address: "subscriber",
+      isAlive: () => true,
+      run: (callback) => this.#unread === undefined ? callback() : void this.#unread.push(callback),
+      windowBytes
+    })
   )
 
   /** NoEventIsMissed: the client gets a subscription, and the events tell it of every change. */
@@ -72,6 +83,32 @@ export class Subscriber {
     world.violate("NoEventIsMissed", `the subscriber ${problem}, ${catchUpLimitMs} ms ${when}`)
   })
 
+  /**
+   * NoEventIsMissed: a new client reads nothing during `writes`, which flood the keys that contain `word`, and then let
+   * the `timers` expire. It hears of each expiry later, or loses its connection.
+   */
+  readonly overwhelm = Effect.fnUntraced(
+    { self: this },
+    function*(word: string, timers: ReadonlyArray<string>, writes: Effect.Effect<void>) {
+      const world = this.#world
+      for (let n = 0; n < floodPatterns; n++) this.#patterns.push(`${channel}*${word}`.padEnd(200 + n, "*"))
+      yield* Effect.forkScoped(this.run)
+      yield* this.awaitCurrent("after it has started")
+      const known = this.#known
+      this.#unread = []
+      yield* writes
+      for (const callback of this.#unread) callback()
+      this.#unread = undefined
+      const missed = (): string | undefined => timers.find((key) => !this.#expired.has(key))
+      for (const end = world.now + catchUpLimitMs; world.now < end; yield* Effect.sleep(25)) {
+        if (this.#known !== known) return
+        if (missed() === undefined) return world.happens("events.late")
+      }
+      world.violate("NoEventIsMissed", `a slow subscriber is connected, and has not heard that ${missed()} expired`)
+    },
+    Effect.scoped
+  )
+
   /** `undefined`: a shard is in flight. */
   #readAll(): Map<string, string> | undefined {
     const contents = Array.from({ length: this.#world.shards }, (_, n) => this.#world.newest(n + 1))
@@ -83,6 +120,7 @@ export class Subscriber {
     const world = this.#world
     world.happens(`events.${event}`)
     if (key.startsWith("\0")) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
+    if (event === "expired") this.#expired.add(key)
     if (event !== "set") return void known.delete(key)
     const content = world.newest(shardOf(key, world.shards))
     known.set(key, content === undefined ? unknown : Table.get(content.kv.data, key) ?? exists)
@@ -112,7 +150,7 @@ export class Subscriber {
           keys.map((key) => [key, before.get(key) === after.get(key) ? after.get(key)! : unknown])
         )
       }
-      socket.on("connect", () => socket.write(encodeCommand(["PSUBSCRIBE", `${channel}*`]), "latin1"))
+      socket.on("connect", () => socket.write(encodeCommand(["PSUBSCRIBE", ...this.#patterns]), "latin1"))
       socket.on("error", close).on("close", close)
       socket.on("data", (chunk: Buffer) => {
         parser.push(chunk)

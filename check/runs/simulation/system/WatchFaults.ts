@@ -17,6 +17,9 @@ const behindMs = 800
 /** So many values of the maximum size fill a server's buffer for a connection, and need more than one part. */
 const floodKeys = 20
 
+/** Long enough for the leader to remove an expired key. */
+const timersMs = 300
+
 /** The server of an open watch, in a group that survives its loss, if one turns up. */
 const findServer = Effect.fnUntraced(function*({ watchers, world }: Stage) {
   const found = (): ServerId | undefined =>
@@ -74,13 +77,22 @@ export const fallBehind = Effect.fnUntraced(function*(stage: Stage) {
   world.connect(behind)
 })
 
-/** Large writes overtake a watcher that does not read, so the server must merge them and send them in parts. */
+/**
+ * Large writes overtake a watcher that does not read, so the server must merge them and send them in parts. They also
+ * fill the connection of a subscriber, while keys come and expire.
+ */
 export const flood = Effect.fnUntraced(function*(stage: Stage) {
-  const { watchers, workload } = stage
+  const { watchers, workload, world } = stage
+  const timers = workload.probeKeys("timer", 4)
   const keys = workload.probeKeys("flood", floodKeys, 1)
   const forAllKeys = (command: (key: string) => ReadonlyArray<string>): Effect.Effect<void> =>
     insist(stage, "a flood", (client) => client.send(keys.map(command)))
   const write = (round: string) => forAllKeys((key) => ["SET", key, round.padEnd(limits.value, ".")])
-  yield* watchers!.overwhelm("probe flood", Effect.andThen(write("first"), write("second")))
-  yield* forAllKeys((key) => ["DEL", key])
+  const writes = Effect.gen(function*() {
+    yield* watchers!.overwhelm("probe flood", Effect.andThen(write("first"), write("second")))
+    yield* forAllKeys((key) => ["DEL", key])
+    yield* insist(stage, "timers", (client) => client.send(timers.map((key) => ["SET", key, "timer", "PX", "1"])))
+    yield* Effect.sleep(timersMs)
+  })
+  yield* new Subscriber(world, world.chance.branch()).overwhelm("flood", timers, writes)
 })

@@ -3,6 +3,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import * as RemoteServers from "../../../../src/client/RemoteServers.ts"
@@ -25,7 +26,7 @@ import type { Workload } from "./Workload.ts"
 /** A view is current within this time, once a majority of each group works. */
 export const catchUpLimitMs = 10_000
 /** A connection to a watcher is full with so many bytes in flight. */
-const windowBytes = 200
+export const windowBytes = 200
 /** The history's numbers of watchers begin here, above those of the other clients. */
 const firstNumber = 100_000
 
@@ -46,6 +47,8 @@ interface OpenWatch {
 }
 
 export class Watchers {
+  /** A flood's watcher reads again only after writes at any server, so no server is stranded meanwhile. */
+  readonly oneFault = Semaphore.makeUnsafe(1)
   readonly #world: SystemWorld
   readonly #history: History
   readonly #workload: Workload

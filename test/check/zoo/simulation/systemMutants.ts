@@ -446,6 +446,22 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ["ViewCatchesUp"],
     edit("src/client/RemoteWatches.ts", "silentIntervals >= maxSilentIntervals", "false")
   ),
+  "paused-subscriber": ofWatch(
+    "a subscriber with a full connection gets merged changes, as a watcher does",
+    ["NoEventIsMissed"],
+    edit("src/shell/watch/Watcher.ts", " && !this.isSubscriber", ""),
+    edit("src/shell/resp/Subscriptions.ts", "return true", "return !pushes.isFull"),
+    edit(
+      "src/shell/resp/RangeWatch.ts",
+      "if (isOpen) return this.#sink.send(part)",
+      "if (isOpen) return this.#sink.send(part) || !setTimeout(() => this.#handle?.resume(), 2000)"
+    )
+  ),
+  "unnoted-expiry": ofWatch(
+    "a server does not note the expiries of an entry",
+    ["NoEventIsMissed"],
+    edit("src/shell/watch/Hub.ts", "ends.least < time", "false")
+  ),
   "silent-gap": ofWatch(
     "a subscriber's connection stays open when its watch ends",
     ["NoEventIsMissed"],

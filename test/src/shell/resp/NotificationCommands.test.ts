@@ -4,9 +4,11 @@ import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, test, vi } from "vitest"
 import type { Answer, Servers } from "../../../../src/client/Servers.ts"
 import type { KeyChange, Watch, WatchRequest, WatchSink } from "../../../../src/client/WatchEvents.ts"
+import { ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Surroundings } from "../../../../src/shell/resp/Command.ts"
 import { maxPatternBytes, maxSubscriptions } from "../../../../src/shell/resp/NotificationCommands.ts"
-import { maxBacklogBytes } from "../../../../src/shell/resp/Subscriptions.ts"
+import { Pushes } from "../../../../src/wire/Pushes.ts"
+import { PushPool } from "../../../../src/wire/PushPool.ts"
 import { type Dialogue, runDialogue } from "./dialogue.ts"
 import { Terminal, testClient, testServer } from "./fakes.ts"
 
@@ -19,8 +21,9 @@ const lines = (...all: ReadonlyArray<string>): string => `${all.join(" | ").repl
 interface Opened extends WatchRequest {
   readonly at: string
   readonly sink: WatchSink
-  resumes: number
 }
+
+const maxBacklogBytes = 32 * 2 ** 20
 
 const terminals: Array<Terminal> = []
 afterEach(() => {
@@ -34,11 +37,11 @@ const start = (
 ) => {
   const watches = new Set<Opened>()
   const watchAt = (at: string): Watch => (request, sink) => {
-    const [watch, begins] = [{ ...request, at, sink, resumes: 0 }, first(at, request)]
+    const [watch, begins] = [{ ...request, at, sink }, first(at, request)]
     if (typeof begins === "object") sink.end(begins)
     else watches.add(watch)
     if (begins === "view") sink.send({ changes: [], isLast: true, epoch: 0 })
-    return { resume: () => watch.resumes++, close: () => watches.delete(watch) }
+    return { resume() {}, close: () => watches.delete(watch) }
   }
   const servers: Servers["Service"] = {
     ids: ["s1", "s2"],
@@ -57,14 +60,16 @@ const start = (
   const front = { ...usual.front, ...sharding, watch: watchAt("s1") }
   const now = () => Number(process.hrtime.bigint()) / 1e6
   const server: Surroundings = { ...usual, front, servers, commandTimeout, now }
-  const connect = (): Terminal => terminals[terminals.push(new Terminal(server, testClient())) - 1]!
+  const pool = new PushPool(new ByteBudget(4 * maxBacklogBytes))
+  const connect = (): Terminal =>
+    terminals[terminals.push(new Terminal(server, { ...testClient(), pushes: new Pushes(pool, () => {}) })) - 1]!
   const change = (...changes: ReadonlyArray<KeyChange>) =>
     [...watches].map(({ sink }) => sink.send({ changes, isLast: true, epoch: 0 }))
   return { watches, server, connect, change, terminal: connect() }
 }
 
 const onlyInRESP2 = "only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
-const onlyChannels = `is not supported: the only channels are ${space}KEY and ${event}set, del and expired`
+const onlyChannels = `is not supported: the only channels are ${space}KEY and ${event}set, del, expired and evicted`
 const otherParameter = "-ERR CONFIG is not supported, except for GET and SET of notify-keyspace-events"
 
 test.each<readonly [string, Dialogue]>([
@@ -95,7 +100,7 @@ test.each<readonly [string, Dialogue]>([
   ]],
   ["a channel without notifications is refused, and so are the others of its command", [
     [`SUBSCRIBE ${space}a news`, `-ERR channel 'news' ${onlyChannels}`],
-    [`SUBSCRIBE ${event}evicted`, `-ERR channel '${event}evicted' ${onlyChannels}`],
+    [`SUBSCRIBE ${event}expire`, `-ERR channel '${event}expire' ${onlyChannels}`],
     ["PSUBSCRIBE __keyspace@1__:*", `-ERR pattern '__keyspace@1__:*' ${onlyChannels}`],
     ["PUBLISH news x", "-ERR PUBLISH is not supported"],
     [`SUBSCRIBE ${space}${"k".repeat(65)}`, "-ERR key longer than 64 bytes"],
@@ -125,7 +130,7 @@ test.each<readonly [string, Dialogue]>([
 
 test("a change reaches each subscription that matches, once and in the order of the changes", async () => {
   const { change, terminal, watches } = start()
-  await terminal.hear(`SUBSCRIBE ${event}del ${event}expired\r\nPSUBSCRIBE __keyspace*:a*\r\n`)
+  await terminal.hear(`SUBSCRIBE ${event}del ${event}evicted ${event}expired\r\nPSUBSCRIBE __keyspace*:a*\r\n`)
   expect([...watches]).toMatchObject([{ prefix: "", lists: false }])
   change(["a", "1"], ["b", "1"], ["ab", null], ["c", null, true])
   expect(await terminal.hear("")).toBe(lines(
@@ -237,15 +242,15 @@ describe("a subscriber that does not read", () => {
     await terminal.hear(`SUBSCRIBE ${event}set\r\n`)
   }
 
-  test("pauses its watch until it reads again", async () => {
-    const { change, terminal, watches } = start()
+  test("gets every message when it reads again, before the next reply", async () => {
+    const { change, terminal } = start()
     await stall(terminal)
-    expect([change(["a", "1"]), change(long)]).toEqual([[true], [false]])
-    await terminal.hear("")
-    expect([...watches][0]!.resumes).toBe(0)
+    expect([change(long), change(long), change(long)]).toEqual([[true], [true], [true]])
+    terminal.conversation.drained()
+    await terminal.hear("PING\r\n")
     terminal.takes = true
     terminal.conversation.drained()
-    expect([[...watches][0]!.resumes, terminal.output.includes(long[0])]).toEqual([1, true])
+    expect(terminal.output.replaceAll(long[0], "LONG").match(/LONG|pong/g)).toEqual(["LONG", "LONG", "LONG", "pong"])
   })
 
   test("is disconnected when all backlogs together exceed the limit, the oldest first", async () => {
@@ -260,6 +265,6 @@ describe("a subscriber that does not read", () => {
       await newer.hear("")
       ended.push([older, newer].map((terminal) => terminal.ended ? "x" : "-").join(""))
     }
-    expect(ended.join(" ")).toBe("-- -- -- x- x- x- x- x- xx")
+    expect(ended.join(" ")).toBe("-- -- -- x- x- x- x- xx xx")
   })
 })

@@ -141,6 +141,13 @@ describe("a connection that is not read", () => {
     expect(client.pushes.take().length).toBeLessThan(71_000)
   })
 
+  test("queues every part of a watch without a listing", async () => {
+    const { source, terminal } = setUp()
+    await terminal.hear("LOCKSTEP.WATCH 1 a NOLIST\r\n")
+    for (let n = 0; n < 4; n++) source.all[0]!.sink.send(large)
+    expect((await terminal.hear("")).match(/view/g)).toHaveLength(4)
+  })
+
   test("gets the held listing of ONCE, and no held part of a watch that has ended", async () => {
     const { source, terminal } = setUp()
     await terminal.hear("LOCKSTEP.WATCH 1 a\r\nLOCKSTEP.WATCH 2 a ONCE\r\nLOCKSTEP.WATCH 3 a\r\n")

@@ -12,6 +12,7 @@ import type { KV } from "../../../../src/kv/Sessions.ts"
 import { empty } from "../../../../src/kv/Table.ts"
 import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
 import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
+import { PushPool } from "../../../../src/wire/PushPool.ts"
 import { Pushes } from "../../../../src/wire/Pushes.ts"
 import { Conversation, type Fork } from "../../../../src/shell/resp/Conversation.ts"
 import { ByteBudget } from "../../../../src/shell/Budget.ts"
@@ -116,7 +117,7 @@ export const testClient = (id = 1): Client => ({
   address: `127.0.0.1:${50_000 + id}`,
   since: 0,
   role: "administrator",
-  pushes: new Pushes(),
+  pushes: new Pushes(new PushPool(new ByteBudget(2 ** 28)), () => {}),
   ...atFirst,
   library: { name: "", version: "" },
   leaving: false

@@ -1,12 +1,15 @@
 /** A replica whose states, notices and answers a test decides, with the watches of a server on top. */
 import * as Effect from "effect/Effect"
+import * as Logger from "effect/Logger"
 import type * as Scope from "effect/Scope"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { Watch } from "../../../../src/client/WatchEvents.ts"
 import { written } from "../../../../src/kv/Map.ts"
 import type { Said } from "../../../../src/kv/Map.ts"
 import { InitKV } from "../../../../src/kv/Sessions.ts"
+import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Applied } from "../../../../src/shell/replica/Replicated.ts"
+import { retainedShare } from "../../../../src/shell/watch/retention.ts"
 import { serveWatches } from "../../../../src/shell/watch/serveWatches.ts"
 import { watchLimits } from "../../../../src/shell/watch/watchLimits.ts"
 import type { WatchLimits } from "../../../../src/shell/watch/watchLimits.ts"
@@ -29,6 +32,10 @@ export class FakeReplica implements WatchedReplica<State> {
   readonly listeners = new Set<(applied: Applied<State>) => void>()
   readonly locked = new Set<string>()
 
+  #onApplied: ((index: number, state: State) => void) | undefined
+
+  readonly onApplied: WatchedReplica<State>["onApplied"] = (listener) => void (this.#onApplied = listener)
+  readonly changed = (): ReadonlyArray<number> => [0]
   readonly visible = (state: State): State => state
   readonly timeOf = (state: State): number => state!.kv.time
 
@@ -48,7 +55,10 @@ export class FakeReplica implements WatchedReplica<State> {
   }
 
   apply(state: State): void {
-    this.notify(this.state = state, ++this.index)
+    this.state = state
+    this.index++
+    this.#onApplied?.(this.index, state)
+    this.notify(state, this.index)
   }
 
   write(changes: ReadonlyArray<Said>): void {
@@ -63,17 +73,29 @@ export const serveFake = (
 ): Effect.Effect<Watch, never, Scope.Scope> =>
   serveWatches({
     replicaOf: () => replica,
+    stores: Effect.sync(() => new Map(replica.state && [[0, replica.state]])),
     elsewhere: () => Effect.succeed(elsewhere),
     onLocked: (keys) => keys.forEach((key) => replica.locked.add(key))
   }, { ...watchLimits(), ...limits })
 
-/** Runs the test on virtual time. */
+/** What a server shows of its watches beside their parts. */
+interface Outside {
+  readonly budget: ByteBudget
+  readonly log: ReadonlyArray<string>
+}
+
+/** Runs the test on virtual time. `lagBytes`: what the budget allows slow watchers to keep. */
 export const withWatches = (
-  test: (watch: Watch, replica: FakeReplica) => Generator<Effect.Effect<unknown>, void, never>,
-  limits: Partial<WatchLimits> = {}
+  test: (watch: Watch, replica: FakeReplica, outside: Outside) => Generator<Effect.Effect<unknown>, void, never>,
+  { lagBytes = 2 ** 27, ...limits }: Partial<WatchLimits & { lagBytes: number }> = {}
 ): void => {
-  const replica = new FakeReplica()
-  runVirtually(Effect.flatMap(serveFake(replica, limits), (watch) => Effect.gen(() => test(watch, replica))))
+  const [replica, budget, log] = [new FakeReplica(), new ByteBudget(lagBytes / retainedShare), Array<string>()]
+  runVirtually(
+    Effect.flatMap(serveFake(replica, limits), (watch) => Effect.gen(() => test(watch, replica, { budget, log }))).pipe(
+      Effect.provideService(Budget, budget),
+      Effect.provide(Logger.layer([Logger.make(({ message }) => log.push(String(message)))]))
+    )
+  )
 }
 
 /** Lets the server do all that is due now. */

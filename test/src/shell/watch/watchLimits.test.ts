@@ -72,6 +72,39 @@ describe("the limits of watches", () => {
       expect(watchers.map(({ ending }) => ending?.type)).toEqual(["busy", "busy", undefined, undefined])
     }, { lagBytes: 100_000 }))
 
+  it("draw on the budget for old states, and give all back", () =>
+    withWatches(function*(watch, replica, { budget }) {
+      replica.write([["k", "v".repeat(40_000)]])
+      const watcher = new TestWatcher(watch, "k", { room: 1 })
+      yield* settle
+      replica.write([["k", null]])
+      yield* Effect.sleep(1100)
+      expect(budget.held).toBeGreaterThan(40_000)
+      watcher.handle.close()
+      expect(budget.held).toBe(0)
+    }))
+
+  it("log dropped watchers, in one line for many", () =>
+    withWatches(function*(watch, _, { log }) {
+      for (const count of [80, 1]) {
+        Array.from({ length: count }, () => new TestWatcher(watch, "a\n", { room: 1 }))
+        yield* Effect.sleep(33_000)
+      }
+      const line = 'dropped a slow watcher: the watch of "a\\n" was not read for 30000 ms'
+      expect(log).toEqual([line, `${line} (and 79 more since the last such line)`])
+    }))
+
+  it("list a small prefix of a large store in a few slices, also beside a long listing", () =>
+    withWatches(function*(watch, replica) {
+      replica.write([...many("k", 50_000, "v"), ...many("k2/", 10, "v")])
+      yield* Effect.sleep(200)
+      const all = new TestWatcher(watch, "k")
+      while (all.parts.length === 0) yield* Effect.yieldNow
+      const few = new TestWatcher(watch, "k2/")
+      for (let turn = 0; turn < 8; turn++) yield* Effect.yieldNow
+      expect([few.changes.length, few.views.length, all.views.length]).toEqual([10, 1, 0])
+    }))
+
   it("count the old state of a full watcher whose own keys do not change", () =>
     withWatches(function*(watch, replica) {
       replica.write([...many("a", 3, "v".repeat(70_000)), ["b", "v".repeat(200_000)]])
@@ -116,8 +149,8 @@ describe("the limits of watches", () => {
         for (; !isDone(); turns++) yield* Effect.yieldNow
         return turns
       })
-      const outside = new TestWatcher(watch, "other")
-      expect(yield* turnsUntil(() => outside.view !== undefined)).toBeGreaterThan(3)
+      const whole = new TestWatcher(watch, "k")
+      expect(yield* turnsUntil(() => whole.view !== undefined)).toBeGreaterThan(3)
       const sparse = new TestWatcher(watch, "k123")
       yield* settle
       const inside = new TestWatcher(watch, "k")

@@ -1,0 +1,34 @@
+/** Keeps a `KeyIndex` for each shard of a server, off the path of writes. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { Shard } from "../../shards/Configs.ts"
+import { KeyIndex } from "./KeyIndex.ts"
+import type { WatchSource } from "./WatchSource.ts"
+import { sliceCost } from "./Worker.ts"
+
+/** The pause between two updates. An index keeps the state of its last update alive, so the pause is short. */
+const pauseMs = 100
+/** An update looks at every shard, so thousands of shards need a longer pause. */
+const pauseMsPerShard = 0.1
+
+export const keepIndexes = Effect.fnUntraced(function*(
+  stores: WatchSource<unknown>["stores"]
+): Effect.fn.Return<(shard: Shard) => KeyIndex, never, Scope.Scope> {
+  const indexes = new Map<Shard, KeyIndex>()
+  const indexOf = (shard: Shard): KeyIndex => indexes.get(shard) ?? indexes.set(shard, new KeyIndex()).get(shard)!
+  const update = Effect.gen(function*() {
+    yield* Effect.sleep(pauseMs + Math.floor(pauseMsPerShard * indexes.size))
+    const current = yield* stores
+    for (const shard of indexes.keys()) if (!current.has(shard)) indexes.delete(shard)
+    let spent = 0
+    for (const [shard, { kv }] of current) {
+      for (const cost of indexOf(shard).update(kv.data)) {
+        if ((spent += cost) < sliceCost) continue
+        spent = 0
+        yield* Effect.yieldNow
+      }
+    }
+  })
+  yield* Effect.forkScoped(Effect.forever(update, { disableYield: true }))
+  return indexOf
+})
