@@ -16,7 +16,7 @@ import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { Servers } from "./Servers.ts"
-import type { Answer, Values } from "./Servers.ts"
+import type { Answer, Values, WakeUp } from "./Servers.ts"
 import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
@@ -63,6 +63,10 @@ const arrivalPause = 25
 const lockedPause = 1 / 4
 
 export const isLocked = "a transaction has locked one of the keys"
+
+/** The retry starts in a later task, because the queue calls its listener in the middle of a change. */
+const untilWoken = ({ listen, timeoutMs }: WakeUp, leftMs: number): Effect.Effect<unknown> =>
+  Effect.timeoutOption(Effect.callback<void>((resume) => listen(() => resume(Effect.yieldNow))), Math.min(timeoutMs, leftMs))
 
 /** The trouble of who hasn't asked anybody. */
 const untried = "no time left"
@@ -190,6 +194,11 @@ export const leaderOf = <Op extends Operation | string>(
           if (answer.locked === true) {
             const waited = now(clock) - (lockedSince ??= now(clock))
             if (waited >= lockedMs) return Effect.succeed({ reply: undefined, puts, trouble })
+            if (answer.wakeUp !== undefined) {
+              asked = []
+              without = undefined
+              return Effect.flatMap(untilWoken(answer.wakeUp, Math.ceil(deadline - now(clock))), attempt)
+            }
             pause = Math.min(longestPause, answer.retryAfterMs ?? 2 + lockedPause * waited)
           }
           return attempt()

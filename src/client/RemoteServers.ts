@@ -32,6 +32,7 @@ import { hasNoRoom, isOlder, isOverBudget, knowsNoCommand, knowsNoOperation, pat
 import type { Answer, RemoteWatch, Values } from "./Servers.ts"
 import { swapArguments } from "./swapArguments.ts"
 import { transactionArguments } from "./transactionArguments.ts"
+import { withWakeUp } from "./wakeUps.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 import { makeReplyTimeouts } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
@@ -285,7 +286,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
       patience.wait(resume, milliseconds)
       const tell: Tell = (said) => {
         patience.forget(resume)
-        resume(Effect.succeed(said instanceof ConnectionLost ? { type: "unreachable", reason: said.reason } : heard(said)))
+        resume(Effect.succeed(said instanceof ConnectionLost ? { type: "unreachable", reason: said.reason } : withWakeUp(connection, said, heard(said))))
       }
       if (keeps !== undefined) {
         tell.keeps = (bytes) => {

@@ -25,8 +25,14 @@ export type Answer<R = Reply> =
   | { readonly type: "replied"; readonly reply: R }
   | { readonly type: "notLeader"; readonly leader: ServerId | null; readonly reason?: string }
   | { readonly type: "elsewhere"; readonly server: ServerId | null }
-  | { readonly type: "busy"; readonly locked?: true; readonly retryAfterMs?: number }
+  | { readonly type: "busy"; readonly locked?: true; readonly retryAfterMs?: number; readonly wakeUp?: WakeUp }
   | { readonly type: "unsent" | "unreachable" | "refused"; readonly reason: string }
+
+/** The alternative to polling: a queued request is retried when its listener is called, or else after `timeoutMs`. */
+export interface WakeUp {
+  readonly timeoutMs: number
+  readonly listen: (listener: () => void) => void
+}
 
 // Clients and servers of every version choose their next step by the following texts. They are wire protocol: none may
 // change (docs/reference/wire-protocol.md).

@@ -3,8 +3,8 @@
  * line up behind it. A reservation (src/client/Reservations.ts) keeps its ticket after its reply, until it is released.
  * The queue is in memory, and only chooses when a request is proposed: the log decides what the request does.
  *
- * No request waits here. It is refused as locked, and its retry finds its ticket. A connection replies in order, so a
- * request that waited would hold up the replies to the transaction that it waits for.
+ * A request waits at its client: it is refused as locked, the queue wakes the client, and the retry finds its ticket. A
+ * connection replies in order, so a request that waited here would hold up the transaction that it waits for.
  */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -63,6 +63,7 @@ interface Ticket extends Place {
   blocked?: { readonly intent: string; readonly at: number }
   /** What the request waits for, and since when. */
   awaited?: { readonly what: string; readonly since: number }
+  wake?: (() => void) | undefined
 }
 
 const operationOf = (request: KeyRequest): Operation => request.type === "command" ? request.operation : request.swap
@@ -72,6 +73,14 @@ const nameOf = (shard: Shard, request: KeyRequest): string =>
   request.type === "command"
     ? `${shard} command ${request.session} ${request.seq}`
     : `${shard} ${request.type} ${request.id}`
+
+const intentName = (shard: Shard, id: TransactionId): string => `${shard} intent ${id}`
+
+/** Each listener is called once, at the latest when its request is retried or dropped. */
+const wake = (ticket: Ticket): void => {
+  ticket.wake?.()
+  ticket.wake = undefined
+}
 
 /** Versions count the writes to a hash bucket, so a lane is a bucket: a reservation keeps the versions of its keys. */
 const lanesOf = (shard: Shard, keys: ReadonlyArray<string>): ReadonlySet<number> =>
@@ -87,8 +96,8 @@ const kindOf = (request: KeyRequest): Kind => {
 export class KeyQueue {
   readonly #clock: Clock.Clock
   readonly #leads: (shard: Shard) => Effect.Effect<boolean>
-  readonly #lanes = new Lanes()
-  /** The tickets, by the name of a request or of a held reservation. */
+  readonly #lanes = new Lanes<Ticket>()
+  /** The tickets, by the name of a request, a held reservation or an intent. */
   readonly #tickets = new Map<string, Ticket>()
   /**
    * The intents that have blocked a request and are not known to have ended, with the time of the first such request.
@@ -126,9 +135,25 @@ export class KeyQueue {
     })
   }
 
-  /** The transaction's intent in this shard is gone. */
+  /** The transaction's intent in this shard is gone, or will be before any later proposal is applied. */
   ended(shard: Shard, id: TransactionId): void {
-    if (this.#intents.size > 0) this.#intents.delete(`${shard} ${id}`)
+    const intent = intentName(shard, id)
+    this.#drop(intent)
+    if (!this.#intents.delete(intent)) return
+    for (const ticket of this.#tickets.values()) if (ticket.blocked?.intent === intent) this.#wakeInTurn(ticket)
+  }
+
+  #mustWait(ticket: Ticket): boolean {
+    const { blocked } = ticket
+    const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent)
+      && now(this.#clock) < blocked.at + retryIntervalMs
+    return isBlocked || this.#lanes.ahead(ticket) > 0
+  }
+
+  #wakeInTurn(ticket: Ticket): void {
+    if (ticket.wake === undefined || this.#mustWait(ticket)) return
+    ticket.expiresAt = Math.min(ticket.expiresAt, now(this.#clock) + graceMs)
+    wake(ticket)
   }
 
   #isContended(shard: Shard, operation: Operation): boolean {
@@ -154,30 +179,30 @@ export class KeyQueue {
     propose: Effect.Effect<Answer<R> | Blocked>,
     held?: string
   ): Effect.Effect<Answer<R>> {
-    const ticket = this.#ticketOf(shard, request)
-    const { blocked } = ticket
-    const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent)
-      && now(this.#clock) < blocked.at + retryIntervalMs
-    if (isBlocked || this.#lanes.ahead(ticket) > 0) {
-      const later = this.#retryLater(ticket)
+    const [name, ticket] = [nameOf(shard, request), this.#ticketOf(shard, request)]
+    wake(ticket)
+    if (this.#mustWait(ticket)) {
+      const later = this.#retryLater(name, ticket)
       return Effect.flatMap(this.#leads(shard), (leads) => {
         if (leads) return Effect.succeed(later)
         // The tickets of a former leader must not keep a client from its redirect.
-        this.#drop(nameOf(shard, request))
+        this.#drop(name)
         return this.#proposeNow(shard, request, propose)
       })
     }
     ticket.expiresAt = now(this.#clock) + reservationMs
     return Effect.map(propose, (reply) => {
       if (reply.type === "blocked") return this.#block(shard, request, reply)
-      const name = nameOf(shard, request)
+      // An intent keeps the ticket for a while, because the next request would only spend an entry to meet that intent.
+      const isPrepared = request.type === "prepare" && reply.type === "replied" && reply.reply === "yes"
+      const heir = isPrepared ? intentName(shard, request.id) : held
       if (
-        held === undefined || reply.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)
+        heir === undefined || reply.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(heir)
       ) this.#drop(name)
       else {
         this.#tickets.delete(name)
-        this.#tickets.set(held, ticket)
-        ticket.expiresAt = now(this.#clock) + reservationMs
+        this.#tickets.set(heir, ticket)
+        ticket.expiresAt = now(this.#clock) + (isPrepared ? retryIntervalMs : reservationMs)
       }
       return reply
     })
@@ -194,7 +219,7 @@ export class KeyQueue {
   }
 
   #block(shard: Shard, request: KeyRequest, { by }: Blocked): Answer<never> {
-    const [intent, at] = [`${shard} ${by}`, now(this.#clock)]
+    const [intent, at] = [intentName(shard, by), now(this.#clock)]
     const since = this.#intents.get(intent) ?? at
     if (this.#intents.size >= maxTrackedIntents) this.#intents.clear()
     this.#intents.set(intent, since)
@@ -204,24 +229,33 @@ export class KeyQueue {
     }
     const ticket = this.#ticketOf(shard, request)
     ticket.blocked = { intent, at }
-    return this.#retryLater(ticket)
+    return this.#retryLater(nameOf(shard, request), ticket)
   }
 
-  /** The retry delay grows with the number of turns ahead, and with the time for which the queue has not moved. */
-  #retryLater(ticket: Ticket): Answer<never> {
+  /** A polling delay grows with the number of turns ahead, and with the time for which the queue has not moved. */
+  #retryLater(name: string, ticket: Ticket): Answer<never> {
     const [time, ahead] = [now(this.#clock), this.#lanes.ahead(ticket)]
     const what = `${ahead} ${ticket.blocked?.intent}`
     if (ticket.awaited?.what !== what) ticket.awaited = { what, since: time }
     const retryAfterMs = Math.min(maxRetryDelayMs, Math.ceil(1 + 2 * ahead + (time - ticket.awaited.since) / 4))
     ticket.expiresAt = time + retryAfterMs + graceMs
-    return { type: "busy", locked: true, retryAfterMs }
+    // Only a retry notices an expired ticket, a lost coordinator or a new leader.
+    const timeoutMs = Math.min(maxRetryDelayMs, retryIntervalMs * Math.max(1, ahead))
+    const listen = (listener: () => void): void => {
+      if (this.#tickets.get(name) !== ticket || !this.#mustWait(ticket)) return listener()
+      wake(ticket)
+      ticket.wake = listener
+      ticket.expiresAt = time + timeoutMs + graceMs
+    }
+    return { ...locked, retryAfterMs, wakeUp: { timeoutMs, listen } }
   }
 
   #drop(name: string): void {
     const ticket = this.#tickets.get(name)
     if (ticket === undefined) return
     this.#tickets.delete(name)
-    this.#lanes.leave(ticket)
+    wake(ticket)
+    for (const next of this.#lanes.leave(ticket)) this.#wakeInTurn(next)
   }
 
   #sweep(): void {

@@ -11,20 +11,20 @@ export interface Place {
   readonly lanes: ReadonlySet<number>
 }
 
-interface Batch {
+interface Batch<P> {
   readonly kind: Kind
-  readonly places: Set<Place>
+  readonly places: Set<P>
 }
 
-export class Lanes {
+export class Lanes<P extends Place> {
   /** The batches of each non-empty lane. */
-  readonly #batches = new Map<number, Array<Batch>>()
+  readonly #batches = new Map<number, Array<Batch<P>>>()
 
   isBusy(lane: number): boolean {
     return this.#batches.has(lane)
   }
 
-  join(place: Place): void {
+  join(place: P): void {
     const { kind, lanes } = place
     for (const lane of lanes) {
       const batches = this.#batches.get(lane) ?? []
@@ -35,19 +35,24 @@ export class Lanes {
   }
 
   /** The maximum number of turns ahead of this place in any of its lanes. */
-  ahead(place: Place): number {
+  ahead(place: P): number {
     return place.lanes.values().reduce(
       (most, lane) => Math.max(most, this.#batches.get(lane)!.findIndex(({ places }) => places.has(place))),
       0
     )
   }
 
-  leave(place: Place): void {
+  /** Returns the places that have become the first in a lane. */
+  leave(place: P): ReadonlySet<P> {
+    const advanced = new Set<P>()
     for (const lane of place.lanes) {
       const batches = this.#batches.get(lane)!
       const at = batches.findIndex(({ places }) => places.delete(place))
-      if (batches[at]!.places.size === 0) batches.splice(at, 1)
+      if (batches[at]!.places.size > 0) continue
+      batches.splice(at, 1)
       if (batches.length === 0) this.#batches.delete(lane)
+      else if (at === 0) batches[0]!.places.forEach((next) => advanced.add(next))
     }
+    return advanced
   }
 }

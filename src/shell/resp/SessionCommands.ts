@@ -42,6 +42,7 @@ import { isDoubted, knowsNoMode, patiently } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
 import { transactionIn } from "../../client/transactionArguments.ts"
+import { announceWakeUp, wakeUpsCommand } from "./wakeUps.ts"
 import { transactionProblem } from "./transactionProblem.ts"
 import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
@@ -117,10 +118,10 @@ const timeoutOf = (operation: Operation | undefined, { commandTimeout }: Surroun
   commandTimeout + (operation === undefined ? 0 : transferTime(operation))
 
 /** Others of this client go on meanwhile: their session has their order. */
-const ask = (request: Request, server: Surroundings, shard?: Shard): Later => {
+const ask = (request: Request, server: Surroundings, shard?: Shard, client?: Client): Later => {
   const timeout = timeoutOf(request.type === "command" ? request.operation : undefined, server)
   const answer = server.front.ask(request, timeout, shard)
-  return { type: "later", alone: false, answer: Effect.map(answer, (said) => told(said, (reply) => replied(reply, request), server)) }
+  return { type: "later", alone: false, answer: Effect.map(answer, (said) => (client && announceWakeUp(said, client)) ?? told(said, (reply) => replied(reply, request), server)) }
 }
 
 const valueOrNil = (value: string | null): RespValue => value === null ? nil : bulk(value)
@@ -189,7 +190,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     keys: [5, 5, 1],
     writes: true,
     summary: "LOCKSTEP.DO session seq first operation: a command of a session: takes effect once, however often asked.",
-    run: ([, ...words], _, server) => {
+    run: ([, ...words], client, server) => {
       const [session, seq, first] = words.slice(0, 3).map(positive)
       if (session === undefined || seq === undefined || first === undefined) {
         return error("ERR session, seq and first are numbers, 1 or more")
@@ -203,7 +204,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       if (problem !== undefined) return error(problem)
       const shard = shardOfKeys(keys, server.front)
       if (shard === null) return severalShards("changed")
-      return ask({ type: "command", session, seq, first, operation }, server, shard)
+      return ask({ type: "command", session, seq, first, operation }, server, shard, client)
     }
   },
 
@@ -228,7 +229,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     arity: -3,
     writes: true,
     summary: "LOCKSTEP.TXN shard request: a step of a cross-shard transaction, as the client library sends it.",
-    run: ([, word, ...words], _, server) => {
+    run: ([, word, ...words], client, server) => {
       const { shards, transact } = server.front
       if (shards === undefined || transact === undefined) return error("ERR there are no shards here")
       const shard = positive(word!)
@@ -238,9 +239,11 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       const problem = transactionProblem(request, shard, server)
       if (problem !== undefined) return error(problem)
       const vote = transact(request, timeoutOf("swap" in request ? request.swap : undefined, server), shard)
-      return { type: "later", alone: false, answer: Effect.map(vote, (answer) => told(answer, simple, server)) }
+      return { type: "later", alone: false, answer: Effect.map(vote, (answer) => announceWakeUp(answer, client) ?? told(answer, simple, server)) }
     }
   },
+
+  "LOCKSTEP.WAKEUPS": wakeUpsCommand,
 
   "LOCKSTEP.SERVERS": {
     arity: 1,

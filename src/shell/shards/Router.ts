@@ -243,6 +243,8 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         if (found === undefined) return elsewhere(shard)
         const ledger = Table.get(here.get(found.g)!.seen()?.state.shards ?? Table.empty, shard)?.ledger
         if (ledger === undefined && converts?.() === false) return Effect.succeed(olderServers)
+        // A request that is woken now follows this one in the log, and so need not wait for its reply.
+        if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
         const proposal = found.replica.ask({ type: "transact", shard, request }, timeoutMs)
         return inTurn(shard, request, Effect.flatMap(proposal, (result) => voteReply(shard, request, result)))
       }),

@@ -2,7 +2,7 @@
 // Method: the queue alone, with a clock that the test sets and proposals whose results it chooses.
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { describe, expect, test } from "vitest"
+import { describe, expect, test, vi } from "vitest"
 import type { Reservation, ReservingSwap } from "../../../../src/client/Reservations.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { swapArguments, swapIn } from "../../../../src/client/swapArguments.ts"
@@ -100,7 +100,9 @@ describe("A request that an intent has blocked", () => {
         ({ answer }) => answer
       )
     )
-      .toEqual([1, 3, 5].map((retryAfterMs) => ({ type: "busy", locked: true, retryAfterMs })))
+      .toEqual(
+        [1, 3, 5].map((retryAfterMs) => ({ type: "busy", locked: true, retryAfterMs, wakeUp: expect.anything() }))
+      )
   })
 
   test("loses its place if its client does not retry", () => {
@@ -117,6 +119,52 @@ describe("A request that an intent has blocked", () => {
     for (; time.ms < stalledMs; time.ms += retryIntervalMs) proposes(prepare("1", "ab"), blocked)
     expect(answerTo(prepare("1", "ab"), blocked).answer).toEqual({ type: "busy", locked: true })
     expect(proposes(write(2, "b"))).toBe(true)
+  })
+})
+
+describe("A client that waits", () => {
+  const yes: Answer<string> = { type: "replied", reply: "yes" }
+  const [first, second, third] = [prepare("1", "a"), prepare("2", "a"), prepare("3", "a")]
+  const listen = ({ answer }: { readonly answer: Answer<string> }, listener: () => void): void =>
+    answer.type === "busy" ? answer.wakeUp!.listen(listener) : expect.unreachable()
+  const lineUp = () => {
+    const [server, woken] = [leader(), new Array<number>()]
+    for (const [n, request] of [first, second, third].entries())
+      listen(server.answerTo(request, blocked), () => woken.push(n + 1))
+    return { ...server, woken }
+  }
+
+  test("is woken once, in its turn, when the intent before it ends", () => {
+    const { proposes, queue, woken } = lineUp()
+    expect(woken).toEqual([])
+    queue.ended(1, "intent")
+    expect([proposes(first, yes), woken]).toEqual([true, [1]])
+    queue.ended(1, "1")
+    expect(woken).toEqual([1, 2])
+    expect([proposes(second, { type: "replied", reply: "no" }), woken]).toEqual([true, [1, 2, 3]])
+  })
+
+  test("is woken at once if its turn has come before it listens", () => {
+    const { answerTo, queue } = leader()
+    const [refusal, listener] = [answerTo(first, blocked), vi.fn()]
+    queue.ended(1, "intent")
+    listen(refusal, listener)
+    expect(listener).toHaveBeenCalledOnce()
+  })
+
+  test("keeps its place until its timeout, and passes a client that was woken in vain", () => {
+    const { proposes, queue, time, woken } = lineUp()
+    queue.ended(1, "intent")
+    time.ms = graceMs + 10
+    expect([proposes(write(4, "a")), woken]).toEqual([false, [1, 2]])
+  })
+
+  test("meets the intent of a lost coordinator after the retry interval, which starts a recovery", () => {
+    const { proposes, queue, time } = lineUp()
+    queue.ended(1, "intent")
+    expect([proposes(first, yes), proposes(second)]).toEqual([true, false])
+    time.ms = retryIntervalMs + 1
+    expect(proposes(second)).toBe(true)
   })
 })
 

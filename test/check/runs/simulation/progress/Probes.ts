@@ -43,7 +43,7 @@ const groups: ReadonlyArray<readonly [names: string, ...words: Words]> = [
   ["LOCKSTEP.READ", "follower", a],
   ["LOCKSTEP.READ", "stale", a],
   // After this command the server takes the connection for that of a library, which retries a locked read by itself.
-  ["LOCKSTEP.SERVERS"]
+  ["LOCKSTEP.SERVERS LOCKSTEP.WAKEUPS"]
 ]
 
 /** In the order in which one connection can send them. The reply to a pipeline's last command is checked. */

@@ -4,6 +4,7 @@ import { expect, test } from "vitest"
 import { runContention } from "./Contention.ts"
 import { probes, unprobed } from "./Probes.ts"
 import { runProgress } from "./Progress.ts"
+import { writeCost } from "./WriteCost.ts"
 
 const timeout = 120_000
 
@@ -36,3 +37,13 @@ test.each([
   expect([counts["requests.refused"], counts["requests.unknown"]]).toEqual([undefined, undefined])
   for (const name of ["MGET", "MSET", "APPEND", "KEYS", "PTTL"]) expect(counts[`done.${name}`], name).toBeGreaterThan(5)
 })
+
+test.each(["library", "redis"] as const)(
+  "%s clients take turns at two keys, for one more request and no entry",
+  (kind) => {
+    const { entries, requests, spread } = writeCost({ kind, clients: 8, isContended: true, writes: 100 })
+    expect(requests).toBeLessThan(3.2)
+    expect(entries).toBeLessThan(4.2)
+    expect(spread).toBeLessThanOrEqual(1)
+  }
+)
