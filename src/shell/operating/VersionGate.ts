@@ -12,7 +12,7 @@ import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Replica } from "../replica/Replica.ts"
 import type { Support } from "../shards/TenureClaims.ts"
-import type { Extension } from "../transport/Transport.ts"
+import type { Extension } from "../Transport.ts"
 import type { PeerCounts } from "../transport/Tcp.ts"
 
 type Peers = ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>
