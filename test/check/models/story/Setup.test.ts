@@ -26,6 +26,7 @@ test("Each setting has a command of its own", () => {
   const other: Settings = {
     maxBatchBytes: 1,
     maxInflight: 2,
+    maxInflightBytes: 6,
     maxUncommittedBytes: 3,
     chunkSize: 4,
     preVote: true,
@@ -33,7 +34,7 @@ test("Each setting has a command of its own", () => {
     lease: 5
   }
   expect(settingCommands(other, figure2))
-    .toEqual(["batch-bytes 1", "in-flight 2", "uncommitted-bytes 3", "chunk-size 4", "lease 5", "pre-vote", "check-quorum"])
+    .toEqual(["batch-bytes 1", "in-flight 2", "in-flight-bytes 6", "uncommitted-bytes 3", "chunk-size 4", "lease 5", "pre-vote", "check-quorum"])
   expect(settingCommands(other, figure2).map((command) => command.split(" ")[0])).toEqual(settingVerbs)
   expect(settingCommands(figure2, figure2)).toEqual([])
 })

@@ -5,9 +5,9 @@ import { execFileSync } from "../../../../../check/tools/support/childProcess.ts
 import { makeMutant } from "../../../../../check/zoo/mutants/Workshop.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
-const url = (path: string): string => new URL(`../../../../../check/${path}`, import.meta.url).href
+const url = (path: string): string => new URL(path, import.meta.url).href
 const script = `
-  import { runSlowLinks } from "${url("runs/simulation/replicas/SlowLinks.ts")}"
+  import { runSlowLinks } from "${url("./SlowLinks.ts")}"
   let violation
   for (let seed = 0; seed < 16; seed++) violation ??= runSlowLinks(seed)
   process.stdout.write(violation?.property ?? "none")`
@@ -51,7 +51,7 @@ test.each([
   ]
 ])("%s: %s is violated", (title, property, file, from, to) => {
   const mutant = makeMutant(join(temporaryDirectory(), "mutant"), title, [{ file, from, to }])
-  const args = ["--import", url("zoo/hooks.ts"), "--input-type=module", "-e", script]
+  const args = ["--import", url("../../../../../check/zoo/hooks.ts"), "--input-type=module", "-e", script]
   const env = { ...process.env, LOCKSTEP_MUTANT: mutant }
   expect(execFileSync(process.execPath, args, { env, encoding: "utf8" })).toBe(property)
 })

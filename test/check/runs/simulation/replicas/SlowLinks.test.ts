@@ -1,6 +1,6 @@
 // Goal: a follower catches up over a slow link at a bounded cost. Method: real replicas and send queues, on virtual time.
 import { expect, test } from "vitest"
-import { runSlowLinks, slowLinkGates } from "../../../../../check/runs/simulation/replicas/SlowLinks.ts"
+import { runSlowLinks, slowLinkGates } from "./SlowLinks.ts"
 
 test("held bytes stay bounded, and a follower receives at most twice its gap", () => {
   const first = Number(process.env["LOCKSTEP_SEED"] ?? 1)

@@ -1,13 +1,13 @@
 /** One direction between two simulated servers: the real send queue and framing, on a connection with a bandwidth. */
-import type { ByteBudget } from "../../../../src/shell/Budget.ts"
-import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { isFragment, Reassembler } from "../../../../src/shell/transport/Fragments.ts"
-import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import type { Way } from "../../../../src/shell/transport/Parcels.ts"
-import { SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
-import type { SendLimits, Sink } from "../../../../src/shell/transport/SendQueue.ts"
-import type { Clock } from "../rules/Clock.ts"
+import type { ByteBudget } from "../../../../../src/shell/Budget.ts"
+import type { Parcel } from "../../../../../src/shell/Transport.ts"
+import { isFragment, Reassembler } from "../../../../../src/shell/transport/Fragments.ts"
+import { FrameSplitter, longestFrame } from "../../../../../src/shell/transport/Frames.ts"
+import { decodeParcels } from "../../../../../src/shell/transport/Parcels.ts"
+import type { Way } from "../../../../../src/shell/transport/Parcels.ts"
+import { SendQueue } from "../../../../../src/shell/transport/SendQueue.ts"
+import type { SendLimits, Sink } from "../../../../../src/shell/transport/SendQueue.ts"
+import type { Clock } from "../../../../../check/runs/simulation/rules/Clock.ts"
 
 export interface LinkOptions extends Way {
   readonly clock: Clock

@@ -7,19 +7,19 @@
  * - `CatchUpIsEfficient`: the follower receives at most twice its gap.
  */
 import * as Effect from "effect/Effect"
-import { lastIndex } from "../../../../src/raft/Server.ts"
-import type { ServerId, Settings } from "../../../../src/raft/Server.ts"
-import { ByteBudget } from "../../../../src/shell/Budget.ts"
-import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
-import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { sendLimits } from "../../../../src/shell/transport/SendQueue.ts"
-import type { SendLimits } from "../../../../src/shell/transport/SendQueue.ts"
-import type { Violation } from "../../fuzz/Run.ts"
-import { Chance } from "../rules/Chance.ts"
-import { Choices } from "./Choices.ts"
+import { lastIndex } from "../../../../../src/raft/Server.ts"
+import type { ServerId, Settings } from "../../../../../src/raft/Server.ts"
+import { ByteBudget } from "../../../../../src/shell/Budget.ts"
+import { servedSettings } from "../../../../../src/shell/ClusterFile.ts"
+import type { Parcel } from "../../../../../src/shell/Transport.ts"
+import { sendLimits } from "../../../../../src/shell/transport/SendQueue.ts"
+import type { SendLimits } from "../../../../../src/shell/transport/SendQueue.ts"
+import type { Violation } from "../../../../../check/runs/fuzz/Run.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
 import { Link } from "./Link.ts"
-import { configurationOf } from "./Run.ts"
-import { World } from "./World.ts"
+import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
+import { World } from "../../../../../check/runs/simulation/replicas/World.ts"
 
 const scaled = (bytes: number): number => Math.floor(bytes / 128)
 const windowBytes = scaled(servedSettings.maxInflightBytes!)
