@@ -32,6 +32,7 @@ const originsOfReasons = [
   ...["drop", "reason"].map((name) => `Accept.ts#${name}`),
   ...["decodeHello", "refusal", "misdirected", "meet"].map((name) => `Handshake.ts#${name}`),
   "Dial.ts#end",
+  "failedHandshakes.ts#reason",
   "ControlFrames.ts",
   "Fragments.ts",
   "Frames.ts",
