@@ -179,7 +179,7 @@ describe("a peer that is away", () => {
     const s1 = await start(o1)
     const version = () => [s1.counts("s2").in.isOlder, s1.counts("s2").takes?.has("intents")]
     expect(version()).toEqual([false, undefined])
-    const s2 = await start(o2)
+    const s2 = await start({ ...o2, agreement: {} })
     await flows(s1, s2)
     await stop(s2)
     await until("it is missed", () => !s1.counts("s2").out.connected)
