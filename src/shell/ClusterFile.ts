@@ -18,7 +18,7 @@ import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { decodeText } from "../wire/decodeText.ts"
-import { badLine, repeatedFields } from "../wire/jsonText.ts"
+import { badLine, notJson, repeatedFields } from "../wire/jsonText.ts"
 import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
 import { likelyMistakes, repeatedAddress } from "./clusterFileChecks.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
@@ -184,7 +184,7 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
   const text = yield* readText(file, file)
   const input = yield* Effect.try({
     try: () => JSON.parse(text) as unknown,
-    catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: "not JSON" })
+    catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: notJson(text) })
   })
   const repeated = repeatedFields(text)
   const twice = repeated.find(({ path }) => path.length === 2 && path[0] === "servers")

@@ -46,6 +46,7 @@ export const likelyMistakes = (file: ClusterFile): ReadonlyArray<string> => {
     ...clashes(advertised(file), (text) => text.replace(/^localhost:/, "127.0.0.1:")),
     ...local.length < peers.length ? local.map(([field]) => `${field}: other machines cannot reach this address`) : [],
     ...file.cluster.length > 200 ? ["cluster: peers refuse a name of more than 200 characters"] : [],
+    ...file.cluster === file.cluster.trim() ? [] : ["cluster: the spaces around the name are part of it"],
     ...usualRanges
       .filter(([, value, , least, most]) => value > 0 && (value < least || value > most))
       .map(([field, value, unit]) => `${field}: ${value} is unusual, because the unit is ${unit}`),

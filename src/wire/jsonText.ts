@@ -15,6 +15,22 @@ export const badLine = (text: string): number => {
   return lines.length
 }
 
+const usualMistakes: ReadonlyArray<readonly [RegExp, string]> = [
+  [/^\s*$/, "the file is empty"],
+  [/```/, "remove the Markdown fence"],
+  [/\/[/*]|#/, "remove the comments"],
+  [/['“”]/, "use straight double quotes"],
+  [/\b(NaN|Infinity)\b/, "numbers must be finite"],
+  [/,\s*[}\]]/, "remove the comma before the closing bracket"]
+]
+
+/** The message for a text that is not JSON, with the cause if that is a usual one. */
+export const notJson = (text: string): string => {
+  const withoutStrings = text.replace(/"(?:[^"\\\n]|\\.)*"/g, '""')
+  const cause = usualMistakes.find(([pattern]) => pattern.test(withoutStrings))?.[1]
+  return cause === undefined ? "not JSON" : `not JSON: ${cause}`
+}
+
 export interface RepeatedField {
   readonly path: ReadonlyArray<string>
   readonly line: number

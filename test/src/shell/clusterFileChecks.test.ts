@@ -45,3 +45,10 @@ test.for<[object, string, ...Array<string>]>([
 ])("a file with %j %s is accepted, with any warnings", ([s2, more, ...warnings]) => {
   expect(verdictOn(s2, more)).toEqual(warnings.map((text) => expect.stringContaining(text)))
 })
+
+test.for([
+  [`"insecure": true // for now`, "remove the comments"],
+  [`"httpHosts": ["//"],`, "remove the comma before the closing bracket"],
+  [`'insecure': true`, "use straight double quotes"],
+  [`"maxStateBytes": Infinity`, "numbers must be finite"]
+])("a file with %s is refused with the cause", ([more, cause]) => expect(verdictOn({}, more)).toBe(`not JSON: ${cause}`))
