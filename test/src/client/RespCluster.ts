@@ -136,6 +136,11 @@ export class RespCluster {
             socket.write(encode(this.listed ?? error("ERR unknown command"), 2), "latin1")
             continue
           }
+          // As in an earlier version, the reply names no cluster.
+          if (command[0] === "INFO") {
+            socket.write(encode(bulk("# Server\r\n"), 2), "latin1")
+            continue
+          }
           if (command[0] === "LOCKSTEP.READ") {
             socket.write(encode(this.#read(server, command), 2), "latin1")
             continue
