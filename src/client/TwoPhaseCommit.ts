@@ -4,6 +4,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import * as Semaphore from "effect/Semaphore"
 import type { Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
@@ -35,6 +36,9 @@ export interface TwoPhaseCommit<E> {
  */
 const maxInFlight = 1_024
 
+/** A record blocks no key, so the `forget` requests of this period leave together, and share a batch and an fsync. */
+const forgetDelayMs = 50
+
 /** An event. `trouble` says why the shard did not vote. */
 interface Reported extends Event {
   readonly trouble?: string
@@ -52,6 +56,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
 ): Effect.fn.Return<TwoPhaseCommit<E>> {
   const clock = yield* Clock.Clock
   const inFlight = Semaphore.makeUnsafe(maxInFlight)
+  const forgetting = Latch.makeUnsafe(true)
   const sessionsOf = perShard((shard) => new TransactionSessions(leaderOf(shard!), clock, sessionTimeoutMs))
 
   /** Sends one request. Only `prepare` and `decide` have a `slot`. */
@@ -75,12 +80,21 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   /** Sends the requests of a phase after `decide` concurrently. These requests need no session. */
   const sendWanted = (m: Coordinator, deadline: number): Effect.Effect<ReadonlyArray<Reported>> => {
     const request = { type: m.phase, id: m.id } as TransactionRequest
-    return Effect.forEach(Wanted(m), (shard) => send(shard, request, deadline), { concurrency: "unbounded" })
+    const shards = Wanted(m)
+    return Effect.forEach(shards, (shard) => send(shard, request, deadline), { concurrency: shards.length })
   }
+
+  /** Waits until the next `forget` requests leave. The first transaction that waits holds the timer. */
+  const untilForgetting = Effect.suspend(() =>
+    forgetting.closeUnsafe() ? Effect.ensuring(Effect.sleep(forgetDelayMs), forgetting.open) : forgetting.await
+  )
 
   const finish = Effect.fnUntraced(function*(coordinator: Coordinator): Effect.fn.Return<void> {
     const deadline = now(clock) + cleanupTimeoutMs
-    for (let m = coordinator; m.phase !== "done";) m = (yield* sendWanted(m, deadline)).reduce(Step, m)
+    for (let m = coordinator; m.phase !== "done";) {
+      if (m.phase === "forget") yield* untilForgetting
+      m = (yield* sendWanted(m, deadline)).reduce(Step, m)
+    }
   })
 
   const prepare = (

@@ -47,3 +47,9 @@ test.each(["library", "redis"] as const)(
     expect(spread).toBeLessThanOrEqual(1)
   }
 )
+
+test("the two-shard writes of a single client share the batches that drop their records", () => {
+  const { entries, messages } = writeCost({ kind: "redis", clients: 1, isContended: false, writes: 100 })
+  expect(entries).toBeCloseTo(4, 0)
+  expect(messages).toBeLessThan(18.5)
+})

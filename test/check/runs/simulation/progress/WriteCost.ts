@@ -17,9 +17,10 @@ export interface CostPlan {
 }
 
 export interface WriteCost {
-  /** For each write: the `prepare` and `decide` requests, the log entries and the virtual milliseconds. */
+  /** For each write: the `prepare` and `decide` requests, the log entries, the Raft messages and the virtual milliseconds. */
   readonly requests: number
   readonly entries: number
+  readonly messages: number
   readonly ms: number
   /** The difference between the most and the fewest writes of a client. */
   readonly spread: number
@@ -37,16 +38,16 @@ const writerOf = Effect.fnUntraced(function*(world: SystemWorld, { isContended, 
 })
 
 export const writeCost = (plan: CostPlan): WriteCost => {
-  const world = clusterOf(true, 1, () => {})
+  let [requests, messages] = [0, 0]
+  const world = clusterOf(true, 1, (what) => void (messages += Number(what === "messages")))
   const warmUp = 3 * plan.clients
   const done: Array<Omit<WriteCost, "spread"> & { readonly client: number }> = []
-  let requests = 0
   const committed = (log: string): number => Math.max(...world.statusesOf(log).map(({ commitIndex }) => commitIndex))
   const keepWriting = Effect.fnUntraced(function*(client: number) {
     const write = yield* writerOf(world, plan, client)
     while (done.length <= warmUp + plan.writes) {
       if (!(yield* write)) world.violate("Available", `a write of client ${client} has failed`)
-      done.push({ client, requests, entries: committed("1") + committed("2"), ms: world.now })
+      done.push({ client, requests, messages, entries: committed("1") + committed("2"), ms: world.now })
     }
   })
   const clients = Array.from({ length: plan.clients }, (_, n) => inProcess(`c${n}`, keepWriting(n)))
@@ -65,12 +66,13 @@ export const writeCost = (plan: CostPlan): WriteCost => {
     KeyQueue.prototype.submit = submit
   }
   const measured = done.slice(warmUp, warmUp + plan.writes + 1)
-  const each = (what: "entries" | "ms" | "requests"): number =>
+  const each = (what: "entries" | "messages" | "ms" | "requests"): number =>
     (measured.at(-1)![what] - measured[0]![what]) / plan.writes
   const shares = clients.map((_, n) => measured.filter(({ client }) => client === n).length)
   return {
     requests: each("requests"),
     entries: each("entries"),
+    messages: each("messages"),
     ms: each("ms"),
     spread: Math.max(...shares) - Math.min(...shares)
   }
