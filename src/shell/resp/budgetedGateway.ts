@@ -21,14 +21,17 @@ const metered = (budget: ByteBudget, read: Effect.Effect<Values, Refusal>): Effe
   let [total, isOver] = [0, false]
   let ceiling: number | undefined
   const meter = (name: string): (bytes: number) => boolean => {
+    // The lock protocol frees its keys after the read has ended.
+    if (isOver) return () => true
     // A repeated request replaces the earlier one.
     const [part, replaced] = [{ bytes: 0 }, parts.get(name)?.bytes ?? 0]
     parts.set(name, part)
     total -= replaced
     budget.release(replaced)
     return (bytes) => {
+      if (isOver || parts.get(name) !== part) return (part.bytes += bytes) <= budget.smallBytes
       if (budget.isFull) ceiling ??= budget.ceiling
-      if (isOver || parts.get(name) !== part || !budget.admitsValues(total + bytes, ceiling)) return false
+      if (!budget.admitsValues(total + bytes, ceiling)) return false
       part.bytes += bytes
       total += bytes
       budget.take(bytes)

@@ -24,6 +24,7 @@ export const gates: ReadonlyArray<string> = [
   "endlessTtls",
   "endlessIntents",
   "limitsReadBack",
+  ...["pauses", "busy", "evictions", "heapFull", "readsRefused"].map((name) => `budget.${name}`),
   "keysExpired",
   "seen.locks",
   "seen.intents",

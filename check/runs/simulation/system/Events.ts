@@ -5,6 +5,7 @@ import { stallDisk } from "./DiskStall.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { convert, drain, evacuate, grow, leave, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import type { Event } from "./Plan.ts"
+import { applyPressure } from "./Pressure.ts"
 import { raceQuota } from "./QuotaRace.ts"
 import { rebuild } from "./Rebuild.ts"
 import { salvageDisks } from "./Salvage.ts"
@@ -130,6 +131,8 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       return yield* raceQuota(stage, from + event.forMs, event.quotaBytes)
     case "probeLimits":
       return yield* probeLimits(stage, Effect.forEach(event.between, (one) => happen(stage, one), { discard: true }))
+    case "pressure":
+      return yield* applyPressure(stage)
     case "reload":
       yield* reload(world)
       return wasFault()

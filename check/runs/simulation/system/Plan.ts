@@ -62,6 +62,8 @@ export type Event =
     | { readonly type: "raceQuota"; readonly forMs: number; readonly quotaBytes: number }
     /** A client sends sizes and numbers at the limits. What was accepted must survive the events `between`. */
     | { readonly type: "probeLimits"; readonly between: ReadonlyArray<Event> }
+    /** Clients ask for more than the budget and the heap hold. */
+    | { readonly type: "pressure" }
     /** Every server takes its snapshots, loses power, and starts from them. */
     | { readonly type: "reload" }
   )
@@ -351,6 +353,14 @@ const variations = {
       { at: 300 + chance.below(200), type: "rebuild", crashesLeader: round % 3 !== 1 },
       { at: 2500, type: "isolatedBackup" }
     ]
+  }),
+
+  /** The usual work goes on beside large requests and stalled clients, in servers with little memory. */
+  pressure: (_, __, round) => ({
+    ...round % 2 === 0 ? { firstGroups: [1] } : { shards: 0 },
+    hasWatchers: false,
+    maxRaftStateBytes: 100_000,
+    events: [work(0, 600), { at: 0, type: "pressure" }]
   })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 

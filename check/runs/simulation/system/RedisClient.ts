@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { connect } from "../../../../src/client/RespConnection.ts"
 import type { ConnectionLost, RespConnection } from "../../../../src/client/RespConnection.ts"
+import { isOverBudget } from "../../../../src/client/Servers.ts"
 import type { Json } from "../../../tools/linearizability/index.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
@@ -81,8 +82,12 @@ export class RedisClient {
 
   /** Sends the commands in one pipeline; the outcome of the last one. `refusals`: errors that are in order. */
   send(pipeline: ReadonlyArray<Words>, ...refusals: ReadonlyArray<string>): Effect.Effect<Outcome> {
+    const expected = ["UNKNOWN", "BUSY", "OOM", ...refusals]
+    const onEarlier = (reply: RespValue | ConnectionLost): void => {
+      if ("text" in reply && reply.text.includes(isOverBudget)) expected.push("EXECABORT")
+    }
     return Effect.suspend(() => {
-      for (const words of pipeline.slice(0, -1)) this.#connection.send(words, () => {})
+      for (const words of pipeline.slice(0, -1)) this.#connection.send(words, onEarlier)
       return this.#connection.command(pipeline.at(-1)!)
     }).pipe(
       Effect.timeout(replyTimeoutMs),
@@ -94,7 +99,7 @@ export class RedisClient {
         onSuccess: (reply): Outcome => {
           if (reply.type !== "error") return { type: "done", output: jsonOf(reply) }
           const [kind] = reply.text.split(" ")
-          if (reply.text.includes("internal error") || !["UNKNOWN", "BUSY", "OOM", ...refusals].includes(kind!)) {
+          if (reply.text.includes("internal error") || !expected.includes(kind!)) {
             this.#world.violate("RepliesFit", `${pipeline.join("; ").slice(0, 200)}: ${reply.text}`)
           }
           return kind === "UNKNOWN" ? unknown : { type: "refused", reason: reply.text }

@@ -22,6 +22,8 @@ import { Monitor } from "./Monitor.ts"
 import { reconfigure, settle } from "./Operator.ts"
 import { machinesOf } from "./Plan.ts"
 import type { SystemPlan } from "./Plan.ts"
+import { awaitEmptyBudgets } from "./Pressure.ts"
+import { tightMemory, usualMemory } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import { Subscriber } from "./Subscriber.ts"
 import { SystemWorld } from "./SystemWorld.ts"
@@ -79,6 +81,7 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
   }
   yield* deleteEverything(stage)
   yield* awaitViews("after the last write")
+  yield* awaitEmptyBudgets(world)
   for (const { comparisons = 0, id, writesRefused } of [...world.logs.keys()].flatMap((log) => world.statusesOf(log))) {
     if (comparisons > 0) world.happens("digests.agreed")
     if (writesRefused !== undefined) world.violate("NoFalseAlarm", `${id} refuses writes: ${writesRefused}`)
@@ -94,6 +97,7 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
   const world = new SystemWorld({
     sharing: sharingOf(plan),
     configuration: { ...configuration, ...maxStateBytes === undefined ? {} : { maxStateBytes } },
+    memory: plan.profile === "pressure" ? tightMemory : usualMemory,
     pieceSize,
     isConverted,
     startsAlone: plan.startsAlone,

@@ -17,6 +17,7 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
 import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
 import type { Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
+import type { BudgetOptions } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { withSnapshotDigest } from "../../../../src/shell/digests/hash.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
@@ -50,6 +51,16 @@ import type { ReplicaState } from "./AppliedStates.ts"
 /** The real limits, scaled down so that a request at a limit is cheap: a frame has 32 KiB. */
 export const limits: Limits = limitsFor({ key: 256, value: 4096 })
 export const commandTimeoutMs = 1500
+/** The budget of a server, and the heap of each of its groups. Only the profile `pressure` has the tight ones. */
+export type Memory = Required<BudgetOptions> & { readonly limit: number; readonly groupHeapBytes: number }
+export const tightMemory: Memory = {
+  limit: 2 ** 15,
+  smallBytes: 3000,
+  periodMs: 300,
+  heapBytes: 50_000,
+  groupHeapBytes: 2 ** 19
+}
+export const usualMemory: Memory = { ...tightMemory, limit: 2 ** 21, heapBytes: 2 ** 25, groupHeapBytes: 2 ** 24 }
 /** Of a log file; small, so that a log has several. */
 export const segmentBytes = 20_000
 

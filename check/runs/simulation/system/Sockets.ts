@@ -33,6 +33,9 @@ interface Environment {
   readonly happens: (what: string) => void
 }
 
+/** A server reads at most this much at once. */
+export const readBytes = 1024
+
 const retransmitMs = 60
 /** One in so many lost segments breaks its connection. */
 const lossesPerReset = 8
@@ -47,10 +50,16 @@ class Socket extends EventEmitter {
   writableNeedDrain = false
   peer: Socket | undefined
   isClosed = false
+  isAccepted = false
+  /** The bytes that were read since the last write. */
+  unanswered = 0
   readonly #environment: Environment
   /** Segments in flight, in order; a segment is delivered once all earlier ones have arrived. */
   readonly #segments: Array<{ hasArrived: boolean; readonly deliver: () => void }> = []
   readonly #signals: Array<() => void> = []
+  /** The events that wait while the socket is paused. */
+  readonly #unread: Array<() => void> = []
+  #isPaused = false
   #hasEnded = false
   #peerHasEnded = false
 
@@ -76,9 +85,17 @@ class Socket extends EventEmitter {
     }
     const windowBytes = this.peer?.owner.windowBytes
     if (windowBytes !== undefined) this.writableLength += bytes.length
+    this.unanswered = 0
     this.#send((peer) => {
-      peer.emit("data", Buffer.from(bytes, "latin1"))
-      if (windowBytes !== undefined) this.#wasRead(bytes.length)
+      const [all, step] = [Buffer.from(bytes, "latin1"), peer.isAccepted ? readBytes : Infinity]
+      for (let at = 0; at < all.length; at += step) {
+        const chunk = all.subarray(at, at + step)
+        peer.#inOrder(() => {
+          peer.unanswered += chunk.length
+          peer.emit("data", chunk)
+          if (windowBytes !== undefined) this.#wasRead(chunk.length)
+        })
+      }
     })
     if (this.writableLength < (windowBytes ?? Infinity)) return true
     happens("connectionsFull")
@@ -97,12 +114,14 @@ class Socket extends EventEmitter {
     if (bytes !== "") this.write(bytes)
     if (this.isClosed || this.#hasEnded) return
     this.#hasEnded = true
-    this.#send((peer) => {
-      peer.#peerHasEnded = true
-      peer.emit("end")
-      // Only the server's sockets stay half open.
-      if (peer.#hasEnded || peer.listenerCount("end") === 0) peer.destroy()
-    })
+    this.#send((peer) =>
+      peer.#inOrder(() => {
+        peer.#peerHasEnded = true
+        peer.emit("end")
+        // Only the server's sockets stay half open.
+        if (peer.#hasEnded || peer.listenerCount("end") === 0) peer.destroy()
+      })
+    )
     if (this.#peerHasEnded) this.#close()
   }
 
@@ -120,9 +139,20 @@ class Socket extends EventEmitter {
     for (const end of [this, this.peer!]) simulator.clock.after(chance.between(0, 30), () => end.#close())
   }
 
-  // A server reads whatever arrives.
-  pause(): void {}
-  resume(): void {}
+  pause(): void {
+    this.#isPaused = true
+    if (this.isAccepted) this.#environment.happens("budget.pauses")
+  }
+
+  resume(): void {
+    this.#isPaused = false
+    if (this.#unread.length > 0) this.#environment.simulator.soon(() => this.signal(() => this.#inOrder(() => {})))
+  }
+
+  #inOrder(event: () => void): void {
+    this.#unread.push(event)
+    while (this.#unread.length > 0 && !this.#isPaused && !this.isClosed) this.#unread.shift()!()
+  }
 
   #close(): void {
     if (this.isClosed) return
@@ -175,6 +205,13 @@ export class Sockets {
     }
   }
 
+  /** The bytes that a server has read from its open connections since its last reply on each. */
+  unansweredAt(server: Address): number {
+    return this.#open.values()
+      .filter(({ isAccepted, isClosed, owner }) => isAccepted && !isClosed && owner.address === server)
+      .reduce((sum, { unanswered }) => sum + unanswered, 0)
+  }
+
   /** Calls `run` with the replacements in place. */
   during<A>(run: () => A): A {
     const { simulator } = this.#environment
@@ -219,6 +256,7 @@ export class Sockets {
         return owner.run(() => socket.emit("error", { code: "ECONNREFUSED" }))
       }
       const accepted = new Socket(this.#environment, listener.owner)
+      accepted.isAccepted = true
       accepted.peer = socket
       socket.peer = accepted
       this.#open.add(socket).add(accepted)

@@ -9,6 +9,7 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { serves } from "../../../../src/shards/Group.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
+import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
@@ -27,13 +28,14 @@ import { AppliedStates, contentOf } from "./AppliedStates.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
 import { DigestWatch } from "./DigestWatch.ts"
 import { limits, startSharded, startUnsharded } from "./Server.ts"
-import type { LogReplica, Server, Surroundings } from "./Server.ts"
+import type { LogReplica, Memory, Server, Surroundings } from "./Server.ts"
 import { Process, Sockets } from "./Sockets.ts"
 
 export interface SystemOptions extends MachinesOptions {
   /** Absent: the cluster is one group without shards. */
   readonly sharing: Sharding | undefined
   readonly configuration: Configuration
+  readonly memory: Memory
   readonly pieceSize: number
   readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
@@ -59,6 +61,8 @@ export class SystemWorld extends Machines<Program> {
   founders: ReadonlyMap<string, ReadonlyArray<ServerId>>
   /** The servers whose fsyncs hang. */
   readonly stalled = new Set<ServerId>()
+  /** Of the latest life of each server. */
+  readonly budgets = new Map<ServerId, ByteBudget>()
   readonly sockets: Sockets
   /** The real times at which the cluster was replaced by a restored one. */
   readonly restores: Array<number> = []
@@ -209,11 +213,13 @@ export class SystemWorld extends Machines<Program> {
   }
 
   protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {
-    const { configuration, pieceSize, recordsStates, sharing } = this.#options
+    const { configuration, memory, pieceSize, recordsStates, sharing } = this.#options
     this.#lastApplied.set(id, new Map())
+    const budget = new ByteBudget(memory.limit, memory)
+    this.budgets.set(id, budget)
     const surroundings: Surroundings = {
       id,
-      configuration,
+      configuration: { ...configuration, heapBytes: memory.groupHeapBytes },
       founders: this.founders,
       disk: (log) => this.#stallable(id, this.diskOf(id, life, log)),
       loaded: (log) => {
@@ -242,6 +248,7 @@ export class SystemWorld extends Machines<Program> {
       })
     }).pipe(
       Effect.provideService(Scope.Scope, life.scope),
+      Effect.provideService(Budget, budget),
       Effect.provideService(CurrentLimits, limits),
       Effect.provideService(Process, {
         address: id,

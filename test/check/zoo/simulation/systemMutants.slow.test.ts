@@ -8,6 +8,8 @@ describe("A known bug", () => {
   const searched = [
     "clock-ahead",
     "no-carry",
+    "admits-all",
+    "leaked-fetch",
     "no-epoch",
     "directory-term",
     "stale-cut",

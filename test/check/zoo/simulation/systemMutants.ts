@@ -38,6 +38,13 @@ const late = ["NeverLate", "EventuallyGone"]
 
 const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
 
+const ofBudget = (title: string, property: string, ...edits: ReadonlyArray<Edit>): Mistake => ({
+  title,
+  profile: "pressure",
+  properties: [property],
+  edits
+})
+
 const ofWatch = (title: string, properties: ReadonlyArray<string>, ...edits: ReadonlyArray<Edit>): Mistake => ({
   title,
   profile: "watch",
@@ -259,6 +266,46 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       "if (transaction !== undefined && command !== tooLarge &&"
     )]
   },
+  "admits-all": ofBudget(
+    "every request fits the budget",
+    "BytesBounded",
+    edit("src/shell/resp/Intake.ts", "isNext && budget.held + bytes <= lane.limit", "true")
+  ),
+  "reads-on": ofBudget(
+    "a connection that waits for the budget goes on reading",
+    "BytesBounded",
+    edit("src/shell/resp/Conversation.ts", "const full = this.#isBlocked || ", "const full = ")
+  ),
+  "no-eviction": ofBudget(
+    "a stalled client keeps its part of the budget",
+    "Available",
+    edit("src/shell/resp/Intake.ts", "holder.evict()", "void holder")
+  ),
+  "ping-waits": ofBudget(
+    "small commands wait for the budget",
+    "Available",
+    edit("src/shell/resp/Conversation.ts", "this.#weight + begun + bytes <= smallBytes", "false")
+  ),
+  "leaked-request": ofBudget(
+    "a partly read request counts after its connection has closed",
+    "BytesReturned",
+    edit("src/shell/resp/Conversation.ts", "this.#parser.clear()", "")
+  ),
+  "leaked-fetch": ofBudget(
+    "fetched values count after their read",
+    "BytesReturned",
+    edit("src/shell/resp/budgetedGateway.ts", "budget.release(total)", "")
+  ),
+  "fetches-all": ofBudget(
+    "a read fetches any amount from another group",
+    "BytesBounded",
+    edit("src/shell/resp/budgetedGateway.ts", "!budget.admitsValues(total + bytes, ceiling)", "false")
+  ),
+  "no-memory-guard": ofBudget(
+    "the memory guard admits every write",
+    "BytesBounded",
+    edit("src/shell/replica/Quota.ts", "this.#estimate + pending + heap <= this.#limit", "true")
+  ),
   "block-comment": {
     title: "a block comment in a script hides the rest of its line",
     profile: "unsharded",
