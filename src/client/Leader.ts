@@ -53,6 +53,8 @@ export interface Leader<Op = Operation> {
 export const attemptTimeout = 1_000
 /** Bytes that get to a majority's disks in a millisecond, at the least: on a busy machine, by way of another server. */
 const slowestTransfer = 1_000
+/** A command whose transfer may take so many milliseconds is long. */
+const longTransfer = 32
 /** Milliseconds between rounds, at first and at most; an election takes some 300. The actual ones are half to all of it. */
 const shortestPause = 10
 const longestPause = 250
@@ -217,14 +219,28 @@ export const leaderOf = <Op extends Operation | string>(
     return attempt()
   })
 
+  /** The transfer times of the long commands in flight. */
+  let backlogMs = 0
+
+  /**
+   * A long command also waits for those ahead of it, for up to half of its time. Otherwise a loaded leader gets copies
+   * faster than it replies.
+   */
+  const behindOthers = <A>(ownMs: number, patience: number, left: number, send: (patience: number) => Effect.Effect<A>): Effect.Effect<A> =>
+    ownMs < longTransfer ? send(Math.min(left, patience)) : Effect.acquireUseRelease(
+      Effect.sync(() => (backlogMs += ownMs) - ownMs),
+      (aheadMs) => send(Math.min(left, patience + Math.min(aheadMs, Math.floor(left / 2)))),
+      () => Effect.sync(() => backlogMs -= ownMs)
+    )
+
   return {
     find: put,
     ask: (request, deadline) =>
       put((server, left, silences) => {
         const asks = request()
         // Perhaps the way there is slower than others, and each copy of a long value takes as long as the first.
-        const patience = attemptTimeout + (asks.type === "command" ? (1 + silences) * transferTime(asks.operation) : 0)
-        return servers.ask(server, asks, Math.min(left, patience), shard)
+        const ownMs = asks.type === "command" ? transferTime(asks.operation) : 0
+        return behindOthers(ownMs, attemptTimeout + (1 + silences) * ownMs, left, (patience) => servers.ask(server, asks, patience, shard))
       }, deadline),
     read: (keys, mode, deadline, lockedMs) =>
       // The size of the reply is unknown, and each retry makes a server send all of it again.
@@ -233,8 +249,8 @@ export const leaderOf = <Op extends Operation | string>(
           ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline, lockedMs),
     transact: (request, deadline) =>
       put((server, left, silences) => {
-        const patience = attemptTimeout + ("swap" in request ? (1 + silences) * transferTime(request.swap) : 0)
-        return servers.transact!(server, request, Math.min(left, patience), shard!)
+        const ownMs = "swap" in request ? transferTime(request.swap) : 0
+        return behindOthers(ownMs, attemptTimeout + (1 + silences) * ownMs, left, (patience) => servers.transact!(server, request, patience, shard!))
       }, deadline)
   }
 }
