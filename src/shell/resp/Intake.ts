@@ -33,8 +33,11 @@ interface Lane {
 /** `begun`: a large part of it is held already. `pipelined`: earlier replies of its connection will wake it. */
 export type RequestState = "new" | "begun" | "pipelined"
 
-/** A request waits for this many checks: one more than the eviction of a stalled client takes. */
-const maxChecks = 3
+/**
+ * The periods for which a request waits. A refused request must be read all the same, so early refusals and their
+ * retries would crowd out the work. After an eviction, though, the queue may be full of further stalled clients.
+ */
+const maxPeriods = { usual: 30, afterEviction: 3 }
 
 /** Between two checks, a client that is not stalled moves a quarter of what it holds, or this much. */
 const briskBytes = 2 ** 20
@@ -42,10 +45,12 @@ const briskBytes = 2 ** 20
 export class Intake {
   readonly budget: ByteBudget
   readonly #lanes: readonly [redis: Lane, sessions: Lane]
-  readonly #waiting = new Map<Holder, { readonly lane: Lane; checks: number }>()
+  readonly #waiting = new Map<Holder, { readonly lane: Lane; readonly since: number }>()
   /** `moved` at the last check, for the connections that waited for their clients then. */
   #suspects = new Map<Holder, number>()
   #shortages = 0
+  #period = 0
+  #evictedIn = -1
 
   constructor(budget: ByteBudget) {
     this.budget = budget
@@ -58,7 +63,9 @@ export class Intake {
     const { budget } = this
     const lane = this.#lanes[isSession ? 1 : 0]
     const isNext = state === "begun" || (lane.queue[0] ?? holder) === holder
-    const fits = isNext && budget.held + bytes <= lane.limit
+    // New requests leave room for the short arguments that follow a long one.
+    const room = lane.limit + (state === "begun" ? budget.limit / 4 : 0)
+    const fits = isNext && budget.held + bytes <= room
     if (state === "pipelined") return fits
     if (!fits && lane.overdrawer !== holder) {
       budget.shortages++
@@ -69,7 +76,7 @@ export class Intake {
       return true
     }
     if (!this.#waiting.has(holder)) {
-      this.#waiting.set(holder, { lane, checks: 0 })
+      this.#waiting.set(holder, { lane, since: this.#period })
       lane.queue.splice(state === "begun" ? 0 : lane.queue.length, 0, holder)
     }
     if (isNext) budget.sleepers.add(holder.wake)
@@ -106,13 +113,18 @@ export class Intake {
     )
     this.#suspects = new Map(suspects.map((holder) => [holder, holder.moved]))
     this.#shortages = shortages
+    this.#period++
     // The smallest ones stay, as long as they hinder no other.
     let bytes = 0
     for (const holder of stalled.sort((a, b) => a.held - b.held)) {
       bytes += holder.held
-      if (bytes > limit / 8 || this.#lanes.some(({ overdrawer }) => overdrawer === holder)) holder.evict()
+      if (bytes <= limit / 8 && this.#lanes.every(({ overdrawer }) => overdrawer !== holder)) continue
+      this.#evictedIn = this.#period
+      holder.evict()
     }
-    for (const [holder, waiting] of this.#waiting) if (++waiting.checks >= maxChecks) this.#refuse(holder)
+    for (const [holder, { since }] of this.#waiting) {
+      if (this.#period - since >= maxPeriods[this.#evictedIn > since ? "afterEviction" : "usual"]) this.#refuse(holder)
+    }
   }
 
   #refuse(holder: Holder): void {

@@ -269,7 +269,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "admits-all": ofBudget(
     "every request fits the budget",
     "BytesBounded",
-    edit("src/shell/resp/Intake.ts", "isNext && budget.held + bytes <= lane.limit", "true")
+    edit("src/shell/resp/Intake.ts", "isNext && budget.held + bytes <= room", "true")
   ),
   "reads-on": ofBudget(
     "a connection that waits for the budget goes on reading",

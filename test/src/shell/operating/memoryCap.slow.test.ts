@@ -93,10 +93,15 @@ const start = async (heaps: ReadonlyArray<number>, fields: object = {}) => {
 }
 
 test.each([[400, 512], [64, 8192]])("%i clients write %i KiB to one key", async (clients, kibibytes) => {
-  const { audit, cluster, write } = await start([256, 256, 256])
+  const { audit, cluster, insist, write } = await start([256, 256, 256])
   await cluster.leader()
   const value = "v".repeat(1024 * kibibytes)
-  await Promise.all(times(clients, (n) => write(value, times(3, (turn) => cluster.ids[(n + turn) % 3]!))))
+  const set = bytesOf("SET", "key", value)
+  await Promise.all(times(clients, async (n) => {
+    const servers = times(3, (turn) => cluster.ids[(n + turn) % 3]!)
+    if (n % 8 === 0) await write(value, servers)
+    else expect(await insist(set, servers)).toMatchObject({ text: "OK" })
+  }))
   await audit()
 })
 

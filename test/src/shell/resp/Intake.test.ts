@@ -90,11 +90,19 @@ test("an overdue request gets BUSY and aborts its transaction, and the connectio
   const { begun, check, connect } = start()
   connect(set(limit))
   const late = connect(`MULTI\r\n${set(5000)}EXEC\r\nPING\r\n`)
-  await check(2)
+  await check(29)
   expect(late.output).toBe("+OK\r\n")
   await check(1)
   expect(late.output).toBe(`+OK\r\n${busy}-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n`)
   expect(begun).toHaveLength(1)
+})
+
+test("a crowd of stalled clients holds the queue up for three periods", async () => {
+  const { check, connect } = start()
+  for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
+  const last = connect(set(limit))
+  await check(3)
+  expect(last.output).toBe(busy)
 })
 
 test("EXEC never waits, and its commands count until it ends", () => {
