@@ -31,7 +31,11 @@ const start = async (heaps: ReadonlyArray<number>, fields: object = {}) => {
     const data = cluster.folderOf(id)
     const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", data)
     const flags = [`--max-old-space-size=${heaps[n]}`, "--import", join(import.meta.dirname, "hangingFsync.mjs")]
-    processes[n] = new ServerProcess(id, ["env", `HANGING_FSYNC=${data}.pipe`, node!, ...flags, ...serve], `${data}.log`)
+    processes[n] = new ServerProcess(
+      id,
+      ["env", `HANGING_FSYNC=${data}.pipe`, node!, ...flags, ...serve],
+      `${data}.log`
+    )
   }
   cluster.start()
   const expectAlive = (): void => expect(processes.flatMap(({ ended }) => ended ?? [])).toEqual([])
@@ -78,8 +82,10 @@ const start = async (heaps: ReadonlyArray<number>, fields: object = {}) => {
   const audit = async (): Promise<void> => {
     for (const id of ids) {
       expect(await insist(bytesOf("EXISTS", ...acknowledged), [id])).toMatchObject({ value: acknowledged.length })
-      await until(`an empty budget at ${id}`, async () =>
-        /^lockstep_transit_bytes 0$/m.test(await (await fetch(`http://${ports[id]!.http}/metrics`)).text()))
+      await until(
+        `an empty budget at ${id}`,
+        async () => /^lockstep_transit_bytes 0$/m.test(await (await fetch(`http://${ports[id]!.http}/metrics`)).text())
+      )
     }
     expectWithinCap()
   }
@@ -141,7 +147,9 @@ test("80 watchers stop reading, and a value of 8 MiB is written", async () => {
     return socket.removeAllListeners("data").pause()
   }))
   const before = peakOf(0)
-  const reached = watchers.map((socket) => until("the change", () => socket.readableLength > 10_000 || socket.destroyed))
+  const reached = watchers.map((socket) =>
+    until("the change", () => socket.readableLength > 10_000 || socket.destroyed)
+  )
   await write("v".repeat(8 * mebibyte))
   await Promise.all(reached)
   expect(peakOf(0) - before).toBeLessThan(150)

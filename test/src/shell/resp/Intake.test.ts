@@ -16,13 +16,18 @@ const settled = async (): Promise<void> => {
 }
 
 /** The store replies once `store` is open. Every test ends with the check that nothing stays in the budget. */
-const start = () => {
+const start = (now = (): number => 0) => {
   const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
   const begun: Array<unknown> = []
   const gateway = new MemoryGateway((operation) =>
     Effect.andThen(Effect.sync(() => begun.push(operation)), store.await)
   )
-  const server = { ...testServer(gateway.service), limits: { key: 64, value: 2 ** 20 }, intake: new Intake(budget) }
+  const server = {
+    ...testServer(gateway.service),
+    limits: { key: 64, value: 2 ** 20 },
+    intake: new Intake(budget),
+    now
+  }
   const all: Array<Terminal> = []
   onTestFinished(async () => {
     for (const { conversation } of all) conversation.abandon()
@@ -45,7 +50,7 @@ const start = () => {
       await settled()
     }
   }
-  return { begun, budget, check, connect, open }
+  return { begun, budget, check, connect, open, store }
 }
 
 test.each([
@@ -95,6 +100,23 @@ test("an overdue request gets BUSY and aborts its transaction, and the connectio
   await check(1)
   expect(late.output).toBe(`+OK\r\n${busy}-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n`)
   expect(begun).toHaveLength(1)
+})
+
+test("fewer commands begin at once after slow replies, and more after fast ones", async () => {
+  let time = 0
+  const { begun, connect, open, store } = start(() => time)
+  const begunAtOnce = async (latencyMs: number): Promise<number> => {
+    store.closeUnsafe()
+    begun.length = 0
+    for (let n = 0; n < 5; n++) connect(set(10_000))
+    const count = begun.length
+    time += latencyMs
+    await open()
+    return count
+  }
+  const counts: Array<number> = []
+  for (const latencyMs of [500, 0, 0, 0, 0]) counts.push(await begunAtOnce(latencyMs))
+  expect(counts).toEqual([5, 1, 2, 3, 5])
 })
 
 test("a crowd of stalled clients holds the queue up for three periods", async () => {

@@ -18,7 +18,9 @@ const fetchValues = (budget: ByteBudget, ...rounds: ReadonlyArray<number>): stri
         : Effect.fail(notDone(isOverBudget))
     )
   const gateway = withBudgetedReads({ ...new MemoryGateway().service, read }, budget, () => 0, 1)
-  return Effect.runSync(Effect.match(gateway.read(["k"]), { onSuccess: () => "done", onFailure: ({ message }) => message }))
+  return Effect.runSync(
+    Effect.match(gateway.read(["k"]), { onSuccess: () => "done", onFailure: ({ message }) => message })
+  )
 }
 
 test("a read may use the heap that the replicas leave, also when it is repeated", () => {
