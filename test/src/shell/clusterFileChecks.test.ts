@@ -51,4 +51,7 @@ test.for([
   [`"httpHosts": ["//"],`, "remove the comma before the closing bracket"],
   [`'insecure': true`, "use straight double quotes"],
   [`"maxStateBytes": Infinity`, "numbers must be finite"]
-])("a file with %s is refused with the cause", ([more, cause]) => expect(verdictOn({}, more)).toBe(`not JSON: ${cause}`))
+])(
+  "a file with %s is refused with the cause",
+  ([more, cause]) => expect(verdictOn({}, more)).toBe(`not JSON: ${cause}`)
+)

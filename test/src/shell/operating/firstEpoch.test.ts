@@ -124,6 +124,20 @@ test.for([false, true])(
     }))
 )
 
+test("an upgraded leader that gets a request before it has replayed its log sets no epoch", () =>
+  run(Effect.gen(function*() {
+    const { epochs, network, start } = cluster(["s1", "s2"])
+    yield* start("s2", replicate)
+    yield* Effect.scoped(Effect.flatMap(start("s1", replicate), open))
+    network.loses = ({ message }) =>
+      message.type === (message.source === "s1" ? "AppendEntriesRequest" : "PreVoteRequest")
+    const s1 = yield* start("s1")
+    yield* Effect.repeat(s1.status, { until: ({ role }) => role === "leader", schedule: Schedule.spaced(5) })
+    yield* Effect.forkChild(Effect.map(Effect.sleep(20), () => network.loses = () => false))
+    yield* open(s1)
+    expect(epochs("s1")).toEqual([])
+  })))
+
 test("a follower serves reads under a leader that sets no epoch", () =>
   run(Effect.gen(function*() {
     const { start } = cluster(["s1", "s2"])
