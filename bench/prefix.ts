@@ -38,7 +38,7 @@ const index = new KeyIndex()
 
 const update = (): number => microsOf(index.update(data))
 
-/** `batch`: the writes between two updates; by default those at 30,000 writes a second. */
+/** `batch`: the writes between two updates. */
 const perWrite = (write: (n: number) => Data, batch: number = 3000): number => {
   let micros = 0
   for (let n = 1; n <= rounds * batch; n++) {

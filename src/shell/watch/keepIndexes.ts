@@ -8,18 +8,21 @@ import { sliceCost } from "./Worker.ts"
 
 /** The pause between two updates. An index keeps the state of its last update alive, so the pause is short. */
 const pauseMs = 100
-/** An update looks at every shard, so thousands of shards need a longer pause. */
+/** An update looks at every shard and every segment, so a large store needs a longer pause. */
 const pauseMsPerShard = 0.1
+const pauseMsPerKey = 0.0002
 
 export const keepIndexes = Effect.fnUntraced(function*(
   stores: WatchSource<unknown>["stores"]
 ): Effect.fn.Return<(shard: Shard) => KeyIndex, never, Scope.Scope> {
   const indexes = new Map<Shard, KeyIndex>()
   const indexOf = (shard: Shard): KeyIndex => indexes.get(shard) ?? indexes.set(shard, new KeyIndex()).get(shard)!
+  let keys = 0
   const update = Effect.gen(function*() {
-    yield* Effect.sleep(pauseMs + Math.floor(pauseMsPerShard * indexes.size))
+    yield* Effect.sleep(pauseMs + Math.floor(pauseMsPerShard * indexes.size + pauseMsPerKey * keys))
     const current = yield* stores
     for (const shard of indexes.keys()) if (!current.has(shard)) indexes.delete(shard)
+    keys = current.values().reduce((sum, { kv }) => sum + kv.data.size, 0)
     let spent = 0
     for (const [shard, { kv }] of current) {
       for (const cost of indexOf(shard).update(kv.data)) {
