@@ -294,7 +294,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "leaked-fetch": ofBudget(
     "fetched values count after their read",
     "BytesReturned",
-    edit("src/shell/resp/budgetedGateway.ts", "budget.release(total)", "")
+    edit("src/shell/resp/budgetedGateway.ts", "release(total)", "release(total - 1)")
   ),
   "fetches-all": ofBudget(
     "a read fetches any amount from another group",
