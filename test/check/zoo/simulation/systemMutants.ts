@@ -174,7 +174,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "two restores of one backup have the same epoch",
     profile: "restore",
     properties: ["NeverAgain"],
-    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "1e9")]
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "9e14")]
   },
   "no-first-epoch": {
     title: "session ids start again in a rebuilt cluster",
