@@ -288,7 +288,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   ),
   "leaked-request": ofBudget(
     "a partly read request counts after its connection has closed",
-    "BytesReturned",
+    "Available",
     edit("src/shell/resp/Conversation.ts", "this.#parser.clear()", "")
   ),
   "leaked-fetch": ofBudget(
