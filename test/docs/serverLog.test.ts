@@ -22,7 +22,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "ProcessHealth.ts#defects",
     "Certificates.ts#otherThan"
   ],
-  "Output.ts: Effect.logWarning(warning)": ["Quota.ts#warning"],
+  "Group.ts: Effect.logWarning(warning)": ["Quota.ts#warning"],
   // These two pass on the texts of `warning`, `error` and `reports.warn`, whose calls are found.
   "ProcessHealth.ts: Effect.logWarning(text)": [],
   "Reports.ts: unlessSaid(Effect.logWarning)": []
