@@ -21,6 +21,7 @@ import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { emptyWeight, Transport, weight } from "../Transport.ts"
 import type { Parcel } from "../Transport.ts"
+import { peerAccount } from "../transport/peerAccount.ts"
 import { ActiveConfiguration } from "./ActiveConfiguration.ts"
 import { Changes } from "./AdminChanges.ts"
 import { Admission } from "./Admission.ts"
@@ -71,6 +72,7 @@ export class Group {
   readonly life: string
 
   // The path of a write.
+  readonly loop: Loop
   readonly requests: Requests<unknown, unknown>
   readonly admission: Admission<unknown, unknown>
   readonly steps: Steps<unknown>
@@ -108,14 +110,12 @@ export class Group {
   peersUpdated: Effect.Effect<unknown> = Effect.void
   onTurnEnd: (() => void) | undefined
 
-  readonly #loop: Loop
   readonly #runFork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>
   readonly #startedAt: number
   readonly #inputs: Array<Input> = []
   #inputBytes = 0
   readonly #budget: ByteBudget
-  /** The part of `unsavedBytes` that the budget has counted. */
-  #budgetedBytes = 0
+  readonly #holdInBudget: (bytes: number) => void
   readonly #activeConfiguration = new ActiveConfiguration()
   #loggedLeader: ServerId | null = null
 
@@ -125,8 +125,9 @@ export class Group {
     /** The time in milliseconds within which a live peer responds. */
     const patience = configuration.electionTimeout.max
     const sendWhileSaving = sendsWhileSaving(configuration)
-    this.#loop = loop
+    this.loop = loop
     this.#budget = Context.get(context, Budget)
+    this.#holdInBudget = peerAccount(this.#budget)
     this.#runFork = Effect.runForkWith(context)
     this.#startedAt = time()
     this.life = `${server.id} ${random.nextDoubleUnsafe()}`
@@ -178,7 +179,7 @@ export class Group {
 
   // The ways into the loop.
 
-  readonly wake = (): void => this.#loop.wake(this)
+  readonly wake = (): void => this.loop.wake(this)
 
   put(input: Input): void {
     this.#inputs.push(input)
@@ -207,16 +208,10 @@ export class Group {
 
   /** Those messages may fill half of the budget. Each group keeps its share, so one hung disk stops no other group. */
   get #isBacklogged(): boolean {
-    const { groups } = this.#loop
+    const { groups } = this.loop
     const limit = this.#budget.limit / 2
     return this.#unsavedBytes * groups.size > limit
       && [...groups].reduce((bytes, group) => bytes + group.#unsavedBytes, 0) > limit
-  }
-
-  #holdInBudget(bytes: number): void {
-    if (bytes < this.#budgetedBytes) this.#budget.release(this.#budgetedBytes - bytes)
-    else this.#budget.take(bytes - this.#budgetedBytes)
-    this.#budgetedBytes = bytes
   }
 
   /**
@@ -380,7 +375,10 @@ export class Group {
     Effect.raceFirst(Effect.exit(Deferred.await(this.failure))),
     Effect.interruptible,
     Effect.ensuring(Effect.sync(() => {
-      this.#loop.groups.delete(this)
+      // An interruption has cut the orderly end short.
+      if (this.phase !== "stopped" || !this.held.isSettled) this.phase = "failed"
+      this.#holdInBudget(0)
+      this.loop.groups.delete(this)
       this.#dismissAll(this.toLeader)
     }))
   )

@@ -1,5 +1,5 @@
 /**
- * Counts the buffers of peer connections in the process's budget. The budget never refuses them, because they have
+ * Counts the messages to and from peers in the process's budget. The budget never refuses them, because they have
  * bounds of their own. Together they take at most a quarter of it, so slow peers cannot starve the clients.
  */
 import type { ByteBudget } from "../Budget.ts"

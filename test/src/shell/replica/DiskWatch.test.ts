@@ -117,7 +117,7 @@ test("a follower whose disk hangs keeps half of its budget at most, also from a 
     for (let n = 0; n < 100; n++) yield* first.replica.ask(1)
     const bytes = (yield* replica.status).logBytes - before.logBytes
     expect(bytes).toBeLessThan(budgetBytes / 2 + value.length)
-    expect(budget.held).toBeGreaterThan(bytes)
+    expect(budget.held).toBe(budgetBytes / 4)
     disk.openUnsafe()
     yield* Effect.sleep(2000)
     expect([(yield* replica.status).lastApplied, budget.held]).toEqual([before.lastApplied + 100, 0])
