@@ -217,8 +217,11 @@ export const difference = <K extends Key, A>(
 
 /** All of them, in an order that is the same for equal tables, and one by one: who takes them needn't take all at once. */
 export function* walk<K extends Key, A>(table: Table<K, A>): Generator<readonly [K, A]> {
-  if ("key" in table) yield [table.key, table.value]
-  else for (const each of table.nodes) yield* walk(each)
+  const stack = [table]
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    if ("key" in node) yield [node.key, node.value]
+    else for (let n = node.nodes.length - 1; n >= 0; n--) stack.push(node.nodes[n]!)
+  }
 }
 
 /**
@@ -285,7 +288,11 @@ export function* changes<K extends Key, A>(from: Table<K, A>, to: Table<K, A>): 
   }
   for (let ways = from.ways | to.ways; ways !== 0; ways &= ways - 1) {
     const way = ways & -ways
-    yield* changes(nodeAt(from, way), nodeAt(to, way))
+    const before = nodeAt(from, way)
+    const after = nodeAt(to, way)
+    if (before === after) continue
+    if (!("key" in before && "key" in after && before.key === after.key)) yield* changes(before, after)
+    else if (before.value !== after.value) yield [after.key, after.value]
   }
 }
 

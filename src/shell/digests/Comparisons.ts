@@ -42,6 +42,7 @@ export interface ComparisonOptions<State> {
   readonly mail: Pick<Mail["Service"], "listen" | "post"> | undefined
   /** Identifies this incarnation of the server. */
   readonly life: string
+  readonly groups: () => number
 }
 
 /** The period with which the leader names an index, and unanswered questions are repeated. */
@@ -84,6 +85,7 @@ class Comparisons<State> {
     this.#hasher = new Hasher({
       clock,
       digest: options.digest,
+      groups: options.groups,
       applied: options.replica.applied,
       snapshotIndex: () => options.steps.server.log.lastIncludedIndex,
       onHashed: (index, digest, milliseconds) => this.#onHashed(index, digest, milliseconds)
@@ -152,7 +154,7 @@ class Comparisons<State> {
   }
 
   #ask(): void {
-    const { life, mail, steps } = this.#options
+    const { groups, life, mail, steps } = this.#options
     const { index } = this.#round
     if (index === 0) return
     for (const j of Peers(steps.server)) mail.post(j, encodeDigestLetter({ index, format: this.#format, life }))
@@ -226,7 +228,7 @@ export const withComparisons = <State, Replica extends Compared>(
   Effect.gen(function*() {
     if (digest === undefined || mail === undefined) return replica
     const onDivergence = yield* OnDivergence
-    const comparisons = new Comparisons({ digest, life, mail, onDivergence, replica, steps }, yield* Clock.Clock)
+    const comparisons = new Comparisons({ digest, groups, life, mail, onDivergence, replica, steps }, yield* Clock.Clock)
     yield* comparisons.start
     return { ...replica, status: Effect.map(replica.status, (status) => ({ ...status, ...comparisons.agreed })) }
   })

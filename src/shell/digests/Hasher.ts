@@ -13,12 +13,14 @@ export interface HasherOptions<State> {
   readonly applied: Effect.Effect<unknown>
   /** The last index that the latest snapshot covers. */
   readonly snapshotIndex: () => Index
+  /** The number of groups in the process, which divide the time for hashing. */
+  readonly groups: () => number
   readonly onHashed: (index: Index, digest: string, milliseconds: number) => void
 }
 
 /** The share of a server's time, in the long run. */
 const hashShare = 0.01
-/** The milliseconds of hashing that a group can save up, so that a small state is compared without a pause. */
+/** The milliseconds of hashing that a server can save up, so that a small state is compared without a pause. */
 const burstMs = 100
 
 /** Limits the time that a group spends on hashing its state. */
@@ -93,14 +95,14 @@ export class Hasher<State> {
   })
 
   #slice(slices: Sliced<string>): IteratorResult<void, string> | Error {
-    const { clock } = this.#options
+    const { clock, groups } = this.#options
     const startedAt = now(clock)
     try {
       return slices.next()
     } catch (cause) {
       return cause instanceof Error ? cause : new Error(String(cause))
     } finally {
-      this.budget.spend(startedAt, now(clock) - startedAt)
+      this.budget.spend(startedAt, groups() * (now(clock) - startedAt))
     }
   }
 }

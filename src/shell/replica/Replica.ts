@@ -70,8 +70,8 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
   // The loop serves groups with different machines, so it treats states, requests and replies as opaque values.
   const opaque = machine as Machine<unknown, unknown, unknown>
   const group = yield* start(opaque, id, configuration)
-  const { life, steps, transport: { mail } } = group
-  const replica = yield* withComparisons(opaque, replicaOf(group), { steps, life, mail })
+  const { life, loop, steps, transport: { mail } } = group
+  const replica = yield* withComparisons(opaque, replicaOf(group), { steps, life, mail, groups: () => loop.groups.size })
   return replica as RunningReplica<State, Request, Reply, Gauges>
 })
 

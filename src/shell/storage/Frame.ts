@@ -97,8 +97,12 @@ const writeHeader = (bytes: Buffer, file: FileId, offset: number, payload: Uint8
   bytes.writeUInt32LE(headerCheck(file, offset, payload.length, sum), 8)
 }
 
-const headerCheck = ({ number, salt }: FileId, offset: number, length: number, sum: number): number =>
-  crc32(new Uint8Array(Uint32Array.of(number, salt, offset, length, sum).buffer))
+const checked = new Uint32Array(5)
+
+const headerCheck = ({ number, salt }: FileId, offset: number, length: number, sum: number): number => {
+  checked.set([number, salt, offset, length, sum])
+  return crc32(checked)
+}
 
 /** Where the frame at `offset` of the file ends, or why nobody knows; `bytes` begins with it. */
 export const frameEnd = (bytes: Buffer, file: FileId, offset: number): number | string => {
