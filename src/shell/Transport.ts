@@ -90,15 +90,11 @@ export interface Letter {
 /** Words between processes that no log replicates: one way, as well as it goes. They may be lost, late or repeated. */
 export class Mail extends Context.Service<Mail, {
   /** Any text of up to some megabytes. Never waits for a peer; what goes to this process itself arrives, too. */
-  readonly send: (dest: ServerId, text: string) => Effect.Effect<void>
-  /** What has arrived since the last time, in the order of its arrival; waits for at least one. */
-  readonly receive: Effect.Effect<ReadonlyArray<Letter>>
-  /** `send` by a plain call: a client that reads waits for a few of these, and a fiber for each would take longer than they do. */
   readonly post: (dest: ServerId, text: string) => void
   /** `post` of a few words whose answer a client waits for: they may overtake other letters. Absent: none are quicker than others. */
   readonly ask?: (dest: ServerId, text: string) => void
   /**
-   * Adds a listener. From now on every listener hears each letter as it arrives, and nobody receives any. A listener ignores the letters
+   * Adds a listener. Every listener hears each letter as it arrives; earlier letters are lost. A listener ignores the letters
    * of others, which it tells by the first character: `{` ReadIndex, `>` forwarded commands, `^` versions, `#` digests, `@` a group.
    */
   readonly listen: (listener: (letter: Letter) => void) => void

@@ -83,9 +83,7 @@ export class Lasting<State, Request, Reply, Gauges extends string> {
         failed: Effect.flatMap(started, ({ failed }) => failed)
       },
       mail: {
-        send: (dest, text) => life().mail.send(dest, text),
         post: (dest, text) => life().mail.post(dest, text),
-        receive: Effect.suspend(() => life().mail.receive),
         listen: (reader) => {
           this.#readers.push(reader)
           life().mail.listen(reader)

@@ -12,7 +12,6 @@ import { StorageError } from "../../shell/Storage.ts"
 import { claim } from "../../shell/storage/Claim.ts"
 import { realDisk } from "../../shell/storage/Disk.ts"
 import { Mail, SharedTransport } from "../../shell/Transport.ts"
-import type { Letter } from "../../shell/Transport.ts"
 import { Inbox } from "../../shell/transport/Inboxes.ts"
 import { TransportCounts } from "../../shell/transport/Tcp.ts"
 
@@ -26,12 +25,11 @@ export const standaloneFile: Effect.Effect<ClusterFile> = clusterFrom("the defau
 
 /** A transport without a port, which delivers only the server's letters to itself. */
 export const layerNoPeers: Layer.Layer<Mail | SharedTransport | TransportCounts> = Layer.syncContext(() => {
-  const letters = new Inbox<Letter>()
+  const letters = new Inbox()
   const post = (dest: string, text: string): void => {
-    if (dest === standaloneId && !letters.isFull) letters.put([{ source: dest, text }], 2 * text.length)
+    if (dest === standaloneId) letters.put({ source: dest, text })
   }
-  const send = (dest: string, text: string) => Effect.sync(() => post(dest, text))
-  const mail = Mail.of({ post, send, receive: letters.receive, listen: letters.listen })
+  const mail = Mail.of({ post, listen: letters.listen })
   const transport = { send: () => {}, listen: () => {}, mail }
   return Context.make(Mail, mail).pipe(
     Context.add(SharedTransport, { of: () => Effect.succeed(transport) }),

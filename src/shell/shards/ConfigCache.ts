@@ -93,7 +93,7 @@ export const syncConfigs = (
       if (applied !== undefined) return learnFrom(cache, (yield* applied).state)
       turn ??= yield* Random.nextIntBetween(0, servers.length)
       const { latest: { num }, witnessed } = cache
-      yield* mail.send(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num, witnessed }))
+      mail.post(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num, witnessed }))
     })
     return yield* Effect.repeat(poll, Schedule.spaced(pollIntervalMs))
   })

@@ -24,7 +24,7 @@ export const receiversOf = (config: Config, request: ConfigChange): ReadonlyArra
 
 export class GroupProbe {
   readonly #serversOf: (group: GroupId) => ReadonlyArray<ServerId>
-  readonly #send: (dest: ServerId, text: string) => Effect.Effect<void>
+  readonly #send: (dest: ServerId, text: string) => void
   /** The number of replies from each group's leader so far. */
   readonly #replies = new Map<GroupId, number>()
   /** The reason why each group's leader accepts no shard, if its latest reply gave one. */
@@ -32,7 +32,7 @@ export class GroupProbe {
 
   constructor(
     serversOf: (group: GroupId) => ReadonlyArray<ServerId>,
-    send: (dest: ServerId, text: string) => Effect.Effect<void>
+    send: (dest: ServerId, text: string) => void
   ) {
     this.#serversOf = serversOf
     this.#send = send
@@ -62,7 +62,7 @@ export class GroupProbe {
       for (let n = 0; n < maxAttempts && silent.length > 0; n++) {
         for (const to of silent) {
           const offer = encodeShardMessage({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
-          for (const server of this.#serversOf(to)) yield* this.#send(server, offer)
+          for (const server of this.#serversOf(to)) this.#send(server, offer)
         }
         yield* Effect.sleep(intervalMs)
         silent = silent.filter((g) => this.#replies.get(g) === before.get(g))

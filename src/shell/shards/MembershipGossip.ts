@@ -29,13 +29,13 @@ export const gossipMembership = Effect.fnUntraced(
     let lastRequest: string | undefined
     let turn = 0
     return yield* Effect.repeat(
-      Effect.suspend(() => {
+      Effect.sync(() => {
         const others = [...membership.members].filter((j) => j !== id)
         const text = encodeShardMessage(updateRequest(membership))
         const hasChanged = text !== lastRequest
         lastRequest = text
         const dests = hasChanged ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
-        return Effect.forEach(dests, (dest) => mail.send(dest, text), { discard: true })
+        for (const dest of dests) mail.post(dest, text)
       }),
       Schedule.spaced(pollIntervalMs)
     )

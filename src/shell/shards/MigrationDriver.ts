@@ -6,8 +6,9 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
 import * as Latch from "effect/Latch"
-import * as Scope from "effect/Scope"
+import type * as Scope from "effect/Scope"
 import type { ServerId, Term } from "../../raft/Server.ts"
 import type { Config, GroupId } from "../../shards/Configs.ts"
 import { withCarriedTime } from "../../shards/Expiry.ts"
@@ -21,7 +22,7 @@ import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable, Supervised } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
-import { ClientTraffic } from "./ClientTraffic.ts"
+import type { ClientTraffic } from "./ClientTraffic.ts"
 import { IncomingChunks } from "./IncomingChunks.ts"
 import { MigrationQueue } from "./MigrationQueue.ts"
 import type { OutgoingMessage } from "./MigrationQueue.ts"
@@ -57,8 +58,8 @@ export interface MigrationDriverOptions {
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** The chunk size of `Copy`. Absent: its default. */
   readonly pieceSize?: number | undefined
-  /** Shared by all groups of the process. By default, only this group's clients pace its migrations. */
-  readonly traffic?: ClientTraffic
+  /** Shared by all groups of the process. */
+  readonly traffic: ClientTraffic
 }
 
 export interface MigrationDriver {
@@ -70,16 +71,16 @@ export interface MigrationDriver {
   /** At the leader: why the group cannot take its shards, if only an operator can change that. */
   readonly refusal: () => string | undefined
   /** Handles a message for this group. */
-  readonly hear: (source: ServerId, message: GroupMessage) => Effect.Effect<void>
+  readonly hear: (source: ServerId, message: GroupMessage) => void
 }
 
 /** Drives the group's migrations until the scope closes. */
 export const driveMigrations = Effect.fnUntraced(function*(
-  { catalogue, group, groups, pieceSize, replica, tenures, traffic = new ClientTraffic() }: MigrationDriverOptions
+  { catalogue, group, groups, pieceSize, replica, tenures, traffic }: MigrationDriverOptions
 ): Effect.fn.Return<MigrationDriver, never, Mail | Scope.Scope> {
   const mail = yield* Mail
   const clock = yield* Clock.Clock
-  const scope = yield* Scope.Scope
+  const fork = yield* FiberSet.makeRuntime()
   /** One queue for each target group, so a group that is down blocks no other. */
   const queues = new Map<GroupId, MigrationQueue>()
   const pacer = new Pacer(traffic)
@@ -95,11 +96,8 @@ export const driveMigrations = Effect.fnUntraced(function*(
   let waitsSince: number | undefined
   let refusal: string | undefined
 
-  const sendAll = (messages: ReadonlyArray<OutgoingMessage>) =>
-    Effect.forEach(messages, ({ dest, text }) => mail.send(dest, text), { discard: true })
-
-  /** Forks `work`, so that the message loop continues meanwhile. */
-  const fork = (work: Effect.Effect<unknown>) => Effect.asVoid(Effect.forkIn(work, scope, { startImmediately: true }))
+  const sendAll = (messages: ReadonlyArray<OutgoingMessage>): void =>
+    messages.forEach(({ dest, text }) => mail.post(dest, text))
 
   /** Proposes the request. A successful proposal triggers a poll. */
   const propose = (request: GroupCommand) =>
@@ -157,7 +155,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
   /** The next configuration, if the group may apply it. */
   const admitted = Effect.fnUntraced(
     function*(state: GroupState, next: Config | undefined): Effect.fn.Return<Config | undefined> {
-      yield* tenures.claim(state, now(clock))
+      tenures.claim(state, now(clock))
       const decision = yield* tenures.course(state, next)
       const before = refusal
       refusal = decision.type === "refuse" ? decision.reason : undefined
@@ -178,7 +176,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
     const next = yield* admitted(state, waiting === 0 ? catalogue.at(state.config.num + 1) : undefined)
     follow(departuresOf(state, group, next).map((departure) => withCarriedTime(state, departure)), term)
     const at = polledAt = now(clock)
-    for (const queue of queues.values()) yield* sendAll(queue.tick(at))
+    for (const queue of queues.values()) sendAll(queue.tick(at))
     if (next === undefined) readiness = { num: state.config.num, copies: false }
     else if (shouldReconfigure(next, at)) yield* propose({ type: "reconfigure", config: next })
   })
@@ -221,48 +219,43 @@ export const driveMigrations = Effect.fnUntraced(function*(
     incoming.proposed(piece)
     return Effect.flatMap(proposeChunk(piece), (opinion) => {
       const next = incoming.replied(piece, opinion)
-      const reply = sendReply(source, from, { shard, num }, opinion)
-      return next === undefined ? reply : Effect.andThen(reply, () => receive(source, from, next))
+      sendReply(source, from, { shard, num }, opinion)
+      return next === undefined ? Effect.void : receive(source, from, next)
     })
   }
 
-  const handleMessage = (source: ServerId, message: GroupMessage): Effect.Effect<void> => {
+  const replyToOffer = ({ arrival, copy, sentAt }: Extract<GroupMessage, { readonly type: "offer" }>) =>
+    Effect.map(replica.applied, ({ leader, state }): MigrationReply => {
+      if (leader !== replica.id) return { type: "notLeader", leader }
+      if (refusal !== undefined || !tenures.receives(state, arrival.num)) return { type: "notYet", refusal }
+      return migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
+    })
+
+  const handleMessage = (source: ServerId, message: GroupMessage): void => {
     switch (message.type) {
-      case "offer": {
-        const { arrival, copy, from, sentAt } = message
+      case "offer":
         // The reply to that chunk serves as the reply to the probe. An earlier one would have the chunk resent.
-        if (incoming.isPending(arrival)) return Effect.void
-        return fork(
-          Effect.flatMap(replica.applied, ({ leader, state }) =>
-            sendReply(
-              source,
-              from,
-              arrival,
-              leader !== replica.id
-                ? { type: "notLeader", leader }
-                : refusal !== undefined || !tenures.receives(state, arrival.num)
-                ? { type: "notYet", refusal }
-                : migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
-            ))
+        if (incoming.isPending(message.arrival)) return
+        return void fork(
+          Effect.map(replyToOffer(message), (reply) => sendReply(source, message.from, message.arrival, reply))
         )
-      }
       case "owner":
         tenures.hear(message.num, message.owner)
-        return Effect.asVoid(wakeUp.open)
+        return void wakeUp.openUnsafe()
       case "piece":
-        return fork(receive(source, message.from, message.piece))
+        return void fork(receive(source, message.from, message.piece))
       case "opinion": {
         const { arrival, opinion, to } = message
         const at = now(clock)
-        const sent = sendAll(queues.get(to)?.hear(at, source, arrival, opinion) ?? [])
+        sendAll(queues.get(to)?.hear(at, source, arrival, opinion) ?? [])
         if (dueAfter(at) < nextPollAt) wakeUp.openUnsafe()
-        return opinion.type === "arrived" ? Effect.andThen(sent, fork(propose({ type: "forget", arrival }))) : sent
+        if (opinion.type === "arrived") fork(propose({ type: "forget", arrival }))
       }
     }
   }
 
   const sendReply = (dest: ServerId, from: GroupId, arrival: Arrival, opinion: MigrationReply) =>
-    mail.send(dest, encodeShardMessage({ type: "opinion", from, to: group, arrival, opinion }))
+    mail.post(dest, encodeShardMessage({ type: "opinion", from, to: group, arrival, opinion }))
 
   const dueAfter = (at: number): number => Math.min(...[...queues.values()].map((queue) => queue.dueAfter(at)))
 

@@ -1,5 +1,7 @@
 /** The sharding runtime of a process: its tasks in each of its groups and in the controller. */
 import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
+import * as Queue from "effect/Queue"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
@@ -68,66 +70,62 @@ export const serveShards = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
-  const scope = yield* Effect.scope
+  const fork = yield* FiberSet.makeRuntime()
   const catalogue = new ConfigCache(sharing.shards)
   const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
-  const probe = new GroupProbe((g) => groups.get(g) ?? [], (dest, text) => mail.send(dest, text))
+  const probe = new GroupProbe((g) => groups.get(g) ?? [], mail.post)
   let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
-  const reply = (source: ServerId, message: ShardMessage | undefined) =>
-    message === undefined ? Effect.void : mail.send(source, encodeShardMessage(message))
+  const reply = (source: ServerId, message: ShardMessage | undefined): void =>
+    message && mail.post(source, encodeShardMessage(message))
   const membersOf = (group: GroupId): ReadonlyArray<ServerId> =>
     roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
 
-  const replyToClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
+  const replyToClaim = Effect.fnUntraced(function*(source: ServerId, claim: TenureClaim) {
     const { group, num } = claim
-    if (controller === undefined) return Effect.void
-    const replied = Effect.flatMap(
-      controller.wishes.claim(claim, membersOf(group).includes(source)),
-      (owner) => owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner })
-    )
-    return Effect.asVoid(Effect.forkIn(replied, scope))
-  }
+    if (controller === undefined) return
+    const owner = yield* controller.wishes.claim(claim, membersOf(group).includes(source))
+    if (owner !== undefined) reply(source, { type: "owner", group, num, owner })
+  })
 
   const tenuresOf = (group: GroupId): TenureClaims =>
     new TenureClaims({
       group,
       catalogue,
       support: () => ({ members: support(membersOf(group)), controller: support(sharing.controller) }),
-      send: (claim) =>
-        Effect.forEach(sharing.controller, (dest) => reply(dest, { type: "claim", ...claim }), { discard: true })
+      send: (claim) => sharing.controller.forEach((dest) => reply(dest, { type: "claim", ...claim }))
     })
 
-  const dispatch = (source: ServerId, text: string): Effect.Effect<void> => {
+  const dispatch = ({ source, text }: Letter): void => {
     const message = decodeShardMessage(text)
     switch (message?.type) {
       case undefined:
-        return Effect.void
+        return
       case "configs":
       case "configsAfter":
         return reply(source, hear(catalogue, message))
       case "members":
       case "membersAfter":
-        return roster === undefined
-          ? Effect.void
-          : reply(source, handleMembershipGossip(roster, withoutFormerGroups(message, roster, catalogue.latest, id)))
+        if (roster === undefined) return
+        return reply(source, handleMembershipGossip(roster, withoutFormerGroups(message, roster, catalogue.latest, id)))
       case "claim":
-        return replyToClaim(source, message)
+        return void fork(replyToClaim(source, message))
       case "owner":
-        return handovers.get(message.group)?.hear(source, message) ?? Effect.void
+        return handovers.get(message.group)?.hear(source, message)
       case "offer":
       case "piece":
-        return handovers.get(message.to)?.hear(source, message) ?? Effect.void
+        return handovers.get(message.to)?.hear(source, message)
       case "opinion":
-        if (message.from === prober) return Effect.sync(() => probe.hear(message))
-        return handovers.get(message.from)?.hear(source, message) ?? Effect.void
+        if (message.from === prober) return probe.hear(message)
+        return handovers.get(message.from)?.hear(source, message)
     }
   }
-  const dispatchAll = (messages: ReadonlyArray<Letter>) =>
-    Effect.forEach(messages, ({ source, text }) => dispatch(source, text), { discard: true })
 
-  yield* mail.receive.pipe(Effect.flatMap(dispatchAll), Effect.forever, Effect.forkScoped)
+  // A message to this process arrives while its sender runs, so it is queued. No handler waits, so the queue stays short.
+  const letters = yield* Effect.acquireRelease(Queue.unbounded<Letter>(), Queue.shutdown)
+  mail.listen((letter) => Queue.offerUnsafe(letters, letter))
+  yield* Queue.takeAll(letters).pipe(Effect.map((all) => all.forEach(dispatch)), Effect.forever, Effect.forkScoped)
   yield* Effect.forkScoped(
     syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied }))
   )

@@ -20,7 +20,7 @@ export interface TenureClaimsOptions {
   readonly catalogue: ConfigCache
   readonly support: () => { readonly members: Support; readonly controller: Support }
   /** Sends the claim to the controller's servers. */
-  readonly send: (claim: TenureClaim) => Effect.Effect<void>
+  readonly send: (claim: TenureClaim) => void
 }
 
 /** A leader's decision about the next configuration: apply it, wait, propose an identity entry first, or refuse. */
@@ -65,14 +65,14 @@ export class TenureClaims {
   }
 
   /** Sends the claims that have no reply yet: for the next tenure, and for one that the log entered without a claim. */
-  claim({ config, identity }: GroupState, now: number): Effect.Effect<void> {
-    if (identity === undefined || now < this.#retryAt) return Effect.void
+  claim({ config, identity }: GroupState, now: number): void {
+    if (identity === undefined || now < this.#retryAt) return
     const { group, send } = this.#options
     const pending = [this.#presentTenure(config), this.#nextTenure(config)?.num]
       .filter((num) => num !== undefined).filter((num) => !this.#owners.has(num))
     if (pending.length > 0) this.#retryAt = now + retryMs
     const { id, inherited } = identity
-    return Effect.forEach(pending, (num) => send({ group, num, identity: id, inherited }), { discard: true })
+    for (const num of pending) send({ group, num, identity: id, inherited })
   }
 
   /** `next`: the next configuration, if it is known and the group awaits no shard. */

@@ -13,7 +13,7 @@ import type { Address } from "../../wire/Address.ts"
 import { isServerId, serverNameOf } from "../../wire/ServerAddresses.ts"
 import { Budget } from "../Budget.ts"
 import { Standing } from "../identity/IdentityService.ts"
-import type { Letter, Parcel } from "../Transport.ts"
+import type { Parcel } from "../Transport.ts"
 import { failedHandshakes } from "./failedHandshakes.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
 import {
@@ -73,7 +73,7 @@ export const accept = Effect.fnUntraced(function*(
     readonly called: (hello: Hello) => void
     readonly left: (peer: ServerId) => void
     readonly deliver: (parcel: Parcel) => void
-    readonly letters: Inbox<Letter>
+    readonly letters: Inbox
     readonly notes: PriorityChannels
     readonly listen: Address
     /** The maximum number of connections that have not completed the handshake. */
@@ -168,7 +168,7 @@ export const accept = Effect.fnUntraced(function*(
         const texts = decodeControlFrame(body)
         if (typeof texts === "string") return drop(texts)
         count.messages += texts.length
-        if (!letters.isFull) letters.put(texts.map((text) => ({ source: from.source, text })), body.length)
+        for (const text of texts) letters.put({ source: from.source, text })
         return
       }
       const parcels = decodeParcels(from, body)

@@ -8,7 +8,6 @@
  */
 import type { Writable } from "node:stream"
 import type { ServerId } from "../../raft/Server.ts"
-import type { Letter } from "../Transport.ts"
 import type { Inbox } from "./Inboxes.ts"
 
 const mark = "\x02"
@@ -30,13 +29,11 @@ export type PriorityChannels = (peer: ServerId, socket: Writable) => PriorityCha
 
 /** Creates priority channels. `inbox` receives their messages; `post` sends an ordinary control message. */
 export const priorityChannels =
-  (inbox: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
+  (inbox: Inbox, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
     const say = (text: string): void => {
       if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
       else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")
     }
-    const take = (body: Buffer): void => {
-      if (!inbox.isFull) inbox.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
-    }
+    const take = (body: Buffer): void => inbox.put({ source: peer, text: body.toString("latin1", 1), reply: say })
     return { say, take }
   }

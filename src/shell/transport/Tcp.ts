@@ -17,7 +17,7 @@ import { lastingIn } from "../ClusterSettings.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import { defaultGroup, Mail, SharedTransport } from "../Transport.ts"
-import type { Extension, GroupId, Letter, Parcel, Transport } from "../Transport.ts"
+import type { Extension, GroupId, Parcel, Transport } from "../Transport.ts"
 import { accept, type Incoming } from "./Accept.ts"
 import { type Dialler, keepDialling, type Outgoing } from "./Dial.ts"
 import { type Hello, type Identity, protocolVersion } from "./Handshake.ts"
@@ -105,9 +105,9 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
 
   const reports = yield* makeReports
   const diallers = new Map<ServerId, Dialler & { readonly address: Address; readonly end: Effect.Effect<void> }>()
-  const letters = new Inbox<Letter>()
+  const letters = new Inbox()
   const post = (dest: ServerId, text: string) => {
-    if (dest === id && !letters.isFull) letters.put([{ source: id, text }], 2 * text.length)
+    if (dest === id) letters.put({ source: id, text })
     const dialler = diallers.get(dest)
     dialler?.post(text)
     dialler?.flush()
@@ -157,8 +157,6 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     for (const dialler of diallers.values()) dialler.flush()
   }
   const mail = Mail.of({
-    send: (dest, text) => Effect.sync(() => post(dest, text)),
-    receive: letters.receive,
     post,
     ask: (dest, text) => {
       const line = diallers.get(dest)?.line()

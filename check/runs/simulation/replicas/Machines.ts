@@ -597,12 +597,7 @@ export abstract class Machines<Program extends Serving> {
     const post = (dest: ServerId, text: string) => {
       if (!life.over) this.deliver(id, dest, ({ letters }) => letters.put({ source: id, text }))
     }
-    return {
-      post,
-      send: (dest, text) => Effect.sync(() => post(dest, text)),
-      receive: life.letters.receive,
-      listen: life.letters.listen
-    }
+    return { post, listen: life.letters.listen }
   }
 
   /** As JSON: sender and receiver share nothing. */

@@ -287,7 +287,7 @@ export class SystemWorld extends Machines<Program> {
       if (!life.over) this.#digests.see(id, text, circumstances)
       mail.post(dest, text)
     }
-    return { ...mail, post, send: (dest, text) => Effect.sync(() => post(dest, text)) }
+    return { ...mail, post }
   }
 
   /** Messages travel in the encoding of the real transport. */

@@ -14,10 +14,10 @@ import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTim
 const config = (num: number): Config => ({ ...InitConfig(2), num })
 const upTo = (last: number): ReadonlyArray<Config> => Array.from({ length: last }, (_, n) => config(n + 1))
 
-type Send = Mail["Service"]["send"]
+type Send = Mail["Service"]["post"]
 
 const keepUpFor = (ms: number, catalogue: ConfigCache, now: Parameters<typeof syncConfigs>[1], send: Send): void => {
-  const keepingUp = Effect.provideService(syncConfigs(catalogue, now), Mail, { send } as Mail["Service"])
+  const keepingUp = Effect.provideService(syncConfigs(catalogue, now), Mail, { post: send } as Mail["Service"])
   runVirtually(Effect.timeoutOption(keepingUp, ms))
 }
 
@@ -40,15 +40,14 @@ test("a server far behind catches up in messages of 64, asking the controller's 
     1_150,
     behind,
     () => ({ servers: ["s1", "s2", "s3"], applied: undefined }),
-    (server, text) =>
-      Effect.sync(() => {
-        asked.push(server)
-        const word = decodeShardMessage(text)
-        const reply = server === "s2" && word?.type === "configsAfter" ? hear(ahead, word) : undefined
-        if (reply?.type !== "configs") return
-        sizes.push(reply.configs.length)
-        hear(behind, reply)
-      })
+    (server, text) => {
+      asked.push(server)
+      const word = decodeShardMessage(text)
+      const reply = server === "s2" && word?.type === "configsAfter" ? hear(ahead, word) : undefined
+      if (reply?.type !== "configs") return
+      sizes.push(reply.configs.length)
+      hear(behind, reply)
+    }
   )
   expect([behind.latest.num, sizes]).toEqual([150, [64, 64, 22, 0]])
   expect(asked.toSorted().join("")).toBe("s1s1s1s1s2s2s2s2s3s3s3s3")
@@ -58,6 +57,6 @@ test("a server of the controller reads all configurations from its own replica a
   const catalogue = new ConfigCache(2)
   const data = tableOf(upTo(12).map((one) => [String(one.num), JSON.stringify(one)] as const))
   const applied = Effect.succeed({ state: { ...InitKV, data }, index: 12, term: 1, leader: null })
-  keepUpFor(50, catalogue, () => ({ servers: ["s1"], applied }), () => Effect.die("no message is needed"))
+  keepUpFor(50, catalogue, () => ({ servers: ["s1"], applied }), () => expect.fail("no message is needed"))
   expect(catalogue.after(0)).toEqual(upTo(12))
 })

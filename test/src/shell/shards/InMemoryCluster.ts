@@ -12,6 +12,7 @@ import type { GroupId, Shard, Wish } from "../../../../src/shards/Configs.ts"
 import type { Outcome } from "../../../../src/shell/shards/ControllerRequests.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
+import { Inbox } from "../../../../src/shell/transport/Inboxes.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
 import { Controller } from "./InMemoryController.ts"
@@ -95,12 +96,13 @@ export class InMemoryCluster {
         const target = this.#processes.get(dest)
         if (target !== undefined) Queue.offerUnsafe(target.inbox, { source: id, text })
       }
-      const mail = Mail.of({
-        post,
-        listen: () => {},
-        send: (dest, text) => Effect.sync(() => post(dest, text)),
-        receive: Effect.delay(Queue.takeAll(inbox), 1)
-      })
+      const arrivals = new Inbox()
+      const mail = Mail.of({ post, listen: arrivals.listen })
+      yield* Effect.delay(Queue.takeAll(inbox), 1).pipe(
+        Effect.map((letters) => letters.forEach((letter) => arrivals.put(letter))),
+        Effect.forever,
+        Effect.forkIn(scope)
+      )
       const tasks = yield* serveShards({
         sharing: { shards, groups: this.#groups, controller: ["s1"] },
         support: (servers) => [id, ...servers].some((j) => this.older.has(j)) ? "lacking" : "all"

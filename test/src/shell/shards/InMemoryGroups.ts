@@ -5,7 +5,6 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Latch from "effect/Latch"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { change, InitConfig } from "../../../../src/shards/Configs.ts"
@@ -20,7 +19,6 @@ import { decodeShardMessage, encodeShardMessage } from "../../../../src/shell/sh
 import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
 import { TenureClaims } from "../../../../src/shell/shards/TenureClaims.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
-import type { Letter } from "../../../../src/shell/Transport.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
@@ -120,35 +118,16 @@ export class InMemoryGroups {
 
   /** Lets all groups do their part while the story is told, to its end. */
   run(story: Effect.Effect<void>): void {
-    const inboxes = new Map<ServerId, { letters: Array<Letter>; readonly arrived: Latch.Latch }>()
-    for (const id of [...this.#servers.values()].flat())
-      inboxes.set(id, { letters: [], arrived: Latch.makeUnsafe(false) })
-
     const post = (id: ServerId) => (dest: ServerId, text: string) => {
       const word = decodeShardMessage(text)!
       this.words.push(word)
       if (this.loses(word)) return
       this.#simulator.clock.after(this.delayMs(word), () => {
-        inboxes.get(dest)!.letters.push({ source: id, text: encodeShardMessage(this.alters(word)) })
-        inboxes.get(dest)!.arrived.openUnsafe()
+        const arrived = decodeShardMessage(encodeShardMessage(this.alters(word)))!
+        if ("to" in arrived) this.handovers.get(dest)!.hear(id, arrived)
       })
     }
-    const mailOf = (id: ServerId) =>
-      Mail.of({
-        post: post(id),
-        listen: () => {},
-        send: (dest, text) => Effect.sync(() => post(id)(dest, text)),
-        receive: Effect.suspend(() => {
-          const inbox = inboxes.get(id)!
-          return Effect.andThen(
-            inbox.arrived.await,
-            Effect.sync(() => {
-              inbox.arrived.closeUnsafe()
-              return inbox.letters.splice(0)
-            })
-          )
-        })
-      })
+    const mailOf = (id: ServerId) => Mail.of({ post: post(id), listen: () => {} })
 
     const serve = (g: GroupId, id: ServerId) =>
       Effect.gen({ self: this }, function*() {
@@ -161,20 +140,10 @@ export class InMemoryGroups {
         const traffic = new ClientTraffic()
         // There is no controller, so the groups run as they do beside an earlier version.
         const support = () => ({ members: "lacking", controller: "lacking" }) as const
-        const tenures = new TenureClaims({ group: g, catalogue: this.#catalogue, support, send: () => Effect.void })
+        const tenures = new TenureClaims({ group: g, catalogue: this.#catalogue, support, send: () => {} })
         const handover: MigrationDriver = yield* driveMigrations({ ...options, tenures, traffic })
         this.traffic.set(id, traffic)
         this.handovers.set(id, handover)
-        const mail = yield* Mail
-        const take = ({ source, text }: Letter) => {
-          const word = decodeShardMessage(text)!
-          return "to" in word ? handover.hear(source, word) : Effect.void
-        }
-        yield* mail.receive.pipe(
-          Effect.flatMap((letters) => Effect.forEach(letters, take, { discard: true })),
-          Effect.forever,
-          Effect.forkScoped
-        )
       }).pipe(Effect.provideService(Mail, mailOf(id)))
 
     const all = Effect.forEach(this.#servers, ([g, ids]) => Effect.forEach(ids, (id) => serve(g, id)))

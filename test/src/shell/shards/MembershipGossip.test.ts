@@ -55,7 +55,7 @@ test("a server whose cluster file has a removed group on new servers ignores tha
 const askedBy = (roster: GroupMembership, change: () => void): ReadonlyArray<string> =>
   runVirtually(Effect.gen(function*() {
     const asked: Array<string> = []
-    const mail = { send: (to: string) => Effect.sync(() => void asked.push(to)) } as unknown as Mail["Service"]
+    const mail = { post: (to: string) => void asked.push(to) } as unknown as Mail["Service"]
     yield* Effect.forkScoped(Effect.provideService(gossipMembership(roster, "s1"), Mail, mail))
     const intervals: Array<string> = []
     for (let n = 0; n < 6; n++) {

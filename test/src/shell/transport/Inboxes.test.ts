@@ -1,12 +1,12 @@
-// Goal: no control message is lost before its receiver listens.
+// Goal: several receivers share the control messages, and none piles up without a receiver.
 import { expect, test } from "vitest"
 import { Inbox } from "../../../../src/shell/transport/Inboxes.ts"
 
-test("every listener hears each message, and the first one empties a full queue", () => {
-  const inbox = new Inbox<string>()
+test("every listener hears each message that arrives after it", () => {
+  const inbox = new Inbox()
   const heard: Array<string> = []
-  inbox.put(["early"], 2 ** 30)
-  for (const name of ["a", "b"]) inbox.listen((message) => heard.push(`${name} ${message}`))
-  inbox.put(["late"], 1)
-  expect([heard, inbox.isFull]).toEqual([["a early", "a late", "b late"], false])
+  inbox.put({ source: "s1", text: "early" })
+  for (const name of ["a", "b"]) inbox.listen(({ text }) => heard.push(`${name} ${text}`))
+  inbox.put({ source: "s1", text: "late" })
+  expect(heard).toEqual(["a late", "b late"])
 })

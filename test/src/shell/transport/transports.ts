@@ -68,7 +68,7 @@ export const start = async (
   const received: Array<Parcel> = []
   const letters: Array<Letter> = []
   transport.listen((parcel) => received.push(parcel))
-  Effect.runFork(mail.receive.pipe(Effect.map((some) => letters.push(...some)), Effect.forever, Effect.forkIn(scope)))
+  mail.listen((letter) => letters.push(letter))
   let isRemoved = false
   Effect.runFork(transport.removed!.pipe(Effect.andThen(Effect.sync(() => { isRemoved = true })), Effect.forkIn(scope)))
   return {
@@ -81,7 +81,7 @@ export const start = async (
       transport.send(parcels)
       transport.flush!()
     },
-    post: (dest, text) => Effect.runSync(mail.send(dest, text)),
+    post: mail.post,
     mail,
     counts: (peer) => Effect.runSync(Context.get(context, TransportCounts)).get(peer)!,
     goBy: (index, voters, { committed = true, ports = {} } = {}) => {
