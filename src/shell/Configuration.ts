@@ -4,8 +4,7 @@ import * as Result from "effect/Result"
 import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
 import * as SchemaIssue from "effect/SchemaIssue"
-import type { ServerId, Settings } from "../raft/Server.ts"
-import { agreementOf, differences } from "./ClusterSettings.ts"
+import type { Settings } from "../raft/Server.ts"
 
 const Count = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
 const Milliseconds = Schema.Number.check(
@@ -127,17 +126,3 @@ export const readConfiguration = (input: unknown): Result.Result<Configuration, 
         reason: message
       }))
     }))
-
-/** What keeps servers with these configurations from being one cluster; `undefined`: nothing does. */
-export const disagreement = (
-  configurations: ReadonlyMap<ServerId, Configuration>
-): ConfigurationError | undefined => {
-  const [first, ...others] = [...configurations]
-  const problems = others.flatMap(([id, configuration]) =>
-    differences(agreementOf(first![1]), agreementOf(configuration)).map(({ field, ourField, ours, theirs }) => ({
-      field,
-      reason: `${id} has ${JSON.stringify(theirs)}, ${first![0]} has ${ourField === field ? "" : `${ourField} `}${JSON.stringify(ours)}`
-    }))
-  )
-  return problems.length === 0 ? undefined : new ConfigurationError({ problems })
-}

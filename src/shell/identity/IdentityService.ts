@@ -4,8 +4,7 @@
  * their disk identities, and persist them before they accept a first message.
  */
 import * as Context from "effect/Context"
-import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
+import type * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
 
@@ -68,22 +67,7 @@ export class Admission extends Context.Service<Admission, {
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
   /** Completes with the id that this server has adopted. The server must restart under that id. */
   readonly adopted: Effect.Effect<ServerId>
-}>()("lockstep/shell/Standing") {
-  /** The layer for servers whose disks cannot be lost: every server is admitted and accepted. */
-  static readonly trusting: Layer.Layer<Admission> = Layer.succeed(
-    Admission,
-    Admission.of({
-      own: { disk: "", starts: 1, blank: false },
-      meet: () => Effect.succeed(undefined),
-      welcomed: () => Effect.succeed(undefined),
-      adopt: () => Effect.succeed(false),
-      goBy: () => Effect.void,
-      counts: Effect.void,
-      waitingFor: Effect.succeed([]),
-      adopted: Effect.never
-    })
-  )
-}
+}>()("lockstep/shell/Standing") {}
 
 /** @deprecated Use `Admission`. */
 export { Admission as Standing }

@@ -140,6 +140,6 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
     backupRoute(replica, machine, name === undefined ? { cluster } : { cluster, machine: name })
   )
   yield* Effect.provideContext(build(layerHttp(file, id, routes)), health)
-  yield* shutDownOnClose(configuration, replica)
+  yield* shutDownOnClose(configuration, () => [replica])
   return { replica, services }
 })

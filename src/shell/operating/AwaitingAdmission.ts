@@ -9,7 +9,6 @@ import { NoConfiguration } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Changed } from "../replica/MembershipStatus.ts"
 import type { Replicated, ReplicaStatus, RunningReplica, Status } from "../replica/Replica.ts"
-import type { Kept } from "../replica/survivorState.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { StorageError } from "../Storage.ts"
 import type { GroupId } from "../Transport.ts"
@@ -67,14 +66,12 @@ export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string
     groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")
   }, and does not vote there`
 
+type StateAccess = "applied" | "kept" | "onApplied" | "read" | "readThen" | "subscribe"
+
 /** A replica that may wait for admission. It has no state to read until it has started. */
-export interface Pending<State, Request, Reply, Gauges extends string> extends Replicated<Request, Reply, Gauges> {
-  readonly readThen: RunningReplica<State, Request, Reply, Gauges>["readThen"] | undefined
-  readonly read: RunningReplica<State, Request, Reply, Gauges>["read"] | undefined
-  readonly subscribe: RunningReplica<State, Request, Reply, Gauges>["subscribe"] | undefined
-  readonly onApplied: RunningReplica<State, Request, Reply, Gauges>["onApplied"] | undefined
-  readonly applied: RunningReplica<State, Request, Reply, Gauges>["applied"] | undefined
-  readonly kept: Kept<State>["kept"] | undefined
+export interface Pending<State, Request, Reply, Gauges extends string>
+  extends Replicated<Request, Reply, Gauges>, Partial<Pick<RunningReplica<State, Request, Reply, Gauges>, StateAccess>>
+{
   readonly started: Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, StorageError>
 }
 
@@ -93,23 +90,10 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
 ): Effect.fn.Return<Pending<State, Request, Reply, Gauges>, never, R | Scope.Scope> {
   const started = Deferred.makeUnsafe<RunningReplica<State, Request, Reply, Gauges>, StorageError>()
   let running: RunningReplica<State, Request, Reply, Gauges> | undefined
-  // The scope is forked now so that, however late the replica starts, it stops after the ports whose clients it serves.
-  const replicaScope = yield* Scope.fork(yield* Effect.scope)
-  yield* start.pipe(
-    Scope.provide(replicaScope),
-    Effect.tap((replica) =>
-      Effect.sync(() => {
-        running = replica
-      })
-    ),
-    Effect.onExit((exit) => Deferred.done(started, exit)),
-    Effect.ignoreCause,
-    Effect.forkScoped
-  )
   const reason = Effect.map(waitingFor, (others) => whatFor(id, others))
   const refused = Effect.map(reason, (reason): Changed => ({ type: "refused", reason }))
   const zeros = Object.fromEntries(Object.keys(gauges).map((name) => [name, 0])) as Record<Gauges, number>
-  return {
+  const pending: Pending<State, Request, Reply, Gauges> = {
     id,
     ask: (request, timeoutMs) =>
       running === undefined
@@ -120,24 +104,6 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
         ? Effect.map(waitingFor, (waitsFor) => ({ id, ...withoutLog, ...zeros, waitsFor }))
         : running.status
     ),
-    get readThen() {
-      return running?.readThen
-    },
-    get subscribe() {
-      return running?.subscribe
-    },
-    get onApplied() {
-      return running?.onApplied
-    },
-    get applied() {
-      return running?.applied
-    },
-    get kept() {
-      return running?.kept
-    },
-    get read() {
-      return running?.read
-    },
     snapshot: Effect.suspend(() => running === undefined ? Effect.succeed(0) : running.snapshot),
     reconfigure: (change) => running === undefined ? refused : running.reconfigure(change),
     transfer: (to) => running === undefined ? refused : running.transfer(to),
@@ -145,4 +111,17 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
     failed: Effect.flatMap(Deferred.await(started), ({ failed }) => failed),
     started: Deferred.await(started)
   }
+  const attach = (replica: RunningReplica<State, Request, Reply, Gauges>): void => {
+    const { applied, kept, onApplied, read, readThen, subscribe } = running = replica
+    Object.assign(pending, { applied, kept, onApplied, read, readThen, subscribe })
+  }
+  // The scope is forked now so that, however late the replica starts, it stops after the ports whose clients it serves.
+  const replicaScope = yield* Scope.fork(yield* Effect.scope)
+  yield* start.pipe(
+    Scope.provide(replicaScope),
+    Effect.tap((replica) => Effect.sync(() => attach(replica))),
+    Deferred.into(started),
+    Effect.forkScoped
+  )
+  return pending
 })

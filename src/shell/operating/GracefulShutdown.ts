@@ -4,13 +4,11 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import type { Configuration } from "../Configuration.ts"
 import { snapshotPays } from "../replica/Compaction.ts"
 import { isCaughtUp } from "../replica/MembershipStatus.ts"
 import type { ReplicaStatus, Replicated } from "../replica/Replica.ts"
-import { ShardedGroups } from "./ShardedGroups.ts"
 
 /**
  * How long a leader waits for lagging followers, as after a restart. Until they catch up, nothing could be committed
@@ -63,25 +61,12 @@ const shutDown = (
   return Effect.andThen(Effect.interruptible(finished), isStalled)
 }
 
-const shutDownAll = Effect.fnUntraced(
-  function*(configuration: Configuration, replicas: ReadonlyArray<StoppingReplica>) {
-    const stalled = yield* Effect.forEach(replicas, (replica) => shutDown(configuration, replica), {
+/** Call this last, so that its finalizer runs first. `replicas`: those that run at that moment. */
+export const shutDownOnClose = (configuration: Configuration, replicas: () => ReadonlyArray<StoppingReplica>) =>
+  Effect.addFinalizer(Effect.fnUntraced(function*() {
+    const stalled = yield* Effect.forEach(replicas(), (replica) => shutDown(configuration, replica), {
       concurrency: "unbounded"
     })
     const onClosing = yield* OnClosing
     onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
-  }
-)
-
-/** Call this last, so that its finalizer runs first. */
-export const shutDownOnClose = (configuration: Configuration, replica: StoppingReplica) =>
-  Effect.addFinalizer(() => shutDownAll(configuration, [replica]))
-
-/** Graceful shutdown for every group of a sharded server. */
-export const layerGracefulShutdownAll = (configuration: Configuration) =>
-  Layer.effectDiscard(ShardedGroups.use(({ controller, groups }) =>
-    Effect.addFinalizer(() => {
-      const one = controller()
-      return shutDownAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
-    })
-  ))
+  }))

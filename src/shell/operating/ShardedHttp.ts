@@ -23,7 +23,6 @@ import type { Diagnosis } from "./AdminHttp.ts"
 import { replicaProblems } from "./Health.ts"
 import type { Problem } from "./Health.ts"
 import { answersOf } from "./MembersHttp.ts"
-import type { Answered } from "./MembersHttp.ts"
 import { metricsOf } from "./Metrics.ts"
 import type { Measured } from "./Metrics.ts"
 import type { GroupId as GroupName } from "../Transport.ts"
@@ -130,17 +129,12 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
         ...one === undefined ? [] : [{ name: controllerName, replica: one }]
       ]
     }
-    const measured = new WeakMap<object, Measured<string>>()
-    const metrics = yield* metricsOf(() =>
-      replicas().map(({ name, replica }) => {
-        const gauges: Measured<string>["gauges"] = name === controllerName
-          ? mapMachine.gauges
-          : groupMachine(1, 1).gauges
-        const one = measured.get(replica)
-          ?? { status: replica.status as Measured<string>["status"], gauges, attributes: { group: name } }
-        measured.set(replica, one)
-        return one
-      })
+    const metrics = yield* metricsOf<string>(() =>
+      replicas().map(({ name, replica }) => ({
+        status: replica.status as Measured<string>["status"],
+        gauges: name === controllerName ? mapMachine.gauges : groupMachine(1, 1).gauges,
+        attributes: { group: name }
+      }))
     )
 
     const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
@@ -196,10 +190,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
         Effect.gen(function*() {
           const { name } = yield* HttpRouter.params
           const one = replicas().find((one) => one.name === name)
-          if (one === undefined)
-            return HttpServerResponse.jsonUnsafe({ type: "notLeader", leader: null } satisfies Answered, {
-              status: 421
-            })
+          if (one === undefined) return responseOf({ type: "notLeader", leader: null })
           return yield* answersOf(addresses, one.replica)[action]
         })
       )

@@ -25,7 +25,7 @@ import { convertRoutes } from "./ConvertHttp.ts"
 import { AddressBook } from "./AddressBook.ts"
 import { openData, openFolder } from "./GroupData.ts"
 import type { GroupDataOptions } from "./GroupData.ts"
-import { layerGracefulShutdownAll } from "./GracefulShutdown.ts"
+import { shutDownOnClose } from "./GracefulShutdown.ts"
 import { layerHttp } from "./Http.ts"
 import { isLacking, supportOf, withExpiryVersionGate } from "./VersionGate.ts"
 import { hostGroups } from "./HostedGroups.ts"
@@ -161,9 +161,12 @@ export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
     layerConnectivity(file, id),
     layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
   ).pipe(Layer.provideMerge(layerClients(file, id, addressBook)))
+  const shutdown = ShardedGroups.use(({ controller, groups }) =>
+    shutDownOnClose(file.configuration, () => [...groups.values(), controller()].filter((one) => one !== undefined))
+  )
   return Layer.unwrap(Effect.as(
     whenHostsAreKnown(file, id),
-    layerGracefulShutdownAll(file.configuration).pipe(
+    Layer.effectDiscard(shutdown).pipe(
       Layer.provideMerge(ports),
       Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
       Layer.provideMerge(Layer.effectContext(start(options, addressBook)))

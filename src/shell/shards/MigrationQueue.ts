@@ -34,9 +34,6 @@ export interface OutgoingMessage {
   readonly text: string
 }
 
-/** @deprecated Use `OutgoingMessage`. */
-export type Letter = OutgoingMessage
-
 export interface QueueOptions {
   readonly from: GroupId
   readonly to: GroupId

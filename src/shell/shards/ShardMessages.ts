@@ -33,9 +33,6 @@ export type MigrationReply =
   /** The server is not the group's leader. */
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
 
-/** @deprecated Use `MigrationReply`. */
-export type Opinion = MigrationReply
-
 export type ShardMessage =
   /** A request for the configurations after `num`. `witnessed`: see `ConfigCache`; older versions omit the field. */
   | { readonly type: "configsAfter"; readonly num: number; readonly witnessed?: number }

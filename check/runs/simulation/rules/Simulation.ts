@@ -5,7 +5,8 @@
 import * as Result from "effect/Result"
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import { disagreement, readConfiguration } from "../../../../src/shell/Configuration.ts"
+import { agreementOf, differences } from "../../../../src/shell/ClusterSettings.ts"
+import { ConfigurationError, readConfiguration } from "../../../../src/shell/Configuration.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { Cluster } from "../../../models/cluster/Cluster.ts"
 import type { Taken } from "../../../models/cluster/Cluster.ts"
@@ -155,4 +156,18 @@ export class Simulation {
       delete timers[name]
     }
   }
+}
+
+/** What keeps servers with these configurations from being one cluster; `undefined`: nothing does. */
+const disagreement = (
+  configurations: ReadonlyMap<ServerId, Configuration>
+): ConfigurationError | undefined => {
+  const [first, ...others] = [...configurations]
+  const problems = others.flatMap(([id, configuration]) =>
+    differences(agreementOf(first![1]), agreementOf(configuration)).map(({ field, ourField, ours, theirs }) => ({
+      field,
+      reason: `${id} has ${JSON.stringify(theirs)}, ${first![0]} has ${ourField === field ? "" : `${ourField} `}${JSON.stringify(ours)}`
+    }))
+  )
+  return problems.length === 0 ? undefined : new ConfigurationError({ problems })
 }

@@ -47,6 +47,7 @@ import { TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
+import { layerTrusting } from "./layerTrusting.ts"
 
 /** The real limits, scaled down so that a request at a limit is cheap: a frame has 32 KiB. */
 export const limits: Limits = limitsFor({ key: 256, value: 4096 })
@@ -205,7 +206,7 @@ export const startSharded = Effect.fnUntraced(function*(
   const first = [...founders].flatMap(([log, ids]) => ids.includes(id) ? [log] : [])
   const used: Array<string> = []
   for (const log of founders.keys()) if ((yield* surroundings.disk(log).names).length > 0) used.push(log)
-  const trusting = Context.get(yield* Layer.build(Standing.trusting), Standing)
+  const trusting = Context.get(yield* Layer.build(layerTrusting), Standing)
   const standing = { ...trusting, holds: () => Effect.succeed(true) }
   const transport = Context.make(SharedTransport, {
     of: (log) => Effect.sync(() => ({ ...peers(log), mail: mail.of(log) }))

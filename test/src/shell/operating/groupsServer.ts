@@ -9,9 +9,9 @@ import type { Request } from "../../../../src/kv/Sessions.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { serveGroup } from "../../../../src/shell/operating/GroupReplica.ts"
-import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { layerTcp, TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { counter } from "../replica/Counter.ts"
+import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
 
 export interface GroupsOptions {
   readonly id: string
@@ -73,7 +73,7 @@ await Effect.runPromise(
         configuration: "alike",
         listen: addresses.get(id)!,
         peers: new Map([...addresses].filter(([j]) => j !== id))
-      }).pipe(Layer.provide(Standing.trusting))
+      }).pipe(Layer.provide(layerTrusting))
     )
   )
 )

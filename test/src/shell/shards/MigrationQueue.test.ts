@@ -7,21 +7,21 @@ import type { Piece } from "../../../../src/shards/Group.ts"
 import type { Departure } from "../../../../src/shards/MigrationChunks.ts"
 import { IncomingChunks } from "../../../../src/shell/shards/IncomingChunks.ts"
 import { MigrationQueue } from "../../../../src/shell/shards/MigrationQueue.ts"
-import type { Letter } from "../../../../src/shell/shards/MigrationQueue.ts"
+import type { OutgoingMessage } from "../../../../src/shell/shards/MigrationQueue.ts"
 import { Pacer } from "../../../../src/shell/shards/Pacer.ts"
 import { decodeShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
-import type { Opinion } from "../../../../src/shell/shards/ShardMessages.ts"
+import type { MigrationReply } from "../../../../src/shell/shards/ShardMessages.ts"
 
 const term = 5
 const readiness = { num: 2, copies: false }
-const expects = (offset: number, more: object = {}): Opinion => ({
+const expects = (offset: number, more: object = {}): MigrationReply => ({
   type: "expects",
   copy: term,
   offset,
   readiness,
   ...more
 })
-const notLeader = (leader: string | null): Opinion => ({ type: "notLeader", leader })
+const notLeader = (leader: string | null): MigrationReply => ({ type: "notLeader", leader })
 
 /** Each key makes one chunk. */
 const departure = (shard: number, keys: number, frozen = true, valueLength = 1): Departure => {
@@ -30,7 +30,7 @@ const departure = (shard: number, keys: number, frozen = true, valueLength = 1):
 }
 
 /** Messages as `SERVER offer SHARD`, or `SERVER SHARD.OFFSET` for a chunk. */
-const describeAll = (letters: ReadonlyArray<Letter>): ReadonlyArray<string> =>
+const describeAll = (letters: ReadonlyArray<OutgoingMessage>): ReadonlyArray<string> =>
   letters.map(({ dest, text }) => {
     const word = decodeShardMessage(text)
     if (word?.type === "piece") return `${dest} ${word.piece.shard}.${word.piece.offset}`
@@ -44,7 +44,7 @@ const queueOf = (...departures: ReadonlyArray<Departure>) => {
   return {
     queue,
     tick: (now: number) => describeAll(queue.tick(now)),
-    hear: (now: number, opinion: Opinion, source = "a", shard = 1) =>
+    hear: (now: number, opinion: MigrationReply, source = "a", shard = 1) =>
       describeAll(queue.hear(now, source, { shard, num: 2 }, opinion))
   }
 }
@@ -146,7 +146,7 @@ describe("A transfer", () => {
     }
   })
 
-  test.each<Opinion>([{ type: "arrived" }, expects(1, { copy: term + 1 })])("rests 1 s after %j", (opinion) => {
+  test.each<MigrationReply>([{ type: "arrived" }, expects(1, { copy: term + 1 })])("rests 1 s after %j", (opinion) => {
     const { hear, tick } = started()
     expect([hear(5, opinion), tick(1_004), tick(1_005)]).toEqual([[], [], ["a offer 1"]])
   })

@@ -5,7 +5,6 @@ import * as Layer from "effect/Layer"
 import * as net from "node:net"
 import { afterEach, describe, expect, test } from "vitest"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { encodeHello, encodeWelcome, protocolVersion } from "../../../../src/shell/transport/Handshake.ts"
 import { sendLimits } from "../../../../src/shell/transport/SendQueue.ts"
@@ -17,6 +16,7 @@ import { fine, Link } from "../../../../check/runs/nemesis/Proxy.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { append, optionsFor, Raw, type Running, start as startOne, vote } from "./transports.ts"
+import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
 
 const running = new Set<Running>()
 const raws = new Set<Raw>()
@@ -417,7 +417,7 @@ describe("a peer that doesn't keep up", () => {
 })
 
 describe("a start fails", () => {
-  const failure = (options: TcpOptions) => Effect.runPromise(Effect.flip(Effect.scoped(Layer.build(Layer.provide(layerTcp(options), Standing.trusting)))))
+  const failure = (options: TcpOptions) => Effect.runPromise(Effect.flip(Effect.scoped(Layer.build(Layer.provide(layerTcp(options), layerTrusting)))))
 
   test("where another program listens", async () => {
     const [o1] = await options(2)

@@ -3,13 +3,13 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as tls from "node:tls"
 import { afterEach, describe, expect, test } from "vitest"
-import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
 import { certificates, hasOpenssl } from "./certificates.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, Raw, type Running, start, vote } from "./transports.ts"
+import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
 
 const running: Array<Running> = []
 afterEach(async () => {
@@ -110,7 +110,7 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
     ["a key that isn't the certificate's", { key: others?.s2.key }]
   ])("no start with %s", async (_, files) => {
     const [options] = optionsFor(await freePorts(2)) as readonly [TcpOptions]
-    const start = Effect.scoped(Layer.build(Layer.provide(layerTcp({ ...options, tls: { ...ours.s1, ...files } }), Standing.trusting)))
+    const start = Effect.scoped(Layer.build(Layer.provide(layerTcp({ ...options, tls: { ...ours.s1, ...files } }), layerTrusting)))
     expect(await Effect.runPromise(Effect.flip(start))).toMatchObject({ _tag: "TransportError", kind: "certificate" })
   })
 

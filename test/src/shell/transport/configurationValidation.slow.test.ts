@@ -10,6 +10,7 @@ import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, type Running, start as startOne, vote } from "./transports.ts"
+import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
 
 const running = new Set<Running>()
 const start = async (...how: Parameters<typeof startOne>) => {
@@ -64,7 +65,7 @@ describe("a new server", () => {
           goBy: (participants) => Effect.sync(() => void told.push(participants))
         })
       )
-    ).pipe(Layer.provide(Standing.trusting))
+    ).pipe(Layer.provide(layerTrusting))
     const [s1] = [await start(o1!), await start(o2!, { standing: own })]
     await s1.goBy(5, [["s1"], ["s1", "s2"]], { ports: { s2: o2!.listen.port } })
     await until("it is told", () => told.length > 0)
@@ -104,7 +105,7 @@ describe("disks:", () => {
           welcomed: other
         })
       )
-    ).pipe(Layer.provide(Standing.trusting))
+    ).pipe(Layer.provide(layerTrusting))
   }
 
   test("who has another one is refused by whoever calls it and whomever it calls, with the reason", async () => {
@@ -136,7 +137,7 @@ describe("disks:", () => {
           adopt: (id) => Effect.sync(() => adopted.push(id) > 0)
         })
       )
-    ).pipe(Layer.provide(Standing.trusting))
+    ).pipe(Layer.provide(layerTrusting))
     const [s1, s2] = [await start(o1!), await start({ ...o2!, id: "s2.2" }, { standing: waiting })]
     await until(
       "s2 isn't there",

@@ -12,6 +12,7 @@ import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { defaultGroup, type Letter, Mail, type Parcel, SharedTransport } from "../../../../src/shell/Transport.ts"
 import { layerTcp, type PeerCounts, type TcpOptions, TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
+import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
 
 const host = "127.0.0.1"
 
@@ -53,7 +54,7 @@ export interface Running {
 /** Starts one, and, unless told otherwise, takes all that arrives. */
 export const start = async (
   options: TcpOptions,
-  { standing = Standing.trusting }: { readonly standing?: Layer.Layer<Standing> } = {}
+  { standing = layerTrusting }: { readonly standing?: Layer.Layer<Standing> } = {}
 ): Promise<Running> => {
   const scope = Scope.makeUnsafe()
   const log: Array<string> = []

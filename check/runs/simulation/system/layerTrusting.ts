@@ -1,0 +1,18 @@
+/** The admission of servers whose disks cannot be lost: every server is admitted and accepted. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { Admission } from "../../../../src/shell/identity/IdentityService.ts"
+
+export const layerTrusting: Layer.Layer<Admission> = Layer.succeed(
+    Admission,
+    Admission.of({
+      own: { disk: "", starts: 1, blank: false },
+      meet: () => Effect.succeed(undefined),
+      welcomed: () => Effect.succeed(undefined),
+      adopt: () => Effect.succeed(false),
+      goBy: () => Effect.void,
+      counts: Effect.void,
+      waitingFor: Effect.succeed([]),
+      adopted: Effect.never
+    })
+  )
