@@ -158,7 +158,6 @@ export class Conversation implements Holder {
       this.#weigh(slot, 0)
     }
     this.#parser.clear()
-    resetTransaction(this.#client)
     this.#unsent = 0
     this.#server.intake.leave(this)
     this.#count()
@@ -191,6 +190,8 @@ export class Conversation implements Holder {
   /** Brings the budget up to date. `Intake` limits separately what blocked connections have read ahead. */
   #count(): void {
     const { intake } = this.#server
+    // A WATCH may end after its client has gone.
+    if (this.#over) resetTransaction(this.#client)
     const own = this.#weight + this.#parser.weight + keptBytes(this.#client)
     const ahead = this.#isBlocked ? 0 : Math.max(0, this.#parser.held - this.#parser.weight)
     const change = own + ahead + this.#unsent - this.#counted

@@ -183,6 +183,18 @@ test("the request of a client that has gone counts until the store has replied",
   expect(next.output).toBe("+OK\r\n")
 })
 
+test("a large WATCH that ends after its client has gone leaves nothing in the budget", async () => {
+  const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
+  const { service } = new MemoryGateway()
+  const server = testServer({ ...service, read: (keys) => Effect.andThen(store.await, service.read(keys)) })
+  const terminal = new Terminal({ ...server, intake: new Intake(budget) })
+  terminal.send(encodeCommand(["WATCH", ..."abcdefghij"]))
+  terminal.conversation.abandon()
+  store.openUnsafe()
+  await settled()
+  expect(budget.held).toBe(0)
+})
+
 test("a long value leaves in slices, and counts until its end", async () => {
   const { budget, connect, open } = start()
   await open()
