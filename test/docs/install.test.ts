@@ -1,4 +1,4 @@
-// Goal: a clone's `lockstep` works in any directory, as docs/how-to/install.md says. Method: run bin/lockstep in a shell.
+// Goal: a clone's `lockstep` works in any directory, as docs/run/cluster.md says. Method: run bin/lockstep in a shell.
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
