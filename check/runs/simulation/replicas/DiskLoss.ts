@@ -120,7 +120,7 @@ const withPart = (disk: ForgetfulDisk, other: ForgetfulDisk, folder: string): Fo
   return disk
 }
 
-/** As docs/how-to/replace-a-disk.md says, with an empty disk; or, `asItIs`, with what is left of it. Asks until it is done. */
+/** As docs/run/members.md says, with an empty disk; or, `asItIs`, with what is left of it. Asks until it is done. */
 const replace = Effect.fnUntraced(function*(world: Identified, id: ServerId, asItIs: boolean) {
   if (!asItIs) {
     yield* world.stop(id)
