@@ -1,5 +1,5 @@
 // Goal: a backup brings the whole cluster back: one made while it serves; or a copy of a stopped server's folder with another owner, as
-// earlier versions had it. Method: with processes, as docs/how-to/back-up-and-restore.md says.
+// earlier versions had it. Method: with processes, as docs/run/backup.md says.
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"

@@ -1,5 +1,5 @@
 // Goal: the data of a cluster that cannot start again, or has lost its quorum, reaches a new cluster. Method: real
-// processes, and the commands of docs/how-to/recover-from-quorum-loss.md.
+// processes, and the commands of docs/run/backup.md.
 import { cpSync, readFileSync, renameSync, statSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
