@@ -69,7 +69,7 @@ export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>)
       return yield* new HttpError({ address, reason: `the address ${exposed}. This port uses TLS only with "roles": true in "tls"` })
     }
     if (tls === undefined && !isLoopback(address.host)) {
-      const warning = `the admin endpoint is open to everyone who reaches ${textOf(address)}: see docs/how-to/tls.md`
+      const warning = `the admin endpoint is open to everyone who reaches ${textOf(address)}: see docs/run/tls.md`
       yield* Effect.annotateLogs(Effect.logWarning(warning), { server: id })
     }
     const logHandshakes = yield* Effect.annotateLogs(failedHandshakes("the HTTP port"), { server: id })

@@ -1,4 +1,4 @@
-/** The certificates of docs/how-to/tls.md, made by that page's script. */
+/** The certificates of docs/run/tls.md, made by that page's script. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ export class HowToCertificates {
 
   /** The script's certificates, and `plain`, which has no role. */
   constructor() {
-    const script = blocksOf("docs/how-to/tls.md").find(({ text }) => text.includes("openssl req"))!.text
+    const script = blocksOf("docs/run/tls.md").find(({ text }) => text.includes("openssl req"))!.text
     execFileSync("sh", ["-ec", `${script}issue plain /CN=plain DNS:plain`], { cwd: this.directory, stdio: "pipe" })
   }
 

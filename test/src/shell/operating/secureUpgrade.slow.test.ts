@@ -1,5 +1,5 @@
 // Goal: a sharded cluster of dcf1bf7 with TLS is upgraded, and then gets roles, one server at a time and under load,
-// and no write fails or is lost. Method: the steps and certificates of docs/how-to/tls.md, with real processes.
+// and no write fails or is lost. Method: the steps and certificates of docs/run/tls.md, with real processes.
 import { execFile } from "node:child_process"
 import { statSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
