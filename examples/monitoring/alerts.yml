@@ -1,4 +1,4 @@
-# Example alert rules for Prometheus. docs/how-to/monitor.md describes each alert.
+# Example alert rules for Prometheus. docs/run/monitor.md describes each alert.
 groups:
   - name: lockstep
     rules:

@@ -15,7 +15,7 @@ const causes = "An apply function that is not deterministic or has changed cause
 
 /** A majority is not always right: it may have replayed the log with changed code. */
 export const keepTheData = "keep this server's data directory, which may hold the only right state, "
-  + "and see docs/how-to/monitor.md#when-states-differ"
+  + "and see docs/run/monitor.md#when-states-differ"
 
 /** The server's state differs from that of a majority at the same log index. The server stops. */
 export class DivergenceError extends Data.TaggedError("DivergenceError")<{

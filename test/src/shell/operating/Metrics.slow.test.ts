@@ -28,8 +28,7 @@ const root = fileURLToPath(new URL("../../../../", import.meta.url))
 const read = (file: string): string => readFileSync(`${root}${file}`, "utf8")
 const all = (source: string, pattern: RegExp): Array<string> =>
   [...new Set(Array.from(source.matchAll(pattern), (match) => match.slice(1).join(" ")))].sort()
-const [reference, rules] = [read("docs/reference/metrics.md"), read("examples/monitoring/alerts.yml")]
-const howTo = read("docs/how-to/monitor.md")
+const [reference, rules] = [read("docs/run/monitor.md"), read("examples/monitoring/alerts.yml")]
 
 const promtool = (args: string, input = ""): { status: number | null; output: string } => {
   const { status, stderr, stdout } = spawnSync("promtool", args.split(" "), { cwd: root, encoding: "utf8", input })
@@ -132,11 +131,11 @@ test(`the alert rules pass promtool's check and their unit tests${unlessMissing}
   expect(promtool("test rules examples/monitoring/alerts.test.yml")).toMatchObject({ status: 0 })
 })
 
-test("each alert has a unit test and a row in the how-to", () => {
+test("each alert has a unit test and a row in the manual", () => {
   const alerts = all(rules, /alert: (\w+)/g)
   expect(alerts).toContain("LockstepNoLeader")
   expect(all(read("examples/monitoring/alerts.test.yml"), /alertname: (\w+)/g)).toEqual(alerts)
-  expect(all(howTo, /^\| `(Lockstep\w+)`/gm)).toEqual(alerts)
+  expect(all(reference, /^\| `(Lockstep\w+)`/gm)).toEqual(alerts)
 })
 
 describe("real servers", () => {
@@ -207,6 +206,6 @@ describe("real servers", () => {
     const both = scrapes.unsharded + scrapes.sharded + withCertificates()
     expect(all(reference, /^\| `(lockstep_\w+)` \| (\w+) \|/gm)).toEqual(all(both, /^# TYPE (\w+) (\w+)$/gm))
     const exposed = all(both, /\b(lockstep_\w+)/g)
-    expect(all(rules + reference + howTo, /\b(lockstep_\w+)/g).filter((name) => !exposed.includes(name))).toEqual([])
+    expect(all(rules + reference, /\b(lockstep_\w+)/g).filter((name) => !exposed.includes(name))).toEqual([])
   })
 })
