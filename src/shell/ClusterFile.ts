@@ -94,7 +94,7 @@ const usualSnapshotRatio = 2
  */
 const usualMaxStateBytes = (): number => Math.floor(getHeapStatistics().heap_size_limit / 6)
 
-/** Less than the 2 s after which the least patient of the usual Redis clients gives up (docs/how-to/use-a-redis-client.md). */
+/** Less than the 2 s after which the least patient of the usual Redis clients gives up (docs/run/clients.md). */
 const usualCommandTimeout = 1_500
 
 const AddressText = Schema.String.check(

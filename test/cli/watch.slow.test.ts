@@ -1,4 +1,4 @@
-// Goal: `lockstep watch`, the library's watches and the how-to work for their users, and every program ends. Method:
+// Goal: `lockstep watch`, the library's watches and the example work for their users, and every program ends. Method:
 // all of them run against one real server.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
@@ -45,10 +45,10 @@ const start = (...args: ReadonlyArray<string>) => {
 }
 const toServer = ["--servers", clients, "--timeout", "900"]
 
-test("the how-to shows its example, which prints what the page says and exits", async () => {
-  const blocks = blocksOf("docs/how-to/discover-services.md")
-  const example = blocks.find(({ language }) => language === "ts")!
-  expect(example.text).toBe(readFileSync(join(root, "examples/discovery/discovery.ts"), "utf8"))
+test("the example of service discovery prints what the page says and exits", async () => {
+  const blocks = blocksOf("docs/run/clients.md")
+  const page = "examples/discovery/discovery.ts"
+  const example = { page, line: 1, language: "ts", info: "", text: readFileSync(join(root, page), "utf8") }
   const ended = await runModule(
     example,
     (text) => text.replace("process.argv.slice(2)", `["${clients}"], patience: 9e5`)
