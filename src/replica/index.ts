@@ -1,4 +1,4 @@
-/** Replicates your own state machine (`lockstep/replica`). docs/reference/replica.md is the manual. */
+/** Replicates your own state machine (`lockstep/replica`). docs/run/state-machine.md is the manual. */
 import "../node.ts"
 export type { ClusterOptions } from "../shell/ClusterFile.ts"
 export { defineMachine } from "./defineMachine.ts"

@@ -291,7 +291,7 @@ test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well t
 })
 
 describe("lockstep/replica", () => {
-  const page = "docs/tutorials/7-replicate-your-state-machine.md"
+  const page = "docs/run/state-machine.md"
   const blocks = blocksOf(page)
   const writeCluster = async (path: string, ids: ReadonlyArray<string>, settings: object): Promise<void> => {
     const ports = await freePorts(3 * ids.length)
@@ -301,7 +301,7 @@ describe("lockstep/replica", () => {
     writeFileSync(path, JSON.stringify({ cluster: "local", servers, ...settings }))
   }
 
-  test(`the servers of tutorial 7 survive a killed leader, from git and with Node ${oldest}`, async () => {
+  test(`the servers of the manual survive a killed leader, from git and with Node ${oldest}`, async () => {
     for (const { info, language, text } of blocks)
       if (language === "typescript") writeFileSync(join(fromGit, info), text)
     // Other programs may keep a server from running for a while, and a call from ending in time.
@@ -333,7 +333,7 @@ describe("lockstep/replica", () => {
     await Promise.all(servers.map((server) => server.end("SIGINT")))
   })
 
-  test("simulate prints what tutorial 7 shows, and the tutorial's files are well typed", () => {
+  test("simulate prints what the manual shows, and the page's files are well typed", () => {
     const { actual, shown } = session(page, user, (command) => run(user, "sh", "-c", command))
     expect(shown.map(({ status }) => status)).toEqual([1, 0])
     expect(actual).toEqual(shown)
