@@ -154,7 +154,7 @@ class Comparisons<State> {
   }
 
   #ask(): void {
-    const { groups, life, mail, steps } = this.#options
+    const { life, mail, steps } = this.#options
     const { index } = this.#round
     if (index === 0) return
     for (const j of Peers(steps.server)) mail.post(j, encodeDigestLetter({ index, format: this.#format, life }))
@@ -223,12 +223,15 @@ class Comparisons<State> {
 export const withComparisons = <State, Replica extends Compared>(
   { digest }: { readonly digest?: Digest<State> },
   replica: Replica,
-  { life, mail, steps }: ComparisonOptions<State>
+  { groups, life, mail, steps }: ComparisonOptions<State>
 ): Effect.Effect<Replica, never, Scope.Scope> =>
   Effect.gen(function*() {
     if (digest === undefined || mail === undefined) return replica
     const onDivergence = yield* OnDivergence
-    const comparisons = new Comparisons({ digest, groups, life, mail, onDivergence, replica, steps }, yield* Clock.Clock)
+    const comparisons = new Comparisons(
+      { digest, groups, life, mail, onDivergence, replica, steps },
+      yield* Clock.Clock
+    )
     yield* comparisons.start
     return { ...replica, status: Effect.map(replica.status, (status) => ({ ...status, ...comparisons.agreed })) }
   })

@@ -71,7 +71,12 @@ export const replicate = Effect.fnUntraced(function*<State, Request, Reply, Gaug
   const opaque = machine as Machine<unknown, unknown, unknown>
   const group = yield* start(opaque, id, configuration)
   const { life, loop, steps, transport: { mail } } = group
-  const replica = yield* withComparisons(opaque, replicaOf(group), { steps, life, mail, groups: () => loop.groups.size })
+  const replica = yield* withComparisons(opaque, replicaOf(group), {
+    steps,
+    life,
+    mail,
+    groups: () => loop.groups.size
+  })
   return replica as RunningReplica<State, Request, Reply, Gauges>
 })
 

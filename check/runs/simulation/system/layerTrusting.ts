@@ -4,15 +4,15 @@ import * as Layer from "effect/Layer"
 import { Admission } from "../../../../src/shell/identity/IdentityService.ts"
 
 export const layerTrusting: Layer.Layer<Admission> = Layer.succeed(
-    Admission,
-    Admission.of({
-      own: { disk: "", starts: 1, blank: false },
-      meet: () => Effect.succeed(undefined),
-      welcomed: () => Effect.succeed(undefined),
-      adopt: () => Effect.succeed(false),
-      goBy: () => Effect.void,
-      counts: Effect.void,
-      waitingFor: Effect.succeed([]),
-      adopted: Effect.never
-    })
-  )
+  Admission,
+  Admission.of({
+    own: { disk: "", starts: 1, blank: false },
+    meet: () => Effect.succeed(undefined),
+    welcomed: () => Effect.succeed(undefined),
+    adopt: () => Effect.succeed(false),
+    goBy: () => Effect.void,
+    counts: Effect.void,
+    waitingFor: Effect.succeed([]),
+    adopted: Effect.never
+  })
+)
