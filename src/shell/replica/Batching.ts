@@ -2,7 +2,8 @@
  * Decides when a leader proposes its queued requests. A full queue is proposed at once. Otherwise three rules apply:
  *
  * 1. Requests wait until they are as many as those in flight. Two batches of about half of the clients then alternate:
- *    the disks save one while the leader builds the next. A single client never waits.
+ *    the disks save one while the leader builds the next. A single client never waits. Several busy groups alternate
+ *    with each other instead, so each has one larger batch.
  * 2. While most clients read, batches do not run back to back (`pauseForReads`).
  * 3. On a slow disk, alternating batches cost each write two fsyncs. The leader then *gathers*: it holds the queue until
  *    the clients in flight have had their replies and sent their next requests, so that all share one fsync.

@@ -51,7 +51,7 @@ export class Loop {
     const active = ready.filter((group) => group.takesSteps)
 
     each(active, step)
-    each(active.filter((group) => this.#isBatchDue(group)), proposeQueued)
+    each(this.#dueBatches(active), proposeQueued)
     each(ready, save)
     each(ready, send)
     // The groups share their connections, so this is one write to each peer.
@@ -61,15 +61,23 @@ export class Loop {
 
     for (const group of ready) {
       const hasResumed = group.takesSteps && !active.includes(group)
-      if (hasResumed || group.hasWork || this.#isBatchDue(group)) this.wake(group)
+      if (hasResumed || group.hasWork) this.wake(group)
     }
+    for (const group of this.#dueBatches(active)) this.wake(group)
   }
 
-  #isBatchDue(group: Group): boolean {
-    const { changes, reads, requests } = group
-    return requests.isDue(reads.size) && group.takesSteps && !changes.holds && !mustWait(group)
+  /** The groups that propose now. All entries in flight count, since they compete for the same CPU (`Batching.ts`). */
+  #dueBatches(candidates: ReadonlyArray<Group>): ReadonlyArray<Group> {
+    let entries = 0
+    for (const group of this.groups) entries += unapplied(group)
+    return candidates.filter((group) =>
+      group.requests.isDue(group.reads.size, entries - unapplied(group))
+      && group.takesSteps && !group.changes.holds && !mustWait(group)
+    )
   }
 }
+
+const unapplied = ({ steps: { server } }: Group): number => lastIndex(server.log) - server.lastApplied
 
 /** Runs one stage of a turn. An error stops its own group, and no other. */
 const each = (groups: ReadonlyArray<Group>, stage: (group: Group) => void): void => {

@@ -102,10 +102,12 @@ export class Requests<Request, Reply> {
     }
   }
 
-  /** Whether the queued requests should be proposed now, given the number of pending reads. */
-  isDue(reads: number): boolean {
+  /** Whether to propose the queued requests now, given the pending reads and the entries in flight in other groups. */
+  isDue(reads: number, elsewhere = 0): boolean {
     const fillsMessage = this.#queuedBytes >= this.#maxBatchBytes
-    return this.batching.isDue({ queued: this.#queued.length, fillsMessage, inFlight: this.#inFlight.size, reads })
+    // An idle group waits for no other, which may be unable to commit.
+    const inFlight = this.#inFlight.size === 0 ? 0 : this.#inFlight.size + elsewhere
+    return this.batching.isDue({ queued: this.#queued.length, fillsMessage, inFlight, reads })
   }
 
   /** Removes and returns the queued requests, without those whose callers have all given up. */

@@ -93,7 +93,12 @@ const onRig = (scenario: (rig: Rig) => Generator<Effect.Effect<unknown>, void, n
     const clock = yield* Clock.Clock
     const monotonicTimeNanosUnsafe = () => clock.monotonicTimeNanosUnsafe() + BigInt(rig.busyMs * 1e6)
     const logger = Logger.make(({ message }) => void rig.lines.push(String(message)))
-    yield* withComparisons({ digest: { format: "plain", of } }, replica, { steps: rig.steps, mail, life: "now" }).pipe(
+    yield* withComparisons({ digest: { format: "plain", of } }, replica, {
+      steps: rig.steps,
+      mail,
+      life: "now",
+      groups: () => 1
+    }).pipe(
       Effect.provideService(Clock.Clock, { ...clock, monotonicTimeNanosUnsafe }),
       Effect.provideService(OnDivergence, () => rig.store()),
       Effect.provideService(Logger.CurrentLoggers, new Set([logger]))

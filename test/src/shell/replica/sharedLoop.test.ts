@@ -84,6 +84,17 @@ test("a group that cannot commit delays no write of another", () =>
     expect(now() - start).toBeCloseTo(3)
   }))
 
+test.each([[0, 1], [5, 0]])(
+  "beside %i entries of another group, a busy group sends %i more batches",
+  (others, more) =>
+    onTwoGroups(function*({ a, b }) {
+      yield* Effect.forkChild(together([b.ask(1), ...Array.from({ length: others }, () => a.ask(1))]))
+      const before = yield* Effect.delay(b.status, 1)
+      yield* Effect.forkChild(b.ask(1))
+      expect((yield* Effect.delay(b.status, 1)).lastIndex - before.lastIndex).toBe(more)
+    })
+)
+
 test("an error in a turn stops its own group, and no other", () =>
   onTwoGroups(function*({ a, b }) {
     a.onApplied(() => {
