@@ -27,6 +27,7 @@ import type { Ports } from "./addressFromFlags.ts"
 import { continuingTrace } from "./continuingTrace.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
+import { sizeThreadPool } from "./threadPool.ts"
 
 export interface ServingFlags extends Ports {
   readonly cluster: string
@@ -74,6 +75,7 @@ const layerShared = <E>(options: ShardedServerOptions<E>) =>
 const fileFor = Effect.fnUntraced(
   function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
     const file = yield* readStoreFile(flags.cluster)
+    if (file.sharing !== undefined) sizeThreadPool(file.sharing)
     const place = yield* addressFromFlags(flags, file.addresses)
     if (place !== undefined) {
       if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
