@@ -252,7 +252,7 @@ export class Conversation implements Holder {
       if (command === undefined) break
       this.#queuePushes()
       this.#begin(command)
-      if (this.#out.length >= flushLimit) this.#flush()
+      if (this.#out.length >= flushLimit || typeof this.#slots[0]?.bytes === "object") this.#flush()
     }
     if (this.#client.leaving) this.#client.pushes.endSources()
     const slots = this.#slots.length
