@@ -87,7 +87,7 @@ describe("on the connection", () => {
       ["GET k", "_"]
     ]],
     ["COMMAND", [
-      ["COMMAND COUNT", ":81"],
+      ["COMMAND COUNT", ":82"],
       ["COMMAND INFO get nope", "*2 | *10 | $3 | get | :2 | *1 | +readonly | :1 | :1 | :1 | *0 | *0 | *0 | *0 | $-1"],
       [
         "COMMAND DOCS echo nope",
@@ -110,9 +110,9 @@ describe("on the connection", () => {
 
   test("COMMAND and COMMAND LIST name every command", async () => {
     const terminal = new Terminal(testServer())
-    expect(await terminal.hear("COMMAND\r\n")).toMatch(/^\*81\r\n\*10\r\n\$3\r\nget\r\n/)
+    expect(await terminal.hear("COMMAND\r\n")).toMatch(/^\*82\r\n\*10\r\n\$3\r\nget\r\n/)
     expect(await terminal.hear("COMMAND LIST\r\n")).toMatch(
-      /^\*81\r\n\$3\r\nget\r\n.*lockstep\.servers\r\n.*\$7\r\ncommand\r\n$/s
+      /^\*82\r\n\$3\r\nget\r\n.*lockstep\.servers\r\n.*\$7\r\ncommand\r\n$/s
     )
   })
 

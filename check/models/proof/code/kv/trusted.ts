@@ -23,7 +23,7 @@ import { parse } from "../syntax.ts"
 import { Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 
-const tableDigest = "5d69132c60c1"
+const tableDigest = "6e396e9b9fa8"
 
 /** Refuses any src/kv/Table.ts but the one that passed its tests. */
 export const checkTable = (sources: Sources): void => {
