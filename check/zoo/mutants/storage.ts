@@ -60,5 +60,5 @@ export const storageMutants: ReadonlyArray<Mutant> = [
     "  for (const name of names) if (name.endsWith(\".new\")) yield* disk.remove(name)\n  last ??= yield* newSegment(disk, first)\n",
     "  last ??= yield* newSegment(disk, first)\n  for (const name of names) if (name.endsWith(\".new\")) yield* disk.remove(name)\n"
   ),
-  mutant("P25", "a record's checksum omits the salt of its file", frame, "Uint32Array.of(number, salt, offset, length, sum)", "Uint32Array.of(number, 0, offset, length, sum)")
+  mutant("P25", "a record's checksum omits the salt of its file", frame, "checked.set([number, salt, offset, length, sum])", "checked.set([number, 0, offset, length, sum])")
 ]
