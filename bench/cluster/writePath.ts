@@ -1,9 +1,9 @@
 /** Counts the files and functions of `src` that one `SET` runs on three servers, by V8's coverage. */
-import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import type { Profiler } from "node:inspector"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { Cluster } from "./Cluster.ts"
 import { lockstep, lockstepProgram } from "./kinds.ts"
 
