@@ -3,6 +3,7 @@
  * that were overwritten, lives that ended. Each is a table of what was seen first, which all that follows must match.
  * (One leader per term is ElectionSafety: its ghost never forgets.)
  */
+import { sessionIdAt } from "../../../src/kv/Epochs.ts"
 import { keysOf, valueOf } from "../../../src/kv/Map.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
 import { Advance, InitKV } from "../../../src/kv/Sessions.ts"
@@ -239,7 +240,7 @@ export class HistoryProperties {
 /** Whether the machine is, where the entry has touched it, as the first one was. */
 const sameWhereTouched = ({ after, index, request }: Application, first: KV): boolean => {
   if (request === undefined) return true
-  const session = request.type === "open" ? index : request.session
+  const session = request.type === "open" ? sessionIdAt(after, index) : request.session
   return first.time === after.time
     && sameSession(Table.get(first.sessions, session), Table.get(after.sessions, session))
     && (request.type === "open"

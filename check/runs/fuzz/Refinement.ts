@@ -4,6 +4,7 @@
  */
 import type { Client } from "../../../src/kv/Client.ts"
 import { requestIn } from "../../../src/kv/Encoding.ts"
+import { BeginEpoch, epochIn, sessionIdAt } from "../../../src/kv/Epochs.ts"
 import { InitKV } from "../../../src/kv/Sessions.ts"
 import type { apply, KV, SessionId, Stamped, Time } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -33,7 +34,10 @@ export class Refinement {
   decide(committed: Ghost["committed"]): string | undefined {
     let violated: string | undefined
     while (violated === undefined && this.#known < committed.length) {
-      const entry = requestIn(committed[this.#known++]!.entry)
+      const next = committed[this.#known++]!.entry
+      const epoch = epochIn(next)
+      if (epoch !== undefined) this.#kv = BeginEpoch(this.#kv, this.#known, epoch)
+      const entry = requestIn(next)
       if (entry !== undefined) violated = this.#decideOn(entry)
     }
     return violated
@@ -83,7 +87,7 @@ export class Refinement {
   #expiry({ request, time }: Stamped): string | undefined {
     this.#time = Math.max(this.#time, time)
     for (const [id, { timeout, used }] of this.#sessions) if (this.#time - used > timeout) this.#sessions.delete(id)
-    if (request.type === "open") this.#sessions.set(this.#known, { used: this.#time, timeout: request.timeout })
+    if (request.type === "open") this.#sessions.set(sessionIdAt(this.#kv, this.#known), { used: this.#time, timeout: request.timeout })
     else {
       const session = this.#sessions.get(request.session)
       if (session !== undefined) this.#sessions.set(request.session, { ...session, used: this.#time })

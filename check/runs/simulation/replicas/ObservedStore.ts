@@ -5,6 +5,7 @@ import { Hear, InitClient } from "../../../../src/kv/Client.ts"
 import type { Client } from "../../../../src/kv/Client.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
 import { fromPieces, requestIn } from "../../../../src/kv/Encoding.ts"
+import { BeginEpoch, epochIn } from "../../../../src/kv/Epochs.ts"
 import { apply, InitKV } from "../../../../src/kv/Sessions.ts"
 import type { Command, KV, Reply, Request, SessionId } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
@@ -178,7 +179,8 @@ export class ObservedStore extends Observed {
     const index = s.lastApplied
     const entry = entryAt(s.log, index)
     const stamped = requestIn(entry)
-    const was = this.#machines.get(server)!
+    const [machine, epoch] = [this.#machines.get(server)!, epochIn(entry)]
+    const was = epoch === undefined ? machine : BeginEpoch(machine, index, epoch)
     const applied = stamped === undefined ? undefined : apply(was, index, stamped)
     const after = applied === undefined ? was : applied.kv
     this.#machines.set(server, after)
@@ -193,7 +195,7 @@ export class ObservedStore extends Observed {
       after
     }))
     if (reply === undefined) return
-    const key = stamped!.request.type === "open" ? `${index} 0` : keyOf(stamped!.request)
+    const key = stamped!.request.type === "open" ? `${reply.session} 0` : keyOf(stamped!.request)
     const known = this.#replies.get(key)
     if (known === undefined) this.#replies.set(key, [{ index, reply, entry }])
     else if (!known.some((one) => one.index === index)) known.push({ index, reply, entry })
