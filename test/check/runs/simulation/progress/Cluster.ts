@@ -12,7 +12,7 @@ import { configurationOf } from "../../../../../check/runs/simulation/replicas/R
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { reconfigure } from "../../../../../check/runs/simulation/system/Operator.ts"
 import type { Words } from "../../../../../check/runs/simulation/system/Model.ts"
-import { addressOf, limits } from "../../../../../check/runs/simulation/system/Server.ts"
+import { addressOf, limits, usualMemory } from "../../../../../check/runs/simulation/system/Server.ts"
 import { Process } from "../../../../../check/runs/simulation/system/Sockets.ts"
 import { SystemWorld } from "../../../../../check/runs/simulation/system/SystemWorld.ts"
 
@@ -29,6 +29,7 @@ export const clusterOf = (isSharded: boolean, seed: number, count: (what: string
     sharing: isSharded ? { shards, groups, controller: ids.slice(0, 3) } : undefined,
     configuration: configurationOf({ servers: ids.length, maxRaftStateBytes: 2 ** 24, settings }),
     pieceSize: 4000,
+    memory: usualMemory,
     isConverted: true,
     choices: new Choices([]),
     chance: new Chance(seed),
