@@ -77,6 +77,14 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
         : unlessConverted(locks.swap(operation, deadline), () => intents!.swap(operation, deadline))
     )
 
+  /** A conversion can leave the outcome of a swap unknown. This swap writes nothing, so that counts as a conflict. */
+  const confirm: Transactions<E>["swap"] = (operation, deadline) =>
+    Effect.catch(swap(operation, deadline), (error) => {
+      if (intents === undefined || !error.message.includes(isConverted)) return Effect.fail(error)
+      hasSeenConverted = true
+      return Effect.succeed(false)
+    })
+
   /** The version of one shard's keys, and then their values. A shard that is not converted has no version. */
   const versioned = (
     keys: ReadonlyArray<string>,
@@ -114,7 +122,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
       ? (yield* readEachPart((part) => shards.read(part, deadline, "version"))).every(([version], p) =>
         version === first[p]![0]
       )
-      : yield* swap(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
+      : yield* confirm(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
     return isAtomic ? keys.map((key) => seen.get(key)!) : undefined
   })
 
