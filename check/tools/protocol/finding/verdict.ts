@@ -1,0 +1,23 @@
+/** The one rule for a check that has found no violation: whatever was cut off is undecided. */
+import type { Counts, Finding, LimitName } from "./Finding.ts"
+
+/** A part of the question that the check has not answered. */
+export interface Gap {
+  readonly reason: string
+  /** The option that has cut the part off. */
+  readonly limit?: LimitName
+}
+
+/** `checked` is the title of a pass. With gaps, the first one is the title, and the others are the detail. */
+export const withoutViolation = (checked: string, counts: Counts, gaps: ReadonlyArray<Gap>): Finding => {
+  const [first, ...others] = gaps
+  if (first === undefined) return { verdict: "holds", title: checked, counts }
+  const limit = gaps.find((gap) => gap.limit !== undefined)?.limit
+  return {
+    verdict: "undecided",
+    title: first.reason,
+    counts,
+    ...limit === undefined ? {} : { limit },
+    ...others.length === 0 ? {} : { detail: others.map(({ reason }) => reason) }
+  }
+}
