@@ -105,4 +105,19 @@ FallbackStays(d, l, s, r, saved, A, x) ==
 
 \* So is a fallback after an abstract action from A to B of another server v.
 OthersLeaveFallback(d, l, v, A, B) == d.id # v /\ IsFallback(d, l, A) => IsFallback(d, l, B)
+
+\* The argument in outline. A leader's memory is ahead of its disk, and followers can see that. Abstract.tla therefore
+\* separates Writes, which extends the leader's log, from Saves, with which the leader acknowledges its own entries. A
+\* rule of Figure 2 does both. Loses is a crash that keeps every acknowledged entry, and may drop the rest.
+\*
+\* The invariant says that each earlier state has the leader's term and vote, and every entry for which the leader has
+\* counted itself. The lost entries may be committed, applied and in the leader's snapshot, because a quorum of
+\* followers has them.
+\*
+\* The theorem covers two crashes directly: a crash of any server whose disk has its current state, and a crash of a
+\* leader whose disk has an earlier state of the same leadership. Any other crash reduces to one of these. Suppose that
+\* a leader steps down, votes or accepts entries in memory while a save is running, and then crashes. MaySendUnsaved is
+\* false for these steps, so their messages have not left, and the execution without them looks the same to all other
+\* servers. In that execution, the server crashes as a leader, or in the state that its disk has. No tool proves this
+\* reduction.
 =============================================================================

@@ -29,7 +29,7 @@ const aboutDetails = `## Behind each rule
 A comment such as \`Fig2.AE3\` marks a rule's lines in both languages. Only F1 and State have no such comment.
 
 Each bug is a mutant of the [bug zoo](../../check/zoo/README.md), and the playground can inject it. "Proof" names the
-definitions at which the [proof](../explanation/proof.md) fails with the rule's bugs. For the bug C01,
+definitions at which the [proof](../check/proof.md) fails with the rule's bugs. For the bug C01,
 \`lockstep zoo --proof --only C01\` shows that.
 `
 

@@ -81,7 +81,7 @@ const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<st
   + (trusted.length === 0 ? "" : ` ${amount(trusted.length, "function")} of src/raft are not proved, but agree with `
     + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "test")}.`),
   `Not covered: ${Object.entries(unprovedRules).map(([id, what]) => `${what} (${nameIn(id)})`).join(", ")}, liveness, `
-  + "disks, and the code around the rules. docs/explanation/proof.md states all assumptions."
+  + "disks, and the code around the rules. docs/check/proof.md states all assumptions."
 ]
 
 const conclusion = (report: ProofReport): ReadonlyArray<string> => {
