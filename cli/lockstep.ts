@@ -9,6 +9,7 @@ import { exitCodeOf } from "./common/exitCodeOf.ts"
 import { progress } from "./common/progress.ts"
 import { protectServerProcess } from "./common/serverProcess.ts"
 import { handleSignals } from "./common/signals.ts"
+import { helpNotes } from "./helpNotes.ts"
 
 /** Shells complete all commands, and the wizard asks for one. */
 const needsAll = process.argv.some((argument) => /^--(completions|wizard)/.test(argument))
@@ -29,7 +30,6 @@ const group = async <Commands extends ReadonlyArray<Promise<Command.Command.Any>
   commands: await Promise.all(commands)
 })
 
-/** In the order of docs/reference/commands.md. */
 const subcommands = await Promise.all([
   group(
     "ALL CHECKS",
@@ -125,6 +125,11 @@ const usageError = (message: string): string =>
 /** The build goes to stderr, because scripts parse stdout. */
 const showBuild = Effect.flatMap(Effect.promise(() => import("../src/wire/build.ts")), ({ build }) => Console.error(`build ${build}`))
 
+const showNotes = (commandPath: ReadonlyArray<string>): Effect.Effect<void> => {
+  const notes = helpNotes[commandPath.slice(1).join(" ")]
+  return notes === undefined ? Effect.void : Console.log(`\nNOTES${notes.replaceAll(/\n(?=.)/g, "\n  ")}`)
+}
+
 /** Bad usage is one line on stderr, like any other bad input. */
 const presenter = CliOutput.layerPresenter({
   present: (event) =>
@@ -132,7 +137,10 @@ const presenter = CliOutput.layerPresenter({
       ? Console.error(
         `${event.commandPath.join(" ")}: ${event.errors.map((e) => usageError(e.message)).join("; ")} (see ${event.commandPath.join(" ")} --help)`
       )
-      : Effect.andThen(CliOutput.defaultPresenter.present(event), event._tag === "Version" ? showBuild : Effect.void)
+      : Effect.andThen(
+        CliOutput.defaultPresenter.present(event),
+        event._tag === "Version" ? showBuild : event._tag === "Help" ? showNotes(event.commandPath) : Effect.void
+      )
 })
 
 // `serve` and `lock` shut down gracefully, with deadlines of their own.

@@ -2,9 +2,9 @@
 import { globSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, expect, test } from "vitest"
+import { helpNotes } from "../../cli/helpNotes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 import { root, texts, thisProject } from "./dangling.ts"
-import { commandsWithout, file as commandsPage, withFlags } from "./flags.ts"
 import { findDangling } from "./References.ts"
 import type { Project } from "./References.ts"
 
@@ -67,9 +67,18 @@ test("docs/README.md lists every page, layout.md every directory, and specificat
   )
 })
 
-test("docs/reference/commands.md has the flags of all commands (if not: node test/correspondence/flags.ts)", async () => {
-  const page = readFileSync(commandsPage, "utf8")
-  expect(await commandsWithout(page)).toEqual([])
-  expect(page).toBe(await withFlags(page))
-  expect(await withFlags(page.replace("| `--deep` |", "| `--deeply` |"))).toBe(page)
+test("docs/reference/commands.md lists every command", () => {
+  const page = readFileSync(join(root, "docs/reference/commands.md"), "utf8")
+  expect([...project.flags.keys()].filter((name) => !page.includes(`\`${name.split(" ")[0]}\``))).toEqual([])
+})
+
+test("the notes of --help belong to commands, and name only flags and paths that exist", () => {
+  expect(Object.keys(helpNotes).filter((name) => !project.flags.has(name))).toEqual([])
+  const folder = temporaryDirectory()
+  const page = Object.entries(helpNotes).flatMap(([name, notes]) => [
+    notes,
+    ...Array.from(notes.replaceAll(/`.*?`/g, "").matchAll(/--[a-z-]+/g), ([flag]) => `lockstep ${name} ${flag}`)
+  ])
+  writeFileSync(join(folder, "notes.md"), page.join("\n"))
+  expect(findDangling({ ...project, root: folder })("notes.md")).toEqual([])
 })

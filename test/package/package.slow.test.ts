@@ -248,8 +248,13 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   const examples = blocksOf(page).filter(({ language }) => language === "ts")
   expect(examples).toHaveLength(names.length)
   const written = examples.map(({ text }, n) => write(names[n]!, text))
-  for (const { line, text } of blocksOf("docs/reference/libraries.md").filter(({ language }) => language === "ts"))
-    written.push(write(`libraries-${line}.ts`, text))
+  const libraries = [
+    "docs/reference/commands.md",
+    "docs/reference/drive.md",
+    "docs/reference/isolation-levels.md",
+    "docs/reference/scenarios.md"
+  ].flatMap(blocksOf).filter(({ language }) => language === "ts")
+  written.push(...libraries.map(({ text }, n) => write(`libraries-${n}.ts`, text)))
   const options = [
     "--ignoreConfig",
     "--noEmit",

@@ -1,0 +1,265 @@
+/** The notes and exit codes that end a command's `--help`. Flags describe themselves where they are defined. */
+
+const modelCheck = `
+A violation in one of Lockstep's models comes with a shortest counterexample: a table, a space-time
+diagram and a scenario. Custom bounds apply only to these models (docs/reference/models.md).
+A flag that does not apply is refused with exit code 2.`
+
+const operation = (negative?: string): string => `
+The operation takes effect only once, however often the command retries it.
+
+Exit codes:
+  0  The operation succeeded${negative === undefined ? "" : `\n  1  ${negative}`}
+  2  The operation had no effect: bad usage, or no server accepted it
+  3  The outcome is unknown`
+
+const rebalancing = `
+A change creates at most one configuration, even if a reply is lost. See docs/run/members.md.
+
+Exit codes:
+  2  Nothing changed
+  3  The change may have been made: check with \`lockstep admin config\``
+
+const membership = `
+The command reports each step on stderr, and returns when the change is complete. After any failure,
+run it again to resume. See docs/run/members.md.
+
+Exit codes:
+  2  Nothing changed
+  3  The change began, and its outcome is unknown`
+
+/** By the words that call the command. Each text begins with a line break. */
+export const helpNotes: Readonly<Record<string, string>> = {
+  check: `
+The report has a line for each layer, and a layer has one row for each check. The name quick stands
+for the rows of plain \`lockstep check\`. The layer traces also runs the random executions that it
+needs. --json lists every row with its figures and its verdict. No tracked file changes.
+docs/explanation/testing.md explains the layers.
+
+The worst row decides the result of its layer, and the exit code:
+  0  holds      The check ran and found no violation
+  0  as pinned  The explorer ran, and TLC's pinned result still applies
+  0  not run    The row was not selected, or an interrupt came first; the last line names its layer
+  0  skipped    The named tool is missing; the code is 4 if every selected row is skipped
+  3  undecided  Time, memory or CPU ran out, which is no evidence of a bug; 130 if interrupted
+  1  violated   A counterexample, or a command that reproduces it, follows the table
+
+Without Z3, the proof is skipped. It is undecided instead if its pin is stale, and with
+--require-tlc or --deep.`,
+
+  playground: `
+The playground is one HTML file that needs no server and no network. The environment variable
+BROWSER selects the browser. Without a browser or a display, the command prints the file's path.
+--html writes the file and opens nothing.`,
+
+  models: `
+The sizes are those of the pins. A model's details also give the commands that lead to its initial
+state, and its reachability goals. See docs/reference/models.md.`,
+
+  explore: `
+\`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
+Java. --liveness applies only to Lockstep's models.
+${modelCheck}`,
+
+  tlc: `
+\`lockstep tlc Lease.tla\` checks everything that your module's configuration asks for. The command
+needs Java. --save applies only to Lockstep's models.
+${modelCheck}`,
+
+  equal: `
+\`lockstep equal Lease.tla twin.ts\` compares your two state graphs, and checks the module's invariants
+and step properties. The command needs Java. --liveness, --edges, --pin and --stale apply only to
+Lockstep's models.
+${modelCheck}`,
+
+  prove: `
+--limit counts Z3's steps, so a verdict does not depend on the machine's load. --json lists the name
+of every obligation. Another solver confirms a saved obligation by printing unsat, for example
+\`cvc5 --full-saturate-quant FILE\`.
+
+The digest of --pin covers the TLA+ modules without their comments, the hints, src/raft, src/kv,
+check/models/proof and Z3's version. A test fails when it differs, so the whole proof has run for
+every commit that passes CI.
+
+Exit codes:
+  0  proved: Z3 proved every obligation. With --only, the result establishes no property
+  1  refuted: a checked counterexample breaks the proof, or a trusted function differs from its
+     counterpart
+  3  undecided: Z3 did not prove the named obligation, or the translator refused the named line
+  4  The optional dependency z3-solver is missing; the message has the line that installs it`,
+
+  twin: `
+The command needs Java. It writes the twin beside the module by default, and refuses an existing file.`,
+
+  cover: `
+The command needs Java. docs/reference/commands.md describes the driver's file and the finding.`,
+
+  follow: `
+The command needs Java. The log - is stdin. docs/reference/commands.md describes the finding.`,
+
+  fuzz: `
+The command shrinks the first failure, and prints its seed, its path and a scenario that reproduces
+it. A failure that does not recur on replay is reported as not reproducible, with exit code 1.
+The levels other than core are deterministic simulations on virtual time.`,
+
+  scenario: `
+--mutant takes the bugs that the playground offers, and --tlc then names the line at which the bug
+first acts. --tlc needs Java, and does not apply to runs of models. --html opens the playground on
+the first scenario that failed, or else on the first. docs/reference/scenarios.md has the language.
+
+The exit code is 1 if the output differs, TLC rejects a step, a command does nothing, or an invariant
+is violated, even if the file records that violation.`,
+
+  labs: `
+check/runs/labs/README.md lists the IDs, such as RB-9.`,
+
+  zoo: `
+The bugs go into the code and the specification, one at a time. check/zoo/README.md describes them
+and the report.`,
+
+  validate: `
+The command needs Java. docs/reference/traces.md describes the files.`,
+
+  conform: `
+docs/reference/conformance.md has the format, the rules and the exit codes.`,
+
+  drive: `
+The arguments start an adapter (docs/reference/adapters.md). The flags of drive come before them, and
+-- is optional. docs/reference/drive.md has the exit codes.`,
+
+  verify: `
+See docs/reference/histories.md and docs/reference/isolation-levels.md.`,
+
+  record: `
+Each workload writes a history in Jepsen's EDN, list-append.edn or rw-register.edn, which is checked
+as by \`lockstep verify\`. The report ends with the strongest level that holds in all histories. Other
+transactions may still violate that level: the workloads use single rows by primary key, so they
+cannot find anomalies of predicates, such as phantoms.
+
+--json has verdict, strongest, promised (the level that PostgreSQL documents), recordings (outcomes
+and errors) and histories (the reports of verify). No output contains the URL, and passwords in error
+messages are masked.
+
+The command creates one table, lockstep_ with a random suffix, and touches no other. It drops the table
+at the end, also after an error, SIGINT or SIGTERM, and names it on stderr in case the process is
+killed. Somebody else's write to the table appears as an anomaly, such as thin-air-read.
+
+Exit codes:
+  0    The level holds
+  1    The level is violated
+  2    The user may not create a table, or a client cannot connect or see it (3 in the second
+       workload); or the server reports another isolation level than the requested one
+  3    No transaction read a key that another had committed; or the table could not be dropped, and the
+       message has the DROP TABLE to run
+  4    The optional dependency pg is missing; the message has the line that installs it
+  130  Interrupted: the histories are saved, but not checked`,
+
+  init: `
+The servers are on loopback, and the output has the command that starts each. An existing file stays
+unchanged, and the exit code is 2.`,
+
+  serve: `
+If lockstep.json is missing, \`lockstep serve\` without flags creates it for one server on free loopback
+ports, and stores the data in lockstep-data/s1. For fixed ports, run \`lockstep init --servers 1\` first.
+
+SIGTERM and SIGINT shut the server down, SIGHUP reloads its certificates, and SIGUSR1 is ignored. With
+a stalled disk, the server ends by the signal instead of with an exit code. It keeps running when the
+reader of its log ends. Exit code 5 means that it was removed from the cluster.`,
+
+  get: `
+The value's bytes are printed unchanged. With --json, a value that is not valid UTF-8 also appears in
+the field base64.${operation("The key is absent")}`,
+  put: operation("The lock of --lock is lost"),
+  append: operation(),
+  cas: operation("The key has another value"),
+  delete: operation("The key was absent"),
+
+  watch: `
+A watch that loses its server says so on stderr, reconnects, and prints only what has changed.
+
+Output:
+  put KEY VALUE  The key has this value, which is the rest of the line
+  delete KEY     The key was deleted, or has expired
+  restored       The cluster was restored or rebuilt; the next changes may lead to older values
+
+A key or value is in double quotes if it is empty, begins with a quote, has control characters or is
+not UTF-8. So is a key with white space, and a value with white space at either end. The escapes are
+\\n, \\r, \\t, \\", \\\\, and \\xHH for a byte.
+
+With --json, the changes that belong together are one line:
+  {"changes":[{"key":"a","value":null}],"restored":false}
+The first line is the listing, even if that is empty. A key or value that is not valid UTF-8 also
+appears in the field keyBase64 or base64.
+
+Exit codes:
+  0    --once has printed the listing, or a change revealed that the reader has closed the pipe
+  2    Bad usage, or the first listing failed
+  130  Interrupted`,
+
+  lock: `
+The lock is released once the command's whole process group has exited.
+
+The exit code is the command's own, or 128 plus the number of the signal that killed it. Otherwise:
+  1  The lock was lost. The process group got SIGTERM, and SIGKILL after --grace
+  2  Bad usage
+  3  The command did not run: the lock was not free in time, or no server replied
+  4  The command does not exist`,
+
+  admin: `
+These commands use the servers' http addresses. A malformed reply counts as a lost one: the server is
+unreachable, or the outcome of a change is unknown. The message names the field that is wrong.`,
+
+  "admin status": `
+The report names the servers that respond but do not follow the leader, and lists each group of a
+sharded cluster. The exit code is 1 if the cluster, a shard or a joined group cannot serve clients.`,
+
+  "admin backup": `
+docs/run/backup.md has the exit codes, and the recovery from a loss of quorum.`,
+
+  "admin join": rebalancing,
+  "admin leave": rebalancing,
+  "admin move": rebalancing,
+  "admin add": membership,
+  "admin promote": membership,
+  "admin remove": `
+Several servers are removed in one change.${membership}`,
+  "admin replace": membership,
+  "admin transfer": membership,
+
+  "admin alone": `
+The command changes the log in the data directory, so stop the server first. Exit code 2 means that
+nothing changed. See docs/run/members.md.`,
+
+  "admin convert": `
+docs/run/upgrade.md has the steps and the exit codes.`,
+
+  restore: `
+A truncated or corrupt file creates nothing. --check needs neither --cluster nor --data, and
+docs/run/backup.md has its exit codes.`,
+
+  nemesis: `
+The clients' history must be linearizable, TLC must accept the servers' traces, and no acknowledged
+write may be lost. To investigate a failure, use the files that --data keeps.
+
+Each fault must have an observable effect, such as delayed bytes, a deposed leader or a replayed log,
+and enough operations must outlast the clients' short timeouts. A busy machine can mask a fault. The
+run then continues past --seconds, for at most 20 more faults, and otherwise exits with 3.
+
+Each link has one proxy per direction, so a partition can be one-way, and frames can be lost, duplicated
+and reordered, including replies. A clock fault is confirmed by reading the server's clock, and may make
+lease reads stale. The fault drift stays within clockDrift, and allows no stale read.
+
+With --sharded, groups join and leave and shards move during each fault. Each group has its own traces.
+The report counts the migrations, and the requests for migrating shards.
+
+Workloads, and what they check besides each key's linearizability:
+  map     get, put, append, compare-and-swap and delete; nothing else
+  append  appends to lists and reads of lists; strict serializability
+  bank    transfers and atomic reads of all accounts; strict serializability and a constant total
+  lock    writes by holders, some of which pause until another client has the lock; strict
+          serializability and fencing: no write with an older token takes effect after a newer one
+
+Most clients run transactions with swap, and every fifth with WATCH and EXEC. --data saves them in
+transactions.jsonl, for \`lockstep verify\`. A history with stale reads needs
+\`lockstep verify --stale-bound unbounded\`.`
+}
