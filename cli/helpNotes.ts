@@ -2,7 +2,7 @@
 
 const modelCheck = `
 A violation in one of Lockstep's models comes with a shortest counterexample: a table, a space-time
-diagram and a scenario. Custom bounds apply only to these models (docs/reference/models.md).
+diagram and a scenario. Custom bounds apply only to these models (docs/check/models.md).
 A flag that does not apply is refused with exit code 2.`
 
 const operation = (negative?: string): string => `
@@ -34,7 +34,7 @@ export const helpNotes: Readonly<Record<string, string>> = {
 The report has a line for each layer, and a layer has one row for each check. The name quick stands
 for the rows of plain \`lockstep check\`. The layer traces also runs the random executions that it
 needs. --json lists every row with its figures and its verdict. No tracked file changes.
-docs/explanation/testing.md explains the layers.
+docs/check/what-is-checked.md explains the layers.
 
 The worst row decides the result of its layer, and the exit code:
   0  holds      The check ran and found no violation
@@ -54,7 +54,7 @@ BROWSER selects the browser. Without a browser or a display, the command prints 
 
   models: `
 The sizes are those of the pins. A model's details also give the commands that lead to its initial
-state, and its reachability goals. See docs/reference/models.md.`,
+state, and its reachability goals. See docs/check/models.md.`,
 
   explore: `
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
@@ -100,18 +100,68 @@ The command needs Java. The log - is stdin. docs/reference/commands.md describes
   fuzz: `
 The command shrinks the first failure, and prints its seed, its path and a scenario that reproduces
 it. A failure that does not recur on replay is reported as not reproducible, with exit code 1.
-The levels other than core are deterministic simulations on virtual time.`,
+The levels other than core are deterministic simulations on virtual time.
+
+A coverage gate is a minimum count of events in a batch, such as leader changes or unknown outcomes.
+PreVote makes elections rare, so each combination of PreVote and CheckQuorum has its own gates. A batch
+that misses one adds runs from the same seed, and fails with Richness if all together still miss it.
+
+At level system:
+  - Gates apply from two runs of every profile and three servers in a group.
+  - A failure prints the property, the plan, the faults and the requests concerned. The line again:
+    replays it; its --path is the run's number, followed by the events that shrinking omitted.
+  - A batch continues after an undecided linearizability search. Without a violation, it is then
+    undecided, and reports the path of the first such run.
+  - Saved histories have the operations of the simulation's model, and steps are Raft messages.
+  - Half of the sharded runs start with intents, and half with the lock protocol.
+
+The runs of level system take these fault profiles in turn:
+  contention  No server fails. Clients vanish often, shards migrate, and a backup is taken. One more
+              client, on keys of its own, interrupts transactions and races them against expiry
+  faults      Crashes, restarts, pauses, partitions, disk errors and leadership transfers, during
+              migrations and a backup
+  idle        Keys with TTLs of 4 or 13 s wait in an idle cluster, which restarts or moves its shards
+              1 s before they expire
+  failover    A server restarts in an idle cluster, leads while locks are taken, and transfers its
+              leadership
+  pressure    Crowds of writers, stalled clients and large reads meet a budget of 32 KiB, and a state
+              fills its heap
+  quota       Clients fill and free a quota of a few hundred bytes and append to keys with TTLs, while
+              shards migrate and wall clocks jump
+  migration   A group leaves under steady writes while 10% of the messages are lost
+  restore     Clients live through one or two restores of a backup. The cluster file lacks a group, or
+              a group has left and stopped
+  conversion  The cluster converts to intents under load, with faults, migrations and a backup
+  unsharded   A cluster without shards has faults and a restore, or loses its quorum and is restored
+              from a survivor
+  growth      A cluster with or without shards grows from one server in each log. The added servers
+              install snapshots
+  recreation  A group leaves, and empty servers start under its number. The former group was in the
+              first configuration, or joined later
+  stall       The fsyncs of a leader or a follower hang, while its clock and its network go on
+  salvage     All servers lose power during a migration, a failover or a transaction. The cluster is
+              rebuilt from a majority of its disks, one of which has an outdated log
+  limits      A client sends sizes and durations at each limit and just beyond it. What was accepted
+              goes through a restart from snapshots, a migration of every shard, a backup and a
+              restore
+  watch       Every run has watchers. Their server installs a snapshot, shards migrate, and a backup
+              is restored. Large writes overtake a watcher that does not read. Then their server is
+              cut off, stopped or stalled, with its connections open, until they have left it
+  rebuild     All data is deleted under running clients and watchers, and the first leader of the new
+              cluster may crash. Later, a leader that is cut off is asked for a backup`,
 
   scenario: `
 --mutant takes the bugs that the playground offers, and --tlc then names the line at which the bug
 first acts. --tlc needs Java, and does not apply to runs of models. --html opens the playground on
-the first scenario that failed, or else on the first. docs/reference/scenarios.md has the language.
+the first scenario that failed, or else on the first. docs/check/scenarios.md has the language.
 
 The exit code is 1 if the output differs, TLC rejects a step, a command does nothing, or an invariant
 is violated, even if the file records that violation.`,
 
   labs: `
-check/runs/labs/README.md lists the IDs, such as RB-9.`,
+check/runs/labs/README.md lists the IDs, such as RB-9. The seed selects a combination of PreVote and
+CheckQuorum. \`lockstep check\` runs the labs on real replicas with one seed, and
+\`lockstep check --require-tlc\` spreads the other three combinations over them.`,
 
   zoo: `
 The bugs go into the code and the specification, one at a time. check/zoo/README.md describes them

@@ -1,4 +1,4 @@
-// Goal: the flags of `lockstep scenario` do what docs/reference/scenarios.md says. Method: run the command line.
+// Goal: the flags of `lockstep scenario` do what docs/check/scenarios.md says. Method: run the command line.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

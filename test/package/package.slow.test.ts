@@ -252,7 +252,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
     "docs/reference/commands.md",
     "docs/reference/drive.md",
     "docs/reference/isolation-levels.md",
-    "docs/reference/scenarios.md"
+    "docs/check/scenarios.md"
   ].flatMap(blocksOf).filter(({ language }) => language === "ts")
   written.push(...libraries.map(({ text }, n) => write(`libraries-${n}.ts`, text)))
   const options = [

@@ -1,6 +1,6 @@
 /**
  * Scenario files: blocks of comments and commands, each with a line `----` and the output that it must have.
- * docs/reference/scenarios.md describes the language. The stepper runs the commands; this file adds marks, branches and output.
+ * docs/check/scenarios.md describes the language. The stepper runs the commands; this file adds marks, branches and output.
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Server } from "../../../src/raft/Server.ts"

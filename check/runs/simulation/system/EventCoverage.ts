@@ -1,4 +1,8 @@
-/** The events that a batch of runs must cover: a batch is no evidence about a kind of event that never occurred. */
+/**
+ * The events that a batch of runs must cover: a batch is no evidence about a kind of event that never occurred.
+ *
+ * The operator's actions count only by their effects: an added server must have led, for example.
+ */
 import { profiles } from "./Plan.ts"
 
 export const gates: ReadonlyArray<string> = [

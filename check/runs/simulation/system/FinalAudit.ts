@@ -1,4 +1,9 @@
-/** The end of a run: once all faults are over, the cluster must be able to finish everything. */
+/**
+ * The end of a run: once all faults are over, the cluster must be able to finish everything.
+ *
+ * A client reads every key. The run's latest backup is then restored, unless that has happened already, and the client
+ * reads every key again. Finally the client deletes every key.
+ */
 import * as Effect from "effect/Effect"
 import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import * as Table from "../../../../src/kv/Table.ts"

@@ -1,4 +1,10 @@
-/** Programs that watch and list prefixes with the client library, and the views that they got. */
+/**
+ * Programs that watch and list prefixes with the client library, and the views that they got.
+ *
+ * Three of five runs of a profile, from its second run on, also have watchers. Three library clients watch a prefix for
+ * the whole run: one is quick, one consumes slowly, and one stops reading its sockets for up to 4 s. A fourth lists a
+ * prefix, or takes a first view, right after each of its requests. A Redis client follows keyspace notifications.
+ */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -1,6 +1,13 @@
 /**
  * What clients ask. All clients work on one small family of keys, so that their requests meet, and move on to a new
  * family after some requests. Each family is checked alone, which keeps the search for a linearization short.
+ *
+ * Three Redis clients, one library client and two lock clients work at once. They share one to three keys in different
+ * shards, and move on to new keys after about 20 requests. In 12 to 20% of the requests, the client vanishes within 30
+ * ms: it resets its connection, dies, or interrupts the call.
+ *
+ * The clients read and write keys with and without TTLs, run transactions across shards and lock scripts, and write
+ * under locks. They also send requests that must be refused, such as an oversized command in a transaction.
  */
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { Chance } from "../rules/Chance.ts"

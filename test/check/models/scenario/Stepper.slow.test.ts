@@ -1,4 +1,4 @@
-// Goal: the stepper does what docs/reference/scenarios.md says, and every run of it is a scenario and a behaviour of the
+// Goal: the stepper does what docs/check/scenarios.md says, and every run of it is a scenario and a behaviour of the
 // specification. Method: short runs with known results, and random runs that are exported and replayed.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
