@@ -1,7 +1,7 @@
 /** Fills the column `proof`. Z3 gets only the queries that a mutant changes, and the likely failures first. */
 import { posix } from "node:path"
 import { orRefusal } from "../models/proof/checkProof.ts"
-import { trustedFunctions } from "../models/proof/code/index.ts"
+import { helpers } from "../models/proof/code/index.ts"
 import { checkTwins } from "../models/proof/concrete/index.ts"
 import { explainRules } from "../models/proof/counterexample/index.ts"
 import type { Solver } from "../models/proof/logic/Solver.ts"
@@ -78,7 +78,7 @@ class Prover {
     const sources: Sources = { read: (path) => texts.get(path) ?? projectSources.read(path) }
     const failure = await orRefusal(() => this.#firstFailure(sources, source, own, expectedOf(mutant) === "not proved"))
     if (source === "code" && typeof failure !== "string") {
-      const twins = await orRefusal(() => checkTwins(sources, { trusted: trustedFunctions, seed: 0 }))
+      const twins = await orRefusal(() => checkTwins(sources, { trusted: helpers, seed: 0 }))
       const differing = twins instanceof Untranslatable
         ? undefined
         : twins.find(({ mismatch }) => mismatch !== undefined)

@@ -79,7 +79,8 @@ const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<st
   ...[...new Set(obligations.map(({ group }) => group))].flatMap((group) => theorems[group] ?? []),
   "Trusted: Z3, the translation, the axioms of spec/proof, and the induction that joins the obligations."
   + (trusted.length === 0 ? "" : ` ${amount(trusted.length, "function")} of src/raft are not proved, but agree with `
-    + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "test")}.`),
+    + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "test")}, `
+    + "which go beyond every number in their text."),
   `Not covered: ${Object.entries(unprovedRules).map(([id, what]) => `${what} (${nameIn(id)})`).join(", ")}, liveness, `
   + "disks, and the code around the rules. docs/check/proof.md states all assumptions."
 ]

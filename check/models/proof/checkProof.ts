@@ -1,7 +1,7 @@
 /** The whole check behind `lockstep prove`: the tests of the trusted functions, the proof, and counterexamples. */
 import { availableParallelism } from "node:os"
 import { amount } from "../../tools/pages/text.ts"
-import { trustedFunctions } from "./code/index.ts"
+import { helpers, trustedFunctions } from "./code/index.ts"
 import { checkTwins } from "./concrete/index.ts"
 import { explain, explainRules } from "./counterexample/index.ts"
 import type { Counterexample } from "./counterexample/index.ts"
@@ -82,7 +82,7 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
     version = solvers[0]!.version
     if (from.includes("code")) {
       onProgress?.("testing the trusted functions")
-      twins = await orRefusal(() => checkTwins(sources, { trusted: trustedFunctions, seed }))
+      twins = await orRefusal(() => checkTwins(sources, { trusted: helpers, seed }))
     }
     const counts = { proved: 0, undecided: 0 }
     proof = await prove({
@@ -103,7 +103,8 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
   await withSolvers(workers, signal, run).catch((error: unknown) => {
     if (signal?.aborted !== true) throw error
   })
-  const trusted = twins instanceof Untranslatable ? [] : twins
+  const trusted = (twins instanceof Untranslatable ? [] : twins)
+    .filter(({ mismatch, name }) => mismatch !== undefined || trustedFunctions.some((each) => each.name === name))
   const refused = [twins, proof?.refusal].flatMap((each) => each instanceof Untranslatable ? [each.message] : [])
   const interrupted = signal?.aborted ?? false
   const isRefuted = counterexamples.length > 0 || trusted.some(({ mismatch }) => mismatch !== undefined)

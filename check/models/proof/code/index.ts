@@ -1,14 +1,18 @@
 /** Reads the rules from src/raft, so that the obligations of the specification can be proved of the code. */
 import { once } from "../symbolic/index.ts"
 import type { Evaluator, Operator, Scope } from "../symbolic/index.ts"
+import { Untranslatable } from "../tla/index.ts"
 import { exportsOf, moduleIn, nameIn } from "./exports.ts"
 import { evaluate } from "./expressions.ts"
 import { argumentsOf } from "./parameters.ts"
-import { Program } from "./Program.ts"
+import { conditionsOf } from "./paths.ts"
+import type { Conditions, Contract } from "./paths.ts"
+import { pathOf, Program } from "./Program.ts"
 import type { Definition, Sources } from "./Program.ts"
 import { checkPurity } from "./purity.ts"
 import { located, refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
+import type { Helper } from "./trusted.ts"
 import { checkDigests, twinOf } from "./twins.ts"
 import { Callable, toResult, Unsorted } from "./values.ts"
 import type { Reader } from "./values.ts"
@@ -16,8 +20,11 @@ import type { Reader } from "./values.ts"
 export { exportsOf, importsOf, moduleAt, nameIn } from "./exports.ts"
 export type { Mention } from "./exports.ts"
 export { refuse as refuseAt } from "./syntax.ts"
-export { trustedFunctions } from "./trusted.ts"
-export type { TrustedFunction } from "./trusted.ts"
+export { numbersIn } from "./numbers.ts"
+export type { Contract } from "./paths.ts"
+export { helpers, provedFunctions, trustedFunctions } from "./trusted.ts"
+export type { Helper, Kind, ProvedFunction } from "./trusted.ts"
+export { Unsorted } from "./values.ts"
 
 /** The environment of the models. The proof reads it from spec/World.tla alone. */
 const environment = "World"
@@ -78,4 +85,14 @@ export const rulesOf = (sources: Sources): (evaluator: Evaluator) => Scope => {
   const { exported, program } = codeOf(sources)
   return (evaluator) =>
     Object.fromEntries([...exported].map(([name, each]) => [name, operatorOf(sources, program, each, evaluator)]))
+}
+
+/** Reads the bodies of helpers. A call of another helper is read as its twin, which is sound as none is recursive. */
+export const helpersOf = (sources: Sources, tla: Evaluator): (helper: Helper, contract: Contract) => Conditions => {
+  const { program } = codeOf(sources)
+  return ({ module, name }, contract) => {
+    const definition = program.definitions.get(`${module}.${name}`)
+    if (definition === undefined) throw new Untranslatable(pathOf(module), 1, `the helper ${name} is missing`)
+    return conditionsOf(definition.value, readerOf(program, tla), contract)
+  }
 }

@@ -28,7 +28,7 @@ import {
 } from "../symbolic/index.ts"
 import type { Sequence, Sets, Value } from "../symbolic/index.ts"
 import { orNaN, withoutNaN } from "./nan.ts"
-import { nameOf, refuse } from "./syntax.ts"
+import { nameOf, propertyIn, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
   Callable,
@@ -45,6 +45,7 @@ import {
   toBoolean,
   toTerm,
   toValue,
+  Unsorted,
   valueAt
 } from "./values.ts"
 import type { Context, Datum, Maybe } from "./values.ts"
@@ -131,11 +132,25 @@ export const isEmpty = (set: Sets): Term => set.all(() => FALSE)
 const elementsOf = (node: NodeOf<"ArrayExpression">): ReadonlyArray<AnyNode> =>
   node.elements.map((element) => element ?? refuse(node, "the array has a hole"))
 
+/** The elements of a list that may have duplicates: a caller's list, or `groups.flat()`. */
+const withDuplicates = (node: AnyNode, context: Context): Sets => {
+  const method = node.type === "CallExpression" && node.arguments.length === 0 ? propertyIn(node.callee) : undefined
+  if (method?.name !== "flat") {
+    const list = read(node, context)
+    return toSet(list instanceof Unsorted ? list.value : toValue(list, node), node)
+  }
+  const groups = valueAt(method.object, context)
+  if (!isSequence(groups) || groups.most === undefined) refuse(node, "only groups of voters may be flattened")
+  return placesOf(groups.most)
+    .map((n) => filter(toSet(groups.at(n), node), () => le(n, groups.length)))
+    .reduce(union, setOf([]))
+}
+
 /** `new Set([a, ...b])`, which drops duplicates; `undefined` for any other expression. */
 const distinct = (node: AnyNode, context: Context): Sets | undefined => {
   if (node.type !== "NewExpression" || nameOf(node.callee) !== "Set") return undefined
   const list = node.arguments[0] ?? refuse(node, "a set must be made from an array")
-  const setAt = (part: AnyNode): Sets => toSet(valueAt(part, context), part)
+  const setAt = (part: AnyNode): Sets => withDuplicates(part, context)
   const parts = list.type !== "ArrayExpression"
     ? [setAt(list)]
     : elementsOf(list).map((part) =>

@@ -6,7 +6,7 @@ import type { Sets, Value } from "../symbolic/index.ts"
 import { toSet, uncounted } from "./lists.ts"
 import { rowAt } from "./objects.ts"
 import { declared } from "./patterns.ts"
-import { declaredIn, nameOf, propertyIn, refuse, statementsOf } from "./syntax.ts"
+import { conjunctsOf, declaredIn, nameOf, propertyIn, refuse, statementsOf } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import { booleanAt, isTable, maybe, numberAt, toTerm, valueAt, withLocal } from "./values.ts"
 import type { Context } from "./values.ts"
@@ -32,8 +32,7 @@ export const countingLoop = (node: NodeOf<"WhileStatement">, context: Context): 
   const up = update.operator === "++"
   const goesOn = (k: Value): Term => booleanAt(node.test, turn(context, name, k as Term))
 
-  let bound = node.test
-  while (bound.type === "LogicalExpression" && bound.operator === "&&") bound = bound.left
+  const bound = conjunctsOf(node.test)[0]!
   const unbounded = (): never => refuse(node, `the test must begin with a bound on ${name}`)
   const limits = up ? ["<", "<="] : [">", ">="]
   if (bound.type !== "BinaryExpression" || !limits.includes(bound.operator)) return unbounded()

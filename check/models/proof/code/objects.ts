@@ -1,5 +1,5 @@
 /** Objects: records and tables. This file knows where the code's fields differ from the specification's. */
-import { eq, FALSE, number, textOf, word } from "../logic/index.ts"
+import { eq, FALSE, ite, number, some, textOf, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { apply, field, isRecord, isSequence, merge, record, setOf, tuple, union } from "../symbolic/index.ts"
 import type { Fun, Value } from "../symbolic/index.ts"
@@ -17,6 +17,7 @@ import {
   isNull,
   isTable,
   isValue,
+  keyAt,
   loaded,
   None,
   numberAt,
@@ -74,13 +75,19 @@ const absentAs = (object: Value, name: string): Term | undefined =>
 const fieldOf = (object: Value, name: string, node: AnyNode, { reader }: Context): Datum => {
   if (name === "length" && isCounted(object)) return new Count(toSet(object, node), "n")
   if (name === "length") return isSequence(object) ? object.length : refuse(node, "this way to count is not supported")
+  if (name === "configurationIndex" && isLog(object)) {
+    // Only trusted functions set this field, and their test checks it.
+    const last = reader.tla.call(name, object, reader.tla.call("lastIndex", object)) as Term
+    return either(eq(last, field(object, "lastIncludedIndex") as Term), None, last)
+  }
   if (hidden.has(name) || (name === "entries" && isLog(object))) refuse(node, `only trusted code may read ${name}`)
   if ((object === noRows || complete.has(object)) && !(name in Object.prototype)) {
     return has(object, name) ? field(object, name) : None
   }
   if (name === "settings" && isServer(object)) return reader.settings()
   if (name === "places" && hasSort(object, "Value")) return opaque
-  if (name === "value" && hasSort(object, "Entry")) return new Text(field(object, name) as Term)
+  if (name === "value" && hasSort(object, "Entry"))
+    return new Text(field(object, name) as Term, field(object, "type") as Term)
   const type = has(object, "dest") && has(object, "type") ? textOf(field(object, "type") as Term) : undefined
   if (type !== undefined && typesWith.get(name)?.test(type) === false) refuse(node, `${type} has no field ${name}`)
   const absent = absentAs(object, name)
@@ -95,8 +102,15 @@ export const inObject = (object: Datum, node: AnyNode, f: (object: Value) => Dat
   })
 
 /** `object.name`. */
-export const property = (object: Datum, name: string, node: AnyNode, context: Context): Datum =>
-  inObject(object, node, (value) => fieldOf(value, name, node, context))
+export const property = (object: Datum, name: string, node: AnyNode, context: Context): Datum => {
+  const { tla } = context.reader
+  // Only the obligations of helpers know the length of a command. That of a configuration depends on its places.
+  if (object instanceof Text && object.type !== undefined && name === "length" && "Bytes" in tla.given) {
+    const bytes = apply(tla.call("Bytes"), [object.value]) as Term
+    return ite(eq(object.type, word("configuration")), some("length", "Int", keyAt(node, context)), bytes)
+  }
+  return inObject(object, node, (value) => fieldOf(value, name, node, context))
+}
 
 const serverAt = (node: AnyNode, context: Context): Term => toTerm(read(node, context), "Id", node, "a server")
 

@@ -8,9 +8,9 @@
  */
 import { globals } from "./Program.ts"
 import type { Definition, Program } from "./Program.ts"
-import { boundBy, childrenOf, nameOf, propertyIn, refuse, unsupported } from "./syntax.ts"
+import { assignmentIn, boundBy, childrenOf, conjunctsOf, nameOf, propertyIn, refuse, unsupported } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
-import { trustedAs } from "./trusted.ts"
+import { helperAs, trustedAs } from "./trusted.ts"
 
 /** Syntax without an effect of its own. */
 const harmless = new Set([
@@ -209,6 +209,10 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
           refuse(node, "this form of loop is not supported")
         }
         if (node.type === "ForStatement") standalone.add(node.update)
+        // The reader of helpers takes these assignments for statements; see paths.ts.
+        if (node.type === "WhileStatement" && helperAs(definition.id)) {
+          for (const test of conjunctsOf(node.test)) standalone.add(assignmentIn(test))
+        }
         const head = childrenOf(node).filter((child) => child !== node.body)
         return all(childrenOf(node), { ...inside(place, head), loop: place.loop ?? node })
       }

@@ -9,15 +9,20 @@ import { booleanAt, branch, None, read, Thrown, withLocal } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
 /** What the function returns if it goes on with these variables. */
-type Rest = (context: Context) => Datum
+export type Rest = (context: Context) => Datum
 
-interface Exits {
+export type Loop = NodeOf<"WhileStatement" | "ForStatement">
+
+export interface Exits {
   readonly onEnd: Rest
   readonly onBreak: Rest | undefined
+  readonly onReturn: (result: Datum, context: Context) => Datum
+  /** Reads a loop that has an invariant. */
+  readonly onLoop?: (loop: Loop, context: Context, exits: Exits) => Datum
 }
 
 /** The exits from a block. Behind each, the names that the block declares have their outer meaning again. */
-const leaving = (statements: ReadonlyArray<AnyNode>, outer: Context, { onBreak, onEnd }: Exits): Exits => {
+export const leaving = (statements: ReadonlyArray<AnyNode>, outer: Context, exits: Exits): Exits => {
   const restored = (rest: Rest): Rest => (inner) => {
     const locals = new Map(inner.locals)
     for (const name of declaredIn(statements)) {
@@ -26,14 +31,14 @@ const leaving = (statements: ReadonlyArray<AnyNode>, outer: Context, { onBreak, 
     }
     return rest({ ...inner, locals })
   }
-  return { onEnd: restored(onEnd), onBreak: onBreak && restored(onBreak) }
+  return { ...exits, onEnd: restored(exits.onEnd), onBreak: exits.onBreak && restored(exits.onBreak) }
 }
 
 /**
  * The variable that a statement changes, and an expression for its new value: `list.push(x)` is `list = [...list, x]`.
  * The check of purity has shown that the variable is local, and that an array or an object has no alias.
  */
-const changeIn = (node: AnyNode): readonly [variable: AnyNode, value: AnyNode] => {
+export const changeIn = (node: AnyNode): readonly [variable: AnyNode, value: AnyNode] => {
   const made = (type: AnyNode["type"], fields: object): AnyNode => ({ ...node, type, ...fields }) as AnyNode
   const copy = (argument: AnyNode): AnyNode => made("SpreadElement", { argument })
   const method = node.type === "CallExpression" ? propertyIn(node.callee) : undefined
@@ -54,16 +59,17 @@ const changeIn = (node: AnyNode): readonly [variable: AnyNode, value: AnyNode] =
   return [left.object, made("ObjectExpression", { properties: [copy(left.object), part] })]
 }
 
-const changed = (node: AnyNode, context: Context): Context => {
+export const changed = (node: AnyNode, context: Context): Context => {
   // A function has no effect, except that it may throw.
   if (node.type === "CallExpression" && node.callee.type === "Identifier") return context
   const [variable, value] = changeIn(node)
   return withLocal(context, nameOf(variable)!, once(() => read(value, context)))
 }
 
-const switched = ({ cases, discriminant }: NodeOf<"SwitchStatement">, context: Context, after: Rest): Datum => {
+const switched = ({ cases, discriminant }: NodeOf<"SwitchStatement">, context: Context, outer: Exits): Datum => {
+  const after = outer.onEnd
   const subject = read(discriminant, context)
-  const exits = leaving(cases.flatMap(({ consequent }) => consequent), context, { onEnd: after, onBreak: after })
+  const exits = leaving(cases.flatMap(({ consequent }) => consequent), context, { ...outer, onBreak: after })
   const from = (n: number): Rest => (here) => run(cases.slice(n).flatMap(({ consequent }) => consequent), here, exits)
   const otherwise = cases.findIndex(({ test }) => !test)
   const tried = (n: number): Rest => (here) => {
@@ -76,13 +82,13 @@ const switched = ({ cases, discriminant }: NodeOf<"SwitchStatement">, context: C
   return tried(0)(context)
 }
 
-const run = ([node, ...others]: ReadonlyArray<AnyNode>, context: Context, exits: Exits): Datum => {
+export const run = ([node, ...others]: ReadonlyArray<AnyNode>, context: Context, exits: Exits): Datum => {
   if (node === undefined) return exits.onEnd(context)
   const rest: Rest = (after) => run(others, after, exits)
   const inner: Exits = { ...exits, onEnd: rest }
   switch (node.type) {
     case "ReturnStatement":
-      return node.argument ? read(node.argument, context) : None
+      return exits.onReturn(node.argument ? read(node.argument, context) : None, context)
     case "ThrowStatement":
       return Thrown
     case "BreakStatement":
@@ -100,9 +106,11 @@ const run = ([node, ...others]: ReadonlyArray<AnyNode>, context: Context, exits:
       return branch(booleanAt(node.test, context), context, side(node.consequent), side(node.alternate))
     }
     case "SwitchStatement":
-      return switched(node, context, rest)
+      return switched(node, context, inner)
     case "WhileStatement":
-      return rest(countingLoop(node, context))
+      return exits.onLoop ? exits.onLoop(node, context, inner) : rest(countingLoop(node, context))
+    case "ForStatement":
+      return (exits.onLoop ?? unsupported(node))(node, context, inner)
     case "ForOfStatement":
       return rest(gatheringLoop(node, context))
     default:
@@ -112,4 +120,4 @@ const run = ([node, ...others]: ReadonlyArray<AnyNode>, context: Context, exits:
 
 /** What a function with these statements returns. */
 export const result = (body: ReadonlyArray<AnyNode>, context: Context): Datum =>
-  run(body, context, { onEnd: () => None, onBreak: undefined })
+  run(body, context, { onEnd: () => None, onBreak: undefined, onReturn: (datum) => datum })

@@ -131,3 +131,13 @@ export const declaredIn = (statements: ReadonlyArray<AnyNode>): Array<string> =>
 
 export const statementsOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
   node.type === "BlockStatement" ? node.body : [node]
+
+/** The operands of a chain of `&&`. */
+export const conjunctsOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
+  node.type === "LogicalExpression" && node.operator === "&&" ? [node.left, node.right].flatMap(conjunctsOf) : [node]
+
+/** The assignment to a variable with which a test such as `(n += x) <= y` begins. */
+export const assignmentIn = (test: AnyNode): NodeOf<"AssignmentExpression"> | undefined =>
+  test.type === "BinaryExpression" && test.left.type === "AssignmentExpression" && test.left.left.type === "Identifier"
+    ? test.left
+    : undefined

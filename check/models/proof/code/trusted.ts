@@ -1,7 +1,8 @@
 /**
- * The functions of src/raft that the reader does not look into. It takes each to do what its twin does. A rule may call
- * such a function with any arguments of the right kinds, so a test compares the two on all of those: the function must
- * return what its twin returns, or throw. The digest pins the text that was tested, with all that it calls.
+ * The helpers of src/raft: where a rule calls one, the reader takes its twin. A proved helper has obligations of its
+ * own. A trusted helper has none, and a digest pins its text, with all that it calls. A rule may pass any arguments of
+ * the right kinds, also NaN, so a test compares each helper with its twin on all of those: the helper must return what
+ * its twin returns, or throw.
  */
 
 /** What a rule may pass. The specification has no places, and its settings are a constant. */
@@ -20,17 +21,64 @@ export type Kind =
   | "places"
   | "settings"
 
-export interface TrustedFunction {
+export interface Helper {
   readonly module: string
   readonly name: string
   /** The parameters, in order. */
   readonly parameters: Readonly<Record<string, Kind>>
   /** An expression of TLA+ in the parameters. The reader and the test both evaluate this text. */
   readonly twin: string
+}
+
+export interface ProvedFunction extends Helper {
+  /** What the obligations assume, in TLA+. They also assume that no argument is NaN. */
+  readonly given?: ReadonlyArray<string>
+  /** What the rules' obligations assume of `result`, if that is less than its equality to the twin. */
+  readonly ensures?: string
+}
+
+interface TrustedFunction extends Helper {
   /** Why the function is not read. */
   readonly reason: string
   readonly digest: string
 }
+
+const range = { log: "log", from: "index", to: "index" } as const
+
+export const provedFunctions: ReadonlyArray<ProvedFunction> = [
+  { module: "Server", name: "entriesFrom", parameters: range, twin: "entriesFrom(log, from, to)" },
+  {
+    module: "Server",
+    name: "sizeOf",
+    parameters: range,
+    twin: "sizeOf(log, from, to)",
+    given: ["SizesAddUp(log, from, Int)"]
+  },
+  {
+    module: "Server",
+    name: "configurationIndex",
+    parameters: { log: "log", k: "index" },
+    twin: "configurationIndex(log, Min({k, lastIndex(log)}))"
+  },
+  { module: "Server", name: "Voters", parameters: { configuration: "configuration" }, twin: "Voters(configuration)" },
+  {
+    module: "Replication",
+    name: "batchEnd",
+    parameters: { s: "server", next: "index", last: "index" },
+    twin: "batchEnd(s, next, last)",
+    given: ["SizesAddUp(s.log, next, Int)"]
+  },
+  {
+    module: "Replication",
+    name: "Replicate",
+    parameters: { s: "server", j: "id" },
+    twin: "Replicate(s, j)",
+    // The function throws without this row.
+    given: ["j \\in DOMAIN s.nextIndex"],
+    ensures: "Replicates(s, j, result)"
+  },
+  { module: "Membership", name: "sorted", parameters: { ids: "ids with duplicates" }, twin: "ids" }
+]
 
 const trusted = (
   id: string,
@@ -53,20 +101,6 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     "It reads the pages of a log."
   ),
   trusted(
-    "Server.entriesFrom",
-    "b0a777b1d6cd",
-    { log: "log", from: "index", to: "index" },
-    "entriesFrom(log, from, to)",
-    "It copies entries from pages in a loop."
-  ),
-  trusted(
-    "Server.sizeOf",
-    "7cea99483d4a",
-    { log: "log", from: "index", to: "index" },
-    "sizeOf(log, from, to)",
-    "It sums in a loop. The proof assumes nothing of the sum."
-  ),
-  trusted(
     "Server.compact",
     "8ab5a89c85f9",
     { log: "log", k: "index" },
@@ -79,20 +113,6 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     { log: "log", k: "index", entries: "entries" },
     "replaceAfter(log, Min({k, lastIndex(log)}), entries)",
     "It builds pages, and keeps the index of the last configuration."
-  ),
-  trusted(
-    "Server.configurationIndex",
-    "b5eb67c0bd1e",
-    { log: "log", k: "index" },
-    "configurationIndex(log, Min({k, lastIndex(log)}))",
-    "It uses a stored index, for which the specification searches."
-  ),
-  trusted(
-    "Server.Voters",
-    "249bd3ec5a4a",
-    { configuration: "configuration" },
-    "Voters(configuration)",
-    "It merges arrays."
   ),
   trusted("Server.Meet", "93edf34cd9eb", { s: "server" }, "Meet(s)", "It compares arrays, and merges tables."),
   trusted(
@@ -108,20 +128,6 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     { voters: "groups", learners: "ids", places: "places" },
     "Configuration(voters, learners)",
     "It stores places, which the specification lacks."
-  ),
-  trusted(
-    "Replication.batchEnd",
-    "66d4cb3e792d",
-    { s: "server", next: "index", last: "index" },
-    "batchEnd(s, next, last)",
-    "It sums in a loop."
-  ),
-  trusted(
-    "Replication.Replicate",
-    "1946d03f248f",
-    { s: "server", j: "id" },
-    "Replicate(s, j)",
-    "It cuts entries into batches in a loop. Its twin is recursive."
   ),
   trusted(
     "Message.InstallSnapshot",
@@ -151,7 +157,6 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     "[configuration |-> configuration, members |-> Members(configuration)]",
     "It yields the short form of a configuration."
   ),
-  trusted("Membership.sorted", "e26d687ad124", { ids: "ids with duplicates" }, "ids", "It turns an array into a set."),
   trusted(
     "Membership.placed",
     "6dd797d71efe",
@@ -160,6 +165,11 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     "It adds places, which the specification lacks."
   )
 ]
+
+export const helpers: ReadonlyArray<Helper> = [...trustedFunctions, ...provedFunctions]
+
+export const helperAs = (id: string): Helper | undefined =>
+  helpers.find(({ module, name }) => `${module}.${name}` === id)
 
 /** The entry for a definition such as `Server.compact`, if it is trusted. */
 export const trustedAs = (id: string): TrustedFunction | undefined =>

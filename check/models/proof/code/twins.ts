@@ -1,4 +1,4 @@
-/** What stands in for a trusted function, and the check that the function is still the one that was tested. */
+/** What stands in for a helper, and the check that a trusted function is still the one that was tested. */
 import { number } from "../logic/index.ts"
 import { field, isRecord, isSequence } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
@@ -8,8 +8,8 @@ import { toSet } from "./lists.ts"
 import type { Definition } from "./Program.ts"
 import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
-import { trustedAs } from "./trusted.ts"
-import type { Kind, TrustedFunction } from "./trusted.ts"
+import { helperAs, trustedAs } from "./trusted.ts"
+import type { Helper, Kind } from "./trusted.ts"
 import { Callable, closed, hasSort, loaded, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
 import type { Datum, Lazy, Reader } from "./values.ts"
 
@@ -19,14 +19,14 @@ export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<D
     const entry = trustedAs(definition.id)
     if (entry === undefined) continue
     const reached = new Set([definition])
-    for (const caller of reached) for (const used of references.get(caller)!) if (!trustedAs(used.id)) reached.add(used)
+    for (const caller of reached) for (const used of references.get(caller)!) if (!helperAs(used.id)) reached.add(used)
     const parts = [...reached].map((part) => [part.value, references.get(part)!.map(({ id }) => id)])
     const digest = digestOf(parts)
     if (digest === entry.digest) continue
     refuse(
       definition.value,
       `${entry.name} is taken on trust, and it or a function that it calls has changed: `
-        + `test it against its twin, then set its digest to ${digest} in check/models/proof/code/trusted.ts`
+        + `tests are its only check, so review the change, then set its digest to ${digest} in check/models/proof/code/trusted.ts`
     )
   }
 }
@@ -76,7 +76,7 @@ const argumentOf = (kind: Exclude<Kind, "places">, datum: Datum, site: AnyNode, 
   }
 }
 
-const callTwin = (entry: TrustedFunction, args: ReadonlyArray<Lazy>, site: AnyNode, reader: Reader): Value => {
+const callTwin = (entry: Helper, args: ReadonlyArray<Lazy>, site: AnyNode, reader: Reader): Value => {
   const parameters = Object.entries(entry.parameters)
   if (args.length > parameters.length) refuse(site, `${entry.name} has more arguments than it was tested with`)
   const scope = parameters.flatMap(([name, kind], n) => {
@@ -91,8 +91,8 @@ const callTwin = (entry: TrustedFunction, args: ReadonlyArray<Lazy>, site: AnyNo
   return result
 }
 
-/** The twin of a trusted function; `undefined` for any other definition. */
+/** The twin of a helper; `undefined` for any other definition. */
 export const twinOf = ({ id }: Definition, reader: Reader): Callable | undefined => {
-  const entry = trustedAs(id)
+  const entry = helperAs(id)
   return entry && new Callable(Infinity, (args, _, site) => callTwin(entry, args, site, reader))
 }

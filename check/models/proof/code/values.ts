@@ -84,8 +84,11 @@ export class Count {
 /** The value of an entry, as a string. The specification has a configuration where the code has its JSON text. */
 export class Text {
   readonly value: Term
-  constructor(value: Term) {
+  /** The type of the entry, if the text was read from one. */
+  readonly type: Term | undefined
+  constructor(value: Term, type?: Term) {
     this.value = value
+    this.type = type
   }
 }
 

@@ -1,10 +1,10 @@
 /**
- * Compares one call of a trusted function with its twin. Where the twin has a value, the function must return it. Where
+ * Compares one call of a helper with its twin. Where the twin has a value, the function must return it. Where
  * the twin has none, the function must throw: the proof would take its result for some value of the right type, which
  * `undefined`, NaN or a malformed log is not.
  */
 import type { Server, Settings } from "../../../../src/raft/index.ts"
-import type { Kind, TrustedFunction } from "../code/trusted.ts"
+import type { Helper, Kind } from "../code/trusted.ts"
 import { parseExpression } from "../tla/index.ts"
 import type { Modules, Node } from "../tla/index.ts"
 import { Evaluator } from "./Evaluator.ts"
@@ -71,7 +71,7 @@ export class Comparison {
     this.#spec = new Evaluator(modules, settingsConstants(() => this.#settings!))
   }
 
-  of({ name, parameters, twin }: TrustedFunction, args: ReadonlyArray<unknown>): Outcome {
+  of({ name, parameters, twin }: Helper, args: ReadonlyArray<unknown>): Outcome {
     const input = Object.fromEntries(
       Object.entries(parameters).map(([parameter, kind], n) => [parameter, values[kind](args[n] as never)])
     )

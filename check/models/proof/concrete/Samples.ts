@@ -6,8 +6,9 @@ import type * as Raft from "../../../../src/raft/index.ts"
 import type { Configuration, Entry, Index, Log, Places, Server, ServerId } from "../../../../src/raft/index.ts"
 import type { Random } from "../../../tools/support/Random.ts"
 
-/** The declarations of src/raft, with the private ones that the proof trusts. */
+/** The declarations of src/raft, with the private ones that the tests need. */
 export type Code = typeof Raft & {
+  readonly pageLength: number
   readonly sorted: (ids: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId>
   readonly placed: (configuration: Configuration, places: Places | undefined) => Configuration
 }

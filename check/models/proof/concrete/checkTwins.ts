@@ -1,13 +1,15 @@
 /**
  * The proof of the code reads some functions as their TLA+ counterparts, their twins, without reading their bodies.
  * This is the test of that assumption: each such function is run from its text on all inputs of a small scope, and on
- * random larger ones.
+ * random larger ones. A trusted function also gets inputs beyond each number in its text.
  */
 import { runInNewContext } from "node:vm"
 import { Random } from "../../../tools/support/Random.ts"
-import type { TrustedFunction } from "../code/trusted.ts"
+import { numbersIn } from "../code/index.ts"
+import type { Helper } from "../code/index.ts"
 import { Modules, Untranslatable } from "../tla/index.ts"
 import { Comparison, reasonOf } from "./Comparison.ts"
+import { beyond } from "./LargeScope.ts"
 import { loadModules } from "./loadCode.ts"
 import { Samples } from "./Samples.ts"
 import type { Code } from "./Samples.ts"
@@ -23,7 +25,7 @@ export interface TwinResult {
 }
 
 export interface TwinOptions {
-  readonly trusted: ReadonlyArray<TrustedFunction>
+  readonly trusted: ReadonlyArray<Helper>
   readonly seed?: number | undefined
 }
 
@@ -32,7 +34,7 @@ const modules = ["Server", "Message", "Replication", "Membership"]
 /** For each round, the longest run of new entries. A page has 128. */
 const scales = [2, 6, 300].flatMap((scale) => Array.from({ length: scale < 100 ? 60 : 200 }, () => scale))
 
-/** A function with an endless loop is stopped after this time. All tests together take about a second. */
+/** A function with an endless loop is stopped after this time. All tests together take a few seconds. */
 const limitSeconds = 120
 
 /**
@@ -52,16 +54,18 @@ export const checkTwins = (
   let activity = "loading src/raft"
 
   const run = (): void => {
-    const loaded = loadModules((path) => sources.read(path), modules.map((name) => `src/raft/${name}.ts`))
+    const paths = [...modules, "Pages"].map((name) => `src/raft/${name}.ts`)
+    const loaded = loadModules((path) => sources.read(path), paths)
     // Another module may have a constant of the same name as a trusted function.
     const own = trusted.map(({ module, name }) => [name, loaded[modules.indexOf(module)]![name]])
     const code = Object.assign({}, ...loaded.toReversed(), Object.fromEntries(own)) as Code
+    if (!(code.pageLength > 0)) throw new Error("Pages.ts has no pageLength")
     const comparison = new Comparison(code, new Modules(texts))
-    const agree = (inputsOf: (twin: Twin) => ReadonlyArray<ReadonlyArray<unknown>>): boolean =>
+    const agree = (inputsOf: (twin: Twin, entry: Helper) => Iterable<ReadonlyArray<unknown>>): boolean =>
       trusted.every((entry, n) => {
         const { name } = entry
         activity = `testing ${name}`
-        return inputsOf(twins[name]!).every((args) => {
+        return Iterator.from(inputsOf(twins[name]!, entry)).every((args) => {
           const outcome = comparison.of(entry, args)
           const { cases } = results[n]!
           if (outcome === "equal") results[n] = { name, cases: cases + 1 }
@@ -77,10 +81,14 @@ export const checkTwins = (
       samples.advance(scale)
       if (!agree((twin) => [twin.random(samples)])) return
     }
+    agree(function*(_, entry) {
+      for (const n of numbersIn(sources, entry)) yield* beyond(code, Object.values(entry.parameters), n)
+    })
   }
   try {
     runInNewContext("run()", { run }, { timeout: limitSeconds * 1000 })
   } catch (error) {
+    if (error instanceof Untranslatable) throw error
     untested(`the trusted functions are not tested: ${activity} failed: ${reasonOf(error)}`)
   }
   const idle = results.find(({ cases }) => cases === 0)

@@ -1,4 +1,4 @@
-/** For each function that the proof of the code trusts: the arguments to try, and the value of its result. */
+/** For each helper of src/raft: the arguments to try, and the value of its result. */
 import type { Index, Log, Server, ServerId, Settings } from "../../../../src/raft/index.ts"
 import {
   configurationValue,
@@ -43,7 +43,7 @@ const wellFormed = (log: Log, code: Code): Value => {
   if (code.lastIndex(log) !== lastOf(log)) wrong("lastIndex")
   if (entries.some((entry, n) => code.entryAt(log, base + n + 1) !== entry)) wrong("entryAt")
   const configuration = base + 1 + entries.findLastIndex(({ type }) => type === "configuration")
-  if (code.configurationIndex(log, lastOf(log)) !== configuration) wrong("configurationIndex")
+  if (log.configurationIndex !== (configuration > base ? configuration : undefined)) wrong("configurationIndex")
   return logValue(log)
 }
 

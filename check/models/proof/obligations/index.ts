@@ -1,6 +1,7 @@
 /** The list of all obligations. This list is trusted; the hints are not. */
 import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
+import { helperObligations } from "./helpers.ts"
 import { linkObligations } from "./link.ts"
 import { modulesOf } from "./modules.ts"
 import { worldActions } from "./next.ts"
@@ -39,6 +40,7 @@ function* safety(request: Request): Generator<Obligation> {
 
 /** Each part proves one theorem, and may use those before it. */
 const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
+  helperObligations,
   safety,
   readObligations,
   foldObligations,

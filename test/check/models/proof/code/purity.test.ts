@@ -71,7 +71,7 @@ const refused = [
   ["try", inTimeout("try { return Campaign(s) } finally {}"), "try statement"],
   [
     "a change in place in a trusted function",
-    ["Server", "  let n = k", "  log.pages.push([])\n  let n = k"],
+    ["Server", "  const cut =", "  log.pages.push([])\n  const cut ="],
     "has not created"
   ],
   ["a change in place below a trusted function", [
@@ -107,8 +107,8 @@ describe("the digest of a trusted function", () => {
 
   it.each([
     ["a constant of another module", "Pages", "pageLength = 128", "pageLength = 0"],
-    ["a function that is also read", "Message", "leaderCommit: s.commitIndex", "leaderCommit: 0"],
-    ["an import under a false name", "Replication", "replaceAfter, Size,", "replaceAfter, lastTerm as Size,"]
+    ["a function that is also read", "Server", "record[j] = value", "record[j] = 0"],
+    ["an import under a false name", "Membership", "lastIndex, Members,", "lastIndex, Voters as Members,"]
   ])("changes with %s that it uses", (_, ...edit) => {
     expect(() => rulesOf(edited(...edit).sources)).toThrow("is taken on trust")
   })

@@ -1,6 +1,6 @@
 // Goal: each trusted function agrees with its TLA+ counterpart, and a bug in any of them is found.
 import { expect, it } from "vitest"
-import { trustedFunctions as trusted } from "../../../../../check/models/proof/code/index.ts"
+import { helpers as trusted } from "../../../../../check/models/proof/code/index.ts"
 import { checkTwins } from "../../../../../check/models/proof/concrete/index.ts"
 import { twins } from "../../../../../check/models/proof/concrete/twins.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
