@@ -8,6 +8,8 @@
 (* Of the tables of Trace.tla, Steps, Lines and Traces are empty here. Each *)
 (* row is an initial state, from which the rules take their values: what is *)
 (* counted then has no tables in it, which would make it slow.              *)
+(* Each step goes to the rules once; counting in TLC's ordinary runs would  *)
+(* slow those down. The steps include messages that a server ignores.       *)
 EXTENDS Trace
 
 Rows == <<Modelled, Executed>>

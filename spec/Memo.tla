@@ -3,6 +3,9 @@
 (* is said in full here; TLC as this project runs it takes the same from    *)
 (* check/tools/tlc/Memo.java, which remembers. An operator handed to  *)
 (* it must depend on nothing but its arguments and constants, or it says so.*)
+(* The cache pays because arguments repeat: the model three-terms has over  *)
+(* a million steps, but only about a thousand server states. Inside an      *)
+(* INSTANCE, constants have other values, so Memo.java bypasses the cache.  *)
 
 Memo1(F(_), a) == F(a)
 

@@ -2,6 +2,27 @@
  * The fields of each message, for the checkers. The trace format, the rows that TLC reads, the conversions to and from
  * TLA+ values and the optional fields of the playground's inspector follow from this table. The compiler rejects a table
  * that differs from `Message`.
+ *
+ * A new field needs these changes. The check that reports an omission is in brackets.
+ *
+ * - src/raft/Message.ts, spec/Message.tla: Declare the field, and set it in the message's constructor. [`equal`]
+ * - The handler's files in src/raft and spec: Use the field. In TypeScript, read a number as `m.field ?? 0` and a flag
+ *   as `m.field === true`. [`equal`]
+ * - This file: Add the field with its kind, such as `optionalNumber` or `flag`, and explain it in `meanings`. [the
+ *   compiler]
+ * - src/shell/transport/Parcels.ts: Validate and keep the field in `messageFrom`. [`MessageFields.test.ts`]
+ * - test/src/shell/transport/fuzz.ts: Add the field to `optionalOf`, and to a sample message. [nothing]
+ * - check/models/proof/obligations/unknowns.ts: Add the field to `anyMessage`. [`prove`: "a record has no field"]
+ * - check/models/proof/code/objects.ts: Give the default in `absentAs`. If a constructor never sets the field, add the
+ *   default beside that of `transfer` too. [`prove`: "the field … may be absent"]
+ * - check/playground/page/why/conditionPairs.ts: Add a condition that the two languages word differently, as they do
+ *   where the code supplies the default. [`ruleView.test.ts`, once too many lack a counterpart]
+ * - check/runs/coverage/exercise.ts: Call the constructor and the handler with the default, if no model sends such a
+ *   message. [`check coverage`: "never executed"]
+ * - docs/reference/traces.md: Describe the field under "Messages". [nothing]
+ *
+ * The wire decoder does not use this table, because it is a hot path. Its fuzzer is an independent check, and the proof
+ * keeps its trusted code to itself.
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Configuration, Entry, ServerId } from "../../../src/raft/Server.ts"

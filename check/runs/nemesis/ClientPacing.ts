@@ -3,6 +3,9 @@
  *
  * Clients repeatedly start together and then rest, so operations on a key overlap while the log stays short enough to
  * validate. One process records all operations on one clock.
+ *
+ * Clients change keys every 3 s, which keeps the history decidable, and all keys are read at the end. In a long run, at
+ * least 2% of the outcomes must be unknown.
  */
 import * as Effect from "effect/Effect"
 import type { Operation as Recorded } from "../../tools/linearizability/history/History.ts"

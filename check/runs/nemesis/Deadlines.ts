@@ -1,6 +1,9 @@
 /**
  * The liveness deadlines of a cluster. A missed deadline is a violation only if the machine met the servers' timing
  * needs for long enough without interruption. Otherwise the result is undecided.
+ *
+ * To judge the machine, a probe computes and writes to disk twice a second. The probe must take under 100 ms each time
+ * for a whole minute.
  */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

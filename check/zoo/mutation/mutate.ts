@@ -1,4 +1,22 @@
-/** `just mutate`: mutation testing of the served code. See docs/internals/mutation-testing.md. */
+/**
+ * `just mutate`: mutation testing of the served code. See docs/internals/changing-a-rule.md.
+ *
+ * 1. The instrumenter of StrykerJS generates the mutants: it forces conditions, moves boundaries, swaps operators,
+ *    empties blocks and removes calls. Mutants of string and object literals are left out, because they mostly reword a
+ *    message or fail the type check. The instrumented sources go into a temporary copy of the project.
+ * 2. A mutant's id is a hash of its file, its function, the original text and the replacement. The sample of an area is
+ *    the mutants with the lowest hash of seed and id. An unrelated edit changes no id, and changes the sample only
+ *    where a new mutant displaces an old one.
+ * 3. A baseline runs each test file of the area without a mutant, and must pass. It records which mutants each test
+ *    reaches, also in the servers that a test starts, and how much CPU time the test takes.
+ * 4. Each mutant gets the tests that reach it, cheapest first, until one fails or the budget (`--budget`, 60 CPU
+ *    seconds) is spent. One test process runs at a time, under `nice`.
+ * 5. Results are cached in `.cache/mutation` under a hash of the test file and of the modules that it imports. Repeat
+ *    an interrupted command to resume it.
+ *
+ * Stryker's own runner is not used: it draws no sample, and does not measure coverage in the servers that tests start.
+ * Project.ts lists the areas, such as `salvage` and `routing`, with the sources and the tests of each.
+ */
 import { parseArgs } from "node:util"
 import { NothingSelected, runCampaign } from "./Campaign.ts"
 import { lockstepProject } from "./Project.ts"
@@ -16,6 +34,14 @@ Results are cached in .cache/mutation, so a repeated command resumes.
   --without GLOB    Do not run these test files; repeatable
   --budget SECONDS  Maximum CPU time of the tests for one mutant (default: 60)
   --json            Print the report as one JSON document
+
+Verdicts:
+  killed    A test fails with the mutant and passes without it. A test with real processes must fail twice.
+  harmless  No test fails, and check/zoo/mutation/harmless.txt gives the reason. A line of that file is
+            reported as outdated when its mutant is killed or no longer exists.
+  survived  No test fails.
+  timeout   No test fails, and one exceeds four times its baseline plus 6 s of CPU time or 30 s of real time.
+  flaky     A test fails, but the failure could not be confirmed.
 
 Exit codes: 0 all killed or harmless, 1 a mutant survived, 2 bad usage,
 3 undecided (a timeout, a flaky test or a failed baseline), 130 interrupted.`

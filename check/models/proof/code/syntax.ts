@@ -12,7 +12,7 @@ export const placeOf = ({ loc }: Node): Place => ({ file: loc?.source ?? "", lin
 
 export function refuse(node: Node, reason: string): never {
   const { file, line } = placeOf(node)
-  throw new Untranslatable(file, line, `${reason} (see docs/reference/provable-typescript.md)`)
+  throw new Untranslatable(file, line, `${reason} (see docs/internals/changing-a-rule.md)`)
 }
 
 /** Refuses a kind of syntax by its name, such as "try statement". */

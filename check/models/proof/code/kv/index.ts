@@ -1,6 +1,13 @@
 /**
  * Reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
  * spec/Sessions.tla. The state is one that was never restored from a backup.
+ *
+ * `InitKV`, `Advance`, `applyOn` and `apply` in `src/kv/Sessions.ts` may use functions, `const`, object patterns,
+ * default values, `if`, `else`, `return`, object literals and spread, `?:`, `&&`, `||`, `!`, `??`, `?.`, comparisons,
+ * `+`, `-`, `*` with a constant, `Math.max`, and the functions of `Table.ts` that the sessions use today. The reader
+ * evaluates only the constants that these four use, and assumes that the other initializers change no value in place.
+ * `applyOn` gets an arbitrary machine and an operation without fields, so the shared rule cannot depend on the store's
+ * operations.
  */
 import { and, eq, symbol } from "../../logic/index.ts"
 import { field } from "../../symbolic/index.ts"
