@@ -13,7 +13,7 @@ import type { Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { delimiter, join } from "node:path"
 import { NoJava } from "./Jar.ts"
-import { javaOptions, quickly, residentOptions } from "./javaOptions.ts"
+import { frequentProgress, javaOptions, quickly, residentOptions } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { mended } from "./mended.ts"
 import { residentClass } from "./residentClass.ts"
@@ -51,9 +51,10 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
         ...residentOptions,
         ...javaOptions(folder, heapMb),
         ...quickly,
+        ...frequentProgress,
         "-cp",
         `${jar}${delimiter}${classes}`,
-        ...mended(classes, "Resident"),
+        ...mended(jar, classes, "Resident"),
         jar
       ], { cwd: folder })
       const resident: Resident = {

@@ -12,7 +12,7 @@ import { existsSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { delimiter, join, resolve } from "node:path"
 import { isUsualJar, NoJava } from "./Jar.ts"
-import { javaOptions, quickly } from "./javaOptions.ts"
+import { frequentProgress, javaOptions, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { mended } from "./mended.ts"
 import { ReportReader } from "./Report.ts"
@@ -66,7 +66,7 @@ export interface TlcRun {
   readonly onLine?: (line: string) => void
   /** Java's largest heap, of a run that isn't brief; by default Java's own choice, a quarter of the memory. */
   readonly heapMb?: number
-  /** Called with each progress report: the first after 3 s, then one a minute (TLC's fixed rate). */
+  /** Called with each progress report: the first after 3 s, then one a minute, or one every 2 s with `stop`. */
   readonly onProgress?: (progress: Progress) => Effect.Effect<void>
   /** When this completes, TLC is ended and the result is what it had reported so far, with the outcome "stopped". */
   readonly stop?: Effect.Effect<void>
@@ -142,14 +142,14 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   yield* files.makeDirectory(classes)
   if (withClasses) yield* files.writeFile(join(classes, "Memo.class"), memoClass)
   const shared = run.main === undefined ? yield* sharedClasses(run.jar) : []
-  const tlc = run.main === undefined && (yield* isUsualJar(run.jar)) ? mended(classes, "tlc2.TLC") : ["tlc2.TLC"]
   const java = yield* ChildProcess.make("java", [
     ...shared,
     ...javaOptions(temporary, run.heapMb),
     ...(run.brief === true ? quickly : []),
+    ...(run.stop === undefined ? [] : frequentProgress),
     ...(run.java ?? []),
     ...(run.library === undefined ? [] : [`-DTLA-Library=${run.library}`]),
-    ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, ...tlc]),
+    ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, ...mended(run.jar, classes, "tlc2.TLC")]),
     ...options
   ], { cwd: run.dir, stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
     .pipe(Effect.mapError((error) => isNotFound(error) ? new NoJava() : error))

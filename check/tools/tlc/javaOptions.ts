@@ -12,6 +12,9 @@ export const javaOptions = (folder: string, heapMb?: number): ReadonlyArray<stri
 /** Java compiles so, rather than well. */
 export const quickly = ["-XX:TieredStopAtLevel=1"]
 
+/** A run that is stopped has the counts of its last progress report. */
+export const frequentProgress = ["-Dtlc2.TLC.progressInterval=2"]
+
 /** Resident.java restores fields of Java's collections, and Java's own threads would outlive a run. */
 export const residentOptions = [
   ...["", ".concurrent", ".concurrent.atomic"].map((name) => `--add-opens=java.base/java.util${name}=ALL-UNNAMED`),

@@ -1,6 +1,7 @@
 // A specification whose fairness no behaviour satisfies has every temporal property. The usual cause is a fair action
 // that Next lacks or guards. Fairness of Next's own disjuncts is always satisfiable, and needs no further run.
 import type { TlcReport } from "../../tlc/Report.ts"
+import type { Gap, Watch } from "../finding/index.ts"
 import { names } from "../spec/Model.ts"
 import type { Model } from "../spec/Model.ts"
 import { impossible } from "./reruns.ts"
@@ -34,8 +35,21 @@ function mayBeUnsatisfiable(model: Model): boolean {
   return [...reached(specification, others)].flatMap(others).some((formula) => Restriction.test(formula))
 }
 
-/** `report` is that of a complete search without a violation. */
-export async function hasNoBehaviour(report: TlcReport, model: Model, rerun: Rerun): Promise<boolean> {
-  if (report.liveness !== true || !mayBeUnsatisfiable(model)) return false
-  return (await rerun([impossible], report.distinct))?.outcome === "ok"
+/** `report` is that of a complete search without a violation. Only a fair behaviour removes the doubt. */
+export async function fairnessDoubts(
+  report: TlcReport,
+  model: Model,
+  rerun: Rerun,
+  watch: Watch
+): Promise<ReadonlyArray<Gap>> {
+  if (report.liveness !== true || !mayBeUnsatisfiable(model)) return []
+  const outcome = (await rerun([impossible], report.distinct))?.outcome
+  if (outcome === "property") return []
+  if (outcome === "ok") {
+    return [{
+      reason: "no behaviour satisfies the specification's fairness, so every temporal property holds vacuously"
+    }]
+  }
+  const limit = watch.reached({})?.limit
+  return [{ reason: "the search for a behaviour that satisfies the fairness did not finish", ...limit && { limit } }]
 }

@@ -4,11 +4,13 @@ import type { Counterexample } from "../../tlc/Counterexample.ts"
 import { uncounted } from "../../tlc/Report.ts"
 import type { Progress, TlcReport } from "../../tlc/Report.ts"
 import type { SpecRefused } from "../../tlc/Tlc.ts"
+import { withoutViolation } from "../finding/index.ts"
 import type { Counts, Finding } from "../finding/index.ts"
 import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
 import { notesOf } from "../spec/hazards.ts"
 import { EvaluationError } from "../spec/index.ts"
 import { hasAssumption } from "../spec/readable.ts"
+import { withDoubts } from "../spec/withDoubts.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { behaviourOf } from "./behaviour.ts"
 import { doubtAbout, limitsOf } from "./doubts.ts"
@@ -34,6 +36,10 @@ const longestMessage = 600
 
 const stuttering = "Only a fairness condition, such as WF_vars(Next), forces an enabled action to happen."
 
+const tooLarge =
+  "nothing was checked: the temporal formula is too large for TLC, and each SF condition doubles its size; "
+  + "use fewer of them, or smaller constants"
+
 const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
 
 export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts => ({
@@ -57,8 +63,11 @@ function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "
   return property === undefined ? undefined : { verdict: "violated", title: `${property} is always false`, property }
 }
 
-/** The finding of a run that ended before its first state. Throws a ProtocolError unless that was for a violation. */
+/** The finding of a run that ended before its first state. Throws a ProtocolError if the input is at fault. */
 export function findingOfRefusal({ message, warnings }: SpecRefused, model: Model): Finding {
+  if (message.includes("maximum supported size in disjunctive normal form")) {
+    return { ...withoutViolation("", {}, [{ reason: tooLarge }]), notes: notesOf(warnings, model) }
+  }
   const violation = violationIn(message, model)
   if (violation === undefined) throw new ProtocolError(shortened(explained(message, model.readable, model.config)))
   return { ...violation, counts: {}, notes: notesOf(warnings, model) }
@@ -88,28 +97,27 @@ export function violatedProperty(
 }
 
 /** The verdict of a search that found no violation. */
-function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdict" | "title"> {
+function verdictOf(report: TlcReport, model: Model): Finding {
   const config = basename(model.config)
   const hasBehaviour = names(model, /^(?:SPECIFICATION|INIT)$/).length > 0
   const properties = names(model, /^(?:INVARIANT|PROPERT|POSTCONDITION)/)
-  if (report.distinct === 0 && (hasBehaviour || properties.length > 0)) {
-    const reason = !hasBehaviour
-      ? `${config} has neither SPECIFICATION nor INIT`
-      : report.generated === 0
-      ? "the specification has no initial state"
-      : "every initial state is outside the CONSTRAINT"
-    return { verdict: "undecided", title: `nothing was checked: ${reason}` }
-  }
-  const doubt = doubtAbout(report, model)
-  if (doubt !== undefined) return { verdict: "undecided", title: `no violation was found, but ${shortened(doubt)}` }
   const checked = [
     ...properties,
     ...(hasBehaviour && checksDeadlock(model) ? ["no deadlock"] : []),
     ...(hasAssumption(model.readable) ? ["the assumptions"] : [])
   ]
-  if (checked.length > 0) return { verdict: "holds", title: checked.join(", ") }
-  const title = `nothing was checked: ${config} has no INVARIANT, no PROPERTY and no deadlock check`
-  return { verdict: "undecided", title }
+  const whyNoState = !hasBehaviour
+    ? `${config} has neither SPECIFICATION nor INIT`
+    : report.generated === 0
+    ? "the specification has no initial state"
+    : "every initial state is outside the CONSTRAINT"
+  const lack = report.distinct === 0 && (hasBehaviour || properties.length > 0)
+    ? whyNoState
+    : checked.length === 0 && `${config} has no INVARIANT, no PROPERTY and no deadlock check`
+  const gaps = lack ? [{ reason: `nothing was checked: ${lack}` }] : []
+  const finding = withoutViolation(checked.join(", "), countsOf(report), gaps)
+  const doubt = doubtAbout(report, model)
+  return doubt === undefined ? finding : withDoubts(finding, [{ reason: shortened(doubt) }])
 }
 
 function printedBy({ printed }: TlcReport): Pick<Finding, "detail"> {
@@ -129,7 +137,7 @@ export function findingOf(report: TlcReport, model: Model): Finding {
     return { verdict: "undecided", title, ...common }
   }
   if (outcome === "ok") {
-    return { ...withoutViolation(report, model), ...common, notes: [...notes, ...limitsOf(report, model)] }
+    return { ...verdictOf(report, model), ...common, notes: [...notes, ...limitsOf(report, model)] }
   }
   // TLC adds the incomplete state to the trace, with `null` for the variables that lack a value.
   const isIncomplete = /Successor state is not completely specified/.test(message)

@@ -1,17 +1,20 @@
 // A second look at a state graph in which TLC found no violation. It answers what TLC does not: whether a constraint,
-// a view or a symmetry has hidden anything, and which actions were never enabled. It ends as soon as both are known.
+// a view or a symmetry has hidden anything, which actions were never enabled, and which properties say less than they
+// seem to. It ends as soon as all that is known.
 import { grouped } from "../../pages/text.ts"
 import type { TlcReport } from "../../tlc/Report.ts"
 import { labelText, stepOf, withNotes } from "../finding/index.ts"
 import type { Finding, Step, Watch } from "../finding/index.ts"
 import type { Edge, Spec } from "../spec/index.ts"
+import { oneLine } from "../spec/Sources.ts"
+import { withDoubts } from "../spec/withDoubts.ts"
 import { valueOf } from "../values/index.ts"
 import { Merging, names, sectionsText } from "../spec/Model.ts"
 import type { Model } from "../spec/Model.ts"
 import { UnusedActions } from "./UnusedActions.ts"
 
 const batch = 500
-/** The search for an enabled action ends after so many states. */
+/** The search for an enabled action or a true premise ends after so many states. */
 const mostStates = 100_000
 /** Under VIEW or SYMMETRY, the properties are evaluated in so many states without that reduction. */
 const sampledStates = 2_000
@@ -20,11 +23,7 @@ const Reduction = /^(?:VIEW|SYMMETRY)$|CONSTRAINT/
 
 const withNote = (finding: Finding, note: string): Finding => withNotes(finding, [note])
 
-const undecided = (finding: Finding, reason: string): Finding => ({
-  ...finding,
-  verdict: "undecided",
-  title: `no violation was found, but ${reason}`
-})
+const undecided = (finding: Finding, reason: string): Finding => withDoubts(finding, [{ reason }])
 
 /** A temporal property is about infinite behaviours, which a graph with missing or merged states does not have. */
 const hiding = (model: Model, keyword: RegExp): string =>
@@ -77,8 +76,9 @@ async function walk(spec: Spec, model: Model, unused: UnusedActions, mustBeWhole
   }
   for (const edge of await spec.init()) add(edge)
   let done = 0
-  const seeksActions = () => unused.names.length > 0 && done < mostStates
-  while (done < queue.length && (seeksActions() || (mustBeWhole && loss === undefined))) {
+  let premises = await spec.unmetPremises!([])
+  const seeks = () => unused.names.length + premises.length > 0 && done < mostStates
+  while (done < queue.length && (seeks() || (mustBeWhole && loss === undefined))) {
     checkLimits(watch)
     const states = queue.slice(done, done + batch)
     const steps = async () => (await spec.next(states, { names: unused.operators })).flat()
@@ -86,9 +86,10 @@ async function walk(spec: Spec, model: Model, unused: UnusedActions, mustBeWhole
     for (const edge of edges) add(edge)
     // A step has one name, and may pass through further actions.
     while (unused.see(edges) && unused.names.length > 0) edges = await steps()
+    if (premises.length > 0) premises = await spec.unmetPremises!(states)
     done += states.length
   }
-  return { loss, done, isWhole: done === queue.length }
+  return { loss, premises, done, isWhole: done === queue.length }
 }
 
 async function look(finding: Finding, report: TlcReport, model: Model, spec: Spec, watch: Watch): Promise<Finding> {
@@ -104,11 +105,21 @@ async function look(finding: Finding, report: TlcReport, model: Model, spec: Spe
   const mustBeWhole = report.liveness === true && (merges || description.constraint)
   if (mustBeWhole && hasRegisters(Reduction)) return undecided(finding, hiding(model, Reduction))
   const unused = new UnusedActions(model, description)
-  const { done, isWhole, loss } = await walk(spec, model, unused, mustBeWhole, watch)
+  const { done, isWhole, loss, premises } = await walk(spec, model, unused, mustBeWhole, watch)
   const never = isWhole ? "were never enabled" : `were not enabled in the first ${grouped(done)} states`
-  const noted = unused.names.length === 0
-    ? finding
-    : withNote(finding, `These actions ${never}: ${unused.names.join(", ")}.`)
+  const [holds, where] = isWhole && loss === undefined
+    ? ["holds", "no explored state"]
+    : ["may hold", `none of the first ${grouped(done)} states`]
+  const initial = finding.verdict === "holds" ? description.onlyInitial ?? [] : []
+  const noted = withNotes(finding, [
+    ...unused.names.length > 0 ? [`These actions ${never}: ${unused.names.join(", ")}.`] : [],
+    ...premises.map(({ place, property, text }) =>
+      `An implication in ${property} ${holds} vacuously: ${oneLine(text, 200)} at ${place} is true in ${where}.`
+    ),
+    ...initial.length > 0
+      ? [`These parts of a PROPERTY lack [], and apply only to the initial states: ${initial.join(", ")}.`]
+      : []
+  ])
   if (!mustBeWhole) return noted
   if (loss !== undefined) return undecided(noted, loss)
   if (done !== report.distinct) return undecided(noted, hiding(model, Reduction))
@@ -123,18 +134,32 @@ export async function surveyed(
   open: () => Spec,
   watch: Watch
 ): Promise<Finding> {
-  const without = (reason: string): Finding => {
-    const noted = withNote(finding, `The search for unused actions and hidden states did not finish: ${reason}`)
-    const isReduced = report.liveness === true && sectionsText(model, Reduction) !== ""
-    return isReduced ? undecided(noted, hiding(model, Reduction)) : noted
+  /** The finding with the doubts about its state predicates, once these are known. */
+  let screened = names(model, /^PROPERT/).length === 0 ? finding : undefined
+  const without = ({ limit, title }: Pick<Finding, "limit" | "title">): Finding => {
+    const noted = withNote(
+      screened ?? finding,
+      `The search for unused actions and hidden states did not finish: ${title}`
+    )
+    const reasons = [
+      ...report.liveness === true && sectionsText(model, Reduction) !== "" ? [hiding(model, Reduction)] : [],
+      ...screened === undefined
+        ? ["a PROPERTY may be a state predicate, which TLC checks only in the initial states"]
+        : []
+    ]
+    return withDoubts(noted, reasons.map((reason) => ({ reason, ...limit && { limit } })))
+  }
+  const survey = async (spec: Spec): Promise<Finding> => {
+    screened = withDoubts(finding, await spec.statePredicates!())
+    return look(screened, report, model, spec, watch)
   }
   let spec: Spec | undefined
   try {
     spec = open()
-    const ended = await watch.race(look(finding, report, model, spec, watch), () => finding.counts)
-    return "stopped" in ended ? without(ended.stopped.title) : ended.value
+    const ended = await watch.race(survey(spec), () => finding.counts)
+    return "stopped" in ended ? without(ended.stopped) : ended.value
   } catch (error) {
-    return without(error instanceof Error ? error.message : String(error))
+    return without({ title: error instanceof Error ? error.message : String(error) })
   } finally {
     await spec?.close()
   }

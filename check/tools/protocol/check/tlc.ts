@@ -14,7 +14,7 @@ import type { TlcReport } from "../../tlc/Report.ts"
 import { runTlc } from "../../tlc/Tlc.ts"
 import type { TlcRun } from "../../tlc/Tlc.ts"
 import { versionNote } from "../../tlc/version.ts"
-import { Watch, withNotes } from "../finding/index.ts"
+import { Watch, withNotes, withoutViolation } from "../finding/index.ts"
 import type { Counts, Finding, Limits, Method } from "../finding/index.ts"
 import { checkFiles } from "../spec/causes.ts"
 import { notesOf } from "../spec/hazards.ts"
@@ -23,12 +23,13 @@ import { EvaluationError, tla, ToolMissing } from "../spec/index.ts"
 import type { Spec, SpecOptions } from "../spec/index.ts"
 import { translated } from "../spec/pluscal.ts"
 import { copyReadable, hasAssumption } from "../spec/readable.ts"
+import { withDoubts } from "../spec/withDoubts.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { withConjunct, withNamedSteps } from "./diagnosis.ts"
 import type { Open } from "./diagnosis.ts"
 import { findingOfError, gapOf, serverArguments } from "./distributed.ts"
 import type { DistributedOptions } from "./distributed.ts"
-import { hasNoBehaviour } from "./fairness.ts"
+import { fairnessDoubts } from "./fairness.ts"
 import { Banner, countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
 import { examineLasso } from "./lasso.ts"
 import { methodOf } from "./method.ts"
@@ -47,7 +48,6 @@ export interface TlcOptions extends Omit<SpecOptions, "onPrint">, WalkOptions, D
   readonly brief?: boolean | undefined
 }
 
-const progressEverySeconds = 2
 /** Java does not start with much less. */
 const leastHeapMb = 16
 const oneWorker = "TLC ran with one worker, because several can miss a violation of a temporal property."
@@ -98,7 +98,7 @@ async function search(check: Check, { dir, jar, model }: Copy, config?: string, 
     // A JVM that is kept has fixed options, and exits after a violation of liveness.
     brief: brief && config === undefined && memoryMb === undefined && java.length === 0 && maxStates === Infinity,
     plain: model.readable.files.has("Memo") || model.readable.files.has("Resident"),
-    java: [`-Dtlc2.TLC.progressInterval=${progressEverySeconds}`, ...java],
+    java,
     ...(memoryMb === undefined ? {} : { heapMb: Math.max(leastHeapMb, Math.ceil(memoryMb)) }),
     stop: Deferred.await(stop),
     onLine: (line) => {
@@ -142,11 +142,10 @@ async function judged(report: TlcReport, check: Check, copy: Copy, open: Open): 
     const found = findingOf(report, model)
     if (found.verdict !== "holds" || report.distinct === 0) return found
     const gap = distributed ? gapOf(model) : undefined
-    if (gap !== undefined) return { ...found, verdict: "undecided", title: `no violation was found, but ${gap}` }
+    if (gap !== undefined) return withDoubts(found, [{ reason: gap }])
     const finding = await surveyed(found, report, model, () => specOf(check, copy), check.watch)
-    if (finding.verdict !== "holds" || !(await hasNoBehaviour(report, model, rerun))) return finding
-    const title = "no behaviour satisfies the specification's fairness, so every temporal property holds vacuously"
-    return { ...finding, verdict: "undecided", title }
+    if (finding.verdict !== "holds") return finding
+    return withDoubts(finding, await fairnessDoubts(report, model, rerun, check.watch))
   }
   const examined = await examineLasso(report, model, rerun)
   const finding = findingOf(examined.report, model)
@@ -234,7 +233,8 @@ async function checkBoth(check: Check): Promise<Finding> {
   const notes = [...finding.notes ?? [], `TLC then read the other text. ${other.verdict}: ${other.title}`]
   if (other.verdict === "holds") return { ...finding, notes }
   const title = `the PlusCal algorithm and its edited translation at ${edited.join(", ")} do not both hold`
-  return { ...finding, verdict: "undecided", title: `${title}: translate again, or remove the algorithm`, notes }
+  const gap = { reason: `${title}: translate again, or remove the algorithm` }
+  return { ...finding, ...withoutViolation(finding.title, finding.counts, [gap]), notes }
 }
 
 /**

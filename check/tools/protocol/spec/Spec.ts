@@ -29,6 +29,8 @@ export interface Description {
   readonly invariants: ReadonlyArray<string>
   /** The parts of each PROPERTY that are conditions on initial states or on steps. */
   readonly stepProperties: ReadonlyArray<string>
+  /** The conditions on initial states, unless a condition on steps makes them the Init of a refined specification. */
+  readonly onlyInitial?: ReadonlyArray<string>
   /** The parts of each PROPERTY that need whole behaviours, such as liveness and fairness. No edge reports them. */
   readonly unchecked: ReadonlyArray<string>
   readonly symmetry: boolean
@@ -56,6 +58,13 @@ export interface Caveats {
   /** TLC's warnings, and the parts of the specification that it leaves out. */
   readonly notes: ReadonlyArray<string>
   readonly doubts: ReadonlyArray<Doubt>
+}
+
+/** The left side of a `~>`, or of a `=>` before a temporal formula. */
+export interface Premise {
+  readonly property: string
+  readonly place: string
+  readonly text: string
 }
 
 export interface InitOptions {
@@ -102,6 +111,10 @@ export interface Spec {
   falseConjunct?(invariant: string, state: number | undefined): Promise<ReadonlyArray<string>>
   /** Makes any record of the variables a state that `next` accepts, and returns that state. */
   admit?(state: number): Promise<number>
+  /** A doubt for each PROPERTY that is a state predicate. The caveats have these too. */
+  statePredicates?(): Promise<ReadonlyArray<Doubt>>
+  /** The premises that are false in these states and in those of all earlier calls. */
+  unmetPremises?(states: ReadonlyArray<number>): Promise<ReadonlyArray<Premise>>
   /** The caveats of all answers so far. It waits for the description, and for no other question. */
   caveats?(): Promise<Caveats>
   /** Ends Java at once. Open and later questions are rejected. */

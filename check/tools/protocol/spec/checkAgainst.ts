@@ -3,6 +3,7 @@ import { withNotes, withOptions } from "../finding/index.ts"
 import type { Finding } from "../finding/index.ts"
 import { requireSpec } from "./requireSpec.ts"
 import type { Caveats, Description, Doubt, Spec } from "./Spec.ts"
+import { withDoubts } from "./withDoubts.ts"
 
 const none: Caveats = { notes: [], doubts: [] }
 
@@ -33,6 +34,5 @@ export const checkAgainst = async <F extends Finding>(
   const voidsPass = ({ lacksSteps }: Doubt): boolean => finding.verdict === "holds" && !(lacksSteps && takesFewer)
   const decisive = doubts.find(voidsPass)
   const noted = withNotes(finding, closingNotes(description, { notes, doubts: doubts.filter((d) => d !== decisive) }))
-  if (decisive === undefined) return noted
-  return { ...noted, verdict: "undecided", title: `no violation was found, but ${decisive.reason}` }
+  return decisive === undefined ? noted : withDoubts(noted, [decisive])
 }

@@ -51,6 +51,12 @@ function ambiguousName({ warnings = [] }: Warned, model: Model): string | undefi
   )
 }
 
+export const doubtAboutPredicate = (property: string): Doubt => ({
+  reason:
+    `PROPERTY ${property} is a state predicate, which TLC checks only in the initial states: list it under INVARIANT`,
+  lacksSteps: false
+})
+
 /** The reasons not to trust a search that found no violation. */
 export function doubtsAbout(warned: Warned, model: Model): ReadonlyArray<Doubt> {
   const doubt = (cause: string | undefined, lacksSteps: boolean, reason: (cause: string) => string) =>

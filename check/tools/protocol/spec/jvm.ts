@@ -84,8 +84,8 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
   writeClasses(classes, isResident || (isPinned && importsMemo(directory)))
   if (isResident) writeFileSync(join(classes, "Resident.class"), residentClass)
   const main = isResident
-    ? [...residentOptions, ...mended(classes, "tlc2.tool.impl.ResidentOracle"), jar]
-    : [...isPinned ? mended(classes, oracle) : [oracle], name, name, nil]
+    ? [...residentOptions, ...mended(jar, classes, "tlc2.tool.impl.ResidentOracle"), jar]
+    : [...mended(jar, classes, oracle), name, name, nil]
   const java = spawn("java", [
     ...sharing,
     ...javaOptions(directory),

@@ -8,7 +8,7 @@ import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { checkFiles } from "./causes.ts"
 import { namesIn, sectionsOf } from "./config.ts"
 import { falseConjunct } from "./conjunct.ts"
-import { doubtsAbout, notesOf } from "./hazards.ts"
+import { doubtAboutPredicate, doubtsAbout, notesOf } from "./hazards.ts"
 import { judgeBy, stateText } from "./judge.ts"
 import { sourceOf } from "./readable.ts"
 import { Session } from "./Session.ts"
@@ -51,6 +51,7 @@ const describe = async (session: Session, config: string, nil: string): Promise<
     modelValues,
     invariants: distinct(invariants),
     stepProperties: distinct([...initial, ...steps]),
+    onlyInitial: steps.length === 0 ? distinct(initial) : [],
     unchecked: distinct([...temporal, ...namesIn(sectionsOf(sourceOf(config)), /^(?:POSTCONDITIONS?|_POSSIBLE)$/)]),
     symmetry,
     view,
@@ -69,8 +70,10 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
   checkFiles(module, config, options.library)
   const name = basename(module, ".tla")
   const session = new Session(module, config, nil, options)
+  const predicates = session.ask("predicates").then(({ texts }) => texts.map(doubtAboutPredicate))
   const described = describe(session, config, nil)
   // The questions report the failure.
+  predicates.catch(() => {})
   described.catch(() => {})
 
   const theirs = (state: number): number => {
@@ -122,10 +125,17 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
       const { texts } = await ask(`admit ${stateText(session.replies, state)}`)
       return session.replies.ours[Number(texts[0])]!
     },
+    statePredicates: () => predicates,
+    unmetPremises: async (states) =>
+      (await ask(["premises", ...states.map(theirs)].join(" "))).texts.flatMap((text) => {
+        const [property, span] = text.split("\n")
+        const excerpt = session.sources.excerpt(span!)
+        return excerpt === undefined ? [] : [{ property: property!, ...excerpt }]
+      }),
     caveats: async () => {
       await described
       const [model, warned] = [session.model!, await session.warned()]
-      return { notes: notesOf(warned.warnings, model), doubts: doubtsAbout(warned, model) }
+      return { notes: notesOf(warned.warnings, model), doubts: [...doubtsAbout(warned, model), ...await predicates] }
     },
     close,
     [Symbol.asyncDispose]: close

@@ -4,6 +4,7 @@ import * as FileSystem from "effect/FileSystem"
 import { delimiter } from "node:path"
 import { addressOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
+import { mended } from "../mended.ts"
 import { classFile } from "./classFile.ts"
 import { exportedSetClass } from "./exportedSetClass.ts"
 
@@ -33,7 +34,7 @@ export const mainOf = Effect.fnUntraced(
       `-Djava.rmi.server.hostname=${host}`,
       "-cp",
       `${dir}${delimiter}${jar}`,
-      "ListenOn",
+      ...mended(jar, dir, "ListenOn"),
       host,
       `${packageName}.${name}`
     ]

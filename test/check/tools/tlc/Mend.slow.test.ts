@@ -1,4 +1,4 @@
-// Goal: the faults of the pinned TLC that Mend.java mends hide no violation.
+// Goal: the faults of TLC that Mend.java mends hide no violation.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -7,7 +7,7 @@ import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { mendClass } from "../../../../check/tools/tlc/mendClass.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
-import { pinnedJar } from "../protocol/spec/jars.ts"
+import { currentJar, pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
@@ -56,5 +56,65 @@ describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
     const { notes, property, verdict } = await tlc(module, { jar: await pinnedJar(), brief })
     expect([verdict, property]).toEqual(["violated", "Wrong"])
     expect(notes!.at(-1)).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\) has known faults/)
+  })
+})
+
+const empties = write(
+  "Empties",
+  String.raw`
+EXTENDS Integers, FiniteSets, Sequences
+VARIABLE x
+Init == x = 0
+Next == x' = x
+Sets == {{}, 3 .. 1, {1}, {2}, 1 .. 2}
+ASSUME \A A, B, C, D \in Sets : ([A -> B] = [C -> D]) = ({f : f \in [A -> B]} = {f : f \in [C -> D]})
+ASSUME [{} -> Nat] = [{} -> Int] /\ [Nat -> {}] = [{1} -> {}] /\ [{1} -> [Nat -> {}]] = [{2} -> [a : Nat, b : {}]]
+ASSUME [{1} -> Nat] = [{1} -> Nat] /\ [{1} -> Nat] # [{2} -> Nat] /\ [{1} -> [{1} -> Nat]] = [{1} -> [{1} -> Nat]]
+ASSUME SUBSET [{} -> {1}] = SUBSET [{} -> {2}] /\ [{} -> {1}] \in {[{} -> {2}]}
+ASSUME IsFiniteSet([{} -> Nat]) /\ IsFiniteSet([Nat -> {}]) /\ ~IsFiniteSet([{1} -> Nat])
+ASSUME Cardinality({[k \in 2 .. 1 |-> k], [k \in 3 .. 2 |-> k], <<>>}) = 1 /\ <<>> = [k \in 1 .. -1 |-> k]`
+)
+
+const flips = (property: string): string =>
+  write(
+    "Flips",
+    String.raw`
+EXTENDS Naturals
+VARIABLE up
+Flip == up' = ~up
+Spec == up = FALSE /\ [][Flip]_up /\ WF_up(Flip)
+Fair(n) == \A k \in 1 .. n : SF_up(Flip)
+Stays == ${property}`,
+    "SPECIFICATION Spec PROPERTY Stays"
+  )
+
+// $CURRENT_TLA2TOOLS_JAR adds the second jar.
+describe.skipIf(!hasJava).each(currentJar ? ["pinned", "current"] : ["pinned"])("The %s jar (needs Java)", (name) => {
+  const jarOf = async () => name === "pinned" ? pinnedJar() : currentJar
+
+  test("compares sets of functions, and functions, with empty parts", async () => {
+    const jar = await jarOf()
+    expect(await tlc(empties, { jar })).toMatchObject({ title: "no deadlock, the assumptions", verdict: "holds" })
+    await using spec = tla(empties, { jar })
+    expect(await spec.init()).toHaveLength(1)
+  })
+
+  test.each([
+    "Fair(31) => <>[]up",
+    "Fair(36) => <>[]up",
+    "(Fair(36) => <>[]up) /\\ []<>up"
+  ])("leaves %s undecided", async (property) => {
+    expect(await tlc(flips(property), { jar: await jarOf() }))
+      .toMatchObject({ verdict: "undecided", title: expect.stringContaining("too large for TLC") })
+  })
+
+  // At one report a minute, the fourth would come after the time limit.
+  test.each([{}, { walks: 1e9 }])("reports its counts every few seconds: %j", async (options) => {
+    const endless = write("Endless", "\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in x .. x + 999")
+    const stop = new AbortController()
+    let reports = 0
+    const onProgress = () => void (++reports === 4 && stop.abort())
+    const limits = { onProgress, signal: stop.signal, timeoutMs: 170_000 }
+    expect(await tlc(endless, { ...options, ...limits, jar: await jarOf() })).toMatchObject({ limit: "signal" })
   })
 })

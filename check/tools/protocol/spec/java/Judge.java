@@ -39,7 +39,7 @@ final class Judge {
   }
 
   /** The configuration may have replaced the definition. */
-  private ExprNode bodyOf(String name) {
+  ExprNode bodyOf(String name) {
     Object found = tlc.defns.get(name);
     return found instanceof OpDefNode && ((OpDefNode) found).getArity() == 0 ? ((OpDefNode) found).getBody() : null;
   }

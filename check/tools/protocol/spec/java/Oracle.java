@@ -30,6 +30,8 @@ import util.UniqueString;
  *   admit SUBJECT                    a TEXT with the number of this state, which need not be the target of an edge
  *   conjunct SUBJECT POSITION ...    the false conjunct of the first of these invariants that is false (Conjunct.java)
  *   conjunct - NAME                  the same for a definition without variables
+ *   predicates                       a TEXT for each PROPERTY that is a state predicate
+ *   premises STATE ...               the premises of temporal properties that were false in all states (Premises.java)
  *
  * CHECK is 1 if the properties are to be evaluated. An edge is five integers: its label, its target, whether it is within
  * the constraints, the target's class under SYMMETRY or VIEW (or 0), and the position of a false property (or -1).
@@ -103,6 +105,7 @@ public final class Oracle implements INextStateFunctor {
   private final List<String> variables = new ArrayList<>();
   private final boolean reduces;
   private boolean assumptionsHold;
+  private Premises premises;
 
   private Oracle(Evaluator tlc, String nil) {
     this.tlc = tlc;
@@ -121,7 +124,8 @@ public final class Oracle implements INextStateFunctor {
     Evaluator.failing.clear();
     source = -1;
     try {
-      checkAssumptions();
+      // An assumption may need TLC's own search, and this question evaluates nothing.
+      if (!words[0].equals("predicates")) checkAssumptions();
       answer(words);
       Wire.send(Wire.END, "");
     } catch (RuntimeException | StackOverflowError error) {
@@ -175,9 +179,29 @@ public final class Oracle implements INextStateFunctor {
       case "conjunct":
         conjunct(words);
         break;
+      case "predicates":
+        for (Map.Entry<String, ExprNode> property : properties().entrySet()) {
+          if (property.getValue().getLevel() == LevelConstants.VariableLevel) Wire.send(Wire.TEXT, property.getKey());
+        }
+        break;
+      case "premises":
+        if (premises == null) premises = new Premises(tlc, properties());
+        for (int k = 1; k < words.length; k++) premises.see(numbers.state(Integer.parseInt(words[k])));
+        premises.send();
+        break;
       default:
         throw new IllegalArgumentException("unknown question " + words[0]);
     }
+  }
+
+  /** The formula of each PROPERTY that is no constant. */
+  private Map<String, ExprNode> properties() {
+    Map<String, ExprNode> formulas = new LinkedHashMap<>();
+    for (int k = 0; k < tlc.getModelConfig().getProperties().size(); k++) {
+      String name = (String) tlc.getModelConfig().getProperties().elementAt(k);
+      if (judge.bodyOf(name) != null) formulas.put(name, judge.bodyOf(name));
+    }
+    return formulas;
   }
 
   private void conjunct(String[] words) {

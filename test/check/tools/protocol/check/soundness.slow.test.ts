@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
+import { follow, tla } from "../../../../../check/tools/protocol/index.ts"
 import { moduleWriter } from "../spec/modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
@@ -133,5 +134,36 @@ describe.skipIf(!hasJava)("a finding", () => {
       ])
     })
     expect((await run("INVARIANT Good CHECK_DEADLOCK FALSE")).title).toMatch(/two modules define Good differently/)
+  })
+})
+
+describe.skipIf(!hasJava)("a property that says less than it seems to", () => {
+  write("Goal", "\nVARIABLE y\nReaches(n) == (y = n) ~> (y = 0)")
+  const checkProperty = (formula: string) =>
+    check(`${ring}\nG == INSTANCE Goal WITH y <- x\nP == ${formula}`, "SPECIFICATION Spec PROPERTY P")
+  const predicate = { verdict: "undecided", title: expect.stringContaining("PROPERTY P is a state predicate") }
+
+  test.each(["x = 0", "Small /\\ ENABLED Turn"])("the state predicate %s is undecided", async (formula) => {
+    expect(await checkProperty(formula)).toMatchObject(predicate)
+  })
+
+  test("a state predicate is undecided in follow too", async () => {
+    await using spec = tla(write("M", `\nEXTENDS Naturals\n${ring}\nP == x = 0`, "SPECIFICATION Spec PROPERTY P"))
+    expect(await follow(spec, [{ action: "Turn" }])).toMatchObject(predicate)
+  })
+
+  test.for(
+    [
+      ["(x = 7) ~> (x = 8)", [/^An implication in P holds vacuously: .*x = 7.* at M.tla:8 is true in no explored/]],
+      ["[](x = 7 => <>(x = 8))", [/x = 7/]],
+      ["\\A n \\in 7 .. 8 : LET m == n IN G!Reaches(m)", [/y = n.* at Goal.tla:3/]],
+      ["G!Reaches(2) /\\ G!Reaches(7)", [/y = n/]],
+      ["\\A n \\in 2 .. 3 : G!Reaches(n)", []],
+      ["Small /\\ Often", [/only to the initial states: Small/]],
+      ["x = 0 /\\ [][Turn]_x", []]
+    ] as const
+  )("%s has the notes %s", async ([formula, expected]) => {
+    const { notes, verdict } = await checkProperty(formula)
+    expect([verdict, notes!.slice(0, -1)]).toEqual(["holds", expected.map((note) => expect.stringMatching(note))])
   })
 })
