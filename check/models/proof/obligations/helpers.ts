@@ -58,8 +58,9 @@ const contractOf = (theory: Theory, helper: ProvedFunction, values: Readonly<Rec
 }
 
 export function* helperObligations(request: Request): Generator<Obligation> {
+  if (request.source === "spec") return
   const wanted = provedFunctions.filter(({ name }) => request.wanted(`helper ${name}`))
-  if (request.source === "spec" || wanted.length === 0) return
+  if (wanted.length === 0) return
   const theory = new Theory(request, "Helpers", sizes)
   const conditionsOf = helpersOf(request.sources, theory.evaluator)
   for (const helper of wanted) {
