@@ -1,8 +1,8 @@
-/** What a result says about the TLC that made it. docs/reference/tlc-versions.md describes the faults. */
+/** What a result says about the TLC that made it. docs/check/tlc.md describes the faults. */
 
-const seeManual = "see docs/reference/tlc-versions.md"
+const advice = "for a current TLC, set TLA2TOOLS_JAR (docs/check/tlc.md)"
 
-/** A TLC whose version is a date from this one on has the fixes of all the faults below. */
+/** A TLC whose version is a date from this one on has the fixes of the faults that Mend.java patches only in the pinned jar. */
 const allFixed = "2026.03.10"
 
 /** One line for a finding's notes. `banner` contains TLC's own words, as in `Version 2.18 of 20 March 2023`. */
@@ -10,9 +10,9 @@ export const versionNote = (banner: string): string => {
   const version = /Version ([^(\n]*)/.exec(banner)?.[1]?.trim() ?? "of an unknown version"
   // Mend.java adds this word.
   if (banner.includes("(mended)")) {
-    return `TLC ${version} (pinned) has known faults; Lockstep works around those known to hide a violation `
-      + `(tlaplus issues 725, 971, 1145, 1302); ${seeManual}`
+    return `TLC ${version} (pinned) has known faults; Lockstep avoids only tlaplus issues `
+      + `725, 742, 971, 1145, 1302, 1407, 1432; ${advice}`
   }
   if (/^\d{4}\.\d\d\.\d\d/.test(version) && version >= allFixed) return `TLC ${version}`
-  return `TLC ${version} may have known faults that hide a violation (tlaplus issues 725, 1145, 1302); ${seeManual}`
+  return `TLC ${version} may have known faults that hide a violation (tlaplus issues 725, 1145, 1302); ${advice}`
 }

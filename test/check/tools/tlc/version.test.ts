@@ -2,7 +2,10 @@ import { expect, test } from "vitest"
 import { versionNote } from "../../../../check/tools/tlc/version.ts"
 
 test.each([
-  ["TLC2 Version 2.18 of 20 March 2023 (mended)", /^TLC 2.18 of 20 March 2023 \(pinned\) has known faults.* 725/],
+  [
+    "TLC2 Version 2.18 of 20 March 2023 (mended)",
+    /^TLC 2.18 of 20 March 2023 \(pinned\) has known faults.* only .* 725.*TLA2TOOLS_JAR/
+  ],
   ["Version 2.18 of 20 March 2023", /^TLC 2.18 of 20 March 2023 may have known faults.* 1302/],
   ["TLC2 Version 2.19 of 08 August 2024 (rev: 5a47802)", /^TLC 2.19 of 08 August 2024 may have known faults/],
   ["Version 2026.03.02.101500", /^TLC 2026.03.02.101500 may have known faults/],
