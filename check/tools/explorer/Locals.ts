@@ -33,6 +33,12 @@ const noStep = -2
 /** Of a step by which it was taken, or of an edge: not known yet. */
 const unknown = -1
 
+/** A set of budgets has a bit for each. Beyond 31 budgets share bits, which only computes some steps early. */
+export const bitOf = (budget: number): number => 1 << (budget + 1)
+
+/** The bit of the actions without a budget. */
+export const free = bitOf(unknown)
+
 /** Fields of a step: its label, budget (-1: none), transition, and where its sends begin and end. */
 export const stepLabel = 0
 export const stepBudget = 1
@@ -73,10 +79,11 @@ export class Locals<A, M, G> {
   readonly ghosts: Interner<G>
   private readonly mailboxes = new IntLists()
 
-  // Per cell: its actor and mailbox; where its edges begin and end (begin = unknown: not expanded).
+  // Per cell: its actor and mailbox; the set of budgets whose edges are known; where these begin and end.
   private readonly cells = new PairMap()
   readonly cellActor = new Ints()
   readonly cellMailbox = new Ints()
+  readonly cellBudgets = new Ints()
   readonly firstEdge = new Ints()
   readonly lastEdge = new Ints()
   // Per edge: the step taken, and the actor's cell after it (unknown until some world takes it).
@@ -89,7 +96,10 @@ export class Locals<A, M, G> {
   readonly sendFields = new Ints()
   readonly labels: Array<string> = []
 
-  private readonly actionSteps: Array<ReadonlyArray<number> | undefined> = []
+  /** Per actor's state: the set of budgets whose actions were computed, and their steps in the order of the actions. */
+  private readonly actionSteps: Array<{ readonly budgets: number; readonly steps: ReadonlyArray<number> } | undefined> = []
+  /** Per step of an action: the action's position in the model. */
+  private readonly stepAction: Array<number> = []
   private readonly receives = new PairMap()
   private readonly dead = new PairMap()
   private readonly unions = new PairMap()
@@ -204,10 +214,12 @@ export class Locals<A, M, G> {
     return this.radix[budget]!
   }
 
-  /** Finds the edges of a cell: its actor's actions, and the consumption of each message of its mailbox. */
-  expand(cell: number): void {
+  /** Finds the edges of a cell: its actor's actions with `open` budgets, and the consumption of each pending message. */
+  expand(cell: number, open: number): void {
     const actor = this.cellActor.items[cell]!
-    const steps = [...this.actions(actor)]
+    // `dead` promises something of every step, so `checkDead` needs the steps of spent budgets too.
+    const budgets = this.cellBudgets.items[cell]! |= this.model.dead === undefined ? open : ~0
+    const steps = [...this.actions(actor, budgets)]
     for (const message of this.mailboxes.list(this.cellMailbox.items[cell]!)) {
       const step = this.receive(actor, message)
       if (step !== noStep) steps.push(step)
@@ -352,6 +364,7 @@ export class Locals<A, M, G> {
     const cell = this.cellActor.length
     this.cellActor.push(actor)
     this.cellMailbox.push(mailbox)
+    this.cellBudgets.push(0)
     this.firstEdge.push(unknown)
     this.lastEdge.push(unknown)
     this.cells.set(actor, mailbox, cell)
@@ -406,15 +419,19 @@ export class Locals<A, M, G> {
     return isDead
   }
 
-  /** The steps that an actor can take of its own accord. */
-  private actions(actor: number): ReadonlyArray<number> {
-    const known = this.actionSteps[actor]
-    if (known !== undefined) return known
-    const steps: Array<number> = []
-    for (const action of this.model.actions) {
+  /** The steps that an actor can take of its own accord: at least those of this set of budgets. */
+  private actions(actor: number, budgets: number): ReadonlyArray<number> {
+    const known = this.actionSteps[actor] ?? { budgets: 0, steps: [] }
+    const missing = budgets & ~known.budgets
+    if (missing === 0) return known.steps
+    const steps = [...known.steps]
+    for (const [n, action] of this.model.actions.entries()) {
       const budget = action.spends === undefined ? unknown : this.budgets.indexOf(action.spends)
-      const add = (outcome: () => Outcome<A, M>): number =>
-        this.addStep(action.name, actor, undefined, budget, outcome)
+      if ((missing & bitOf(budget)) === 0) continue
+      const add = (outcome: () => Outcome<A, M>): number => {
+        this.stepAction[this.steps.length] = n
+        return this.addStep(action.name, actor, undefined, budget, outcome)
+      }
       let outcomes: ReadonlyArray<Outcome<A, M>>
       try {
         outcomes = action.outcomes(this.actorState(actor))
@@ -433,7 +450,8 @@ export class Locals<A, M, G> {
         seen.add(effect)
       }
     }
-    this.actionSteps[actor] = steps
+    if (known.steps.length > 0) steps.sort((a, b) => this.stepAction[a]! - this.stepAction[b]!)
+    this.actionSteps[actor] = { budgets: known.budgets | budgets, steps }
     return steps
   }
 

@@ -1,5 +1,7 @@
 /** All successors of a world, by table look-ups alone once its cells are known: the explorer's inner loop. */
 import {
+  bitOf,
+  free,
   type Locals,
   sendSet,
   sendTo,
@@ -72,11 +74,15 @@ export class Successors<A, M, G> {
     current[width] = world
     const ghost = current[actors]!
     const budgets = current[actors + 1]!
-    for (let budget = 0; budget < left.length; budget++) left[budget] = locals.left(budgets, budget)
+    let open = free
+    for (let budget = 0; budget < left.length; budget++) {
+      left[budget] = locals.left(budgets, budget)
+      if (left[budget] !== 0) open |= bitOf(budget)
+    }
 
     for (let position = 0; position < actors; position++) {
       const cell = current[position]!
-      if (locals.firstEdge.items[cell]! < 0) locals.expand(cell)
+      if ((open & ~locals.cellBudgets.items[cell]!) !== 0) locals.expand(cell, open)
       if (locals.labels.length > this.generated.length) this.moreLabels()
       const last = locals.lastEdge.items[cell]!
       // Steps and edges are added by `locals.expand` only, so their tables stay where they are during this loop.
