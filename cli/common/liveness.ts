@@ -75,11 +75,12 @@ export const equalProgress = Effect.fnUntraced(function*(spec: RaftSpec, json: b
   progress("")
   const { tlc, typescript } = comparison
   const faults = livenessFaults(comparison)
+  const isOpen = !typescript.complete && tlc.outcome === "ok"
   const alone = tlc.counterexample !== undefined && typescript.violations.length === 0
     ? yield* Effect.promise(() => endlessOf(spec, tlc.violated ?? livenessNames[0]!, tlc.counterexample!))
     : undefined
   yield* result(json, comparison, [
-    `${spec.name}: ${faults.length === 0 ? `both hold, with as many states: ${livenessNames.join(", ")}` : "NOT EQUAL, or violated"}`,
+    `${spec.name}: ${faults.length === 0 ? `both hold, with as many states: ${livenessNames.join(", ")}` : isOpen ? "undecided" : "NOT EQUAL, or violated"}`,
     `  TypeScript ${numbers(typescript)}`,
     `  TLC        ${amount(tlc.distinct, "state")}, ${seconds(tlc.seconds)}`,
     ...faults.map((fault) => `  ${fault}`),
@@ -87,6 +88,7 @@ export const equalProgress = Effect.fnUntraced(function*(spec: RaftSpec, json: b
     ...(alone === undefined ? [] : [typeof alone === "string" ? alone : toldText(fromEndless(spec, alone))])
   ].join("\n"))
   if (wasInterrupted) return yield* interrupted
+  if (isOpen) return yield* undecided
   if (faults.length > 0) return yield* violated
   return tlc.distinct
 })

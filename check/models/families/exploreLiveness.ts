@@ -65,18 +65,20 @@ export const exploreCalm = async (spec: RaftSpec, signal?: AbortSignal): Promise
   const { graph: chaos, result } = await explore(model, { ...(signal && { signal }), memory: 2 ** 32 })
   const { applyAlone, maxTerm, together, values } = spec
   const calm = new Calm({ maxTerm, values, together, applyAlone }, model.actors)
+  // The model has no property. A violation means that the search has dropped a message that was not dead.
+  const isWhole = result.complete && result.violations.length === 0
   const origins: Array<number> = []
-  for (let n = 0; n < chaos.size && result.complete; n++) {
+  for (let n = 0; n < chaos.size && isWhole; n++) {
     const { actors, left } = chaos.world(n)
     calm.begin(actors, left["requests"]!)
     while (origins.length < calm.size) origins.push(n)
   }
-  let open = result.complete
+  let open = isWhole
   while (open && calm.size < limit && signal?.aborted !== true) {
     open = calm.explore(5_000)
     await nextTask()
   }
-  return { chaos, calm, origins, complete: result.complete && !open }
+  return { chaos, calm, origins, complete: isWhole && !open }
 }
 
 /** What the explorer finds. */
@@ -84,17 +86,19 @@ export const exploreLiveness = async (spec: RaftSpec, options: LivenessOptions =
   const began = performance.now()
   const { names = livenessNames, signal } = options
   const explored = await exploreCalm(spec, signal)
-  const { calm, chaos, complete } = explored
+  const { calm, chaos } = explored
+  const violations = (explored.complete ? names : []).flatMap((name) => {
+    const lasso = calm.violation(name)
+    return lasso === undefined ? [] : [endless(explored, name, lasso)]
+  })
+  // Timers stop at the horizon, so a graph that reaches it establishes no property.
+  const complete = explored.complete
+    && (violations.length > 0 || names.includes(withinHorizon) || calm.violation(withinHorizon) === undefined)
   return {
     model: spec.name,
     chaos: chaos.size,
     calm: calm.size,
-    violations: complete
-      ? names.flatMap((name) => {
-        const lasso = calm.violation(name)
-        return lasso === undefined ? [] : [endless(explored, name, lasso)]
-      })
-      : [],
+    violations,
     missed: complete
       ? names.filter((name) => name !== withinHorizon && calm.foundBy.some((_, n) => calm.missing(name)(n)))
       : [],

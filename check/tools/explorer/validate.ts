@@ -23,6 +23,10 @@ export const refuseAsync = (name: string, holds: unknown): void =>
 export const validate = <A, M, G>(model: Model<A, M, G>, options: object): void => {
   refuse(wrongField("explore", "option", options, optionKinds))
   refuse(misspeltField("model's field", model, { properties: object, mustReach: object, isKnownPure: boolean }))
+  for (const [name, left] of Object.entries(model.root.left)) {
+    // All budgets are digits of one integer, so one bad digit would disable the actions of others.
+    if (!Number.isInteger(left) || left < 0) refuse(`the budget ${name} is ${left}: expected an integer of at least 0`)
+  }
   for (const action of model.actions) {
     refuse(misspeltField("action's field", action, { spends: string, perMessage: boolean }))
   }

@@ -12,6 +12,9 @@ test.each([
   [{ properties: [{ ...never, reads: "actor" }] }, {}, "did you mean actors?"],
   [{ properties: [{ ...never, reads: undefined }] }, {}, "Never reads undefined"],
   [{ properties: [{ ...never, holds: async () => false }] }, {}, "Never is async"],
+  [{ root: { ...model.root, left: { adds: 1, other: undefined } } }, {}, "the budget other is undefined"],
+  [{ root: { ...model.root, left: { other: -1, adds: 1 } } }, {}, "the budget other is -1"],
+  [{ root: { ...model.root, left: { other: 0.5, adds: 1 } } }, {}, "the budget other is 0.5"],
   [{ actions: [{ ...model.actions[0], spend: "adds" }] }, {}, "did you mean spends?"]
 ])("explore refuses %o with %o", async (fields, options, message) => {
   await expect(explore({ ...model, ...fields }, options)).rejects.toThrow(message)
