@@ -6,6 +6,7 @@
 EXTENDS Sessions
 
 CONSTANTS Responses,         \* any set
+          Offset(_),         \* a state's difference between a session's id and its index: 0 without an epoch
           AnyMachine(_, _)   \* any function of a state's time, data and ends, and of an operation
 
 NoneApplied == [kv |-> InitKV, index |-> 0, answered |-> [id \in Int, seq \in Int, response \in Responses |-> FALSE]]
@@ -26,9 +27,10 @@ IsLive(S, id) == id \in DOMAIN S.kv.sessions
 IsKept(S, id, seq) == IsLive(S, id) /\ seq \in DOMAIN S.kv.sessions[id].replies
 KeptResponse(S, id, seq) == S.kv.sessions[id].replies[seq]
 
-\* A session's id is a past index, so no later entry opens the session again.
-SessionsArePast(S) == \A id \in Int : IsLive(S, id) => id <= S.index
-AnswersArePast(S) == \A id, seq \in Int, response \in Responses : S.answered[id, seq, response] => id <= S.index
+\* A session's id is that of a past index, so no later entry opens the session again.
+IsPast(S, id) == id <= S.index + Offset(S.kv)
+SessionsArePast(S) == \A id \in Int : IsLive(S, id) => IsPast(S, id)
+AnswersArePast(S) == \A id, seq \in Int, response \in Responses : S.answered[id, seq, response] => IsPast(S, id)
 
 \* A live session keeps each response until the client has acknowledged it.
 AnswersAreKept(S) ==
@@ -63,6 +65,8 @@ AtMostOnce(machine(_, _), S, entry, result) ==
 
 \* The obligations "sessions" prove the theorems. An entry with an OK reply makes `isNew` false for ever, so at most
 \* one entry executes a command. The last theorem is about the store, whose `apply` could leave the shared rule.
+\* The obligations "sessions served" prove it of mapMachine in src/kv/Machine.ts too, which the server calls. They also
+\* show that an entry without a request, such as the start of an epoch, preserves the invariant and the data.
 THEOREM OnceInvariant(NoneApplied)
 THEOREM \A S, index, entry :
           OnceInvariant(S) /\ index > S.index =>

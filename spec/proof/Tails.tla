@@ -113,11 +113,4 @@ OthersLeaveFallback(d, l, v, A, B) == d.id # v /\ IsFallback(d, l, A) => IsFallb
 \* The invariant says that each earlier state has the leader's term and vote, and every entry for which the leader has
 \* counted itself. The lost entries may be committed, applied and in the leader's snapshot, because a quorum of
 \* followers has them.
-\*
-\* The theorem covers two crashes directly: a crash of any server whose disk has its current state, and a crash of a
-\* leader whose disk has an earlier state of the same leadership. Any other crash reduces to one of these. Suppose that
-\* a leader steps down, votes or accepts entries in memory while a save is running, and then crashes. MaySendUnsaved is
-\* false for these steps, so their messages have not left, and the execution without them looks the same to all other
-\* servers. In that execution, the server crashes as a leader, or in the state that its disk has. No tool proves this
-\* reduction.
 =============================================================================

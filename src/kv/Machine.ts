@@ -54,6 +54,9 @@ export const touched = (before: KV, after: KV, request: Request): Iterable<strin
   ])
 }
 
+const bytesAfter = (before: MeasuredKV, after: KV, request: Request): number =>
+  before.bytes + grown(before.data, after.data, touched(before, after, request))
+
 /** The reply to a command that has taken effect, while its session caches that reply for retries. */
 export const keptReply = ({ sessions }: KV<unknown>, request: Request<unknown>): Reply | undefined => {
   if (request.type === "open") return undefined
@@ -74,6 +77,7 @@ function* measured(kv: KV): Sliced<MeasuredKV> {
   return { ...kv, bytes: yield* countBytes(kv.data) }
 }
 
+/** `lockstep prove` reads `init` and `apply`. */
 export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions" | "bytes"> = {
   init: { ...InitKV, bytes: 0 },
   encode: (request, elapsed, state) => encode({ time: Reading(state, elapsed), request }),
@@ -95,10 +99,8 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     if (epoch !== undefined) return { state: { ...state, ...BeginEpoch(state, index, epoch) }, reply: undefined }
     const stamped = requestIn(entry)
     if (stamped === undefined) return { state, reply: undefined }
-    const { request } = stamped
     const { kv, reply } = apply(state, index, stamped)
-    const by = grown(state.data, kv.data, touched(state, kv, request))
-    return { state: { ...kv, bytes: state.bytes + by }, reply }
+    return { state: { ...kv, bytes: bytesAfter(state, kv, stamped.request) }, reply }
   },
   piecesOf,
   fromPieces: (pieces) => completed(measured(fromPieces(pieces))),

@@ -4,6 +4,7 @@ import { nameIn } from "./code/index.ts"
 import { counterexampleText } from "./counterexample/index.ts"
 import type { Counterexample } from "./counterexample/index.ts"
 import type { Source } from "./obligations/index.ts"
+import type { Uncovered } from "./uncovered.ts"
 import { unprovedRules } from "./unproved.ts"
 import type { ObligationResult, Verdict } from "./Verdict.ts"
 
@@ -22,6 +23,8 @@ export interface ProofReport {
   readonly refusals: ReadonlyArray<string>
   /** The tests of the code's trusted functions against their TLA+ counterparts. */
   readonly trusted: ReadonlyArray<{ readonly name: string; readonly cases: number; readonly mismatch?: string }>
+  /** The code that the proof of sessions does not read. Present if obligations of sessions were proved of the code. */
+  readonly uncovered?: Uncovered
   readonly counterexamples: ReadonlyArray<{ readonly source: Source; readonly counterexample: Counterexample }>
   readonly seconds: number
 }
@@ -67,10 +70,20 @@ const theorems: Readonly<Record<string, string>> = {
     + "image of the applied log.",
   tail: "These theorems also hold if leaders send entries while they save them, and a crash loses those entries, as "
     + "spec/proof/Tails.tla describes.",
-  sessions:
-    "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "
-    + "backup, and with Table.ts trusted)."
+  sessions: "The rule of sessions executes each command at most once, for any log."
 }
+
+/** One item for each file, with the names in it. */
+const byFile = (ids: ReadonlyArray<string>): string =>
+  [...Map.groupBy(ids.map((id) => id.split(":")), ([file]) => file)]
+    .map(([file, rows]) => `${file} (${rows.map(([, name]) => name).join(", ")})`).join(", ")
+
+const edgesOfSessions = ({ around, others, trusted }: Uncovered): ReadonlyArray<string> => [
+  "The obligations of sessions read mapMachine.apply, which an unsharded store serves. "
+  + `They trust ${byFile(trusted)}.`,
+  `Not covered, around the rule of sessions: ${byFile(around)}.`,
+  `Nor are ${amount(others.length, "other definition")} of src/kv and src/shards covered, which --json lists.`
+]
 
 const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<string> => [
   "ElectionSafety, LogMatching, LeaderCompleteness and StateMachineSafety hold of the rules in "
@@ -109,6 +122,7 @@ export const reportText = (report: ProofReport): string => {
       + `${grouped(proved)} of ${amount(obligations.length, "obligation")} proved in ${seconds(report.seconds)} `
       + `(${solver}, seed ${seed}, limit ${grouped(limit)})`,
       ...conclusion(report).map(paragraph)
-    ].join("\n")
+    ].join("\n"),
+    report.uncovered === undefined ? "" : edgesOfSessions(report.uncovered).map(paragraph).join("\n")
   ].filter((part) => part !== "").join("\n\n")
 }

@@ -13,6 +13,7 @@ import type { ProofOptions } from "./prove.ts"
 import type { ProofReport } from "./Report.ts"
 import { withSolvers } from "./SolverThread.ts"
 import { Untranslatable } from "./tla/index.ts"
+import { uncoveredIn } from "./uncovered.ts"
 import type { ProofResult } from "./Verdict.ts"
 
 export interface CheckOptions extends Pick<ProofOptions, "only" | "wanted" | "seed" | "limit" | "signal" | "onQuery"> {
@@ -105,7 +106,12 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
   })
   const trusted = (twins instanceof Untranslatable ? [] : twins)
     .filter(({ mismatch, name }) => mismatch !== undefined || trustedFunctions.some((each) => each.name === name))
-  const refused = [twins, proof?.refusal].flatMap((each) => each instanceof Untranslatable ? [each.message] : [])
+  const hasSessions = proof?.verdict === "proved"
+    && proof.results.some(({ group, source }) => group === "sessions" && source === "code")
+  const uncovered = hasSessions ? await orRefusal(() => uncoveredIn(sources)) : undefined
+  const refused = [twins, uncovered, proof?.refusal].flatMap((each) =>
+    each instanceof Untranslatable ? [each.message] : []
+  )
   const interrupted = signal?.aborted ?? false
   const isRefuted = counterexamples.length > 0 || trusted.some(({ mismatch }) => mismatch !== undefined)
   const isProved = proof?.verdict === "proved" && refused.length === 0 && !interrupted
@@ -120,6 +126,7 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
     obligations: proof?.results ?? [],
     refusals: [...new Set(refused)],
     trusted,
+    ...uncovered === undefined || uncovered instanceof Untranslatable ? {} : { uncovered },
     counterexamples,
     seconds: (performance.now() - began) / 1000
   }

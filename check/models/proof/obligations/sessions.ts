@@ -1,6 +1,6 @@
 /** The obligations of spec/proof/Once.tla: sessions apply each command at most once. They use no fact about Raft. */
 import { Contents, sessionRulesOf } from "../code/kv/index.ts"
-import { some, symbol, word } from "../logic/index.ts"
+import { ite, number, some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFunction, asNumber, asRecord, asTerm, field, isRecord, record, setWhere } from "../symbolic/index.ts"
 import type { Fun, Operator, Rec, Value } from "../symbolic/index.ts"
@@ -54,12 +54,21 @@ const anySession = (id: Term): Value =>
     replies: () => anyTable("session.replies", [id], "Int", Nullable)
   })
 
+const hasEpoch = symbol("kv.hasEpoch", [], "Bool")
+
+/** The code's tables are opaque, and its state may have an epoch. */
+const anyInCode: Rec["fields"] = {
+  ...symbols("contents", { data: Contents, ends: Contents }),
+  hasEpoch: () => hasEpoch,
+  offset: () => ite(hasEpoch, symbol("kv.offset", [], "Int"), number(0))
+}
+
 const anyState = (source: Source): Value =>
   record({
     kv: () =>
       record({
         ...symbols("kv", { time: "Int" }),
-        ...source === "spec" ? anyMap("kv", []) : symbols("contents", { data: Contents, ends: Contents }),
+        ...source === "spec" ? anyMap("kv", []) : anyInCode,
         sessions: () => anyTable("kv.sessions", [], "Int", anySession)
       }),
     ...symbols("S", { index: "Int" }),
@@ -72,23 +81,22 @@ const requests: Record<string, Rec["fields"]> = {
   command: symbols("request", { session: "Int", seq: "Int", first: "Int" })
 }
 
-/** The theorem is proved of the shared rule with any machine, and of the store's instance. */
-const instances = [
-  {
-    topic: "sessions",
-    machine: "AnyMachine",
-    result: "applyOn(AnyMachine, S.kv, index, entry)",
-    // An operation without structure: the reader refuses a shared rule that looks into it.
-    operation: (): Value => symbol("operation", [], "Word")
-  },
-  {
-    topic: "sessions store",
-    machine: "storeMachine",
-    result: "apply(S.kv, index, entry)",
-    // `rest` stands for all other fields.
-    operation: (): Value => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
-  }
-]
+// The theorem is proved of the shared rule with any machine, of the store's instance, and of the served machine.
+const shared = {
+  topic: "sessions",
+  machine: "AnyMachine",
+  result: "applyOn(AnyMachine, S.kv, index, entry)",
+  // An operation without structure: the reader refuses a shared rule that looks into it.
+  operation: (): Value => symbol("operation", [], "Word")
+}
+const store = {
+  topic: "sessions store",
+  machine: "storeMachine",
+  result: "apply(S.kv, index, entry)",
+  // `rest` stands for all other fields.
+  operation: (): Value => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
+}
+const served = { ...store, topic: "sessions served", result: "ServedRequest(S.kv, index, entry)" }
 
 const anyEntry = (type: string, operation: () => Value): Value =>
   record({
@@ -112,20 +120,28 @@ export function* sessionObligations(request: Request): Generator<Obligation> {
   const theory = new Theory(request, "Once", {
     Key: () => everything("Word"),
     Responses: () => everything(Nullable),
-    ...source === "spec" ? { AnyMachine, executeAt } : sessionRulesOf(sources)
+    ...source === "spec" ? { AnyMachine, executeAt, Offset: () => number(0) } : sessionRulesOf(sources)
   })
   const claim = { facts: new Map(), source }
   yield* theory.claim("sessions start", { ...claim, goal: "OnceInvariant(NoneApplied)" })
-  for (const { machine, operation, result, topic } of instances) {
+  const step = (topic: string, entry: Value, result: string, goal: string): ReadonlyArray<Obligation> =>
+    theory.claim(topic, {
+      ...claim,
+      values: { S: anyState(source), index: constant("entry.index", "Int"), entry },
+      given: ["OnceInvariant(S)", "index > S.index"],
+      goal: `LET result == ${result} IN OnceInvariant(AfterEntry(S, index, result)) /\\ ${goal}`,
+      depth: 2
+    })
+  for (const { machine, operation, result, topic } of source === "spec" ? [shared, store] : [shared, store, served]) {
     for (const type of Object.keys(requests)) {
-      yield* theory.claim(`${topic} ${type}`, {
-        ...claim,
-        values: { S: anyState(source), index: constant("entry.index", "Int"), entry: anyEntry(type, operation) },
-        given: ["OnceInvariant(S)", "index > S.index"],
-        goal: `LET result == ${result}
-               IN OnceInvariant(AfterEntry(S, index, result)) /\\ AtMostOnce(${machine}, S, entry, result)`,
-        depth: 2
-      })
+      yield* step(`${topic} ${type}`, anyEntry(type, operation), result, `AtMostOnce(${machine}, S, entry, result)`)
     }
   }
+  if (source === "spec") return
+  const goal = "OnceInvariant([NoneApplied EXCEPT !.kv = ServedInit])"
+  yield* theory.claim("sessions served start", { ...claim, goal })
+  const epoch = constant("entry.epoch", "Int")
+  const executesNothing = `SameData(result.kv, S.kv) /\\ result.reply.status # "OK"`
+  yield* step("sessions served epoch", epoch, "ServedEpoch(S.kv, index, entry)", executesNothing)
+  yield* step("sessions served other", epoch, "ServedOther(S.kv, index)", executesNothing)
 }

@@ -15,6 +15,12 @@ test("mutant S07 in the code alone is refuted by the test of a trusted function"
   expect(reportText(report)).toMatch(/refuted \(code\): \S*compact differs/)
 })
 
+test("a proof of sessions names the code that it does not cover", async () => {
+  const report = await checkProof({ from: ["code"], only: /^sessions served start/, workers: 1 })
+  expect(report.uncovered?.around).toContain("src/shards/Machine.ts:groupMachine")
+  expect(reportText(report)).toMatch(/Not covered, around the rule of sessions:.*groupMachine/s)
+})
+
 test("an interrupt ends a solver in the middle of a query", async () => {
   // The smallest solution has 16 digits.
   const cubes = "(declare-const x Int)(declare-const y Int)(declare-const z Int)"

@@ -10,7 +10,7 @@ import { product } from "../operators.ts"
 import { boundBy, declaredIn, located, nameOf, propertyIn, refuse, statementsOf, unsupported } from "../syntax.ts"
 import type { AnyNode, NodeOf } from "../syntax.ts"
 import { closed } from "../values.ts"
-import { Contents, contentsOf, emptyTable, objectOf, sizeOf, toTerm, toValue } from "./data.ts"
+import { Contents, contentsOf, emptyTable, noReply, objectOf, sizeOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 import type { Decide } from "./paths.ts"
 
@@ -33,7 +33,7 @@ const property = (object: Datum, name: string, node: AnyNode): Datum => {
   const value = toValue(object)
   if (name === "size" && !isRecord(value)) return sizeOf(contentsOf(value))
   const { fields } = asRecord(value)
-  if (Object.hasOwn(fields, name)) return fields[name]!()
+  if (Object.hasOwn(fields, name)) return fields[name]!() === noReply ? undefined : fields[name]!()
   // The optional fields of a state, and of a machine's result.
   const optional = "sessions" in fields ? ["ends", "restored"] : "data" in fields ? ["ends"] : []
   return optional.includes(name) ? undefined : refuse(node, `the proof knows no field ${name} here`)
@@ -44,11 +44,17 @@ const notNull = (datum: Datum, node: AnyNode): Datum => {
   return value && isTerm(value) && value.sort === "Id" ? refuse(node, "a response may be null") : value
 }
 
+/** A response may be a boolean or a string. */
+const asResponse = (term: Term): Term => term.sort === "Id" ? term : symbol(`response.of${term.sort}`, [term], "Id")
+
+const same = (a: Term, b: Term): Term =>
+  a.sort === "Id" || b.sort === "Id" ? eq(asResponse(a), asResponse(b)) : eq(a, b)
+
 /** `a === b`. Two tables with the same contents may be different objects. */
 const identical = (a: Datum, b: Datum, node: AnyNode): Term => {
   if (a === undefined || b === undefined) return a === b ? TRUE : FALSE
   const value = toValue(a)
-  if (value !== emptyTable && !(isTerm(value) && value.sort === Contents)) return eq(toTerm(a), toTerm(b))
+  if (value !== emptyTable && !(isTerm(value) && value.sort === Contents)) return same(toTerm(a), toTerm(b))
   const [x, y] = [contentsOf(a), contentsOf(b)]
   return and(eq(x, y), some("sameTable", "Bool", [number(node.start), x, y]))
 }
@@ -165,7 +171,7 @@ export class Interpreter {
       } else {
         const name = part.computed || part.kind !== "init" ? undefined : nameOf(part.key)
         if (name === undefined || name in Object.prototype) refuse(part, "an object may have only plain fields")
-        fields[name] = toValue(this.evaluate(part.value, locals))
+        fields[name] = toValue(this.evaluate(part.value, locals) ?? (name === "reply" ? noReply : undefined))
       }
     }
     const object = objectOf(fields)

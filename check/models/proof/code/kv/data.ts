@@ -1,5 +1,5 @@
 /** The values of src/kv/Sessions.ts on one path through its branches. */
-import { eq, ite, le, number, symbol } from "../../logic/index.ts"
+import { eq, ite, le, number, symbol, word } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
 import { asTerm, setOf } from "../../symbolic/index.ts"
 import type { Fun, Rec, Value } from "../../symbolic/index.ts"
@@ -18,6 +18,12 @@ export const objectOf = (fields: Readonly<Record<string, Value>>): Rec => ({
   kind: "record",
   fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, () => value]))
 })
+
+/** The value of a field `reply: undefined`. */
+export const noReply: Rec = objectOf({ status: word("NONE") })
+
+/** A store's size in bytes. The code can only pass it on, because the reader has no operation on sets. */
+export const anySize: Value = setOf([])
 
 /**
  * The proof does not look into the map or the keys' expiry times. Each is one term, which stands for the table's

@@ -1,33 +1,54 @@
 /**
  * Reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
- * spec/Sessions.tla. The state is one that was never restored from a backup.
+ * spec/Sessions.tla. Reads `init` and `apply` of the served `mapMachine` too.
  *
- * `InitKV`, `Advance`, `applyOn` and `apply` in `src/kv/Sessions.ts` may use functions, `const`, object patterns,
+ * These definitions may use functions, `const`, object patterns,
  * default values, `if`, `else`, `return`, object literals and spread, `?:`, `&&`, `||`, `!`, `??`, `?.`, comparisons,
  * `+`, `-`, `*` with a constant, `Math.max`, and the functions of `Table.ts` that the sessions use today. The reader
- * evaluates only the constants that these four use, and assumes that the other initializers change no value in place.
+ * evaluates only the constants that they use, and assumes that the other initializers change no value in place.
  * `applyOn` gets an arbitrary machine and an operation without fields, so the shared rule cannot depend on the store's
  * operations.
  */
+import { basename } from "node:path"
 import { and, eq, symbol } from "../../logic/index.ts"
-import { field } from "../../symbolic/index.ts"
+import { field, record } from "../../symbolic/index.ts"
 import type { Operator, Scope, Value } from "../../symbolic/index.ts"
 import { refuse, withPlace } from "../../tla/index.ts"
 import { argumentsOf } from "../parameters.ts"
 import type { Sources } from "../Program.ts"
 import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
 import type { AnyNode } from "../syntax.ts"
-import { Contents, objectOf, toTerm, toValue } from "./data.ts"
+import { anySize, Contents, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 import { Interpreter } from "./Interpreter.ts"
 import { onAllPaths } from "./paths.ts"
 import type { Decide } from "./paths.ts"
-import { fromCode, toCode } from "./states.ts"
-import { checkTable, executeAt, trusted } from "./trusted.ts"
+import { appliedFrom, fromCode, toCode } from "./states.ts"
+import { checkTable, entryWith, storeMachine, trusted } from "./trusted.ts"
 
 export { Contents } from "./data.ts"
+export { trusted } from "./trusted.ts"
+
+/** The obligations read these definitions, and all that they call. */
+export const entryPoints: ReadonlyArray<string> = [
+  "Sessions.apply",
+  "Sessions.applyOn",
+  "Machine.mapMachine.init",
+  "Machine.mapMachine.apply"
+]
 
 const pathOf = (module: string): string => `src/kv/${module}.ts`
+
+/** The member `name` of an object literal. */
+const memberOf = (object: AnyNode, name: string): AnyNode => {
+  if (object.type !== "ObjectExpression") refuseAt(object, `an object literal with the field ${name} is expected`)
+  const members = object.properties.map((part) =>
+    part.type === "Property" && part.kind === "init" && !part.computed && nameOf(part.key) !== undefined
+      ? part
+      : refuseAt(part, "an object may have only plain fields")
+  )
+  return members.findLast(({ key }) => nameOf(key) === name)?.value ?? refuseAt(object, `the field ${name} is missing`)
+}
 
 /** A module's constants by name, and the `Module.name` or `Module` behind each name that it imports from src/kv. */
 const namesOf = (path: string, sources: Sources): Map<string, AnyNode | string> => {
@@ -36,16 +57,20 @@ const namesOf = (path: string, sources: Sources): Map<string, AnyNode | string> 
     const node = statement.type === "ExportNamedDeclaration" ? statement.declaration ?? statement : statement
     if (node.type === "ImportDeclaration") {
       const from = /^\.\/(\w+)\.ts$/.exec(String(node.source.value))?.[1]
-        ?? refuseAt(node, "the module may import values only from src/kv")
+      if (from === undefined && node.source.value !== "../raft/Machine.ts") {
+        refuseAt(node, "the module may import values only from src/kv and src/raft/Machine.ts")
+      }
       for (const part of node.specifiers) {
         if (part.type === "ImportDefaultSpecifier") refuseAt(part, "a default import is not supported")
-        names.set(part.local.name, part.type === "ImportSpecifier" ? `${from}.${nameOf(part.imported)}` : from)
+        if (from === undefined) names.set(part.local.name, node)
+        else names.set(part.local.name, part.type === "ImportSpecifier" ? `${from}.${nameOf(part.imported)}` : from)
       }
     } else if (node.type === "VariableDeclaration" && node.kind === "const") {
       for (const { id, init } of node.declarations) {
         names.set(nameOf(id) ?? refuseAt(id, "a top-level constant must have a plain name"), init!)
       }
-    } else refuseAt(node, "the module may contain only imports, types, constants and functions")
+    } else if (node.type === "FunctionDeclaration") names.set(node.id!.name, node)
+    else refuseAt(node, "the module may contain only imports, types, constants and functions")
   }
   return names
 }
@@ -59,12 +84,13 @@ const definitionsOf = (sources: Sources): (id: string) => Datum => {
     const meaning = namesIn(path).get(first)
     if (meaning === undefined && ["undefined", "Math.max"].includes(name)) return trusted.get(name)
     if (typeof meaning === "string") return definition(member === undefined ? meaning : `${meaning}.${member}`)
-    if (meaning === undefined || member !== undefined) refuse(`${name} is not supported`)
-    return interpreter.evaluate(meaning, new Map())
+    if (meaning === undefined) refuse(`${name} is not supported`)
+    return trusted.get(`${basename(path, ".ts")}.${name}`)
+      ?? interpreter.evaluate(member === undefined ? meaning : memberOf(meaning, member), new Map())
   }
   const definition = (id: string): Datum => {
     if (trusted.has(id)) return trusted.get(id)
-    const [, module, name] = /^(\w+)\.(\w+)$/.exec(id) ?? refuse(`${id} is not supported`)
+    const [, module, name] = /^(\w+)\.(\w+(?:\.\w+)?)$/.exec(id) ?? refuse(`${id} is not supported`)
     return constantOf(pathOf(module!), name!)
   }
   const interpreter: Interpreter = new Interpreter(
@@ -96,19 +122,17 @@ const machineInCode = (machine: Operator): Callable => ([state, operation], deci
 export const sessionRulesOf = (sources: Sources): Scope => {
   checkTable(sources)
   const definition = definitionsOf(sources)
-  const inCode = (run: (decide: Decide) => Value): Value => {
+  const inCode = (run: (decide: Decide) => Value, module = "Sessions"): Value => {
     try {
       return onAllPaths(run)
     } catch (error) {
-      throw withPlace(error, { file: pathOf("Sessions"), line: 1 })
+      throw withPlace(error, { file: pathOf(module), line: 1 })
     }
   }
   /** The arguments of a function of the code, from those of the operator. */
   type Arguments = (args: readonly Operator[], decide: Decide) => ReadonlyArray<() => Datum>
   const onState: Arguments = ([kv, ...args], decide) => [() => toCode(kv!(), decide), ...args]
   const onMachine: Arguments = ([machine, ...args], decide) => [() => machineInCode(machine!), ...onState(args, decide)]
-  const applied = (result: Value): Value =>
-    objectOf({ kv: fromCode(field(result, "kv")), reply: field(result, "reply") })
   const rule = (name: string, passed: Arguments, convert: (result: Value) => Value): Operator => (...args) =>
     inCode((decide) => {
       const callee = definition(`Sessions.${name}`)
@@ -117,12 +141,24 @@ export const sessionRulesOf = (sources: Sources): Scope => {
       const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, passed(args, decide))
       return convert(toValue(callee(given.map((argument) => argument()), decide)))
     })
+  const served = (kv: Operator, index: Operator, entry: Value): Value =>
+    inCode((decide) => {
+      const callee = definition("Machine.mapMachine.apply")
+      if (typeof callee !== "function") refuse("mapMachine.apply must be a function")
+      const state = record({ ...toCode(kv(), decide).fields, bytes: () => anySize })
+      return appliedFrom(toValue(callee([state, index(), entry], decide)), "state")
+    }, "Machine")
   return {
+    ServedInit: () => inCode(() => fromCode(definition("Machine.mapMachine.init")), "Machine"),
+    ServedRequest: (kv, index, request) => served(kv!, index!, entryWith({ request: request!() })),
+    ServedEpoch: (kv, index, epoch) => served(kv!, index!, entryWith({ epoch: epoch!() })),
+    ServedOther: (kv, index) => served(kv!, index!, entryWith({})),
+    Offset: (kv) => field(kv!(), "offset"),
     InitKV: () => inCode(() => fromCode(definition("Sessions.InitKV"))),
     Advance: rule("Advance", onState, fromCode),
-    applyOn: rule("applyOn", onMachine, applied),
-    apply: rule("apply", onState, applied),
+    applyOn: rule("applyOn", onMachine, appliedFrom),
+    apply: rule("apply", onState, appliedFrom),
     AnyMachine: anyMachine,
-    executeAt: (...args) => executeAt(args.map((arg) => arg()))
+    storeMachine: (kv, operation) => storeMachine(kv!(), operation!())
   }
 }

@@ -1,5 +1,5 @@
-/** The functions that src/kv/Sessions.ts calls and that the reader takes on trust, by module and name. */
-import { eq, le, plus, symbol } from "../../logic/index.ts"
+/** The functions that the proved code of src/kv calls and that the reader takes on trust, by module and name. */
+import { and, eq, le, plus, symbol, word } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
 import {
   asFunction,
@@ -20,7 +20,7 @@ import { refuse } from "../../tla/index.ts"
 import { digestOf } from "../digest.ts"
 import type { Sources } from "../Program.ts"
 import { parse } from "../syntax.ts"
-import { Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
+import { anySize, Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 
 const tableDigest = "6e396e9b9fa8"
@@ -61,7 +61,7 @@ const removeBelow: Callable = ([table, bound]) => {
 }
 
 /** Any function of the time, the expiry times, the map and the operation. */
-export const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
+const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
   const parts = Object.entries(asRecord(toValue(operation)).fields).toSorted(([a], [b]) => a < b ? -1 : 1)
   const args = [toTerm(time, "Int"), contentsOf(ends), contentsOf(data), ...parts.map(([, part]) => asTerm(part()))]
   return objectOf({
@@ -71,10 +71,49 @@ export const executeAt = ([time, ends, data, operation]: readonly Datum[]): Valu
   })
 }
 
+const hasEpochPrefix = ([key]: readonly Datum[]): Term => symbol("hasEpochPrefix", [toTerm(key, "Word")], "Bool")
+
+/** Any response. One step reads one epoch, so the epoch need not be an argument. */
+const readValue = ([kv, key]: readonly Datum[]): Term =>
+  symbol("readValue", [contentsOf(field(toValue(kv), "data")), toTerm(key, "Word")], "Id")
+
+/** The specification's `storeMachine`, and the read of an epoch, which changes nothing. */
+export const storeMachine = (kv: Value, operation: Value): Value => {
+  const [data, ends, key] = [field(kv, "data"), field(kv, "ends"), field(operation, "key")]
+  return merge(
+    and(eq(toTerm(field(operation, "op")), word("get")), toTerm(field(kv, "hasEpoch")), hasEpochPrefix([key])),
+    objectOf({ data, ends, response: readValue([kv, key]) }),
+    executeAt([field(kv, "time"), ends, data, operation])
+  )
+}
+
+/** What the decoders find in an entry of the log. */
+interface Decoded {
+  readonly request?: Value
+  readonly epoch?: Value
+}
+
+const decoded = new WeakMap<Value, Decoded>()
+
+/** An entry that only the decoders can read. */
+export const entryWith = (contents: Decoded): Value => {
+  const entry = objectOf({})
+  decoded.set(entry, contents)
+  return entry
+}
+
+const decoder = (part: keyof Decoded): Callable => ([entry]) =>
+  (decoded.get(toValue(entry)) ?? refuse("only the committed entry may be decoded"))[part]
+
 export const trusted: ReadonlyMap<string, Datum> = new Map<string, Datum>([
   ["undefined", undefined],
   ["Math.max", (args) => extreme("Max", setOf(args.map((arg) => toTerm(arg, "Int"))))],
   ["Map.executeAt", executeAt],
+  ["Epochs.hasEpochPrefix", hasEpochPrefix],
+  ["Epochs.readValue", readValue],
+  ["Epochs.epochIn", decoder("epoch")],
+  ["Encoding.requestIn", decoder("request")],
+  ["Machine.bytesAfter", () => anySize],
   ["Table.empty", emptyTable],
   ["Table.get", get],
   ["Table.set", set],

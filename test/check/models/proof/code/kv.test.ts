@@ -14,6 +14,7 @@ import {
 } from "../../../../../check/models/proof/logic/index.ts"
 import { field, merge, record, setOf } from "../../../../../check/models/proof/symbolic/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { BeginEpoch } from "../../../../../src/kv/Epochs.ts"
 import { apply, InitKV } from "../../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../../src/kv/Table.ts"
 
@@ -37,6 +38,8 @@ const noSession = sessionOf({ timeout: 0, used: 0, first: 0, replies: Table.empt
 const stateOf = (kv) =>
   symbolic({
     time: kv.time,
+    hasEpoch: kv.restored === undefined ? FALSE : TRUE,
+    offset: kv.restored?.offset ?? 0,
     data: symbol("someData", [], Contents),
     ends: symbol("someEnds", [], Contents),
     sessions: tableOf(kv.sessions, sessionOf, noSession)
@@ -55,6 +58,7 @@ test("the translated apply yields the status, the time and the sessions that the
   const statuses = new Set()
   let kv = InitKV
   for (let index = 1; index <= 60; index++) {
+    if (index === 30) kv = BeginEpoch(kv, 29, 34)
     const live = Table.keys(kv.sessions)
     const operation = { op: "add", key: "k", value: "1" }
     const request = live.length === 0 || random.below(8) === 0 ? { type: "open", timeout: 2 + random.below(6) } : {
@@ -70,7 +74,7 @@ test("the translated apply yields the status, the time and the sessions that the
     const sessions = field(field(translated, "kv"), "sessions")
     expect(textOf(field(field(translated, "reply"), "status"))).toBe(real.reply.status)
     expect(valueOf(field(field(translated, "kv"), "time"))).toBe(real.kv.time)
-    expect(keysOf(sessions, index)).toEqual(Table.keys(real.kv.sessions))
+    expect(keysOf(sessions, index + 5)).toEqual(Table.keys(real.kv.sessions))
     for (const [id, session] of Table.entries(real.kv.sessions)) {
       const row = sessions.at(number(id))
       for (const name of ["timeout", "used", "first"]) expect(valueOf(field(row, name))).toBe(session[name])
