@@ -53,10 +53,7 @@ writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync
 for (const path of ["spec", "check/models/scenarios"]) copy(path)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
 // It also reads which rules the rest of src imports.
-const callers = readdirSync("src", { recursive: true })
-  .map((name) => `src/${name}`)
-  .filter((path) => path.endsWith(".ts") && /\/raft\b/.test(readFileSync(path, "utf8")))
-for (const path of ["src/raft", "src/kv", "check/models/proof", "check/models/raft/MessageFields.ts", ...callers]) {
+for (const path of ["src", "check/models/proof", "check/models/raft/MessageFields.ts"]) {
   cpSync(path, `dist/sources/${path}`, { recursive: true })
 }
 // The pins of the models cover the code that compares state graphs.
