@@ -30,10 +30,6 @@ export interface ProtocolFigures {
   readonly commandSeconds: number
   /** The same with `--audit quick`. */
   readonly quickSeconds: number
-  /** The command's wall time with one thread, divided by that with two. */
-  readonly speedUp: number
-  /** The model's own functions in plain Node, for as many calls as `explore` makes. */
-  readonly ownSeconds: number
   readonly bytesPerState: number
   /** The command `lockstep equal`, which is measured on two-phase commit only. */
   readonly equalSeconds?: number
@@ -93,11 +89,6 @@ export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<Pr
         if (states !== tlc.states) throw new Error(`${title}: Lockstep finds ${states} states, and TLC ${tlc.states}`)
         return seconds
       }
-      const wallTimeWith = (workers: number): number => {
-        const start = performance.now()
-        secondsOf(byLockstep(directory, "explore", "twin.mjs", "--workers", String(workers)))
-        return performance.now() - start
-      }
       const call = byScript<Run & { readonly bytesPerState: number }>("explore.ts", module, quick)
       return {
         model: title,
@@ -107,8 +98,6 @@ export const measureProtocols = async (quick: boolean): Promise<ReadonlyArray<Pr
         callSeconds: secondsOf(call),
         commandSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs")),
         quickSeconds: secondsOf(byLockstep(directory, "explore", "twin.mjs", "--audit", "quick")),
-        speedUp: wallTimeWith(1) / wallTimeWith(2),
-        ownSeconds: secondsOf(byScript("functions.ts", module, quick)),
         bytesPerState: call.bytesPerState,
         ...module === "Commit" && { equalSeconds: secondsOf(byLockstep(directory, "equal", "Commit.tla", "twin.mjs")) }
       }
@@ -132,8 +121,6 @@ const textOf = (figures: ProtocolFigures): string => {
     line("explore(), without startup", callSeconds),
     line("lockstep explore", commandSeconds),
     line("with --audit quick", figures.quickSeconds),
-    line("the model's functions alone", figures.ownSeconds),
-    `  ${"with --workers 2".padEnd(28)}${figures.speedUp.toFixed(2)}× as fast as one thread, by wall time`,
     ...equalSeconds === undefined ? [] : [line("lockstep equal", equalSeconds)]
   ].join("\n")
 }

@@ -21,11 +21,10 @@ import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkF
 import { defaultMemoryMb } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
-/** Each thread loads the user's file, and has its own tables. */
 const mostWorkers = 16
 
 const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("number of threads; several help from about a million states (default 1)"),
+  Flag.withDescription("number of threads for a built-in model; several help from about a million states (default 1)"),
   Flag.optional
 )
 
@@ -35,12 +34,12 @@ const deadlock = Flag.Boolean("deadlock").pipe(
 )
 
 const fingerprints = Flag.Boolean("fingerprints").pipe(
-  Flag.withDescription("keep only a 64-bit hash of each state of your protocol: far less memory, more time"),
+  Flag.withDescription("keep hashes of 64 bits instead of 96 for your protocol: a third of the memory"),
   Flag.withDefault(false)
 )
 
 const audit = Flag.Literals("audit", audits).pipe(
-  Flag.withDescription("how much of your protocol is audited for identity and symmetry; quick takes a sample (default standard)"),
+  Flag.withDescription("how much of your protocol is audited for equal states and symmetry; quick takes a sample (default standard)"),
   Flag.optional
 )
 
@@ -55,9 +54,6 @@ export const explore = Command.make("explore", { model, bounds, workers, livenes
       const { deadlock, fingerprints } = flags
       const options = { deadlock, fingerprints, audit: Option.getOrUndefined(flags.audit), ...yield* walkOptions(flags) }
       if (threads > mostWorkers) return yield* badInput(`--workers ${threads}: expected at most ${mostWorkers}`)
-      if (fingerprints || options.walks !== undefined) {
-        yield* onlyFor("the exact search, and not to --fingerprints or --walks", { workers: flags.workers })
-      }
       return yield* checkFiles({ tool: "explore", file: flags.model, options, workers: threads }, flags)
     }
     const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks } = flags

@@ -1,9 +1,9 @@
 /** Does a task with `lockstep/protocol`, in the thread of worker.ts. */
-import { exploreWith } from "../../check/tools/protocol/explore/explore.ts"
 import { withNotes } from "../../check/tools/protocol/finding/index.ts"
 import {
   cover,
   equal,
+  explore,
   follow,
   ProtocolError,
   skeleton,
@@ -15,7 +15,6 @@ import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../.
 import { closingNotes } from "../../check/tools/protocol/spec/index.ts"
 import { checkExports } from "./checkExports.ts"
 import type { Command } from "./checkExports.ts"
-import { startHelpers } from "./helpers.ts"
 import { loadExports } from "./loadExports.ts"
 import type { Exports } from "./loadExports.ts"
 import type { ModuleFiles, Outcome, Task } from "./Task.ts"
@@ -45,8 +44,13 @@ const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits):
       return withExports(
         task.file,
         "explore",
-        ({ default: twin }) =>
-          exploreWith(startHelpers(task, limits.memoryMb), twin as Protocol<object>, { ...task.options, ...limits })
+        async ({ default: twin }) =>
+          withNotes(
+            await explore(twin as Protocol<object>, { ...task.options, ...limits }),
+            (task.workers ?? 1) > 1
+              ? ["the search ran in one thread, because a twin's own objects cannot leave it"]
+              : []
+          )
       )
     case "tlc": {
       const { module, ...options } = task.spec

@@ -4,7 +4,6 @@
  */
 import module from "node:module"
 import { parentPort, workerData } from "node:worker_threads"
-import type { MessagePort } from "node:worker_threads"
 import { boundMemory, wasTableRefused } from "../../check/tools/support/memory.ts"
 import { defaultMemoryMb } from "./Task.ts"
 import type { Message, Task, TaskLimits } from "./Task.ts"
@@ -19,8 +18,7 @@ module.registerHooks({
     specifier === "lockstep/protocol" ? { url: library, shortCircuit: true } : next(specifier, context)
 })
 
-const { jobs, limits, task } = workerData as {
-  readonly jobs?: MessagePort
+const { limits, task } = workerData as {
   readonly task: Task
   readonly limits: TaskLimits
 }
@@ -34,10 +32,6 @@ port.unref()
 const { perform } = await import("./perform.ts")
 // The limit of `tlc` is that of Java's heap.
 if (task.tool !== "tlc") boundMemory((limits.memoryMb ?? defaultMemoryMb) * 2 ** 20)
-if (jobs !== undefined && task.tool === "explore") {
-  await (await import("./helpers.ts")).help(task, jobs)
-  process.exit()
-}
 const outcome = await perform(task, {
   ...limits,
   signal: interruption.signal,

@@ -8,7 +8,7 @@ export const protocols: Section = {
   name: "protocols",
   headline: { what: "Exploring your own protocol, by CPU time", peer: "TLC" },
   tools: ["Java"],
-  seconds: 400,
+  seconds: 170,
   measure: async (quick) =>
     tableOf(
       [
@@ -17,8 +17,6 @@ export const protocols: Section = {
         "`lockstep explore`",
         "ratio",
         "with `--audit quick`",
-        "the model's functions",
-        "`--workers 2`",
         "states",
         "bytes a state",
         "state"
@@ -28,8 +26,6 @@ export const protocols: Section = {
           one.model,
           { theirs: [one.tlcSeconds], ours: [one.commandSeconds] },
           `${duration(one.quickSeconds)}, ${times({ ratio: one.tlcSeconds / one.quickSeconds })}`,
-          duration(one.ownSeconds),
-          times({ ratio: one.speedUp }),
           grouped(one.states),
           figure(one.bytesPerState),
           one.shape

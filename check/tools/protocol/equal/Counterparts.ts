@@ -4,7 +4,7 @@ import { didYouMean } from "../../support/fields.ts"
 import { changeText } from "../finding/index.ts"
 import type { Description, Edge, Spec, Subject } from "../spec/index.ts"
 import { Thrown } from "../twin/index.ts"
-import type { Check, Protocol, Twin } from "../twin/index.ts"
+import type { Check, Protocol, NumberedTwin } from "../twin/index.ts"
 import { changes, show, valueOf } from "../values/index.ts"
 import type { Explanation } from "./explain.ts"
 import type { Move } from "./Matcher.ts"
@@ -48,7 +48,7 @@ export class Counterparts<S extends object> {
   }
 
   /** `properties`: whether the search checks the configuration's properties. */
-  async find(protocol: Protocol<S>, twin: Twin<S>, module: Description, properties: boolean): Promise<void> {
+  async find(protocol: Protocol<S>, twin: NumberedTwin<S>, module: Description, properties: boolean): Promise<void> {
     const { invariants, stepProperties } = module
     const tables = [["state", protocol.always, invariants], ["step", protocol.everyStep, stepProperties]] as const
     for (const [kind, table, configured] of tables) {

@@ -13,7 +13,7 @@ export class Projection<S extends object> {
   readonly #code: Machine<S>
   readonly #toSpec: ((state: S) => object) | undefined
   readonly #fromSpec: ((variables: object) => object) | undefined
-  /** `ofState` for a twin with `toSpec`, which is then guarded and replayed as the twin's own functions are. */
+  /** `ofState` for a twin with `toSpec`, which is then guarded and audited as the twin's own functions are. */
   readonly #measured: ((state: number) => number) | undefined
   readonly #ofCode: Array<number> = []
   readonly #ofSpec = new Map<number, number>()

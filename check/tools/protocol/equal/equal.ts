@@ -3,8 +3,8 @@ import { callText, labelText, stepOf, Watch } from "../finding/index.ts"
 import type { Counts, Step } from "../finding/index.ts"
 import { checkAgainst, conjunctLines, EvaluationError } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
-import { Thrown, withTwin } from "../twin/index.ts"
-import type { Machine, Protocol, Twin } from "../twin/index.ts"
+import { NumberedTwin, Thrown } from "../twin/index.ts"
+import type { Machine, Protocol } from "../twin/index.ts"
 import { normal, ProtocolError, valueOf } from "../values/index.ts"
 import { Bounds } from "./Bounds.ts"
 import type { Comparison, EqualOptions } from "./Comparison.ts"
@@ -47,7 +47,9 @@ const compare = async <S extends object>(
     const started = await watch.race(spec.describe(), () => ({ states: 0 }))
     return "stopped" in started ? started.stopped : new Search(spec, started.value, twin, code, options, watch).run()
   }
-  return isMachine(twin) ? search(twin) : withTwin(twin, watch, search)
+  if (isMachine(twin)) return search(twin)
+  const code = new NumberedTwin(twin)
+  return code.audited(await search(code), watch)
 }
 
 class Search<S extends object> {
@@ -83,7 +85,7 @@ class Search<S extends object> {
     this.#projection = new Projection(spec.name, description.variables, code, options)
     this.#counterparts = new Counterparts(spec)
     const within = isMachine(twin) ? undefined : twin.within
-    this.#bounds = within && new Bounds((code as Twin<S>).check("within", within))
+    this.#bounds = within && new Bounds((code as NumberedTwin<S>).check("within", within))
     const onMove = (move: Move): void => {
       this.#counterparts.add(move)
       this.#bounds?.add(move)
@@ -95,7 +97,12 @@ class Search<S extends object> {
     const { count, queue } = this.#matcher.pairs
     const request = { names: this.#code.names, properties: this.#options.properties ?? true }
     if (!isMachine(this.#twin)) {
-      const finding = this.#counterparts.find(this.#twin, this.#code as Twin<S>, this.#description, request.properties)
+      const finding = this.#counterparts.find(
+        this.#twin,
+        this.#code as NumberedTwin<S>,
+        this.#description,
+        request.properties
+      )
       const found = await this.#watch.race(finding, this.#counts)
       if ("stopped" in found) return found.stopped
     }
@@ -145,17 +152,13 @@ class Search<S extends object> {
   #expand(from: Pair, ofSpec: ReadonlyArray<Edge>): Comparison | Promise<Comparison> | undefined {
     if (from.role === "first") this.#depth = from.depth
     const merge = this.#options.exact ? this.#merge(from) : undefined
-    if (merge !== undefined) {
-      this.#confirm(from)
-      return this.#violated(from, merge)
-    }
+    if (merge !== undefined) return this.#violated(from, merge)
     const ofCode: Array<CodeStep> = []
     try {
       this.#code.next(from.code, (label, to) => void ofCode.push({ label: normal(label), to }))
     } catch (error) {
       if (error instanceof ProtocolError) throw new ProtocolError(withPath(error, from))
       if (!(error instanceof Thrown)) throw error
-      this.#confirm(from)
       return this.#violated(from, { title: `${labelText(error.label)} throws`, detail: error.message.split("\n") })
     }
     return this.#compare({ from, ofSpec, ofCode })
@@ -174,7 +177,6 @@ class Search<S extends object> {
     if ("stopped" in compared) return compared.stopped
     if (compared.value === undefined) return undefined
     const { move: { edge, from }, ...explanation } = compared.value
-    this.#confirm(from)
     const behaviour = behaviourBy(from, edge)
     return { verdict: "violated", ...explanation, counts: this.#counts(), behaviour, notes: [endedEarly] }
   }
@@ -192,7 +194,6 @@ class Search<S extends object> {
   }
 
   async #report(steps: Steps, mismatch: Mismatch): Promise<Comparison> {
-    this.#confirm(steps.from)
     const { refines = false } = this.#options
     const sides = { spec: this.#spec, code: this.#code, projection: this.#projection, refines }
     const explained = await this.#watch.race(explain(sides, steps, mismatch), this.#counts)
@@ -206,13 +207,6 @@ class Search<S extends object> {
     ]
     const finding = { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes } as const
     return detail.length === 0 ? finding : { ...finding, detail }
-  }
-
-  /** Throws if the code, in plain Node, does not take the path to this pair and the steps from it. */
-  #confirm(at: Pair | undefined): void {
-    const path: Array<number> = []
-    for (let pair = at; pair !== undefined; pair = pair.parent) path.push(pair.code)
-    this.#code.confirm?.(path.reverse(), true)
   }
 
   #violated(at: Pair | undefined, explanation: Explanation): Comparison {

@@ -7,7 +7,7 @@
  */
 import { components } from "../../explorer/Liveness.ts"
 import { Ints } from "../../explorer/Tables.ts"
-import type { Edges } from "./Search.ts"
+import type { Edges } from "./Graph.ts"
 
 /** The process of a label under weak and under strong fairness, or -1. No number occurs in both. */
 export type ProcessOf = readonly [weak: (label: number) => number, strong: (label: number) => number]
@@ -90,7 +90,7 @@ export class FairCycles {
     const first = new Int32Array(size + 1)
     const to = new Ints()
     for (let node = 0; node < size; node++) {
-      for (let edge = edges.first.items[node]!; alive[node] === 1 && edge < edges.first.items[node + 1]!; edge++) {
+      for (let edge = edges.first.items[node]!; alive[node] === 1 && edge < edges.end.items[node]!; edge++) {
         if (alive[edges.to.items[edge]!] === 1) to.push(edges.to.items[edge]!)
       }
       first[node + 1] = to.length
@@ -113,9 +113,9 @@ export class FairCycles {
 
   /** The weakly (0) or strongly (1) fair processes that have a step from the node, each once. */
   private enabledAt(node: number, kind: 0 | 1): ReadonlyArray<number> {
-    const { first, labels } = this.edges
+    const { end, first, labels } = this.edges
     const processes: Array<number> = []
-    for (let edge = first.items[node]!; edge < first.items[node + 1]!; edge++) {
+    for (let edge = first.items[node]!; edge < end.items[node]!; edge++) {
       const process = this.processOf[kind](labels.items[edge]!)
       if (process >= 0 && !processes.includes(process)) processes.push(process)
     }
@@ -123,7 +123,7 @@ export class FairCycles {
   }
 
   private census(members: ReadonlyArray<number>): Census {
-    const { first, labels, to } = this.edges
+    const { end, first, labels, to } = this.edges
     const enabled = [new Map<number, number>(), new Map<number, number>()] as const
     const taken = new Set<number>()
     for (const node of members) {
@@ -131,7 +131,7 @@ export class FairCycles {
         const states = enabled[kind]
         for (const process of this.enabledAt(node, kind)) states.set(process, (states.get(process) ?? 0) + 1)
       }
-      for (let edge = first.items[node]!; edge < first.items[node + 1]!; edge++) {
+      for (let edge = first.items[node]!; edge < end.items[node]!; edge++) {
         if (this.component[to.items[edge]!] !== this.component[node]) continue
         for (const processOf of this.processOf) taken.add(processOf(labels.items[edge]!))
       }
@@ -142,14 +142,14 @@ export class FairCycles {
 
 /** The edges of a shortest way from `start` that stays `inside` and ends with a `wanted` edge. There must be one. */
 const shortestWay = (
-  { first, to }: Edges,
+  { end, first, to }: Edges,
   start: number,
   inside: (node: number) => boolean,
   wanted: (edge: number) => boolean
 ): ReadonlyArray<number> => {
   const foundBy = new Map<number, readonly [edge: number, from: number] | undefined>([[start, undefined]])
   for (const node of foundBy.keys()) {
-    for (let edge = first.items[node]!; edge < first.items[node + 1]!; edge++) {
+    for (let edge = first.items[node]!; edge < end.items[node]!; edge++) {
       const target = to.items[edge]!
       if (!inside(target)) continue
       if (wanted(edge)) {

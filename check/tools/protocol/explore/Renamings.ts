@@ -1,14 +1,17 @@
-/** Renamings of interchangeable names, and the one renaming of a state that stands for its class. */
-import { absent, Ints, PairMap } from "../../explorer/Tables.ts"
+/** Renamings of interchangeable names, and the hash that all renamings of a state share. */
 import { grouped } from "../../pages/text.ts"
-import { numberOf, ProtocolError, show } from "../values/index.ts"
-import { array, rowOf, set, withParts } from "../values/numbers.ts"
-import { Rows, spread } from "../values/Rows.ts"
+import { rebuilt } from "../twin/copies.ts"
+import { areEqual, mix, newHash, paired, setHash } from "../twin/Hash.ts"
+import type { Hash } from "../twin/Hash.ts"
+import type { State } from "../twin/index.ts"
+import { atom, keyAt, set, Snapshot, snapshotOf } from "../twin/Snapshot.ts"
+import { addVariable } from "../twin/State.ts"
+import { ProtocolError, same, show } from "../values/index.ts"
 
 /** A list of names, as their indices. */
 type Order = ReadonlyArray<number>
-/** The numbers of a state's values. */
-type Row = Int32Array
+/** The new name of each name. */
+export type Renaming = ReadonlyArray<number>
 
 /** The orders of eight names that a state relates to each other, and that their signatures cannot tell apart. */
 const mostOrders = 40_320
@@ -18,181 +21,177 @@ const permutations = (names: Order): ReadonlyArray<Order> =>
     ? [[]]
     : names.flatMap((name, k) => permutations(names.toSpliced(k, 1)).map((rest) => [name, ...rest]))
 
-const mixed = (a: number, b: number): number => {
-  const hash = Math.imul(Math.imul(a ^ a >>> 15, 0x9e3779b1) + b + 1, 0x85ebca6b)
-  return (hash ^ hash >>> 13) & 0x7fffffff
+/** The renaming of the order's k-th name to the k-th of all names. */
+const renamingOf = (order: Order): Renaming => {
+  const renaming = order.slice()
+  for (let k = 0; k < order.length; k++) renaming[order[k]!] = k
+  return renaming
 }
 
-const isLess = (a: Row, b: Row): boolean => {
-  const place = a.findIndex((value, k) => value !== b[k])
-  return place >= 0 && a[place]! < b[place]!
-}
+const lesser = (x: Hash, y: Hash): Hash => (x.a - y.a || x.b - y.b || x.c - y.c) < 0 ? x : y
 
-/** A renaming is a number. It is made from an order, and renames the order's k-th name to the k-th of all names. */
+/**
+ * The signatures of a value are a list. Searches share the snapshots of atoms, so it starts with the number of its
+ * `Renamings`. The index of the name follows, if the value is one, and then a word for each name.
+ */
+const [ownerAt, nameAt, wordsAt] = [0, 1, 2]
+let owners = 0
+
+/** The hash of the latest renamed composite value. */
+const latest = new Snapshot(null, atom, [], [])
+
 export class Renamings {
   /** The swaps of neighbours in a group. Every renaming is a sequence of them. */
-  readonly swaps: ReadonlyArray<number>
-  private readonly names: ReadonlyArray<string>
-  private readonly groups: ReadonlyArray<Order>
-  /** From the number of a name's value to the name's index. */
-  private readonly indices: ReadonlyMap<number, number>
-  /** Per name: the number of its value, and its group. */
-  private readonly numbers: ReadonlyArray<number>
+  readonly swaps: ReadonlyArray<Renaming>
+  private readonly names: ReadonlyArray<Snapshot>
   private readonly groupOf: ReadonlyArray<number>
-  private readonly orders = new Rows()
-  /** The order that is being looked up. */
-  private readonly order: Int32Array
-  /** Per renaming: the new name of each name. */
-  private readonly targets: Array<Order> = []
-  private readonly identity: number
-  /** From a composite value and a renaming to the renamed value. */
-  private readonly images = new PairMap()
-  /** The signatures of all names in a value are a run in `signatures`. Per composite value: its start, or -1. */
-  private readonly starts = new Ints()
-  private readonly startsOfAtoms = new Map<number, number>()
-  private readonly signatures = new Ints()
+  private readonly owner = owners++
+  /** The signatures of each value without a name. */
+  private readonly nameless: ReadonlyArray<number> = [this.owner]
+  private readonly blank: ReadonlyArray<number>
 
   constructor(groups: ReadonlyArray<ReadonlyArray<string>>) {
-    const names = this.names = Array.isArray(groups) && groups.every(Array.isArray) ? groups.flat() : []
+    const names = Array.isArray(groups) && groups.every(Array.isArray) ? groups.flat() : []
     if (names.length === 0 || names.some((name) => typeof name !== "string") || new Set(names).size < names.length) {
       throw new ProtocolError(`symmetry must be groups of distinct strings, such as [["a", "b"]]`)
     }
-    this.groups = groups.map((group) => group.map((name) => names.indexOf(name)))
-    this.numbers = names.map((name) => numberOf(name))
-    this.indices = new Map(this.numbers.map((number, name) => [number, name]))
+    this.names = names.map((name) => snapshotOf(name))
     this.groupOf = groups.flatMap((group, k) => group.map(() => k))
-    this.order = new Int32Array(names.length)
-    this.identity = this.of(this.groups.flat())
-    this.swaps = this.groups.flatMap((group) => group.slice(1).map((name) => this.swap(name - 1, name)))
+    this.blank = [this.owner, -1, ...names.map(() => 0)]
+    this.swaps = this.groupOf.flatMap((group, name) =>
+      group === this.groupOf[name - 1] ? [this.swap(name - 1, name)] : []
+    )
   }
 
   /** A renaming that looks random, and depends only on the seed. */
-  shuffle(seed: number): number {
-    return this.of(this.sortedBy(this.names.map((_, name) => mixed(mixed(seed, name), 0))))
+  shuffle(seed: number): Renaming {
+    return this.sortedBy(this.blank.map((_, k) => paired(seed, k)))
   }
 
-  text(renaming: number): string {
-    const { names } = this
-    return this.targets[renaming]!.flatMap((b, a) => a === b ? [] : [`${show(names[a])} to ${show(names[b])}`]).sort()
-      .join(", ")
+  text(renaming: Renaming): string {
+    const names = this.names.map(({ value }) => show(value))
+    return renaming.flatMap((b, a) => a === b ? [] : [`${names[a]} to ${names[b]}`]).sort().join(", ")
   }
 
-  /** The number of a renamed value. Each part is renamed only once, and no object is made. */
-  image(value: number, renaming: number): number {
-    if (renaming === this.identity) return value
-    if (value < 0) {
-      const name = this.indices.get(value)
-      return name === undefined ? value : this.numbers[this.targets[renaming]![name]!]!
+  /** Makes renamed copies. Parts without a name stay, and one object gets one copy. */
+  copier(renaming: Renaming): (value: Snapshot) => unknown {
+    const copies = new Map<unknown, unknown>()
+    const copy = (part: Snapshot): unknown => {
+      const signatures = this.signaturesOf(part)
+      if (signatures === this.nameless) return part.value
+      if (part.kind === atom) return this.names[renaming[signatures[nameAt]!]!]!.value
+      if (part.isFixed) return same(rebuilt(part, copy))
+      let made = copies.get(part.value)
+      if (made === undefined) copies.set(part.value, made = rebuilt(part, copy))
+      return made
     }
-    const known = this.images.get(value, spread(renaming))
-    if (known !== absent) return known
-    const image = withParts(value, (part) => this.image(part, renaming))
-    this.images.set(value, spread(renaming), image)
-    return image
+    return copy
   }
 
-  /** Changes the row in place. */
-  rename(row: Row, renaming: number): Row {
-    for (let k = 0; k < row.length; k++) row[k] = this.image(row[k]!, renaming)
-    return row
+  /** The hash of a renamed state. No object is made. */
+  image({ parts }: State<unknown>, renaming: Renaming): Hash {
+    const hash = newHash()
+    for (let place = 0; place < parts.length; place++) addVariable(hash, place, this.hashOf(parts[place]!, renaming))
+    return hash
   }
 
   /**
-   * Makes the row the same for all renamings of a state: the least of those that sort the names by their signatures.
-   * Names with one signature are tried in every order, unless swapping them changes nothing.
+   * The least hash of the renamings that sort the names by their signatures. Names with one signature are tried in every
+   * order, unless swapping them changes nothing.
    */
-  canonicalize(row: Row): void {
-    const signatures = this.numbers.map(() => 0)
-    for (const value of row) {
-      const at = this.signaturesOf(value)
-      const { items } = this.signatures
-      for (let name = 0; name < signatures.length; name++)
-        signatures[name] = mixed(signatures[name]!, items[at + name]!)
-    }
+  classOf(state: State<unknown>): Hash {
+    const { groupOf } = this
+    const signatures = this.blank.slice()
+    state.parts.forEach((part, place) => this.addPair(signatures, snapshotOf(place), part))
     const sorted = this.sortedBy(signatures)
     let orders: ReadonlyArray<Order> = [sorted]
     for (let start = 0, end = 1; start < sorted.length; start = end++) {
       const first = sorted[start]!
-      while (
-        end < sorted.length && this.groupOf[end] === this.groupOf[start]
-        && signatures[sorted[end]!] === signatures[first]
-      ) end++
+      const word = signatures[wordsAt + first]
+      while (end < sorted.length && groupOf[end] === groupOf[start] && signatures[wordsAt + sorted[end]!] === word)
+        end++
       if (end === start + 1) continue
       const tie = sorted.slice(start, end)
-      const isFree = tie.slice(1).every((name) => {
-        const swap = this.swap(first, name)
-        return row.every((value) => this.image(value, swap) === value)
-      })
-      if (isFree) continue
+      if (tie.slice(1).every((name) => areEqual(this.image(state, this.swap(first, name)), state))) continue
       if (tie.reduce((count, _, k) => count * (k + 1), orders.length) > mostOrders) {
         throw new ProtocolError(`symmetry: a state needs more than ${grouped(mostOrders)} renamings: list fewer names`)
       }
       const tails = permutations(tie)
       orders = orders.flatMap((order) => tails.map((tail) => order.toSpliced(start, tail.length, ...tail)))
     }
-    if (orders.length === 1) return void this.rename(row, this.of(sorted))
-    const images = orders.map((order) => this.rename(row.slice(), this.of(order)))
-    row.set(images.reduce((least, image) => isLess(image, least) ? image : least))
+    return orders.map((order) => this.image(state, renamingOf(order))).reduce(lesser)
   }
 
-  /** The order in which each group is sorted by the keys of its names. */
-  private sortedBy(keys: ReadonlyArray<number>): Order {
+  /** The hash that the snapshot of the renamed value would have. The next call may overwrite the result. */
+  private hashOf(value: Snapshot, renaming: Renaming): Hash {
+    const signatures = this.signaturesOf(value)
+    if (signatures === this.nameless) return value
+    return value.kind === atom ? this.names[renaming[signatures[nameAt]!]!]! : this.hashOfComposite(value, renaming)
+  }
+
+  private hashOfComposite(value: Snapshot, renaming: Renaming): Hash {
+    const { keys, kind, parts } = value
+    let a = 0, b = 0, c = kind
+    for (let k = 0; k < (kind === set ? keys : parts).length; k++) {
+      const { a: keyA, b: keyB, c: keyC } = this.hashOf(keyAt(value, k), renaming)
+      const part = kind === set ? undefined : this.hashOf(parts[k]!, renaming)
+      a = a + (part === undefined ? keyA : paired(keyA, part.a)) | 0
+      b = b + (part === undefined ? keyB : paired(keyB, part.b)) | 0
+      c = c + (part === undefined ? keyC : paired(keyC, part.c)) | 0
+    }
+    setHash(latest, a, b, c)
+    return latest
+  }
+
+  /** The order in which each group is sorted by the signatures of its names. */
+  private sortedBy(signatures: ReadonlyArray<number>): Order {
     const { groupOf } = this
-    const order: Array<number> = []
-    for (let name = 0; name < keys.length; name++) {
+    const order = groupOf.slice()
+    for (let name = 0; name < groupOf.length; name++) {
+      const word = signatures[wordsAt + name]!
       let to = name
-      for (; to > 0 && groupOf[to - 1] === groupOf[name] && keys[order[to - 1]!]! > keys[name]!; to--)
+      for (; to > 0 && groupOf[to - 1] === groupOf[name] && signatures[wordsAt + order[to - 1]!]! > word; to--) {
         order[to] = order[to - 1]!
+      }
       order[to] = name
     }
     return order
   }
 
-  private of(order: Order): number {
-    for (let k = 0; k < order.length; k++) this.order[k] = order[k]!
-    const renaming = this.orders.add(this.order, 0, order.length)
-    this.targets[renaming] ??= order.map((_, name) => order.indexOf(name))
-    return renaming
+  private swap(a: number, b: number): Renaming {
+    return this.names.map((_, k) => k === a ? b : k === b ? a : k)
   }
 
-  private swap(a: number, b: number): number {
-    return this.of(this.names.map((_, k) => k === a ? b : k === b ? a : k))
+  /** A name's word is a hash of the value that tells that name from the others of its group, and no two of those. */
+  private signaturesOf(value: Snapshot): ReadonlyArray<number> {
+    const known = value.signatures
+    return known !== undefined && known[ownerAt] === this.owner ? known : value.signatures = this.sign(value)
   }
 
-  /**
-   * The start of a value's run in `signatures`. A name's signature is a hash of the value that tells that name from the
-   * other names of its group, and no two of those from each other.
-   */
-  private signaturesOf(value: number): number {
-    if (value < 0) return this.startsOfAtoms.get(value) ?? this.signAtom(value)
-    const { starts } = this
-    while (starts.length <= value) starts.push(-1)
-    return starts.items[value]! >= 0 ? starts.items[value]! : this.signComposite(value)
-  }
-
-  private signAtom(value: number): number {
-    const [start, own] = [this.signatures.length, this.indices.get(value)]
-    const hash = mixed(1, own === undefined ? value : this.groupOf[own]!)
-    this.names.forEach((_, name) => this.signatures.push(name === own ? 0 : hash))
-    this.startsOfAtoms.set(value, start)
-    return start
-  }
-
-  /** A signature is a sum over the parts, since the order of elements and keys in a row depends on their names. */
-  private signComposite(value: number): number {
-    const { names: { length }, signatures } = this
-    const row = rowOf(value)
-    const start = this.starts.items[value] = signatures.length
-    for (let name = 0; name < length; name++) signatures.push(1)
-    for (let at = 1; at < row.length; at++) {
-      const keys = row[0] === array || row[0] === set ? -1 : this.signaturesOf(row[at++]!)
-      const parts = this.signaturesOf(row[at]!)
-      const { items } = signatures
-      for (let name = 0; name < length; name++) {
-        const key = keys >= 0 ? items[keys + name]! : row[0] === array ? at : 0
-        items[start + name] = items[start + name]! + mixed(key, items[parts + name]!) & 0x7fffffff
-      }
+  private sign(value: Snapshot): ReadonlyArray<number> {
+    const { keys, kind, parts } = value
+    if (kind === atom) {
+      const own = this.names.findIndex((name) => name.value === value.value)
+      if (own < 0) return this.nameless
+      return [this.owner, own, ...this.names.map((_, name) => mix(name === own ? 1 : 2 + this.groupOf[own]!))]
     }
-    return start
+    const signatures = this.blank.slice()
+    const elements = kind === set ? keys : parts
+    let hasName = false
+    for (let k = 0; k < elements.length; k++)
+      hasName = this.addPair(signatures, keyAt(value, k), elements[k]!) || hasName
+    return hasName ? signatures : this.nameless
+  }
+
+  /** The order of elements and keys depends on their names, so a word is a sum. False if the pair has no name. */
+  private addPair(sum: Array<number>, key: Snapshot, part: Snapshot): boolean {
+    const { nameless } = this
+    const ofKey = this.signaturesOf(key)
+    const ofPart = this.signaturesOf(part)
+    for (let at = wordsAt; at < sum.length; at++) {
+      sum[at] = sum[at]! + paired(ofKey === nameless ? key.a : ofKey[at]!, ofPart === nameless ? part.a : ofPart[at]!)
+        | 0
+    }
+    return ofKey !== nameless || ofPart !== nameless
   }
 }

@@ -1,169 +1,124 @@
-/** Symmetry reduction: states that differ only by a renaming of interchangeable names are one node of the search. */
-import { Ints } from "../../explorer/Tables.ts"
+/** Symmetry reduction: states that differ only by a renaming of interchangeable names count as one. */
+import type { Audit } from "../finding/Audit.ts"
 import { labelText } from "../finding/index.ts"
+import { areEqual, keyOf } from "../twin/Hash.ts"
+import type { Hash } from "../twin/Hash.ts"
 import { Thrown } from "../twin/index.ts"
-import type { Check, Twin } from "../twin/index.ts"
-import { ProtocolError, show } from "../values/index.ts"
-import { Rows } from "../values/Rows.ts"
+import type { State } from "../twin/index.ts"
+import { snapshotOf } from "../twin/Snapshot.ts"
+import { numberOf, ProtocolError, show } from "../values/index.ts"
+import type { Checks } from "./Checks.ts"
 import { Renamings } from "./Renamings.ts"
+import type { Renaming } from "./Renamings.ts"
+import type { Identity } from "./Search.ts"
 
 /** Whole classes are audited until so many states have been; after that, one other member of each class. */
 const firstAudits = 10_000
 /** The quick audit then takes one class in so many. */
 const classesPerQuickAudit = 64
 
-export class Symmetry<S extends object> {
-  private readonly twin: Twin<S>
+type Steps<S> = ReadonlyArray<State<S>>
+
+/** The index of the first hash that the others lack, or -1. A short list needs no table. */
+const firstLacking = (hashes: ReadonlyArray<Hash>, others: ReadonlyArray<Hash>): number => {
+  const keys = others.length > 64 ? new Set(others.map(keyOf)) : undefined
+  return hashes.findIndex((hash) => !(keys?.has(keyOf(hash)) ?? others.some((other) => areEqual(hash, other))))
+}
+
+export class Symmetry<S extends object> implements Identity<S> {
+  readonly splits = false
+  private readonly checks: Checks<S>
   private readonly groups: ReadonlyArray<ReadonlyArray<string>>
+  private readonly level: Audit
   private readonly renamings: Renamings
-  private readonly ofStates: ReadonlyArray<Check>
-  private readonly ofSteps: ReadonlyArray<Check>
-  /** Per node: the canonical row of its class, and its state. */
-  private readonly classes: Rows
-  private readonly firsts = new Ints()
-  /** Per state: its node, or -1 if that is not known yet. */
-  private readonly nodes = new Ints()
-  /** The steps of the node that is being expanded, as a label and a target each. */
-  private steps: Array<number> = []
-  /** The row of the latest renamed state. */
-  private readonly renamed: Int32Array
+  private classes = 0
   private audits = 0
   /** Whether a member of a class has been left out. */
-  isSampled = false
+  private isSampled = false
   /** The renamings that have changed a state. */
-  private readonly effective = new Set<number>()
+  private readonly effective = new Set<Renaming>()
 
-  constructor(
-    twin: Twin<S>,
-    groups: ReadonlyArray<ReadonlyArray<string>>,
-    ofStates: ReadonlyArray<Check>,
-    ofSteps: ReadonlyArray<Check>
-  ) {
-    this.twin = twin
+  constructor(checks: Checks<S>, groups: ReadonlyArray<ReadonlyArray<string>>, level: Audit) {
+    if (checks.leadsTo.length > 0)
+      throw new ProtocolError("leadsTo cannot be checked under symmetry: remove one of the two")
+    this.checks = checks
     this.groups = groups
-    this.classes = new Rows(twin.states.width)
-    this.renamed = new Int32Array(twin.states.width)
+    this.level = level
     this.renamings = new Renamings(groups)
-    this.ofStates = ofStates
-    this.ofSteps = ofSteps
   }
 
-  get note(): string {
+  /** After a whole search, a group in which no renaming has changed a state probably has misspelt names. */
+  notes(isWhole: boolean): ReadonlyArray<string> {
     const names = `the names in ${this.groups.map(show).join(" and in ")} are interchangeable`
-    return !this.isSampled
-      ? `${names} in every explored class of states`
-      : `assumes that ${names}; only a sample of the renamed states was compared`
-  }
-
-  /** The groups in which no renaming has changed a state. Their names are probably misspelt. */
-  get idleGroups(): ReadonlyArray<ReadonlyArray<string>> {
-    if (this.isSampled) return []
+    if (this.isSampled) return [`assumes that ${names}; only a sample of the renamed states was compared`]
     const swaps = [...this.renamings.swaps]
-    return this.groups.filter(({ length }) => !swaps.splice(0, length - 1).some((swap) => this.effective.has(swap)))
+    const idle = this.groups
+      .filter(({ length }) => isWhole && !swaps.splice(0, length - 1).some((swap) => this.effective.has(swap)))
+    return [
+      `${names} in every explored class of states`,
+      ...idle.map((group) =>
+        `\`symmetry\` has the group ${show(group)}, whose renamings change no state: check its names`
+      )
+    ]
   }
 
-  stateOf(node: number): number {
-    return this.firsts.items[node]!
+  of(state: State<S>): Hash {
+    return this.renamings.classOf(state)
   }
 
-  /** The node of a state's class. Nodes are numbered in the order of their first appearance. */
-  nodeOf(state: number): number {
-    const { nodes } = this
-    while (nodes.length <= state) nodes.push(-1)
-    if (nodes.items[state]! >= 0) return nodes.items[state]!
-    const row = this.rowOf(state)
-    this.renamings.canonicalize(row)
-    const node = nodes.items[state] = this.classes.add(row, 0, row.length)
-    if (node === this.firsts.length) this.firsts.push(state)
-    return node
+  /** Throws if a renaming of the state has other steps, or other truth values, than the state itself. */
+  visit(state: State<S>, byAction: ReadonlyArray<Steps<S>> | undefined): void {
+    const number = this.classes++
+    if (this.isSampled && this.level === "quick" && number % classesPerQuickAudit !== 0) return
+    const steps = byAction && ([] as Steps<S>).concat(...byAction)
+    if (!this.isSampled) this.compareClass(state, steps)
+    if (this.isSampled) this.compare(state, steps, this.renamings.shuffle(number))
   }
 
-  /** Keeps a step of the node that is audited next, so that the audit need not take it again. */
-  noteStep(label: number, to: number): void {
-    this.steps.push(label, to)
-  }
-
-  /** Throws if a renaming of the node's state has other steps, or other truth values, than the state itself. */
-  audit(node: number, withSteps: boolean): void {
-    const first = this.stateOf(node)
-    if (!this.isSampled) this.compareClass(first, withSteps)
-    if (this.isSampled) this.auditOne(node, first, withSteps)
-    else this.dropSteps()
-  }
-
-  /** The audit with a single renaming, which depends only on the node. */
-  auditOne(node: number, state: number, withSteps: boolean): void {
-    const isSkipped = this.twin.states.audit === "quick" && node % classesPerQuickAudit !== 0
-    if (!isSkipped) this.compare(state, this.renamings.shuffle(node), withSteps, this.steps)
-    this.dropSteps()
-  }
-
-  dropSteps(): void {
-    this.steps = []
-  }
-
-  private compareClass(first: number, withSteps: boolean): void {
-    const members = new Set([first])
-    for (const state of members) {
-      this.isSampled = this.audits >= firstAudits && this.twin.states.audit !== "full"
+  private compareClass(first: State<S>, firstSteps: Steps<S> | undefined): void {
+    const members = new Map([[keyOf(first), { state: first, steps: firstSteps }]])
+    for (const { state, steps } of members.values()) {
+      this.isSampled = this.audits >= firstAudits && this.level !== "full"
       if (this.isSampled) return
       for (const swap of this.renamings.swaps) {
-        const other = this.renamedState(state, swap)
-        if (other !== state) this.effective.add(swap)
-        if (state === first || !members.has(other)) this.compare(state, swap, withSteps)
-        members.add(other)
+        const image = this.renamings.image(state, swap)
+        if (!areEqual(image, state)) this.effective.add(swap)
+        if (!members.has(keyOf(image))) members.set(keyOf(image), this.compare(state, steps, swap))
+        else if (state === first) this.compare(state, steps, swap)
       }
     }
   }
 
-  private compare(state: number, renaming: number, withSteps: boolean, known?: ReadonlyArray<number>): void {
-    const { renamings } = this
+  /** The result is the renamed state, with its steps. */
+  private compare(
+    state: State<S>,
+    steps: Steps<S> | undefined,
+    renaming: Renaming
+  ): { readonly state: State<S>; readonly steps: Steps<S> | undefined } {
+    const { checks: { ofStates, ofSteps, twin }, renamings } = this
     this.audits++
-    const other = this.renamedState(state, renaming)
+    const copy = renamings.copier(renaming)
+    const other = state.copied(copy)
     const asymmetric = (name: string): ProtocolError => {
-      const [moved, where] = [renamings.text(renaming), show(this.twin.state(state))]
+      const [moved, where] = [renamings.text(renaming), show(state.step.state)]
       return new ProtocolError(`${name} is not symmetric: renaming ${moved} changes its result in ${where}`)
     }
     try {
-      for (const { holds, name } of this.ofStates) if (holds(state) !== holds(other)) throw asymmetric(name)
-      if (!withSteps) return
-      const own = known ?? this.stepsOf(state)
-      const expected = own.map((word, k) => k % 2 === 0 ? word : this.renamedState(word, renaming))
-      const found = this.stepsOf(other)
-      const [missing, extra] = [this.lacking(expected, found), this.lacking(found, expected)]
-      if (missing >= 0) throw asymmetric(labelText(renamings.image(missing, renaming)))
-      if (extra >= 0) throw asymmetric(labelText(extra))
-      for (const { holds, name } of this.ofSteps) {
-        if (found.some((to, k) => k % 2 === 1 && to !== other && !holds(other, to))) throw asymmetric(name)
+      for (const observer of ofStates) {
+        if (observer.at(other) !== (observer.isInvariant ? 1 : observer.at(state))) throw asymmetric(observer.name)
       }
+      if (steps === undefined) return { state: other, steps }
+      const own = steps.filter(({ isHidden }) => !isHidden)
+      const expected = own.map((step) => renamings.image(step, renaming))
+      const found = twin.peek(other).filter(({ isHidden }) => !isHidden)
+      const [missing, extra] = [firstLacking(expected, found), firstLacking(found, expected)]
+      if (missing >= 0) throw asymmetric(labelText(numberOf(copy(snapshotOf(own[missing]!.call)))))
+      if (extra >= 0) throw asymmetric(labelText(found[extra]!.label))
+      for (const observer of ofSteps) if (observer.digestAt(other, found) === 0) throw asymmetric(observer.name)
+      return { state: other, steps: found }
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
       throw asymmetric(error.label < 0 ? "a property that throws" : labelText(error.label))
     }
-  }
-
-  private stepsOf(state: number): ReadonlyArray<number> {
-    const steps: Array<number> = []
-    this.twin.peek(state, (label, to) => steps.push(label, to))
-    return steps
-  }
-
-  /** The label of a step whose target none of the others has, or -1. */
-  private lacking(steps: ReadonlyArray<number>, others: ReadonlyArray<number>): number {
-    const targets = new Set<number>()
-    for (let k = 1; k < others.length; k += 2) targets.add(others[k]!)
-    for (let k = 1; k < steps.length; k += 2) if (!targets.has(steps[k]!)) return steps[k - 1]!
-    return -1
-  }
-
-  /** The next call overwrites the result. */
-  private rowOf(state: number): Int32Array {
-    const { renamed, twin: { states } } = this
-    for (let place = 0; place < renamed.length; place++) renamed[place] = states.part(state, place)
-    return renamed
-  }
-
-  private renamedState(state: number, renaming: number): number {
-    return this.twin.states.numberOf(this.renamings.rename(this.rowOf(state), renaming))
   }
 }

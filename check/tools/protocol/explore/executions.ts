@@ -1,11 +1,11 @@
 /** Random executions of a protocol for fast-check. Every step is enabled, and a failure shrinks by omitting steps. */
 import * as fc from "fast-check"
-import { checkOptions, labelText, stepOf, textOf } from "../finding/index.ts"
+import { checkOptions, labelText, textOf } from "../finding/index.ts"
 import type { Step } from "../finding/index.ts"
-import { atRandom, following, omissions, targetOf } from "../large/moves.ts"
-import type { Choices, Chooser, Move, Plan } from "../large/moves.ts"
-import { Plain, Thrown } from "../twin/index.ts"
-import type { PlainState, Protocol } from "../twin/index.ts"
+import { atRandom, choicesOf, following, omissions, targetOf } from "./moves.ts"
+import type { Choices, Chooser, Move, Plan } from "./moves.ts"
+import { Thrown, Twin } from "../twin/index.ts"
+import type { Protocol, State } from "../twin/index.ts"
 
 /** The initial state, as the step `Init`, and then each step with the state after it. */
 export type Execution<S extends object> = ReadonlyArray<Step<S>>
@@ -17,17 +17,17 @@ export interface ExecutionOptions {
 
 /** The steps call the user's functions on plain objects, so an execution is one that a program in Node could take. */
 class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
-  private readonly plain: Plain<S>
+  private readonly twin: Twin<S>
   private readonly length: number
 
   constructor(protocol: Protocol<S>, length: number) {
     super()
-    this.plain = new Plain(protocol)
+    this.twin = new Twin(protocol)
     this.length = length
   }
 
   generate(random: fc.Random): fc.Value<Execution<S>> {
-    const { callers, init } = this.plain
+    const { callers, init } = this.twin
     const below = (count: number): number => random.nextInt(0, count - 1)
     return this.walk(below(init.length), atRandom(callers, this.length, below))
   }
@@ -44,26 +44,25 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
     for (const [at, size] of omissions(moves.length)) yield this.walk(start, following(moves.toSpliced(at, size)))
   }
 
-  /** The outcomes of each label, without steps that change nothing. `moves` lead to the state. */
-  private choicesIn(from: PlainState<S>, moves: ReadonlyArray<Move>): Choices<S> {
+  /** `moves` lead to the state. */
+  private choicesIn(from: State<S>, moves: ReadonlyArray<Move>): Choices<S> {
     try {
-      const changing = this.plain.steps(from).filter(({ row }) => row.some((value, k) => value !== from.row[k]))
-      return Map.groupBy(changing, ({ label }) => label)
+      return choicesOf(from, this.twin.expand(from).flat())
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
       const calls = ["Init", ...moves.map(([label]) => labelText(label))].join(", ")
       throw new Error(`${labelText(error.label)} throws after ${calls}: ${error.message}`, { cause: error.cause })
     } finally {
-      this.plain.refuseChanges(from)
+      this.twin.refuseChanges(from)
     }
   }
 
   private walk(start: number, choose: Chooser<S>): fc.Value<Execution<S>> {
-    const { plain, plain: { states } } = this
-    let state = plain.init[start]!
-    const execution = [stepOf(-1, states.frozen(state.row))]
+    const { twin } = this
+    let state = twin.init[start]!
+    const execution = [state.step]
     const moves: Array<Move> = []
-    plain.guarded(() => {
+    twin.guarded(() => {
       for (;;) {
         let known: Choices<S> | undefined
         const choices = (): Choices<S> => known ??= this.choicesIn(state, moves)
@@ -71,11 +70,11 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
         if (move === undefined) return
         state = targetOf(choices(), move)
         moves.push(move)
-        execution.push(stepOf(move[0], states.frozen(state.row)))
+        execution.push(state.step)
       }
     })
     const finding = { verdict: "violated", title: "in this execution", counts: { steps: moves.length } } as const
-    const text = (): string => textOf({ ...finding, behaviour: execution, notes: plain.notes, firstIndex: 0 })
+    const text = (): string => textOf({ ...finding, behaviour: execution, notes: twin.notes, firstIndex: 0 })
     Object.defineProperty(execution, fc.toStringMethod, { value: text })
     return new fc.Value(Object.freeze(execution), { start, moves })
   }

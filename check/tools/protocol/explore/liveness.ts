@@ -1,132 +1,140 @@
-/** Checks `leadsTo` on the finished state graph. `P ~> Q` is false if a fair behaviour avoids Q forever after P. */
-import { stepOf } from "../finding/index.ts"
-import type { Finding, Step, Watch } from "../finding/index.ts"
-import { nothingIsFair, processName } from "../large/fairness.ts"
-import { violations } from "../large/violations.ts"
-import type { Violation } from "../large/violations.ts"
+/** Checks `leadsTo` on a graph. `P ~> Q` is false if a fair behaviour avoids Q forever after P. */
+import type { Gap } from "../finding/index.ts"
+import { DependsOnPath } from "../twin/comparePaths.ts"
+import type { State } from "../twin/index.ts"
+import { Violated } from "./Checks.ts"
 import { FairCycles } from "./FairCycles.ts"
 import type { ProcessOf } from "./FairCycles.ts"
-import type { Edges, Search } from "./Search.ts"
+import { fairnessOf } from "./fairness.ts"
+import { isGoal, isOpen, isTrigger } from "./Graph.ts"
+import type { Edges, Graph } from "./Graph.ts"
+import { violations } from "./violations.ts"
+import type { Violation } from "./violations.ts"
 
-/** The note on fairness names at most so many processes of each kind. */
-const namedProcesses = 8
-
-/** Asks `fair` and `stronglyFair` once about each label of the graph, and notes what they assume. */
-const processesOf = <S extends object>({ nodes, notes, protocol, twin }: Search<S>, edges: Edges): ProcessOf => {
-  const used = new Map<number, readonly [string, ...Array<unknown>]>()
-  for (let node = 0; node < nodes; node++) {
-    for (let edge = edges.first.items[node]!; edge < edges.first.items[node + 1]!; edge++) {
-      const label = edges.labels.items[edge]!
-      if (!used.has(label)) used.set(label, twin.callOf(label, node))
-    }
-  }
-  let count = 0
-  const assumed: Array<string> = []
-  const numbered = (key: "fair" | "stronglyFair", adjective: string): (label: number) => number => {
-    const byName = new Map<string, number>()
-    const byLabel = new Map<number, number>()
-    for (const [label, call] of used) {
-      const name = processName(protocol, twin.plain, key, label, call)
-      if (name !== undefined && !byName.has(name)) byName.set(name, count++)
-      byLabel.set(label, name === undefined ? -1 : byName.get(name)!)
-    }
-    const names = [...byName.keys()]
-    const more = names.length > namedProcesses ? ` and ${names.length - namedProcesses} more` : ""
-    if (names.length === 0) {
-      if (protocol[key] !== undefined) notes.push(`\`${key}\` selects no step: check the names in it`)
-      return () => -1
-    }
-    assumed.push(`assumes ${adjective} fairness of ${names.slice(0, namedProcesses).join(", ")}${more}`)
-    return (label) => byLabel.get(label)!
-  }
-  const processOf = [numbered("fair", "weak"), numbered("stronglyFair", "strong")] as const
-  notes.push(...(count > 0 ? assumed : [nothingIsFair]))
-  return processOf
+export interface Lasso<S> {
+  readonly violation: Violation
+  readonly path: ReadonlyArray<State<S>>
 }
 
-/** The nodes in which the goal is awaited, in breadth-first order, and for each the edge and node that led to it. */
-interface Waiting {
-  readonly part: Uint8Array
+export interface Liveness<S> {
+  readonly lasso?: Lasso<S>
+  readonly gaps: ReadonlyArray<Gap>
+  readonly notes: ReadonlyArray<string>
+}
+
+/** The nodes that can be reached from some nodes, in breadth-first order, and a shortest way to each. */
+class Reach {
   readonly order: ReadonlyArray<number>
-  readonly foundBy: Int32Array
-  readonly foundFrom: Int32Array
-}
+  private readonly foundBy: Int32Array
+  private readonly foundFrom: Int32Array
 
-const waitingFrom = (starts: Array<number>, ends: Uint8Array, { first, to }: Edges): Waiting => {
-  const part = new Uint8Array(ends.length)
-  const foundBy = new Int32Array(ends.length).fill(-1)
-  const foundFrom = new Int32Array(ends.length)
-  for (const node of starts) part[node] = 1
-  for (const node of starts) {
-    for (let edge = first.items[node]!; edge < first.items[node + 1]!; edge++) {
-      const target = to.items[edge]!
-      if (part[target] === 1 || ends[target] === 1) continue
-      part[target] = 1
-      foundBy[target] = edge
-      foundFrom[target] = node
-      starts.push(target)
+  constructor({ end, first, to }: Edges, starts: ReadonlyArray<number>, admits: (node: number) => boolean) {
+    const order = this.order = [...starts]
+    this.foundBy = new Int32Array(first.length)
+    this.foundFrom = new Int32Array(first.length).fill(-1)
+    for (const node of starts) this.foundFrom[node] = node
+    for (const node of order) {
+      for (let edge = first.items[node]!; edge < end.items[node]!; edge++) {
+        const target = to.items[edge]!
+        if (this.foundFrom[target]! >= 0 || !admits(target)) continue
+        this.foundBy[target] = edge
+        this.foundFrom[target] = node
+        order.push(target)
+      }
     }
   }
-  return { part, order: starts, foundBy, foundFrom }
+
+  wayTo(node: number): { readonly start: number; readonly edges: ReadonlyArray<number> } {
+    const edges: Array<number> = []
+    for (; this.foundFrom[node] !== node; node = this.foundFrom[node]!) edges.push(this.foundBy[node]!)
+    return { start: node, edges: edges.reverse() }
+  }
+}
+
+/** Takes the edges from an initial state, as Node would. The states must be what the graph says. */
+const replayed = <S extends object>(
+  graph: Graph<S>,
+  property: number,
+  start: number,
+  edges: ReadonlyArray<number>
+): ReadonlyArray<State<S>> => {
+  const { checks: { leadsTo, twin }, flags, labels, nodes, to } = graph
+  const path = [graph.starts[start]!]
+  let steps = twin.sample.stepsIn(path[0]!)
+  for (const edge of edges) {
+    const node = to.items[edge]!
+    const next = steps.find((step) => nodes.indexOf(step) === node && step.label === labels.items[edge])
+    if (next === undefined) throw new DependsOnPath(`action ${graph.calls.get(labels.items[edge]!)![0]}`)
+    steps = twin.sample.stepsIn(next)
+    const known = new Set(labels.items.subarray(graph.first.items[node], graph.end.items[node]))
+    const further = steps.find((step) => nodes.indexOf(step) !== node && !known.has(step.label))
+    if (further !== undefined) throw new DependsOnPath(`action ${further.call![0]}`)
+    path.push(next)
+    try {
+      if (graph.flagsOf(next, property) === flags[property]!.items[node]) continue
+    } catch (error) {
+      if (!(error instanceof Violated)) throw error
+    }
+    throw new DependsOnPath(leadsTo[property]![0].name)
+  }
+  return path
 }
 
 /** The behaviour to the node in which the waiting begins, on to `node`, and once around the cycle. */
-const lasso = <S extends object>(
-  search: Search<S>,
-  name: string,
-  { foundBy, foundFrom }: Waiting,
-  node: number,
+const lassoOf = <S extends object>(
+  graph: Graph<S>,
+  property: number,
+  way: ReturnType<Reach["wayTo"]>,
   cycle: ReadonlyArray<number>
-): Violation & Pick<Finding, "behaviour"> => {
-  const { labels, to } = search.edges!
-  const stepBy = (edge: number): Step => stepOf(labels.items[edge]!, search.twin.state(to.items[edge]!))
-  const way: Array<number> = []
-  let start = node
-  for (; foundBy[start]! >= 0; start = foundFrom[start]!) way.push(foundBy[start]!)
+): Lasso<S> => {
+  const { leadsTo, twin } = graph.checks
+  const before = new Reach(graph, [...graph.starts.keys()], () => true).wayTo(way.start)
+  const stem = [...before.edges, ...way.edges]
   // The second round starts from the objects that the first has made.
-  const before = search.behaviourTo(start, [...way.reverse(), ...cycle, ...cycle].map((edge) => to.items[edge]!))
-  const stem = [...before, ...way.map(stepBy)]
+  const path = twin.guarded(() => replayed(graph, property, before.start, [...stem, ...cycle, ...cycle]))
+  const loop = cycle.length === 0 ? stem.length : stem.length + 1
   return {
-    ...violations.liveness(name, before.length - 1),
-    behaviour: [...stem, ...cycle.map(stepBy)],
-    loop: cycle.length === 0 ? stem.length - 1 : stem.length
+    violation: { ...violations.liveness(leadsTo[property]![0].name, before.edges.length), loop },
+    path: path.slice(0, 1 + stem.length + cycle.length)
   }
 }
 
-/** The violation of a property in `leadsTo`, or the limit that ended the check; undefined if all hold. */
+/** `pause` is called between the passes over the graph, and throws at a limit. */
 export const checkLiveness = async <S extends object>(
-  search: Search<S>,
-  watch: Watch
-): Promise<Finding | undefined> => {
-  const { counts, edges, nodes, notes, twin } = search
-  if (edges === undefined) return undefined
-  const processOf = processesOf(search, edges)
-  for (const [name, pair] of Object.entries(search.protocol.leadsTo!)) {
-    const [trigger, goal] = [twin.check(name, pair[0]), twin.check(name, pair[1])]
-    const starts: Array<number> = []
-    // Outside `within`, and beyond the depth limit, the goal may still come.
-    const ends = new Uint8Array(nodes)
-    let triggered = false
-    for (let node = 0; node < nodes; node++) {
-      const stopped = node % 32 === 0 && watch.isDue() && await watch.check(counts)
-      if (stopped) return stopped
-      ends[node] = Number(search.isOpen(node) || search.test(goal, node))
-      if (search.isOpen(node) || !search.test(trigger, node)) continue
-      triggered = true
-      if (ends[node] === 0) starts.push(node)
+  graph: Graph<S>,
+  pause: () => Promise<void>
+): Promise<Liveness<S>> => {
+  const { checks: { leadsTo, twin }, nodes: { size } } = graph
+  const fairness = twin.guarded(() => fairnessOf(graph))
+  const notes = [...fairness.notes]
+  const gaps: Array<Gap> = []
+  for (const [property, [{ name }]] of leadsTo.entries()) {
+    const flags = graph.flags[property]!.items.subarray(0, size)
+    const awaits = (node: number): boolean => (flags[node]! & isGoal) === 0
+    const triggers = flags.keys().filter((node) => flags[node]! & isTrigger).toArray()
+    const waiting = new Reach(graph, triggers.filter(awaits), awaits)
+    const closed = new Uint8Array(size)
+    for (const node of waiting.order) closed[node] = Number((flags[node]! & isOpen) === 0)
+    const fairCycles = async (processOf: ProcessOf): Promise<FairCycles> => {
+      const cycles = new FairCycles(graph, processOf, closed)
+      do await pause()
+      while (cycles.refine())
+      return cycles
     }
-    if (!triggered && !search.isCutOff)
-      notes.push(`${name} holds vacuously: its first predicate is true in no explored state`)
-    const waiting = waitingFrom(starts, ends, edges)
-    const cycles = new FairCycles(edges, processOf, waiting.part)
-    do {
-      const stopped = await watch.check(counts)
-      if (stopped) return stopped
-    } while (cycles.refine())
+    const cycles = await fairCycles(fairness.processOf)
     const node = waiting.order.find((candidate) => cycles.alive[candidate] === 1)
-    if (node === undefined) continue
-    return { verdict: "violated", counts, ...lasso(search, name, waiting, node, cycles.cycleAt(node)) }
+    if (node !== undefined)
+      return { lasso: lassoOf(graph, property, waiting.wayTo(node), cycles.cycleAt(node)), gaps, notes }
+    const { doubt } = fairness
+    if (waiting.order.some((candidate) => closed[candidate] === 0)) {
+      gaps.push({
+        reason: `${name} is not decided: a behaviour leaves the bounds while it awaits the second predicate`
+      })
+    } else if (doubt !== undefined && (await fairCycles(doubt.otherwise)).alive.includes(1)) {
+      gaps.push({ reason: `${name} holds only if ${doubt.text} names a process: return false, or a name such as "p0"` })
+    } else if (triggers.length === 0) {
+      notes.push(`${name} holds vacuously: its first predicate is true in no explored state`)
+    }
   }
-  if (search.beyond > 0) notes.push("leadsTo was not checked on behaviours that leave `within`")
-  return undefined
+  return { gaps, notes }
 }

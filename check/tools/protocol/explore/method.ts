@@ -4,7 +4,7 @@ import type { Method } from "../finding/index.ts"
 export interface SearchOptions {
   /** The largest number of steps from an initial state (default: 100 for walks, otherwise none). */
   readonly maxDepth?: number | undefined
-  /** Keeps a 64-bit hash of each state instead of the state (default false). */
+  /** Keeps hashes of 64 bits instead of 96, in a denser table (default false). */
   readonly fingerprints?: boolean | undefined
   /** Takes so many random walks instead of visiting every state. Without a violation, the verdict is "undecided". */
   readonly walks?: number | undefined

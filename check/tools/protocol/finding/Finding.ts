@@ -29,6 +29,8 @@ export interface Method {
   readonly maxDepth?: number
   /** The seed of the walks. */
   readonly seed?: number
+  /** The size of the hash by which `explore` knows a state. */
+  readonly hashBits?: number
   /** An estimate of the probability that two states had one fingerprint, so that one of them was not explored. */
   readonly collisionChance?: number
 }

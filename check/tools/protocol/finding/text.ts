@@ -44,13 +44,14 @@ export const loopText = ({ behaviour = [], loop }: Finding): string | undefined 
     : `the behaviour returns to state ${loop}, and repeats forever`
 }
 
-/** The line on how the states were searched. An exhaustive search without a depth limit has none. */
+/** The line on how the states were searched. */
 export const methodLines = ({ method }: Finding): ReadonlyArray<string> => {
   if (method === undefined) return []
-  const { collisionChance, kind, maxDepth, seed } = method
+  const { collisionChance, hashBits, kind, maxDepth, seed } = method
   const parts = [
     ...maxDepth === undefined ? [] : [`at most ${amount(maxDepth, "step")} deep`],
     ...seed === undefined ? [] : [`seed ${seed}`],
+    ...hashBits === undefined ? [] : [`${hashBits}-bit hashes`],
     ...collisionChance === undefined ? [] : [`chance of a collision about ${collisionChance.toExponential(0)}`]
   ]
   if (kind === "exhaustive" && parts.length === 0) return []

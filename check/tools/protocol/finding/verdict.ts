@@ -21,3 +21,11 @@ export const withoutViolation = (checked: string, counts: Counts, gaps: Readonly
     ...others.length === 0 ? {} : { detail: others.map(({ reason }) => reason) }
   }
 }
+
+/** Applies the rule to gaps that show after the search. A violation stands. */
+export const withGaps = <F extends Finding>(finding: F, gaps: ReadonlyArray<Gap>): F => {
+  if (finding.verdict !== "holds") return finding
+  const decided = withoutViolation(finding.title, finding.counts, gaps)
+  const detail = [...decided.detail ?? [], ...finding.detail ?? []]
+  return { ...finding, ...decided, ...detail.length === 0 ? {} : { detail } }
+}

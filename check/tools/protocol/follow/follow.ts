@@ -1,6 +1,7 @@
 /** Decides whether a log is a behaviour of a specification, by following all states that the system may be in. */
 import { amount } from "../../pages/text.ts"
 import { Budget, Stopped, within } from "../finding/Budget.ts"
+import { withGaps } from "../finding/verdict.ts"
 import type { Finding, Limits } from "../finding/index.ts"
 import { checkAgainst, conjunctLines } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
@@ -97,8 +98,10 @@ class Follower {
     if (!showsStep) this.#notes.push("no line shows a step: the whole log fits an initial state")
     const title = `the log is a behaviour of ${name}`
     if (checked.length === 0) return this.#finding("holds", title)
-    if (this.#cutAt !== undefined) this.#notes.push(`the properties were checked ${this.#bound()}`)
-    return this.#finding("holds", `${title}, and satisfies ${checked.join(", ")}`)
+    const gaps = this.#cutAt === undefined
+      ? []
+      : [{ reason: `${title}, but the properties were checked ${this.#bound()}` }]
+    return withGaps(this.#finding("holds", `${title}, and satisfies ${checked.join(", ")}`), gaps)
   }
 
   /** The result is a finding if this line ends the check. */

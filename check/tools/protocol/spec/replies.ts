@@ -46,7 +46,6 @@ export class Replies {
   private words = new Int32Array(1 << 15)
   /** The count of bytes in `words`. */
   private filled = 0
-  private lastState = -1
 
   constructor(listener: Listener) {
     this.listener = listener
@@ -116,7 +115,7 @@ export class Replies {
   private state(from: number): void {
     const state: Record<string, unknown> = {}
     for (let k = 0; k < this.variables.length; k++) state[this.variables[k]!] = this.part(from + k)
-    const number = this.lastState = numberOf(state, this.lastState)
+    const number = numberOf(state)
     if (!this.theirs.has(number)) this.theirs.set(number, this.ours.length)
     this.ours.push(number)
   }

@@ -1,43 +1,58 @@
-/** One action of the user: its arguments in a state, and the meaning of its results. */
+/** One action of the user: its steps in a state, and the meaning of its results. */
 import { isRecord } from "../values/defect.ts"
-import { ProtocolError, show } from "../values/index.ts"
+import { ProtocolError } from "../values/index.ts"
+import { callsOf } from "./callsOf.ts"
+import { areEqual, keyOf, paired } from "./Hash.ts"
+import { unwatched } from "./lookups.ts"
+import type { Lookups } from "./lookups.ts"
+import { changedInPlace, changeIn } from "./mutation.ts"
 import { listOf } from "./Protocol.ts"
-import type { Action, Each } from "./Protocol.ts"
+import type { Action } from "./Protocol.ts"
 import { Returns } from "./Returns.ts"
-import type { Source } from "./Source.ts"
+import { nothing, snapshotOf } from "./Snapshot.ts"
+import type { Snapshot } from "./Snapshot.ts"
+import type { Sources } from "./Sources.ts"
+import type { Call, State } from "./State.ts"
+import { describeResult, refusalIn, UserFunction } from "./UserFunction.ts"
 
-type List = ReadonlyArray<unknown>
+type Steps<S> = ReadonlyArray<State<S>>
 
-/** Each combination of one value from each domain. */
-export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> => {
-  const all: Array<List> = []
-  const args: Array<unknown> = domains.map(() => null)
-  const choose = (k: number): void => {
-    if (k === domains.length) all.push(args.slice())
-    else for (args[k] of domains[k]!) choose(k + 1)
-  }
-  choose(0)
-  return all
-}
+const stepKey = <S>(step: State<S>): string => `${step.label} ${keyOf(step)}`
 
-export class Caller<S extends object> {
-  readonly name: string
-  readonly step: (state: S, ...args: List) => unknown
-  /** The values of each argument, if no domain depends on the state. */
-  readonly fixed: ReadonlyArray<List> | undefined
+/** A hash of steps in which their order and their repeats do not count. */
+export const digestOf = <S>(steps: Steps<S>): number =>
+  new Set(steps.filter(({ isHidden }) => !isHidden).map(({ a, label }) => paired(label, a))).values()
+    .reduce((sum, word) => sum + word | 0, 0)
+
+const noSteps: Steps<never> = []
+
+export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
   wasEnabled = false
   returnedUndefined = false
-  readonly domains: Each<S>["domains"]
   private readonly returns: Returns
+  private readonly calls: (state: S) => void
+  /** The values of the domains that do not depend on the state. */
+  private readonly constants: ReadonlyArray<Snapshot>
+  /** The state of the current calls, and the steps that they have had. */
+  private from: State<S> | undefined
+  private steps: Array<State<S>> | undefined
 
   /** @internal The published declarations must not import the types of the parser. */
-  constructor(name: string, action: Action<S>, sourceOf: (user: object) => Source) {
-    const { domains, step } = typeof action === "function" ? { domains: [], step: action } : action
-    this.name = name
-    this.domains = domains
-    this.step = step as typeof this.step
-    this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : domains.map(listOf)
-    this.returns = new Returns(sourceOf(step))
+  constructor(name: string, action: Action<S>, sources: Sources<S>, lookups: Lookups) {
+    const { domains: given, step } = typeof action === "function" ? { domains: [], step: action } : action
+    const domains = given.map((domain) => typeof domain === "function" ? domain : listOf(domain))
+    const fixed = domains.flatMap((domain) => typeof domain === "function" ? [] : domain)
+    super(
+      name,
+      `action ${name}`,
+      sources.risksOf([step, ...domains.filter((d) => typeof d === "function")], 1),
+      lookups
+    )
+    this.calls = callsOf(name, { domains, step }, this.take)
+    this.constants = fixed.map((value) => snapshotOf(value, nothing, `an argument of ${name}`))
+      .filter(({ isFixed }) => !isFixed)
+    lookups.addConstants(fixed)
+    this.returns = new Returns(sources.of(step))
     const useless = this.returns.useless()
     if (useless !== undefined) throw new ProtocolError(`action ${name}: the result of \`${useless}\` is not returned`)
   }
@@ -52,14 +67,49 @@ export class Caller<S extends object> {
     return !this.wasEnabled && this.returnedUndefined && !this.returns.areVisible()
   }
 
-  domainsIn(object: S): ReadonlyArray<List> {
-    return this.domains.map((domain) => listOf(typeof domain === "function" ? domain(object) : domain))
+  refuseChangedArguments(): void {
+    if (this.constants.every((constant) => changeIn(constant, constant.value, "") === undefined)) return
+    throw refusalIn(this.title, changedInPlace("an argument"), undefined)
+  }
+
+  digestAt(from: State<S>): number {
+    return digestOf(this.at(from))
+  }
+
+  protected invoke(from: State<S> | undefined, state: S): Steps<S> {
+    this.from = from
+    this.steps = undefined
+    this.calls(state)
+    return this.steps ?? noSteps
+  }
+
+  /** Lookups by value are tolerated where Node has no further step that changes the state. */
+  protected reconciled(inNode: Steps<S>, byValue: Steps<S>, miss: string, from: State<S>): Steps<S> | undefined {
+    const [known, real] = [new Set(byValue.map(stepKey)), new Set(inNode.map(stepKey))]
+    for (const step of inNode) step.isHidden = !known.has(stepKey(step))
+    if (inNode.some((step) => step.isHidden && !areEqual(step, from))) return undefined
+    const lost = byValue.filter((step) => !real.has(stepKey(step)))
+    if (lost.length > 0) this.assumedLookup ??= miss
+    return [...inNode, ...lost]
+  }
+
+  private readonly take = (outcome: unknown, call: Call): void => {
+    if (!Array.isArray(outcome)) this.add(outcome, call)
+    else for (const change of outcome) this.add(change, call)
+  }
+
+  private add(outcome: unknown, call: Call): void {
+    const { from } = this
+    if (from === undefined || !this.isChange(outcome)) return
+    const step = from.variables.after(from, outcome, call)
+    if (this.steps === undefined) this.steps = [step]
+    else this.steps.push(step)
   }
 
   /** Whether an outcome is a step. Throws if it is no outcome. */
-  isChange(outcome: unknown): outcome is Readonly<Record<string, unknown>> {
+  private isChange(outcome: unknown): outcome is Readonly<Record<string, unknown>> {
     if (outcome === undefined && !this.returnedUndefined) {
-      const last = this.returns.forgotten()
+      const last = unwatched(() => this.returns.forgotten())
       if (last !== undefined) {
         throw new ProtocolError(`the result is undefined, and no return follows \`${last}\`: return a record or false`)
       }
@@ -70,15 +120,4 @@ export class Caller<S extends object> {
     const wanted = "return the changed variables, an array of such, or false"
     throw new ProtocolError(`the result is ${describeResult(outcome)}: ${wanted}`)
   }
-}
-
-/** Describes what a function of the user returned. The rejection of a promise is dropped: the promise is the error. */
-export const describeResult = (result: unknown): string => {
-  if (result instanceof Promise) {
-    result.catch(() => {})
-    return "a promise (the function must not be async)"
-  }
-  if (typeof result === "function") return "a function"
-  if (typeof result !== "object" || result === null) return show(result)
-  return Symbol.iterator in result && "next" in result ? "an iterator" : `an instance of ${result.constructor?.name}`
 }

@@ -8,14 +8,9 @@ export interface Machine<S> {
   /** Calls `take` for each step. Throws a `Thrown` if an action throws, and a `ProtocolError` if it breaks a rule. */
   next(state: number, take: (label: number, to: number) => void): void
   state(state: number): S
-  /** Replays the states of a counterexample on plain objects, and throws if Node differs. Only a twin needs that. */
-  confirm?(path: ReadonlyArray<number>, andSuccessors?: boolean): void
-  /** A function of the state, whose result is the number of a value. It is guarded and replayed as an action is. */
+  /** A function of the state, whose result is the number of a value. It is guarded and audited as an action is. */
   measure?(name: string, numberOf: (state: S) => number): (state: number) => number
 }
-
-/** Ends a search whose twin can tell equal values apart. `withTwin` then repeats it on plain objects. */
-export class NeedsPlainObjects extends Error {}
 
 /** The directory of the library's sources, or of its bundle. */
 const library = new URL(import.meta.url.endsWith("/twin/Machine.ts") ? ".." : ".", import.meta.url).pathname
@@ -24,7 +19,7 @@ const library = new URL(import.meta.url.endsWith("/twin/Machine.ts") ? ".." : ".
 export const placeOf = (error: unknown): string | undefined => {
   const frames = error instanceof Error ? error.stack?.split("\n").filter((line) => /^\s+at /.test(line)) ?? [] : []
   for (const frame of frames) {
-    if (frame.includes("withoutChance")) break
+    if (frame.includes("withReplacements")) break
     if (frame.includes(library) || /node:|<anonymous>:|node_modules/.test(frame)) continue
     const place = /(?:\(|at (?!.*\())(?:file:\/\/)?(.+?)(?:\?[^:]*)?:(\d+):\d+\)?$/.exec(frame)
     if (place !== null) return `${place[1]}:${place[2]}`

@@ -3,8 +3,11 @@ import type { AnyNode } from "acorn"
 import { isComposite, ProtocolError } from "../values/index.ts"
 import { isNumbered } from "../values/numbers.ts"
 import type { Protocol } from "./Protocol.ts"
+import { readsByName } from "./readsByName.ts"
 import { lostResultIn } from "./Returns.ts"
 import { Source } from "./Source.ts"
+import { methodOf, ownNodesIn } from "./syntax.ts"
+import type { Risks } from "./UserFunction.ts"
 
 type Named = readonly [name: string, user: unknown]
 
@@ -24,12 +27,24 @@ const comparedBy = (node: AnyNode): ReadonlyArray<AnyNode> => {
   return node.type === "BinaryExpression" && /^[=!]==?$/.test(node.operator) ? [node.left, node.right] : []
 }
 
+const positional = /^(at|find|findIndex|findLast|findLastIndex|indexOf|join|next|pop|shift|slice|stringify)$/
+
+/** Whether a node takes a part by its position, as `[...set][0]` and `const [first] = set` do. */
+const picks = (node: AnyNode): boolean =>
+  positional.test(methodOf(node) ?? "")
+  || node.type === "VariableDeclarator" && node.id.type === "ArrayPattern" && Boolean(node.init)
+  || node.type === "ForOfStatement" && ownNodesIn(node).some(({ type }) => /^(Break|Return)/.test(type))
+  || node.type === "MemberExpression" && node.computed
+    && (node.property.type === "Literal" || /^(Array|Call)Expression$/.test(node.object.type))
+
 export class Sources<S extends object> {
   private readonly known = new Map<object, Source>()
   /** Each source, with the name of the first function of the protocol that reaches it. */
   private readonly all = new Map<Source, string>()
+  private readonly variables: ReadonlyArray<string>
 
   constructor(protocol: Protocol<S>) {
+    this.variables = Object.keys(protocol.init[0]!)
     for (const [name, user] of functionsOf(protocol)) {
       if (typeof user !== "function") continue
       for (const source of this.of(user).reached) if (!this.all.has(source)) this.all.set(source, name)
@@ -37,6 +52,19 @@ export class Sources<S extends object> {
   }
 
   readonly of = (user: object): Source => Source.of(user, this.known)
+
+  /** The risks of functions whose first one or two parameters are states. */
+  risksOf(users: ReadonlyArray<object>, states: 1 | 2): Risks {
+    const sources = users.map(this.of)
+    return {
+      mayMisspell: sources.some(({ code }) =>
+        [0, 1].slice(0, states).some((at) => !readsByName(code, at, this.variables))
+      ),
+      mayReadOrder: sources.some(({ code, reached }) =>
+        code === undefined || reached.some(({ nodes }) => nodes.some(picks))
+      )
+    }
+  }
 
   refuseLostResults(): void {
     for (const [source, name] of this.all) {

@@ -1,24 +1,42 @@
 /** The loop that calls an action with each combination of its arguments. */
+import { listOf } from "./Protocol.ts"
+import type { Each } from "./Protocol.ts"
+import type { Call } from "./State.ts"
 
-type List = ReadonlyArray<unknown>
+/** An exception, and the call that threw it. An exception of a domain has no arguments. */
+export class FailedCall {
+  readonly call: Call
+  readonly error: unknown
 
-/** `take` gets each result other than `false`. `at` has the current argument's index in each domain. */
-export type Calls<S> = (state: S, domains: ReadonlyArray<List>, at: Int32Array, take: (result: unknown) => void) => void
+  constructor(call: Call, error: unknown) {
+    this.call = call
+    this.error = error
+  }
+}
 
 let compiled = 0
 
-/** Each action gets a loop of its own, into which Node can inline it. Equal sources would share their code. */
-export const callsOf = <S>(step: (state: S, ...args: List) => unknown, arity: number): Calls<S> => {
-  const levels = Array.from({ length: arity }, (_, k) => k)
-  const body = levels.reduceRight(
-    (inner, k) =>
-      `for (let i = 0, domain = domains[${k}]; i < domain.length; i++) {
-        const arg${k} = domain[at[${k}] = i]
-        ${inner}
-      }`,
-    `const result = step(state${levels.map((k) => `, arg${k}`).join("")})
-    if (result !== false) take(result)`
+/**
+ * `take` gets each result other than `false`. Each action gets a loop of its own, into which Node can inline it. Equal
+ * sources would share their code.
+ */
+export const callsOf = <S>(
+  name: string,
+  { domains, step }: Each<S>,
+  take: (result: unknown, call: Call) => void
+): (state: S) => void => {
+  const args = domains.map((_, k) => `, arg${k}`).join("")
+  const lists = domains.map((domain, k) =>
+    `var list${k} = ${typeof domain === "function" ? `listOf(domains[${k}](state))` : `domains[${k}]`}`
   )
-  const source = `"use strict"; return function calls${compiled++}(state, domains, at, take) { ${body} }`
-  return new Function("step", source)(step) as Calls<S>
+  const loops = domains.reduceRight(
+    (inner, _, k) => `for (let i = 0; i < list${k}.length; i++) { var arg${k} = list${k}[i]; ${inner} }`,
+    `const result = step(state${args}); if (result !== false) take(result, [name${args}])`
+  )
+  const source = `"use strict"; return function calls${compiled++}(state) {
+    try { ${lists.join(";")} } catch (error) { throw new FailedCall([name], error) }
+    try { ${loops} } catch (error) { throw new FailedCall([name${args}], error) }
+  }`
+  const scope = { domains, FailedCall, listOf, name, step, take }
+  return new Function(...Object.keys(scope), source)(...Object.values(scope)) as (state: S) => void
 }

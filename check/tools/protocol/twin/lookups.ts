@@ -1,76 +1,153 @@
 /**
- * The Sets and Maps of a state look up records by value, but their copies and arrays compare by identity. A lookup that
- * misses for this reason would silently disable an action, so audited calls run with checking versions of the methods.
+ * In Node, `has`, `get` and `includes` compare records by identity. A lookup that misses an equal record would silently
+ * disable an action, so the user's functions run with methods that notice such a miss.
  */
 import { isProxy } from "node:util/types"
-import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
+import { comparisons, results } from "../values/collections.ts"
+import { isComposite, ProtocolError, show } from "../values/index.ts"
+import { isNumbered } from "../values/numbers.ts"
+import { objectsIn } from "../values/objects.ts"
 import { refuse } from "../values/refusal.ts"
+import { areEqual } from "./Hash.ts"
+import type { Replacement } from "./replacing.ts"
+import { snapshotOf } from "./Snapshot.ts"
+import type { Snapshot } from "./Snapshot.ts"
+import type { State } from "./State.ts"
 
 type Collection = ReadonlyArray<unknown> | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>
 type Kind = ArrayConstructor | SetConstructor | MapConstructor
-type Lookup = (this: Collection, key: unknown, ...more: ReadonlyArray<unknown>) => unknown
+type Lookup = (this: Collection, key: unknown, start?: unknown) => unknown
 
-const methodsOf = (role: "lookup" | "comparison", kind: Kind, names: ReadonlyArray<string>) =>
-  names.map((name) => ({ role, kind, name, original: Reflect.get(kind.prototype, name) as Lookup }))
+/** What the lookups of one twin know about the call that is running. */
+export class Lookups {
+  from: State<unknown> | undefined
+  to: State<unknown> | undefined
+  /** The Sets and Maps of the state look up by value in this call. */
+  isByValue = false
+  /** The call's first lookup that misses an equal key in a Set or Map of the state. */
+  miss: string | undefined
+  /** A miss in any other collection is an error. */
+  isStrict = false
+  /** An audit is running, or a collection has had a key that can equal a result of `same` without being it. */
+  isAudit = false
+  hasLooseKeys = false
+  /** The objects in the fixed domains of the actions. */
+  readonly constants = new Set<object>()
+  /** The objects of the latest states, with their snapshots. */
+  private parts: { from: unknown; to: unknown; readonly byObject: Map<unknown, Snapshot> } | undefined
 
-const methods = [
-  ...methodsOf("lookup", Set, ["has", "delete"]),
-  ...methodsOf("lookup", Map, ["has", "get", "delete"]),
-  ...methodsOf("lookup", Array, ["includes", "indexOf"]),
-  ...methodsOf("comparison", Set, ["difference", "intersection", "symmetricDifference"]),
-  ...methodsOf("comparison", Set, ["isDisjointFrom", "isSupersetOf"])
-]
-
-/** The number of a record, tuple, Set or Map; -1 for anything else. */
-export const compositeNumber = (value: unknown): number => {
-  try {
-    return typeof value === "object" && value !== null ? numberOf(value) : -1
-  } catch {
-    return -1
+  /** Whether the function has got this object from the checker, so that it may rely on the object's identity. */
+  isGiven(value: unknown): boolean {
+    return isNumbered(value) || this.constants.has(value as object) || this.partOf(value) !== undefined
   }
-}
 
-/** Whether this is a composite value other than the one object that `same` returns for it. */
-export const isCopy = (value: unknown): boolean => {
-  const number = compositeNumber(value)
-  return number >= 0 && valueOf(number) !== value
-}
-
-/** Calls a function while lookups throw if they miss an equal value. `onRisk` is told of each lookup that could. */
-export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
-  // `numberOf` uses these methods itself.
-  let checking = false
-  const check = (collection: Collection, key: unknown, method: string): void => {
-    // Immer searches its collections for a draft or its original, and relies on a miss of the other.
-    const wanted = isProxy(key) ? -1 : compositeNumber(key)
-    if (wanted < 0) return
-    const keys = Array.isArray(collection) ? collection : [...collection.keys()]
-    if (isCopy(key) || keys.some(isCopy)) onRisk()
-    if (keys.includes(key) || !keys.some((other) => !isProxy(other) && compositeNumber(other) === wanted)) return
-    const remedy = "pass both through same()"
-    refuse(new ProtocolError(`${method}(${show(key)}) compares by identity and misses an equal value: ${remedy}`))
+  addConstants(domains: unknown): void {
+    objectsIn(domains, this.constants)
   }
-  const before = methods.map(({ kind, name }) => Reflect.get(kind.prototype, name) as Lookup)
-  for (const { kind, name, original, role } of methods) {
-    const checked: Lookup = function(key, ...more) {
-      // A subclass, such as a draft of Immer, may have its own rules.
-      if (typeof key !== "object" || checking || Object.getPrototypeOf(this) !== kind.prototype) {
-        return original.call(this, key, ...more)
-      }
-      checking = true
-      try {
-        const keys = role === "lookup" ? [key] : (key as Collection).keys()
-        for (const wanted of keys) check(this, wanted, `${kind.name}.${name}`)
-      } finally {
-        checking = false
-      }
-      return original.call(this, key, ...more)
+
+  /** The snapshot of a composite value, if a state could hold it. Immer relies on misses of its drafts. */
+  snapshotOf(value: unknown): Snapshot | undefined {
+    try {
+      return !isComposite(value) || isProxy(value) ? undefined : this.partOf(value) ?? snapshotOf(value)
+    } catch {
+      return undefined
     }
-    Reflect.set(kind.prototype, name, checked)
   }
-  try {
-    return call()
-  } finally {
-    methods.forEach(({ kind, name }, k) => Reflect.set(kind.prototype, name, before[k]))
+
+  /** The key with which a lookup that has missed `key` is repeated. */
+  keyFor(collection: Collection, key: object, method: string): unknown {
+    const keys = Array.isArray(collection) ? collection : [...collection.keys()]
+    if (keys.some((other) => isComposite(other) && !isNumbered(other))) this.hasLooseKeys = true
+    const wanted = this.snapshotOf(key)
+    const equal = wanted && keys.find((other) => {
+      const snapshot = this.snapshotOf(other)
+      return snapshot !== undefined && areEqual(snapshot, wanted)
+    })
+    if (equal === undefined || keys.includes(key)) return key
+    const lookup = `${method}(${show(key)})`
+    if (!Array.isArray(collection) && this.partOf(collection) !== undefined) {
+      this.miss ??= lookup
+      return this.isByValue ? equal : key
+    }
+    if (!this.isStrict || (this.isGiven(key) && this.isGiven(equal))) return key
+    return refuse(
+      new ProtocolError(`${lookup} compares by identity and misses an equal value: pass both through same()`)
+    )
+  }
+
+  private partOf(value: unknown): Snapshot | undefined {
+    const { from, to } = this
+    if (this.parts === undefined || this.parts.from !== from || this.parts.to !== to) {
+      const byObject = new Map<unknown, Snapshot>()
+      const add = (part: Snapshot): void => {
+        if (part.isFixed || byObject.has(part.value)) return
+        byObject.set(part.value, part)
+        part.keys.forEach(add)
+        part.parts.forEach(add)
+      }
+      for (const state of [from, to]) state?.parts.forEach(add)
+      this.parts = { from, to, byObject }
+    }
+    return this.parts.byObject.get(value)
   }
 }
+
+/** Set while a function of the user runs. */
+export const running: { lookups: Lookups | undefined } = { lookups: undefined }
+
+/** Runs the checker's own code, which makes lookups too, inside a call of the user's. */
+export const unwatched = <R>(work: () => R): R => {
+  const { lookups } = running
+  running.lookups = undefined
+  try {
+    return work()
+  } finally {
+    running.lookups = lookups
+  }
+}
+
+const keyFor = (kind: Kind, name: string, collection: Collection, key: unknown): unknown => {
+  const { lookups } = running
+  if (lookups === undefined || !isComposite(key)) return key
+  if (!lookups.hasLooseKeys && !lookups.isAudit && isNumbered(key)) return key
+  // A subclass, such as a draft of Immer, may have its own rules.
+  if (Object.getPrototypeOf(collection) !== kind.prototype) return key
+  return unwatched(() => lookups.keyFor(collection, key, `${kind.name}.${name}`))
+}
+
+const lookup = (kind: Kind, name: string, missed: unknown): Replacement => {
+  const original = Reflect.get(kind.prototype, name) as Lookup
+  const value: Lookup = function(key, start) {
+    const result = original.call(this, key, start)
+    if (typeof key !== "object" || result !== missed) return result
+    const other = keyFor(kind, name, this, key)
+    return other === key ? result : original.call(this, other)
+  }
+  return { owner: kind.prototype, name, value }
+}
+
+/** A union drops no element, so only that of a Set of the state is watched. */
+const comparison = (name: string): Replacement => {
+  const kind = Set
+  const original = Reflect.get(kind.prototype, name) as Lookup
+  const value: Lookup = function(argument) {
+    const { lookups } = running
+    const isWatched = lookups !== undefined && (name !== "union" || unwatched(() => lookups.isGiven(this)))
+    const keys = isWatched ? [...(argument as Collection).keys()] : []
+    const own = keys.map((key) => keyFor(kind, name, this, key))
+    const result = unwatched(() =>
+      original.call(this, own.every((key, k) => key === keys[k]) ? argument : new kind(own))
+    )
+    results.note?.(result)
+    return result
+  }
+  return { owner: kind.prototype, name, value }
+}
+
+export const watchedLookups: ReadonlyArray<Replacement> = [
+  ...[Set, Map].flatMap((kind) => [lookup(kind, "has", false), lookup(kind, "delete", false)]),
+  lookup(Map, "get", undefined),
+  lookup(Array, "includes", false),
+  lookup(Array, "indexOf", -1),
+  ...comparisons.map(comparison)
+]

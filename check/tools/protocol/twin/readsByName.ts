@@ -1,4 +1,4 @@
-/** Decides from a function's source that it only reads variables by name, and so cannot tell what object a state is. */
+/** Decides from a function's source that it reads no name from a state that is not a variable. */
 import type { AnyNode, CallExpression } from "acorn"
 import type { Code } from "./Source.ts"
 import { assignedBy, childrenOf } from "./syntax.ts"
@@ -8,12 +8,11 @@ const isOpaque = (node: AnyNode): boolean =>
   /^(With|Class)/.test(node.type) || node.type === "Identifier" && /^(arguments|eval)$/.test(node.name)
 
 /**
- * True if each use of the parameter at this position is `s.variable`, a pattern of variables, or an argument of a
- * captured function of which the same is true. Any other use of the name gives false, also in an inner scope.
+ * True if each use of the parameter at this position is `s.variable`, a pattern of variables, a copy, or an argument of
+ * a captured function of which the same is true. Any other use of the name gives false, also in an inner scope.
  */
 export const readsByName = (code: Code | undefined, position: number, variables: ReadonlyArray<string>): boolean => {
-  // A class cannot have a getter of that name.
-  if (code === undefined || variables.includes("constructor")) return false
+  if (code === undefined) return false
   const assigned = new Set(code.source.reached.flatMap(({ nodes }) => nodes.flatMap(assignedBy)))
   const visited = new Map<Code, ReadonlyArray<number>>()
   const isVariable = (key: AnyNode): boolean => key.type === "Identifier" && variables.includes(key.name)
@@ -38,15 +37,16 @@ export const readsByName = (code: Code | undefined, position: number, variables:
     const parameter = params[at]
     if (parameter === undefined) return true
     if (parameter.type !== "Identifier") return isPattern(parameter)
-    const deleted = nodes.map((node) => node.type === "UnaryExpression" && node.operator === "delete" && node.argument)
     const isRead = (use: AnyNode, parent: AnyNode): boolean => {
       switch (parent.type) {
         case "MemberExpression":
-          return !parent.computed && !parent.optional && isVariable(parent.property) && !deleted.includes(parent)
+          return !parent.computed && isVariable(parent.property)
+        case "SpreadElement":
+          return true
         case "VariableDeclarator":
           return isPattern(parent.id)
         case "CallExpression":
-          return isPassedOn(inside, parent, use)
+          return inside.source.textOf(parent.callee) === "structuredClone" || isPassedOn(inside, parent, use)
         default:
           return use === parameter
       }

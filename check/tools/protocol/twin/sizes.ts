@@ -1,76 +1,64 @@
 /**
- * A Set or Map may get a record twice, since the numbering notices that. Its `size` is then wrong. This file finds that
- * by replacing the constructors: once `Set.prototype.add` has been replaced, Node copies Sets eight times as slowly.
+ * A Set or Map may get a record twice, and its `size` is then wrong. This audit finds that by replacing the
+ * constructors: once `Set.prototype.add` has been replaced, Node copies Sets eight times as slowly.
  */
 import { results } from "../values/collections.ts"
-import { ProtocolError, show, valueOf } from "../values/index.ts"
+import { ProtocolError, show } from "../values/index.ts"
 import { objectsIn } from "../values/objects.ts"
-import { withoutChance } from "./chance.ts"
-import { compositeNumber, isCopy } from "./lookups.ts"
+import { refuse } from "../values/refusal.ts"
+import { keyOf } from "./Hash.ts"
+import { running, unwatched } from "./lookups.ts"
+import { withReplacements } from "./replacing.ts"
 
 type Collection = ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>
 
-const { Map, Set } = globalThis
+export class WrongSize extends ProtocolError {}
 
-const countedTwice = (collection: Collection): ProtocolError | undefined => {
-  const numbers = [...collection.keys()].map(compositeNumber)
-  const twice = numbers.find((number, k) => number >= 0 && numbers.indexOf(number) < k)
-  if (twice === undefined) return undefined
+const { Map, Set, structuredClone: cloneOf } = globalThis
+
+function checkedSize(this: Collection): number {
+  const { lookups } = running
+  const keys = [...this.keys()]
+  const twice = lookups
+    && unwatched(() =>
+      Map.groupBy(keys.flatMap((key) => lookups.snapshotOf(key) ?? []), keyOf).values()
+        .find((equal) => equal.length > 1 && !equal.every(({ value }) => lookups.isGiven(value)))
+    )
+  if (twice === undefined) return keys.length
   const remedy = "pass it through same() when you add it"
-  return new ProtocolError(`${collection.constructor.name}.size counts ${show(valueOf(twice))} twice: ${remedy}`)
+  return refuse(new WrongSize(`${this.constructor.name}.size counts ${show(twice[0]!.value)} twice: ${remedy}`))
 }
 
-/**
- * Calls a function, and throws if it reads a size that counts a record twice. `onRisk` is told of each size that could.
- * The call's result is ignored, because the function may notice the replaced constructors.
- */
-export const refuseWrongSizes = (call: () => unknown, onRisk: () => void): void => {
-  let refusal: ProtocolError | undefined
-  const watched = <C extends Collection>(collection: C): C => {
-    const get = (): number => {
-      const keys = [...collection.keys()]
-      if (!keys.some(isCopy)) return keys.length
-      onRisk()
-      refusal ??= countedTwice(collection)
-      return keys.length
-    }
-    return Object.defineProperty(collection, "size", { get, configurable: true })
-  }
-  const watching = <K extends SetConstructor | MapConstructor>(kind: K): K => {
-    const proxy: K = new Proxy(kind, {
-      construct: (target, args, subclass) =>
-        subclass === proxy
-          ? watched(Reflect.construct(target, args) as Collection)
-          : Reflect.construct(target, args, subclass) as object
-    })
-    return proxy
-  }
-  const note = (part: unknown): void => {
-    if ((part instanceof Set || part instanceof Map) && !Object.isFrozen(part)) watched(part)
-  }
-  results.note = note
-  const before = { Map: globalThis.Map, Set: globalThis.Set, structuredClone }
-  const union = Reflect.get(Set.prototype, "union")
-  Object.assign(globalThis, {
-    Map: watching(Map),
-    Set: watching(Set),
-    structuredClone: (value: unknown): unknown => {
-      const clone = before.structuredClone.call(globalThis, value)
-      objectsIn(clone).forEach(note)
-      return clone
-    }
+const watched = <T>(value: T): T =>
+  (value instanceof Set || value instanceof Map) && !Object.isFrozen(value)
+    ? Object.defineProperty(value, "size", { get: checkedSize, configurable: true })
+    : value
+
+const watching = <K extends SetConstructor | MapConstructor>(kind: K): K => {
+  const proxy: K = new Proxy(kind, {
+    construct: (target, args, subclass) =>
+      (subclass === proxy
+        ? watched(Reflect.construct(target, args))
+        : Reflect.construct(target, args, subclass)) as object
   })
-  Reflect.set(Set.prototype, "union", function(this: Set<unknown>, other: ReadonlySet<unknown>): unknown {
-    return watched(union.call(this, other))
-  })
+  return proxy
+}
+
+const structuredClone = (value: unknown): unknown => {
+  const clone = cloneOf(value)
+  unwatched(() => objectsIn(clone).forEach(watched))
+  return clone
+}
+
+const constructors = Object.entries({ Map: watching(Map), Set: watching(Set), structuredClone })
+  .map(([name, value]) => ({ owner: globalThis, name, value }))
+
+/** Makes calls whose results do not count, because a function may notice the replaced constructors. */
+export const withCheckedSizes = (calls: () => unknown): void => {
+  results.note = watched
   try {
-    withoutChance(call)
-  } catch {
-    // The search's own call reports exceptions.
+    withReplacements(constructors, calls)
   } finally {
     results.note = undefined
-    Object.assign(globalThis, before)
-    Reflect.set(Set.prototype, "union", union)
   }
-  if (refusal !== undefined) throw refusal
 }

@@ -1,8 +1,8 @@
-/** The Sets and Maps of states: they cannot be changed, and they look up records and tuples by value. */
+/** The Sets and Maps that `same` returns: they cannot be changed, and they look up records and tuples by value. */
 import { ProtocolError } from "./ProtocolError.ts"
 import { refuse } from "./refusal.ts"
 
-const comparisons = [
+export const comparisons = [
   "difference",
   "intersection",
   "isDisjointFrom",
@@ -15,10 +15,7 @@ const comparisons = [
 /** An audit replaces the prototype's method. */
 export const setHas = Reflect.get(Set.prototype, "has")
 
-/** How many lookups have found a key by its value, where Node would have missed it. */
-export const lookupsByValue = { count: 0 }
-
-/** While `note` is set, it gets the result of each operation on a Set of a state, such as `union`. */
+/** While `note` is set, it gets the result of each operation on a Set, such as `union`. */
 export const results: { note: ((result: unknown) => void) | undefined } = { note: undefined }
 
 type Method = (this: never, argument: unknown) => unknown
@@ -46,12 +43,12 @@ const refusing = (kind: string, writes: ReadonlyArray<string>): Methods =>
 const converting = (
   base: object,
   lookups: ReadonlyArray<string>,
-  convert: (argument: unknown, collection: object) => unknown
+  convert: (argument: unknown) => unknown
 ): Methods =>
   Object.fromEntries(lookups.map((name) => {
     const original = Reflect.get(base, name) as (this: object, argument: unknown) => unknown
     return [name, function(this: object, argument: unknown): unknown {
-      const result = original.call(this, convert(argument, this))
+      const result = original.call(this, convert(argument))
       results.note?.(result)
       return result
     }]
@@ -59,18 +56,13 @@ const converting = (
 
 /** The methods of Sets and of Maps whose elements and keys have all been returned by `same`. */
 export const methodsBy = (same: (value: unknown) => unknown): { readonly set: Methods; readonly map: Methods } => {
-  const key = (value: unknown, collection: object): unknown => {
-    const found = typeof value === "object" ? same(value) : value
-    if (found !== value && (collection as ReadonlySet<unknown>).has(found)) lookupsByValue.count++
-    return found
-  }
-  const elements = (other: unknown, collection: object): unknown =>
-    same(new Set([...(other as ReadonlySet<unknown>).keys()].map((element) => key(element, collection))))
+  const key = (value: unknown): unknown => typeof value === "object" ? same(value) : value
+  const elements = (other: unknown): unknown => same(new Set((other as ReadonlySet<unknown>).keys()))
   return {
     set: {
       ...refusing("Set", ["add", "delete", "clear"]),
       has(this: ReadonlySet<unknown>, element: unknown): boolean {
-        return setHas.call(this, typeof element === "object" ? key(element, this) : element)
+        return setHas.call(this, key(element))
       },
       ...converting(Set.prototype, comparisons, elements)
     },

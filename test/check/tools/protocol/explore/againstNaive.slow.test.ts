@@ -8,7 +8,7 @@ const variables = ["a", "b", "c", "d"]
 const digit = fc.nat(2)
 const variable = fc.constantFrom(...variables)
 const state = fc.record({ a: digit, b: digit, c: digit, d: digit }, { noNullPrototype: true })
-/** Which variable a rule reads second depends on the value of the first, so that the memo's tree has many shapes. */
+/** Which variable a rule reads second depends on the value of the first. */
 const rule = fc.record({
   first: variable,
   second: fc.tuple(variable, variable, variable),
@@ -87,8 +87,8 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
 
 const size = 5
 const node = fc.nat(size - 1)
-const process = fc.constantFrom(undefined, 0, 1, 2)
-const edge = fc.record({ from: node, to: node, weak: process, strong: fc.constantFrom(undefined, undefined, 0, 1) })
+const process = fc.constantFrom(undefined, 1, 2, 3)
+const edge = fc.record({ from: node, to: node, weak: process, strong: fc.constantFrom(undefined, undefined, 1, 2) })
 const subset = fc.subarray([0, 1, 2, 3, 4])
 
 const closure = (start: number, edges): Set<number> => {
@@ -100,7 +100,7 @@ const closure = (start: number, edges): Set<number> => {
 /** The definition of fairness, for a behaviour that visits exactly these nodes and edges infinitely often. */
 const isFair = (nodes: ReadonlyArray<number>, taken, edges): boolean =>
   [["weak", "every"], ["strong", "some"]].every(([kind, quantifier]) =>
-    [0, 1, 2].every((p) =>
+    [1, 2, 3].every((p) =>
       taken.some((step) => step[kind] === p)
       || !nodes[quantifier]((at) => edges.some((step) => step.from === at && step[kind] === p))
     )

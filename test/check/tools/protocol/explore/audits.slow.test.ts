@@ -4,8 +4,7 @@ import { describe, expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
 
-test("every call that reads two equal values is repeated, except with the quick audit", async () => {
-  // The many steps make the replay a sample.
+test("a rare comparison of two equal records has the result of Node, even with the quick audit", async () => {
   const leaves: any = {
     init: [{ n: 0, pair: [{ id: 1 }, { id: 1 }] }],
     actions: {
@@ -14,12 +13,7 @@ test("every call that reads two equal values is repeated, except with the quick 
     },
     always: { Rare: (s) => [s.n !== 2001, s.pair[0] === s.pair[1]].includes(true) }
   }
-  const sampled = await explore(leaves, { audit: "quick" })
-  expect([sampled.verdict, sampled.notes!.at(-1)]).toEqual([
-    "holds",
-    expect.stringMatching(/^only a sample of the calls/)
-  ])
-  expect(await explore(leaves)).toMatchObject({ verdict: "violated", property: "Rare" })
+  expect(await explore(leaves, { audit: "quick" })).toMatchObject({ verdict: "violated", property: "Rare" })
 })
 
 test.each([["quick", 0, 0], ["standard", 1, 7], ["full", 8, 8]] as const)(
@@ -56,9 +50,9 @@ test("an unknown level is refused", async () => {
   await expect(finding).rejects.toThrow("one of quick, standard, full")
 })
 
-test.each([{ fingerprints: true }, { walks: 1 }])("a level is refused with %o", async (options) => {
-  const finding = explore({ init: [{ n: 0 }], actions: {} }, { audit: "full", ...options })
-  await expect(finding).rejects.toThrow("audit applies only to the exact search")
+test("a level is refused with walks", async () => {
+  const finding = explore({ init: [{ n: 0 }], actions: {} }, { audit: "full", walks: 1 })
+  await expect(finding).rejects.toThrow("audit applies to a search")
 })
 
 describe("with the quick audit, in a late call of a function that reads many times", () => {
@@ -94,4 +88,26 @@ test.each<[string, (s: any) => number]>([
 ])("a size that counts a record twice is refused in %s", async (_, size) => {
   const twin = { init: [{ set: new Set([{ id: 1 }]) }], actions: {}, always: { Small: (s) => size(s) < 9 } }
   await expect(explore(twin)).rejects.toThrow("Set.size counts {id: 1} twice")
+})
+
+describe("a queue in a Set's order, which one late state reads", () => {
+  const queue = (first: (waiting: Set<string>) => unknown): any => ({
+    init: [{ n: 0, waiting: new Set() }],
+    actions: {
+      Up: each([...Array(30).keys()], (s: any) => s.n < 1000 && { n: s.n + 1 }),
+      Wait: each(["a", "b"], (s: any, id) => s.n === 0 && { waiting: new Set([...s.waiting, id]) })
+    },
+    always: { Fair: (s) => s.n !== 901 || s.waiting.size < 2 || first(s.waiting) === "a" }
+  })
+  const byIndex = (waiting) => [...waiting][0]
+  const byFold = (waiting) => [...waiting].reduce((kept) => kept)
+  const assumed = { verdict: "holds", notes: [expect.stringMatching(/^assumes that equal states behave alike/)] }
+
+  test.each([
+    [{ audit: "quick" }, byIndex, assumed],
+    [{}, byIndex, { property: "Fair" }],
+    [{ fingerprints: true }, byIndex, { property: "Fair" }],
+    [{}, byFold, assumed],
+    [{ audit: "full" }, byFold, { property: "Fair" }]
+  ])("%o, %o", async (options, first, expected) => expect(await explore(queue(first), options)).toMatchObject(expected))
 })

@@ -149,3 +149,28 @@ describe("symmetry", () => {
     await expect(explore(symmetric(more))).rejects.toThrow(message)
   })
 })
+
+describe("leadsTo passes only for what was checked", () => {
+  const bounded = (goal) =>
+    counter({ within: (s) => s.n <= 3, fair: () => true, leadsTo: { Ends: [(s) => s.n === 0, goal] } })
+
+  test("a wait that `within` cuts off is undecided", async () => {
+    expect(await explore(bounded((s) => s.flag)))
+      .toMatchObject({ verdict: "undecided", title: expect.stringMatching(/^Ends is not decided/) })
+    for (const n of [3, 4]) expect((await explore(bounded((s) => s.n === n))).verdict).toBe("holds")
+  })
+
+  describe.each(["fair", "stronglyFair"])("a result of %s that may mean false", (key) => {
+    test.each([
+      ["undecided", () => 0],
+      ["undecided", () => ""],
+      ["undecided", (_, k) => k && true],
+      ["holds", (_, k) => k],
+      ["holds", (_, k) => k === 2 ? 0 : true]
+    ])("%s: %s", async (verdict, fair) => {
+      const actions = { Pass: each([0, 1, 2], (s: any, k) => s.n === k && { n: k + 1 }) }
+      const leadsTo = { Ends: [() => true, (s) => s.n >= 2] }
+      expect((await explore(counter({ actions, leadsTo, [key]: fair }))).verdict).toBe(verdict)
+    })
+  })
+})

@@ -102,12 +102,11 @@ describe("fingerprints", () => {
     const finding = await explore(flips({ Late: (s) => s.on.size < 13 }), { fingerprints: true })
     expect([finding.counts["states"], calls(finding).length]).toEqual([2 ** 13, 14])
     expect(jsonOf(finding).method!.collisionChance! / (2 ** 26 / 2 ** 65)).toBeCloseTo(1)
-    expect(textOf(finding)).toContain("\nsearch: fingerprints, chance of a collision about 2e-12\n")
+    expect(textOf(finding)).toContain("\nsearch: fingerprints, 64-bit hashes, chance of a collision about 2e-12\n")
   })
 
   test.each([
-    [/^leadsTo needs whole states/, { leadsTo: { L: [always, always] } }, {}],
-    [/^symmetry needs whole states/, { symmetry: [["a", "b"]] }, {}],
+    [/^leadsTo needs the whole graph/, { leadsTo: { L: [always, always] } }, {}],
     [/^walks keep no states/, {}, { walks: 1 }],
     [/^seed applies only to walks/, {}, { seed: 1 }]
   ])(
@@ -116,10 +115,14 @@ describe("fingerprints", () => {
       expect(explore(counter(fields), { ...options, fingerprints: true })).rejects.toThrow(message)
   )
 
-  test("give no verdict if a limit has ended the audit of the first steps", async () =>
+  test("count the same classes under symmetry", async () => {
+    const protocol = { ...twoPhase(3), symmetry: [managers(3)] }
+    expect((await explore(protocol, { fingerprints: true })).counts).toEqual((await explore(protocol)).counts)
+  })
+
+  test("end on a signal", async () =>
     expect((await explore(counter(), { fingerprints: true, signal: AbortSignal.abort() })).limit).toBe("signal"))
 
-  // The exact audit of the first steps ends before `n` is 6,000.
   const late = (Late: object, more: object = {}) =>
     counter({
       init: [{ n: 0, seen: new Set() }],
@@ -127,10 +130,10 @@ describe("fingerprints", () => {
       ...more
     })
 
-  test.each([0, 6000])("refuse a result that depends on the path, from step %i on", (from) => {
+  test.each([0, 6000])("find a result that depends on the path, from step %i on", (from) => {
     const Late = (s) => s.n >= from && { seen: new Set(s.seen).add({ id: 1 }) }
     const protocol = late(Late, { always: { Single: (s) => s.seen.size < 2 } })
-    return expect(explore(protocol, { fingerprints: true })).rejects.toThrow(/different results in equal states/)
+    return expect(explore(protocol, { fingerprints: true })).resolves.toMatchObject({ property: "Single" })
   })
 
   test("refuse a late change in place", () =>

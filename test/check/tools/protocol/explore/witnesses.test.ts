@@ -14,6 +14,7 @@ test("each predicate of sometimes has a shortest witness, after the verdict", as
   const finding = await explore(counter({ Zero: (s) => s.n === 0, Large: (s) => s.n >= 6 }))
   expect(textOf(finding).split("\n")).toEqual([
     expect.stringMatching(/^holds: Zero, Large /),
+    "search: exhaustive, 96-bit hashes, chance of a collision about 6e-28",
     "witness: Zero is true in an initial state",
     "      n = 0",
     "witness: Large is true after 2 steps: Add(3), Add(3)",

@@ -311,7 +311,7 @@ describe("a lookup by value in a collection of the state", () => {
   )
 })
 
-describe("in a graph that is replayed in part", () => {
+describe("in a graph that is too large for a comparison of all paths", () => {
   // The graph has 41³ states, and the mistake shows in one of them.
   const grid = (x: unknown, inNode: (x: any) => boolean): any => ({
     init: [{ a: 0, b: 0, c: 0, x }],
@@ -319,25 +319,27 @@ describe("in a graph that is replayed in part", () => {
     always: { Rare: (s) => !(s.a === 31 && s.b === 7 && s.c === 23 && inNode(s.x)) }
   })
 
-  test("a note says what was replayed", async () => {
+  test("a note says what is assumed", async () => {
     const { notes, verdict } = await explore(grid(null, () => false))
     expect([verdict, notes]).toEqual(["holds", [
-      expect.stringMatching(/^only a sample was replayed .*: [\d,]+ states/)
+      expect.stringMatching(/^assumes that equal states .* a sample of [\d,]+ states/)
     ]])
   })
 
-  test("a call of same() does not cause a full replay", async () => {
+  test("a call of same() does not cause a full comparison", async () => {
     const always = { Known: (s) => s.x.has(same({ id: 1 })) }
     const { notes } = await explore({ ...grid(new Set([same({ id: 1 })]), () => false), always })
-    expect(notes).toEqual([expect.stringMatching(/^only a sample was replayed/)])
+    expect(notes).toEqual([expect.stringMatching(/^assumes that equal states/)])
   })
 
-  test("a note says why the replay was a full one", async () => {
+  test("a note says why the comparison was a full one", async () => {
     const { notes } = await explore({ ...grid(idle, () => false), always: { Idle: (s) => s.x === idle || s.a >= 0 } })
-    expect(notes).toEqual([expect.stringMatching(/^every step was replayed .* Idle compares with a constant object/)])
+    expect(notes).toEqual([
+      expect.stringMatching(/^equal states were compared on all paths, .* Idle compares with a constant object/)
+    ])
   })
 
-  test("a lookup by value is replayed", async () => {
+  test("a lookup by value is noticed", async () => {
     const twin = grid(new Set([{ id: 1 }]), (x) => !x.has({ id: 1 }))
     const always = { Rare: (s) => twin.always.Rare({ ...s }) }
     await expect(explore({ ...twin, always })).rejects.toThrow("Set.has({id: 1}) compares by identity")
@@ -351,12 +353,12 @@ describe("in a graph that is replayed in part", () => {
     expect(await explored({ init: [{ n: 0, x: new Set() }], actions: { Up, Add }, always })).toBe("violated")
   })
 
-  test("a comparison with a constant object is replayed everywhere", async () => {
+  test("a comparison with a constant object has the result of Node", async () => {
     const always = { Rare: (s) => !(s.x === idle && s.a * 10_000 + s.b * 100 + s.c === 70_509) }
     expect(await explore({ ...grid(idle, () => false), always })).toMatchObject({ behaviour: { length: 22 } })
   })
 
-  test("a state in which a function reads a new variable is replayed", async () => {
+  test("Object.is with a constant has the result of Node", async () => {
     await expect(explore(grid(idle, (x) => Object.is(x, idle)))).resolves.toMatchObject({ behaviour: { length: 62 } })
   })
 })

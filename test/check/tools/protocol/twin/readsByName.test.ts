@@ -1,4 +1,4 @@
-// Goal: a function gets getters only if it cannot notice them, and the getters keep the guards of the proxy.
+// Goal: the names that a function reads are checked in each call, unless its source shows that they are variables.
 import { expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
 import { readsByName } from "../../../../../check/tools/protocol/twin/readsByName.ts"
@@ -16,6 +16,11 @@ const accepts = (text: string, position = 0, variables = ["n", "log"]) =>
 
 test.each([
   "() => true",
+  "(s) => ({ ...s })",
+  "(s) => delete s.n",
+  "(s) => delete s?.n",
+  "(s) => structuredClone(s)",
+  "(s) => copy(s)",
   "(s) => s.log.some((k) => k > s.n)",
   "({ n, log: [first] }) => n + first",
   "(s) => { const { n } = s; return n }",
@@ -27,20 +32,15 @@ test.each([
 test.each([
   "(s) => s",
   "(s) => ({ s })",
-  "(s) => ({ ...s })",
   "(s) => s.lgo",
   "(s, n) => s[n]",
   "(s) => 'n' in s",
-  "(s) => delete s.n",
-  "(s) => delete s?.n",
   "(s) => Object.keys(s)",
-  "(s) => structuredClone(s)",
   "(s) => { const t = s; return t.n }",
   "(s, t = s) => t",
   "({ lgo }) => lgo",
   "({ n, ...others }) => others",
   "(...all) => all",
-  "(s) => copy(s)",
   "(s) => rest(0, s)",
   "(s) => bound(0, s)",
   "(s) => copy(...[], s)",
@@ -69,7 +69,6 @@ test.each(["constructor", `a"b\n\${c}`, "#read", "0"])("a variable may have the 
 test.each([["s.n = 0", "n is"], ["s.log[0] = 1", "log[0] is"]])("a late write is refused: %s", async (write, path) => {
   const text = `(s) => { if (s.log.length === 1 && s.n === 300) ${write}; return { n: s.n + 1 } }`
   expect(accepts(text)).toBe(true)
-  // A search that ends at a limit is not replayed.
   const finding = explore({ init: [{ n: 0, log: [0] }], actions: { Up: compiled(text) } }, { maxStates: 400 })
   await expect(finding).rejects.toThrow(`${path} changed in place`)
 })

@@ -61,13 +61,10 @@ test("a message names the file and line of the mistake", async () => {
   expect(message).toMatch(/^\S+traps\.test\.ts:\d+: action Bad: list\[2\] is changed in place/)
 })
 
-test("the objects of init and of outcomes are copied", async () => {
-  const init = [first()]
+test("an action that reuses the object of an earlier outcome is refused", async () => {
   const scratch = [0]
   const Reuse = (s) => s.n < 3 && (scratch[0] = s.n + 1, { n: s.n + 1, list: scratch })
-  const finding = explore(twin({ init, actions: { Reuse }, always: { Small: (s) => s.n < 3 } }))
-  init[0]!.list.push(9)
-  expect((await finding).behaviour!.map(({ state }: any) => state.list)).toEqual([[2, 1], [1], [2], [3]])
+  expect(await refusal({ actions: { Reuse } })).toContain("list[0] is changed in place")
 })
 
 let calls = 0
@@ -115,7 +112,7 @@ test("a record may be added again to a copy of its Set", async () => {
   expect(await explore(twin({ actions: { Resend } }))).toMatchObject({ verdict: "holds", counts: { states: 1 } })
 })
 
-test("the memo does not hide a counter that takes effect after some calls", async () => {
+test("a counter that takes effect after some calls is refused", async () => {
   let seen = 0
   const actions = { Count: (s) => s.n < 50 && { n: s.n + 1 }, Late: () => ++seen > 20 && { list: [] } }
   expect(await refusal({ actions })).toContain("action Late is not pure")
@@ -152,7 +149,7 @@ test.each<[string, (s: any) => unknown]>([
   ["JSON", (s) => JSON.parse(JSON.stringify(s)).n],
   ["structuredClone", (s) => structuredClone(s).n],
   ["same", (s) => same(s).n]
-])("the memo sees a read by %s", async (_, read) => {
+])("a state may be read by %s", async (_, read) => {
   const Next = (s) => read(s) as number < 300 && { n: read(s) as number + 1 }
   const finding = await explore(twin({ actions: { Next }, always: { Small: (s) => read(s) !== 300 } }))
   expect([finding.property, finding.behaviour?.length]).toEqual(["Small", 301])
@@ -173,9 +170,15 @@ test("repeating a run adds nothing to the table of values", async () => {
 test.each([
   ["an assignment of the same value", (s) => ({ n: s.deep.inner.x = 0 })],
   ["sorting a sorted list", (s) => ({ n: s.list.sort((a, b) => b - a)[0] })],
-  ["a write that is undone", (s) => ({ n: s.list.push(1) && s.list.pop() })],
+  ["a write that is undone", (s) => ({ n: s.list.push(1) && s.list.pop() })]
+])("a write that changes nothing has its meaning in Node: %s", async (_, Harmless) => {
+  expect(await explore(twin({ actions: { Harmless } }))).toMatchObject({ verdict: "holds" })
+})
+
+test.each([
+  ["a change of a result of same()", () => ({ n: ++same({ id: 1 }).id })],
   ["a change of an argument", each([{ id: 1 }], (_, message: any) => ({ n: ++message.id }))]
-])("a write to a frozen value is bad input, and not a violation: %s", async (_, Bad) => {
+])("a write to a constant is bad input, and not a violation: %s", async (_, Bad) => {
   expect(await refusal({ actions: { Bad } })).toMatch(/action Bad: .* changed in place/)
 })
 

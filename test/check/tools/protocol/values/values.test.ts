@@ -1,7 +1,7 @@
 // Goal: two values have one number exactly if they are equal, and everything else is refused with its path.
 import * as fc from "fast-check"
 import { expect, test } from "vitest"
-import { Copies } from "../../../../../check/tools/protocol/values/apart.ts"
+import { apart } from "../../../../../check/tools/protocol/values/apart.ts"
 import {
   changes,
   normal,
@@ -11,7 +11,6 @@ import {
   show,
   valueOf
 } from "../../../../../check/tools/protocol/values/index.ts"
-import { borrow, releaseBorrowed } from "../../../../../check/tools/protocol/values/numbers.ts"
 import { objectsIn, partsOf } from "../../../../../check/tools/protocol/values/objects.ts"
 
 const { value } = fc.letrec((tie) => ({
@@ -29,11 +28,11 @@ const { value } = fc.letrec((tie) => ({
   )
 }))
 
-test("numbers are equal exactly if the texts are, whatever value is given as the likely origin", () => {
+test("numbers are equal exactly if the texts are", () => {
   const numbers = new Map<string, number>()
   fc.assert(
     fc.property(value, value, (a, origin) => {
-      const n = numberOf(a, numberOf(origin))
+      const n = numberOf(a)
       expect(show(valueOf(n))).toBe(show(a))
       expect(n).toBe(numbers.get(show(a)) ?? numberOf(structuredClone(a)))
       numbers.set(show(a), n)
@@ -42,19 +41,6 @@ test("numbers are equal exactly if the texts are, whatever value is given as the
     { seed: 1, numRuns: 1500 }
   )
   expect(numbers.size).toBeGreaterThan(300)
-})
-
-test("a Set that is made from another has the number of any equal Set", () => {
-  fc.assert(
-    fc.property(fc.array(value), fc.array(value, { maxLength: 2 }), fc.nat(6), (first, added, dropped) => {
-      const origin = same(new Set(first))
-      const kept = [...origin].toSpliced(dropped, 1)
-      for (const made of [[...kept, ...added], [...added, ...origin], [...origin, ...structuredClone(kept)]]) {
-        expect(numberOf(new Set(made), numberOf(origin))).toBe(numberOf(new Set(made)))
-      }
-    }),
-    { seed: 1, numRuns: 200 }
-  )
 })
 
 test("the Sets and Maps of a state look up records by value, and are ordered by value", () => {
@@ -74,43 +60,13 @@ test("the order of a Set is right when there are more comparisons than remembere
   }
 })
 
-test("a record that is made from another has the number of any equal record", () => {
-  const fields = fc.dictionary(fc.constantFrom("a", "b", "1", "__proto__"), value)
-  fc.assert(
-    fc.property(fields, fields, fc.nat(6), (first, changed, dropped) => {
-      const made = Object.fromEntries(Object.entries({ ...same(first), ...changed }).toSpliced(dropped, 1))
-      expect(numberOf([made], numberOf([first]))).toBe(numberOf([made]))
-    }),
-    { seed: 1, numRuns: 500 }
-  )
-})
-
-test.each([0, 1, 40])("a copy of a large Set with %i further elements has the number of any equal Set", (length) => {
-  const like = numberOf(new Set(Array.from({ length: 50 }, (_, k) => [2 * k])))
-  const copy = new Copies(true).of(like) as Set<unknown>
-  const made = new Set([...copy, ...Array.from({ length }, (_, k) => [k])])
-  expect(numberOf(made, like, "", copy)).toBe(numberOf(made))
-})
-
-test("a borrowed object is freed, unless `same` has returned it or it is part of another", () => {
-  const numbers = ["freed", "returned", "part"].map((name) => numberOf({ borrowed: name }))
-  const objects = numbers.map(borrow)
-  same({ borrowed: "returned" })
-  same([{ borrowed: "part" }])
-  for (let k = 0; k < 40_000; k++) borrow(numberOf({ borrowed: k }))
-  releaseBorrowed()
-  expect(numbers.map((n, k) => borrow(n) === objects[k])).toEqual([false, true, true])
-  expect(same(objects[0])).toBe(borrow(numbers[0]!))
-})
-
-test("no object occurs twice in a copy, although its parts come from earlier copies", () => {
+test("no object occurs twice in a copy", () => {
   const count = (part: unknown): number =>
     typeof part === "object" && part !== null ? [...partsOf(part)].reduce<number>((n, at) => n + count(at), 1) : 0
-  const copies = new Copies(true)
   fc.assert(
     fc.property(value, (a) => {
       for (const whole of [[a, a, [a]], { x: a, y: a }, new Set([a, [a]]), new Map([[a, a], [[a], a]])]) {
-        const copy = copies.of(numberOf(whole))
+        const copy = apart(same(whole))
         expect([show(copy), objectsIn(copy).size]).toEqual([show(whole), count(copy)])
       }
     }),
@@ -154,19 +110,6 @@ test.each([
   ["v is a Map with the key {id: 1} twice", new Map([[{ id: 1 }, 1], [{ id: 1 }, 2]])],
   ["v.next[0] contains itself", cyclic]
 ])("refuses with: %s", (message, given) => {
-  expect(() => numberOf(given, -1, "v")).toThrow(ProtocolError)
-  expect(() => numberOf(given, -1, "v")).toThrow(message)
-})
-
-test("a borrowed object that is needed again and again stays", () => {
-  const n = numberOf({ borrowed: "recurring" })
-  const objects = [0, 1, 2, 3].map((round) => {
-    const object = borrow(n)
-    for (let k = 0; k < 50_000; k++) {
-      borrow(numberOf([round, k]))
-      releaseBorrowed()
-    }
-    return object
-  })
-  expect(objects.map((object) => object === borrow(n))).toEqual([false, false, true, true])
+  expect(() => numberOf(given, "v")).toThrow(ProtocolError)
+  expect(() => numberOf(given, "v")).toThrow(message)
 })

@@ -30,3 +30,6 @@ export const violations = {
 
 export const nothingWithin = (): ProtocolError =>
   new ProtocolError("within is false in every initial state: nothing is explored")
+
+export const nothingToCheck =
+  "nothing to check: the protocol has no property in always, everyStep, sometimes or leadsTo"

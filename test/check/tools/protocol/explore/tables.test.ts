@@ -1,15 +1,14 @@
 // Goal: fingerprints are equal exactly where values are, and the tables give back what they were given.
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { hash, hashVariable } from "../../../../../check/tools/protocol/large/fingerprint.ts"
-import { FingerprintSet } from "../../../../../check/tools/protocol/large/FingerprintSet.ts"
-import { Tree } from "../../../../../check/tools/protocol/large/Tree.ts"
+import { FingerprintSet } from "../../../../../check/tools/protocol/explore/FingerprintSet.ts"
+import { Tree } from "../../../../../check/tools/protocol/explore/Tree.ts"
+import { keyOf } from "../../../../../check/tools/protocol/twin/Hash.ts"
+import { HashIndex } from "../../../../../check/tools/protocol/twin/HashIndex.ts"
+import { snapshotOf } from "../../../../../check/tools/protocol/twin/Snapshot.ts"
 import { numberOf, same } from "../../../../../check/tools/protocol/values/index.ts"
 
-const hashOf = (value: unknown): string => {
-  hashVariable(value, "x")
-  return hash.join()
-}
+const hashOf = (value: unknown, origin: unknown = null): string => keyOf(snapshotOf(value, snapshotOf(origin), "x"))
 
 test("values have one hash exactly if they have one number", () => {
   const { value } = fc.letrec((tie) => {
@@ -25,9 +24,30 @@ test("values have one hash exactly if they have one number", () => {
     return { value: fc.oneof({ maxDepth: 3 }, atom, ...composites) }
   })
   const values = fc.sample(value, { numRuns: 3000, seed: 1 }).flatMap((one) => [one, same(one)])
-  const distinct = (keyOf: (value: unknown) => unknown): number => new Set(values.map(keyOf)).size
+  const distinct = (key: (value: unknown) => unknown): number => new Set(values.map((one) => key(one))).size
   const numbers = distinct((one) => numberOf(one))
   expect([distinct(hashOf), distinct((one) => `${numberOf(one)} ${hashOf(one)}`)]).toEqual([numbers, numbers])
+  // The value from which another was made has no effect on that one's hash.
+  const forms = (parts) => [parts, new Set(parts), { ...parts }, new Map(parts.entries())]
+  for (let k = 0; k < 600; k++) {
+    const parts = values.slice(7 * k, 7 * k + k % 40)
+    const made = forms(parts.toSpliced(k % 5, k % 3, ...values.slice(k, k + k % 2)))
+    for (const origin of forms(parts))
+      expect(made.map((one) => hashOf(one, origin))).toEqual(made.map((one) => hashOf(one)))
+  }
+})
+
+test("each word of the hashes of similar values collides as seldom as a random one", () => {
+  const index = new HashIndex()
+  const words = [new Set(), new Set(), new Set()]
+  for (let k = 0; k < 2 ** 16; k++) {
+    const hash = snapshotOf({ set: new Set([k & 15, 16 + (k >> 4 & 15)]), list: [k >> 8 & 15, k >> 12] })
+    index.numberOf(hash)
+    words.forEach((seen, at) => seen.add([hash.a, hash.b, hash.c][at] & 2 ** 24 - 1))
+  }
+  expect(index.size).toBe(2 ** 16)
+  // The expected number is 128, with a standard deviation of 11.
+  for (const { size } of words) expect(Math.abs(2 ** 16 - size - 128)).toBeLessThan(50)
 })
 
 test("a value that a state cannot hold is refused by name", () => {
@@ -41,9 +61,9 @@ test("the set has what was added while it grows, also the fingerprint 0", () => 
     { length: 40_000 },
     (_, k) => [Math.imul(k, 0x9e3779b1) >>> 5, Math.imul(k, 0x85ebca6b)] as const
   )
-  expect(set.has(0, 0)).toBe(false)
-  for (const [high, low] of prints.filter((_, k) => k % 2 === 0)) set.add(high, low)
-  expect(prints.every(([high, low], k) => set.has(high, low) === (k % 2 === 0))).toBe(true)
+  expect(set.has({ a: 0, b: 0 })).toBe(false)
+  for (const [high, low] of prints.filter((_, k) => k % 2 === 0)) set.add({ a: high, b: low })
+  expect(prints.every(([high, low], k) => set.has({ a: high, b: low }) === (k % 2 === 0))).toBe(true)
 })
 
 test("the tree keeps parents and moves of any size", () => {
@@ -62,8 +82,7 @@ test("from 50,000 states on, the arrays of the set and the tree have at most 15 
       : 8
   const [set, tree] = [new FingerprintSet(), new Tree()]
   for (let states = 1; states <= 500_000; states++) {
-    hashVariable(states, "x")
-    set.add(hash[0]!, hash[1]!)
+    set.add(snapshotOf(states))
     tree.add(states >> 1, states % 100)
     if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(15)
   }

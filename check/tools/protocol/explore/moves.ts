@@ -1,11 +1,16 @@
 /** The choices of a walk: at random, or by a plan. */
 import { stepOf } from "../finding/index.ts"
-import type { PlainStep } from "../twin/index.ts"
+import { areEqual } from "../twin/Hash.ts"
+import type { State } from "../twin/index.ts"
 
 /** A step's label, and the index of one of the label's outcomes. */
 export type Move = readonly [label: number, outcome: number]
 
-export type Choices<S> = ReadonlyMap<number, ReadonlyArray<PlainStep<S>>>
+export type Choices<S> = ReadonlyMap<number, ReadonlyArray<State<S>>>
+
+/** The outcomes of each label, without steps that change nothing. */
+export const choicesOf = <S>(from: State<S>, steps: ReadonlyArray<State<S>>): Choices<S> =>
+  Map.groupBy(steps.filter((step) => !areEqual(from, step)), ({ label }) => label)
 
 /** Returns the next move, which is enabled, or undefined at the end. */
 export type Chooser<S> = (choices: () => Choices<S>, taken: number) => Move | undefined
@@ -45,7 +50,7 @@ export const following = <S>(moves: ReadonlyArray<Move>): Chooser<S> => {
   }
 }
 
-export const targetOf = <S>(choices: Choices<S>, [label, outcome]: Move): PlainStep<S> => {
+export const targetOf = <S>(choices: Choices<S>, [label, outcome]: Move): State<S> => {
   const outcomes = choices.get(label)!
   return outcomes[outcome % outcomes.length]!
 }

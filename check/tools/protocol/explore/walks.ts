@@ -2,15 +2,15 @@
 import { amount } from "../../pages/text.ts"
 import { Random } from "../../support/Random.ts"
 import { within } from "../finding/Budget.ts"
+import { withoutViolation } from "../finding/index.ts"
 import type { Finding, Watch } from "../finding/index.ts"
 import { isOutOfMemory } from "../twin/index.ts"
-import type { Protocol } from "../twin/index.ts"
 import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { nothingIsFair } from "./fairness.ts"
 import { atRandom } from "./moves.ts"
 import { shrink } from "./shrink.ts"
-import { nothingWithin } from "./violations.ts"
+import { nothingToCheck, nothingWithin } from "./violations.ts"
 import { Walker } from "./Walker.ts"
 import type { Walk } from "./Walker.ts"
 
@@ -28,7 +28,7 @@ const mayStop = "no fair step is enabled in the last state, so the behaviour may
 /** An exception in `within` is left to a walk that meets it. */
 const startsOutside = <S extends object>(checks: Checks<S>): boolean => {
   try {
-    return !checks.plain.starts.some((start) => checks.isWithin(start))
+    return !checks.twin.guarded(() => checks.twin.starts.some((start) => checks.isWithin(start)))
   } catch (error) {
     if (error instanceof Violated) return false
     throw error
@@ -36,28 +36,27 @@ const startsOutside = <S extends object>(checks: Checks<S>): boolean => {
 }
 
 const counterexample = async <S extends object>(
-  checks: Checks<S>,
   walker: Walker<S>,
   found: Walk<S>,
   seed: number
 ): Promise<Finding> => {
   const counts = { ...walker.counts }
-  const { isFinished, walk: { path, violation } } = await shrink(walker, found)
+  const { isFinished, walk } = await shrink(walker, found)
+  const { path, violation } = walk.counterexample!
   const notes = [
     `the walk had ${amount(found.moves.length, "step")} before shrinking; one walk with the seed ${seed} repeats it`,
     ...isFinished ? [] : ["a limit ended the shrinking"]
   ]
-  return { verdict: "violated", ...violation!, counts, behaviour: checks.plain.behaviourOf(path), notes }
+  return { verdict: "violated", ...violation, counts, behaviour: path.map(({ step }) => step), notes }
 }
 
 export const takeWalks = async <S extends object>(
-  protocol: Protocol<S>,
   checks: Checks<S>,
   watch: Watch,
   settings: WalkSettings
 ): Promise<Finding> => {
-  const { callers, starts } = checks.plain
-  const walker = new Walker(protocol, checks, watch)
+  const { names, protocol, twin: { callers, starts } } = checks
+  const walker = new Walker(checks, watch)
   let atLimit = 0
   const search = async (): Promise<Finding> => {
     for (let seed = settings.seed; walker.counts.walks < settings.walks; seed = seedAfter(seed)) {
@@ -65,11 +64,12 @@ export const takeWalks = async <S extends object>(
       const below = (count: number): number => random.below(count)
       walker.counts.walks++
       const walk = await walker.walk(below(starts.length), atRandom(callers, settings.maxDepth, below))
-      if (walk.violation !== undefined) return counterexample(checks, walker, walk, seed)
+      if (walk.counterexample !== undefined) return counterexample(walker, walk, seed)
       if (walk.moves.length === settings.maxDepth) atLimit++
     }
     if (startsOutside(checks)) throw nothingWithin()
-    return { verdict: "undecided", title: "no violation found by random walks", counts: walker.counts }
+    const reason = names.length === 0 ? nothingToCheck : "no violation found by random walks"
+    return withoutViolation(names.join(", "), walker.counts, [{ reason }])
   }
   const finding = await within(search()).catch((error: unknown) => {
     if (!isOutOfMemory(error)) throw error

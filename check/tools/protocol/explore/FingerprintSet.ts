@@ -2,6 +2,8 @@
  * A set of 64-bit fingerprints in 9 to 11 bytes each. It consists of many hash tables that grow by a fifth, so only a
  * small part of it ever exists twice. The tables consist of pages, which are used again instead of becoming garbage.
  */
+import type { Hash } from "../twin/Hash.ts"
+
 const tableBits = 5
 /** A slot has two words, and the fingerprint 0, 0 marks an empty one. */
 const pageBits = 10
@@ -32,22 +34,18 @@ const probe = (table: Table, high: number, low: number, inserts: boolean): boole
 const storedHigh = (high: number, low: number): number => high || Number(low === 0)
 
 export class FingerprintSet {
+  readonly bits = 64
   size = 0
   private readonly sparePages: Array<Int32Array> = []
   private readonly tables: Array<Table> = Array.from({ length: 2 ** tableBits }, () => this.newTable(1))
   private readonly sizes = new Int32Array(2 ** tableBits)
 
-  /** The probability that two of so many random fingerprints are equal. */
-  get collisionChance(): number {
-    return -Math.expm1(-this.size * Math.max(this.size - 1, 0) / 2 ** 65)
-  }
-
-  has(high: number, low: number): boolean {
+  has({ a: high, b: low }: Hash): boolean {
     return probe(this.tables[high >>> 32 - tableBits]!, storedHigh(high, low), low, false)
   }
 
   /** Adds a fingerprint that the set lacks. */
-  add(high: number, low: number): void {
+  add({ a: high, b: low }: Hash): void {
     const { sizes, tables } = this
     const index = high >>> 32 - tableBits
     if (2 * ++sizes[index]! > fullestLoad * tables[index]!.length * pageWords)

@@ -1,10 +1,10 @@
 /**
- * The states of a search with fingerprints. They are not stored, but made again by the steps of the search's tree.
+ * The queue of a search. The states of a wide level are not stored, but made again by the steps of the search's tree.
  * Neighbouring nodes share most of their paths, so that costs few calls. Where it costs many, one level is kept.
  */
-import { impure } from "../twin/guards.ts"
-import type { PlainStep } from "../twin/index.ts"
-import type { Checks } from "./Checks.ts"
+import { Thrown } from "../twin/index.ts"
+import type { State, Twin } from "../twin/index.ts"
+import { impure } from "../twin/UserFunction.ts"
 import { Tree } from "./Tree.ts"
 
 /** The next level is kept after a level with at most so many nodes, or with more calls than this for each node. */
@@ -13,30 +13,35 @@ const [narrowLevel, callsPerNode] = [1000, 8]
 /** A node on the latest path, and the steps of the action that was last called in it. */
 interface Visit<S> {
   readonly node: number
-  readonly state: PlainStep<S>
+  readonly state: State<S>
   action?: number
-  steps?: ReadonlyArray<PlainStep<S>>
+  steps?: ReadonlyArray<State<S>>
 }
 
 export class Frontier<S extends object> {
   /** The number of steps to the node that `next` has returned. */
   depth = -1
-  private readonly checks: Checks<S>
+  private readonly twin: Twin<S>
   private readonly tree = new Tree()
   private node = -1
   private levelStart = 0
   private levelEnd = 0
   private calls = 0
   /** The states of one level, from the node `keptStart` on. */
-  private kept: ReadonlyArray<PlainStep<S>> = []
+  private kept: Array<State<S> | undefined> = []
   private keptStart = 0
   /** The states of the next level, if it will be kept. */
-  private coming: Array<PlainStep<S>> | undefined = []
+  private coming: Array<State<S>> | undefined = []
   /** The path from a kept state to the latest node. Its nodes increase. */
   private readonly path: Array<Visit<S>> = []
 
-  constructor(checks: Checks<S>) {
-    this.checks = checks
+  constructor(twin: Twin<S>) {
+    this.twin = twin
+  }
+
+  /** Whether `next` has made its state again. */
+  get isRemade(): boolean {
+    return this.keptStart !== this.levelStart
   }
 
   get isEmpty(): boolean {
@@ -44,14 +49,20 @@ export class Frontier<S extends object> {
   }
 
   /** Adds an outcome of an action in the state that `next` has returned. Before that, `outcome` is an initial state. */
-  add(state: PlainStep<S>, action: number, outcome: number): void {
-    this.tree.add(this.node, this.node < 0 ? outcome : outcome * this.checks.plain.callers.length + action)
+  add(state: State<S>, action: number, outcome: number): void {
+    this.tree.add(this.node, this.node < 0 ? outcome : outcome * this.twin.callers.length + action)
     this.coming?.push(state)
   }
 
-  next(): PlainStep<S> {
+  next(): State<S> {
     if (++this.node === this.levelEnd) this.startLevel()
     const { kept, keptStart, path } = this
+    if (!this.isRemade) {
+      const state = kept[this.node - keptStart]!
+      // No state is made from this one if the next level is kept too.
+      if (this.coming !== undefined) kept[this.node - keptStart] = undefined
+      return state
+    }
     const missing: Array<readonly [node: number, move: number]> = []
     for (let node = this.node;;) {
       while (path.length > 0 && path.at(-1)!.node > node) path.pop()
@@ -69,7 +80,7 @@ export class Frontier<S extends object> {
   }
 
   /** The path from an initial state to the state that `next` has returned. */
-  pathToLatest(): ReadonlyArray<PlainStep<S>> {
+  pathToLatest(): ReadonlyArray<State<S>> {
     const moves: Array<number> = []
     for (let node = this.node; node >= 0;) {
       const { move, parent } = this.tree.edgeTo(node)
@@ -77,7 +88,7 @@ export class Frontier<S extends object> {
       node = parent
     }
     if (moves.length === 0) return []
-    const states = [this.checks.plain.starts[moves.pop()!]!]
+    const states = [this.twin.init[moves.pop()!]!]
     for (const move of moves.reverse()) states.push(this.follow({ node: -1, state: states.at(-1)! }, move))
     return states
   }
@@ -93,16 +104,20 @@ export class Frontier<S extends object> {
     this.coming = (isCostly && !wasKept) || this.levelEnd - this.levelStart <= narrowLevel ? [] : undefined
   }
 
-  private follow(from: Visit<S>, move: number): PlainStep<S> {
-    const { callers } = this.checks.plain
+  private follow(from: Visit<S>, move: number): State<S> {
+    const { callers } = this.twin
     const action = move % callers.length
     if (from.action !== action) {
       this.calls++
-      from.steps = this.checks.stepsOf(action, from.state)
       from.action = action
+      try {
+        from.steps = callers[action]!.at(from.state)
+      } catch (error) {
+        throw error instanceof Thrown ? impure(callers[action]!.title) : error
+      }
     }
     const state = from.steps![Math.floor(move / callers.length)]
-    if (state === undefined) throw impure(`action ${callers[action]!.name}`)
+    if (state === undefined) throw impure(callers[action]!.title)
     return state
   }
 }

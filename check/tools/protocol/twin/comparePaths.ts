@@ -1,0 +1,119 @@
+/**
+ * A search explores only the first object of each state. This audit follows other paths too, and compares the results of
+ * the user's functions on objects that are equal, but differ in aliases, order or duplicates.
+ */
+import { amount } from "../../pages/text.ts"
+import { labelText, withNotes } from "../finding/index.ts"
+import type { Finding, Watch } from "../finding/index.ts"
+import { ProtocolError } from "../values/index.ts"
+import { HashIndex } from "./HashIndex.ts"
+import type { Results } from "./Sample.ts"
+import { Shapes } from "./Shapes.ts"
+import { labelOf } from "./State.ts"
+import type { Call, State } from "./State.ts"
+import type { Twin } from "./Twin.ts"
+
+/** A graph with at most so many steps is followed in full. Of a larger one, only the first steps are. */
+const [fullSteps, firstSteps] = [100_000, 1000]
+/** So many objects of one state are compared. Those after the first have so many steps in all. */
+const [objectsPerState, furtherSteps] = [8, 20_000]
+
+/** Two paths lead to equal states, in which a function has different results. */
+export class DependsOnPath extends ProtocolError {
+  constructor(name: string, path?: string) {
+    super(
+      `${name} has different results in equal states${path === undefined ? "" : `, for example after ${path}`}: `
+        + "it depends on the identity of records, on the order or the duplicates in a collection, or on something "
+        + "outside the state; compare fields, sort, or pass records through same()"
+    )
+  }
+}
+
+/** The calls of a path, from its end. */
+interface Trail {
+  readonly call: Call
+  readonly before: Trail | undefined
+}
+
+const pathText = (trail: Trail | undefined): string => {
+  const calls: Array<string> = []
+  for (; trail !== undefined && calls.length < 20; trail = trail.before) calls.unshift(labelText(labelOf(trail.call)))
+  return [trail === undefined ? "Init" : "Init, …", ...calls].join(", ")
+}
+
+/** Whether the search has taken the steps of an equal state. */
+export type IsExpanded<S> = (state: State<S>) => boolean
+
+/** Yields after each state. `left` has the numbers of steps from first objects, and from further ones. */
+function* comparePaths<S extends object>(
+  twin: Twin<S>,
+  isExpanded: IsExpanded<S>,
+  left: [first: number, further: number]
+): Generator<void> {
+  const { sample } = twin
+  const [shapes, index] = [new Shapes(twin), new HashIndex()]
+  const known: Array<{ readonly shapes: Array<number>; results?: Results; isExpanded?: boolean }> = []
+  /** The first object of every state comes before any second one, and so on. */
+  const queues = Array.from({ length: objectsPerState }, (): Array<readonly [State<S>, Trail | undefined]> => [])
+  const offer = (state: State<S>, trail: Trail | undefined): void => {
+    const entry = known[index.numberOf(state)] ??= { shapes: [] }
+    if (entry.shapes.length === objectsPerState) return
+    const shape = shapes.of(state).a
+    if (!entry.shapes.includes(shape)) queues[entry.shapes.push(shape) - 1]!.push([state, trail])
+  }
+  const visit = (state: State<S>, trail: Trail | undefined): number => {
+    const entry = known[index.indexOf(state)]!
+    entry.isExpanded ??= isExpanded(state)
+    const [functions, steps] = entry.isExpanded ? [twin.functions, sample.stepsIn(state)] : [twin.observers, []]
+    const results = sample.resultsIn(state, functions, steps)
+    if (entry.results === undefined && entry.isExpanded) sample.refuseWrongSizes(state)
+    twin.refuseChanges(state)
+    const odd = functions.find((_, k) => results[k] !== (entry.results ??= results)[k])
+    if (odd !== undefined) throw new DependsOnPath(odd.title, pathText(trail))
+    shapes.learn(state, steps)
+    for (const to of steps) offer(to, { call: to.call!, before: trail })
+    return 1 + steps.length
+  }
+  for (const start of twin.init) offer(start, undefined)
+  for (let rank = 0; rank >= 0; rank = queues.findIndex(({ length }) => length > 0)) {
+    const budget = rank === 0 ? 0 : 1
+    for (const [state, trail] of queues[rank]!.splice(0)) {
+      if (left[budget] <= 0) break
+      left[budget] -= twin.guarded(() => visit(state, trail))
+      yield
+    }
+  }
+}
+
+/** Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. */
+export const audited = async <S extends object>(
+  twin: Twin<S>,
+  finding: Finding,
+  watch: Watch,
+  isExpanded?: IsExpanded<S>
+): Promise<Finding> => {
+  const { sample } = twin
+  const isOfAllStates = finding.verdict !== "undecided" && finding.behaviour === undefined
+  const notes: Array<string> = []
+  function* audits(): Generator<void> {
+    yield* sample.repeat()
+    if (!isOfAllStates || isExpanded === undefined) return
+    const [{ doubt }, isLarge] = [sample, sample.stepCount > fullSteps]
+    if (isLarge) {
+      notes.push(
+        doubt === undefined
+          ? `assumes that equal states behave alike on every path; a sample of ${
+            amount(sample.states.length, "state")
+          } does`
+          : `equal states were compared on all paths, which is slow, because ${doubt}`
+      )
+    }
+    const left = doubt !== undefined ? Infinity : isLarge ? firstSteps : undefined
+    yield* comparePaths(twin, isExpanded, [left ?? Infinity, left ?? furtherSteps])
+  }
+  for (const _ of audits()) {
+    const stopped = watch.isDue() && await watch.check(finding.counts)
+    if (stopped) return twin.concluded(isOfAllStates ? stopped : finding)
+  }
+  return twin.concluded(withNotes(finding, notes))
+}
