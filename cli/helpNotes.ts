@@ -58,7 +58,8 @@ state, and its reachability goals. See docs/check/models.md.`,
 
   explore: `
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
-Java. --liveness applies only to Lockstep's models.
+Java. The search has one thread, and knows a state by a 96-bit hash; docs/check/protocol-rules.md
+has its assumptions. --liveness applies only to Lockstep's models.
 ${modelCheck}`,
 
   tlc: `

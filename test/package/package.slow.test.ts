@@ -270,9 +270,9 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
 
-test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well typed (needs Java)", () => {
+test.skipIf(!hasJava)("your-protocol.md prints what it shows, and its files are well typed (needs Java)", () => {
   const { actual, shown } = session(
-    "docs/tutorials/6-check-your-protocol.md",
+    "docs/check/your-protocol.md",
     user,
     (command) => run(user, "sh", "-c", command)
   )
