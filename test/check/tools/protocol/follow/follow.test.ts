@@ -127,6 +127,22 @@ test("endless unlogged steps are cut off, and a rejection is then undecided", as
   })
 })
 
+test("properties are undecided if unlogged steps were cut off", async () => {
+  const counter = fakeSpec({
+    actions: ["Tick", "Reset"],
+    init: [{ n: 0 }],
+    steps: ({ n }) => [["Tick", [], { n: Math.min(n + 1, 3) }], ["Reset", [], { n: 0 }]],
+    bad: ({ n }) => n > 3
+  })
+  const followed = (options) => follow(counter, [{ action: "Reset" }], { unlogged: ["Tick"], ...options })
+  expect(await followed({ maxUnlogged: 2 })).toMatchObject({
+    verdict: "undecided",
+    title: expect.stringContaining("the properties were checked with at most 2 unlogged steps")
+  })
+  expect((await followed({ maxUnlogged: 3 })).verdict).toBe("holds")
+  expect((await followed({ maxUnlogged: 2, properties: false })).verdict).toBe("holds")
+})
+
 test("the signal ends a log that waits for its next line", async () => {
   const controller = new AbortController()
   async function* lines() {
