@@ -5,7 +5,7 @@ import { callsOf } from "./callsOf.ts"
 import { areEqual, keyOf, paired } from "./Hash.ts"
 import { unwatched } from "./lookups.ts"
 import type { Lookups } from "./lookups.ts"
-import { changedInPlace, changeIn } from "./mutation.ts"
+import { changedInPlace, changedPath, changeIn } from "./mutation.ts"
 import { listOf } from "./Protocol.ts"
 import type { Action } from "./Protocol.ts"
 import { Returns } from "./Returns.ts"
@@ -101,6 +101,9 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
   private add(outcome: unknown, call: Call): void {
     const { from } = this
     if (from === undefined || !this.isChange(outcome)) return
+    // A later call may undo the change, as `delete` does after `add`.
+    const changed = this.lookups.isAudit ? changedPath(from) : undefined
+    if (changed !== undefined) throw changedInPlace(changed)
     const step = from.variables.after(from, outcome, call)
     if (this.steps === undefined) this.steps = [step]
     else this.steps.push(step)

@@ -57,7 +57,7 @@ export abstract class UserFunction<S extends object, R> {
   readonly risks: Risks
   /** A lookup because of which plain Node lacks a step or a violation that the search has. */
   assumedLookup: string | undefined
-  private readonly lookups: Lookups
+  protected readonly lookups: Lookups
 
   constructor(name: string, title: string, risks: Risks, lookups: Lookups) {
     this.name = name

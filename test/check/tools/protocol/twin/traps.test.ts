@@ -176,6 +176,13 @@ test.each([
 })
 
 test.each([
+  ["another action", { Bad: (s) => ({ set: s.set.add(1) }), Undo: (s) => s.set.delete(1) && { set: s.set } }],
+  ["another argument", { Bad: each([1, -1], (s: any, by) => Object.assign(s, { n: s.n + by })) }]
+])("a change in place is refused although %s undoes it", async (_, actions) => {
+  expect(await refusal({ actions, within: (s) => s.n === 0 })).toMatch(/action Bad: .* changed in place/)
+})
+
+test.each([
   ["a change of a result of same()", () => ({ n: ++same({ id: 1 }).id })],
   ["a change of an argument", each([{ id: 1 }], (_, message: any) => ({ n: ++message.id }))]
 ])("a write to a constant is bad input, and not a violation: %s", async (_, Bad) => {
