@@ -6,7 +6,7 @@
 import { defectOf, isRecord } from "../values/defect.ts"
 import { ProtocolError } from "../values/index.ts"
 import { stampOf } from "../values/numbers.ts"
-import { areEqual, hashOfWords, keyOf, paired, setHash } from "./Hash.ts"
+import { areEqual, hashOfWords, paired, setHash } from "./Hash.ts"
 import type { Hash } from "./Hash.ts"
 
 export const [atom, array, record, set, map] = [0, 1, 2, 3, 4]
@@ -74,11 +74,18 @@ const ofAtom = (value: unknown): Snapshot => {
 
 const isLoose = ({ isFixed }: Snapshot): boolean => !isFixed
 
+/** An audit replaces the global constructors. */
+const { Map: NodeMap, Set: NodeSet } = globalThis
+
+const isFirst = (part: Snapshot, k: number, parts: Parts): boolean =>
+  parts.findIndex((other) => areEqual(part, other)) === k
+
 /** Without the parts that equal an earlier one. A short list needs no table. */
-const distinct = (parts: Parts): Parts =>
-  parts.length < 32 && parts.every((part, k) => parts.findIndex((other) => areEqual(part, other)) === k)
-    ? parts
-    : [...new Map(parts.map((part) => [keyOf(part), part])).values()]
+const distinct = (parts: Parts): Parts => {
+  if (parts.length < 32) return parts.every(isFirst) ? parts : parts.filter(isFirst)
+  const words = new NodeSet<number>()
+  return parts.filter((part, k) => words.size < words.add(part.a).size || isFirst(part, k, parts))
+}
 
 const ofSet = (value: object, parts: Parts): Snapshot => {
   let form = 0
@@ -168,9 +175,6 @@ const ofMap = (value: ReadonlyMap<unknown, unknown>, like: Snapshot): Snapshot =
   if (keys.some(isLoose) && distinct(keys).length < keys.length) throw invalid
   return ofPairs(value, map, keys, ofItems([...value.values()], like.parts))
 }
-
-/** An audit replaces the global constructors. */
-const { Map: NodeMap, Set: NodeSet } = globalThis
 
 const ofComposite = (value: object, like: Snapshot): Snapshot => {
   if (Array.isArray(value)) return ofPairs(value, array, none, ofItems([...value], like.parts))

@@ -27,6 +27,13 @@ test("a state outside `within` is checked, and not explored", async () => {
   expect(await explore(counter({ within, always: { Small: within } }))).toMatchObject({ property: "Small" })
 })
 
+test.each([3, 100])("a duplicate in a Set of %i records makes no new state", async (length) => {
+  const init = [{ n: 0, sent: new Set(Array.from({ length }, (_, id) => ({ id }))) }]
+  const Send = each([-1, 1], (s: any, id) => ({ sent: new Set([...s.sent, { id }]) }))
+  expect(await explore(counter({ init, actions: { Send } }), { maxStates: 9 }))
+    .toMatchObject({ verdict: "holds", counts: { states: 2 } })
+})
+
 test("a protocol without properties is undecided", async () => {
   const finding = await explore({ ...twoPhase(2), always: {} })
   expect(finding).toMatchObject({ verdict: "undecided", title: expect.stringContaining("nothing to check") })
