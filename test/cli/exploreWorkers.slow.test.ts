@@ -12,3 +12,8 @@ test("the flag adds only a note", () => {
   const [before, after] = stdout.split(/note: the search ran in one thread.*\n/)
   expect([status, before + after]).toEqual([0, explored().stdout])
 })
+
+test("walks get the same note", () => {
+  const { status, stdout } = explored("--workers", "2", "--walks", "1")
+  expect([status, stdout]).toEqual([3, expect.stringContaining("note: the search ran in one thread")])
+})

@@ -159,7 +159,6 @@ it.for(
     ["explore common/twin.ts", /set "type": "module"/],
     ["explore exits.mjs", /^exits.mjs: .* process.exit/],
     ["explore Counter.tla", /lockstep tlc checks a TLA\+ module/],
-    ["explore holds.mjs --workers 2 --walks 1", /^--workers applies only to the exact search/],
     ["explore holds.mjs --workers 0", /^--workers 0: expected at least 1/],
     ["explore holds.mjs --workers 17", /^--workers 17: expected at most 16/],
     ["explore holds.mjs --timeout 0", /^--timeout 0: expected more than 0/],
