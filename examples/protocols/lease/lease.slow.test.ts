@@ -4,12 +4,19 @@ import { afterAll, describe, expect, test } from "vitest"
 import { cover, equal, executions, explore, follow, holds, textOf, tla } from "lockstep/protocol"
 import { hasJava } from "../hasJava.ts"
 import { driverWith } from "./driver.ts"
+import liveness from "./liveness.ts"
 import { bugs } from "./service.ts"
 import lease from "./twin.ts"
 
 const file = (name: string) => new URL(name, import.meta.url)
 
-test("writes are in order, and every lease ends", () => holds(explore(lease)))
+test("writes are in order", () => holds(explore(lease)))
+
+test("every lease ends", () => holds(explore(liveness)))
+
+test("with `within` instead of the guards, liveness is undecided", async () => {
+  expect(await explore({ ...liveness, ...lease })).toMatchObject({ verdict: "undecided", counts: { states: 337 } })
+})
 
 test("writes are in order in random executions beyond the bounds", () => {
   const isInOrder = lease.always!["WritesInOrder"]!
