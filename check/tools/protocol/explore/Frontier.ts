@@ -10,6 +10,9 @@ import { Tree } from "./Tree.ts"
 /** The next level is kept after a level with at most so many nodes, or with more calls than this for each node. */
 const [narrowLevel, callsPerNode] = [1000, 8]
 
+/** A call with one combination counts through the earlier ones, so a later one is not called alone. */
+const mostCombinations = 256
+
 /** A node on the latest path, and the steps of the action that was last called in it. */
 interface Visit<S> {
   readonly node: number
@@ -48,9 +51,20 @@ export class Frontier<S extends object> {
     return this.node + 1 === this.tree.size
   }
 
-  /** Adds an outcome of an action in the state that `next` has returned. Before that, `outcome` is an initial state. */
-  add(state: State<S>, action: number, outcome: number): void {
-    this.tree.add(this.node, this.node < 0 ? outcome : outcome * this.twin.callers.length + action)
+  /**
+   * The number by which a step can be taken again. The first outcome of a combination of arguments needs only that one
+   * call, and has an even choice. Any other needs all steps of the action, and has an odd one.
+   */
+  moveOf(action: number, steps: ReadonlyArray<State<S>>, index: number): number {
+    const { combination } = steps[index]!
+    const isFirst = combination >= 0 && combination < mostCombinations
+      && (index === 0 || steps[index - 1]!.combination !== combination)
+    return (isFirst ? 2 * combination : 2 * index + 1) * this.twin.callers.length + action
+  }
+
+  /** Adds a step of the state that `next` has returned. Before that, `move` is the index of an initial state. */
+  add(state: State<S>, move: number): void {
+    this.tree.add(this.node, move)
     this.coming?.push(state)
   }
 
@@ -107,17 +121,15 @@ export class Frontier<S extends object> {
   private follow(from: Visit<S>, move: number): State<S> {
     const { callers } = this.twin
     const action = move % callers.length
-    if (from.action !== action) {
-      this.calls++
-      from.action = action
-      try {
-        from.steps = callers[action]!.at(from.state)
-      } catch (error) {
-        throw error instanceof Thrown ? impure(callers[action]!.title) : error
-      }
+    const [caller, choice] = [callers[action]!, Math.floor(move / callers.length)]
+    this.calls++
+    try {
+      if (choice % 2 === 1 && from.action !== action) Object.assign(from, { action, steps: caller.at(from.state) })
+      const state = choice % 2 === 1 ? from.steps![choice >> 1] : caller.stepsBy(from.state, choice / 2)[0]
+      if (state !== undefined) return state
+    } catch (error) {
+      if (!(error instanceof Thrown)) throw error
     }
-    const state = from.steps![Math.floor(move / callers.length)]
-    if (state === undefined) throw impure(callers[action]!.title)
-    return state
+    throw impure(caller.title)
   }
 }

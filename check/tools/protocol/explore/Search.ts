@@ -72,7 +72,7 @@ export class Search<S extends object> {
 
   start(): void {
     const { init, starts } = this.checks.twin
-    this.checking(() => init.forEach((start, k) => this.reach(start, 0, k)))
+    this.checking(() => init.forEach((start, k) => this.reach(start, k)))
     this.generated = starts.length
     if (this.states === 0) throw nothingWithin()
   }
@@ -97,7 +97,8 @@ export class Search<S extends object> {
       for (let outcome = 0; outcome < outcomes.length; outcome++) {
         const to = outcomes[outcome]!
         if (splits || !to.isHidden) this.generated++
-        if ((splits || !areEqual(from, to)) && this.reach(to, action, outcome)) checks.step(from, to)
+        if ((splits || !areEqual(from, to)) && this.reach(to, frontier.moveOf(action, outcomes, outcome)))
+          checks.step(from, to)
       }
     }
     this.to = undefined
@@ -107,7 +108,7 @@ export class Search<S extends object> {
   }
 
   /** False if the state is beyond the depth limit. */
-  private reach(state: State<S>, action: number, outcome: number): boolean {
+  private reach(state: State<S>, move: number): boolean {
     const { checks, frontier, identity, seen } = this
     const hash = identity === undefined ? state : identity.of(state)
     this.to = state
@@ -118,7 +119,7 @@ export class Search<S extends object> {
     }
     seen.add(hash)
     checks.state(state, this.addWitness)
-    if (checks.isWithin(state)) frontier.add(state, action, outcome)
+    if (checks.isWithin(state)) frontier.add(state, move)
     else {
       this.beyond++
       this.graph?.addOutside(state)

@@ -30,12 +30,13 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
   wasEnabled = false
   returnedUndefined = false
   private readonly returns: Returns
-  private readonly calls: (state: S) => void
+  private readonly calls: (state: S, only: number) => void
   /** The values of the domains that do not depend on the state. */
   private readonly constants: ReadonlyArray<Snapshot>
   /** The state of the current calls, and the steps that they have had. */
   private from: State<S> | undefined
   private steps: Array<State<S>> | undefined
+  private only = -1
 
   /** @internal The published declarations must not import the types of the parser. */
   constructor(name: string, action: Action<S>, sources: Sources<S>, lookups: Lookups) {
@@ -72,6 +73,16 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     throw refusalIn(this.title, changedInPlace("an argument"), undefined)
   }
 
+  /** The steps of one combination of arguments. */
+  stepsBy(from: State<S>, combination: number): Steps<S> {
+    this.only = combination
+    try {
+      return this.at(from)
+    } finally {
+      this.only = -1
+    }
+  }
+
   digestAt(from: State<S>): number {
     return digestOf(this.at(from))
   }
@@ -79,7 +90,7 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
   protected invoke(from: State<S> | undefined, state: S): Steps<S> {
     this.from = from
     this.steps = undefined
-    this.calls(state)
+    this.calls(state, this.only)
     return this.steps ?? noSteps
   }
 
@@ -90,21 +101,25 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     if (inNode.some((step) => step.isHidden && !areEqual(step, from))) return undefined
     const lost = byValue.filter((step) => !real.has(stepKey(step)))
     if (lost.length > 0) this.assumedLookup ??= miss
-    return [...inNode, ...lost]
+    const steps = [...inNode, ...lost]
+    // A lookup in a domain may have changed the combinations.
+    for (const step of steps) step.combination = -1
+    return steps
   }
 
-  private readonly take = (outcome: unknown, call: Call): void => {
-    if (!Array.isArray(outcome)) this.add(outcome, call)
-    else for (const change of outcome) this.add(change, call)
+  private readonly take = (outcome: unknown, call: Call, combination: number): void => {
+    if (!Array.isArray(outcome)) this.add(outcome, call, combination)
+    else for (const change of outcome) this.add(change, call, combination)
   }
 
-  private add(outcome: unknown, call: Call): void {
+  private add(outcome: unknown, call: Call, combination: number): void {
     const { from } = this
     if (from === undefined || !this.isChange(outcome)) return
     // A later call may undo the change, as `delete` does after `add`.
     const changed = this.lookups.isAudit ? changedPath(from) : undefined
     if (changed !== undefined) throw changedInPlace(changed)
     const step = from.variables.after(from, outcome, call)
+    step.combination = combination
     if (this.steps === undefined) this.steps = [step]
     else this.steps.push(step)
   }

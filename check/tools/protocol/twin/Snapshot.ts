@@ -179,7 +179,12 @@ const ofMap = (value: ReadonlyMap<unknown, unknown>, like: Snapshot): Snapshot =
 const ofComposite = (value: object, like: Snapshot): Snapshot => {
   if (Array.isArray(value)) return ofPairs(value, array, none, ofItems([...value], like.parts))
   const { constructor } = value
-  if (constructor === NodeSet) return ofSet(value, ofItems([...value as Set<unknown>], like.parts))
+  if (constructor === NodeSet) {
+    const items = [...value as Set<unknown>]
+    const { kind, parts } = like
+    const isCopy = kind === set && items.length === parts.length && parts.every((part, k) => part.value === items[k])
+    return isCopy ? ofCopy(value, like) : ofSet(value, ofItems(items, parts))
+  }
   if (constructor === NodeMap) return ofMap(value as Map<unknown, unknown>, like)
   if (isRecord(value)) return ofRecord(value, like)
   throw invalid

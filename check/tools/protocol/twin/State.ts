@@ -22,6 +22,8 @@ export class State<S> implements Hash {
   c = 0
   /** The step changes no value, and exists only because a lookup compares by identity. It may add a duplicate. */
   isHidden = false
+  /** The index of the step's arguments among all combinations of its action's domains, or -1 if unknown. */
+  combination = 0
   readonly variables: Variables<S>
   readonly parts: ReadonlyArray<Snapshot>
   readonly call: Call | undefined

@@ -115,6 +115,25 @@ describe("fingerprints", () => {
       expect(explore(counter(fields), { ...options, fingerprints: true })).rejects.toThrow(message)
   )
 
+  test.each<[string, unknown]>([
+    ["late combinations", each([...Array(1100).keys()], (s: any, k) => s.n === 0 && { n: 1, k })],
+    [
+      "several outcomes",
+      each([0, 550], (s: any, at) => s.n === 0 && [...Array(550).keys()].map((k) => ({ n: 1, k: at + k })))
+    ]
+  ])("make the states of a wide level again: %s", async (_, Fan) => {
+    const Up = each([0, 1], (s: any, by) => s.n > 0 && [{}, { n: s.n + by }])
+    const always = { Rare: (s) => s.n < 4 || s.k !== 1099 }
+    const finding = await explore<any>({ init: [{ n: 0, k: 0 }], actions: { Fan, Up }, always }, { fingerprints: true })
+    expect([finding.counts["states"], finding.behaviour!.map(({ state }: any) => state.k)]).toEqual([4401, [
+      0,
+      1099,
+      1099,
+      1099,
+      1099
+    ]])
+  })
+
   test("count the same classes under symmetry", async () => {
     const protocol = { ...twoPhase(3), symmetry: [managers(3)] }
     expect((await explore(protocol, { fingerprints: true })).counts).toEqual((await explore(protocol)).counts)
