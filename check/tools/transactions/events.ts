@@ -13,7 +13,6 @@ import type { ExplainedAnomaly } from "./explain.ts"
 import { mergeByTime } from "./merge.ts"
 import { refutedMismatch, unprovenMismatch } from "./mismatches.ts"
 import { plainTransactions } from "./plainOperations.ts"
-import { LIST, NOTHING, FastEventParser } from "./FastEventParser.ts"
 import { TimestampRanks } from "./TimestampRanks.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts"
 import type { Workload } from "./Transactions.ts"
@@ -22,8 +21,6 @@ type List = ReadonlyArray<Json>
 
 /** The row of a transaction that `--key` leaves out. */
 const LEFT_OUT = -1
-/** The reason why a quick event is read again as a form. */
-const UNUSUAL = "not written in the usual way"
 const MISMATCH =
   "answered false, but may have found its expected value; write its read as a transaction, [:r key value]"
 
@@ -39,7 +36,6 @@ export class TransactionEvents implements TransactionSink {
   readonly #stamps = new TimestampRanks()
   /** The file's clock at each event. Calls and returns in the history are positions in this list. */
   readonly #clocks: Array<number> = [-Infinity]
-  readonly #quick = new FastEventParser()
   /** Are there independent tests in one, each with a key of its own? */
   #hasKeys: boolean | undefined
   /** The only one of these tests that counts. */
@@ -68,12 +64,7 @@ export class TransactionEvents implements TransactionSink {
     this.#reader?.end()
   }
 
-  scan(bytes: Uint8Array, at: number): FastEventParser | undefined {
-    return this.#hasKeys !== true && this.#only === undefined && this.#quick.read(bytes, at) ? this.#quick : undefined
-  }
-
   invoke(event: Event, client: number, clock: number, line: number): number | string {
-    if (event === this.#quick) return this.#invokeQuickly(this.#quick, client, clock, line)
     const { key, steps } = stepsOf(event)
     if ((this.#hasKeys ??= key !== undefined) !== (key !== undefined)) return SOME_HAVE_KEYS
     if (this.#only !== undefined) {
@@ -90,9 +81,7 @@ export class TransactionEvents implements TransactionSink {
   complete(row: number, outcome: Outcome, event: Event, clock: number): string | undefined {
     if (row === LEFT_OUT) return undefined
     if (outcome === "ok") {
-      const wrong = event === this.#quick
-        ? this.#answerQuickly(row, this.#quick)
-        : this.#answer(row, stepsOf(event).steps)
+      const wrong = this.#answer(row, stepsOf(event).steps)
       if (wrong !== undefined) return wrong
     }
     if (outcome !== "info") this.history.end(row, outcome === "ok" ? COMMITTED : ABORTED, this.#position(clock))
@@ -158,51 +147,6 @@ export class TransactionEvents implements TransactionSink {
 
   #numberOf(value: Json): number {
     return value === null ? INITIAL : this.history.numberOf(value)
-  }
-
-  #invokeQuickly(
-    { keys, kinds, type, values, workload }: FastEventParser,
-    client: number,
-    clock: number,
-    line: number
-  ): number | string {
-    const { history } = this
-    if (type !== "invoke" || (workload !== undefined && this.#isOf(workload) !== undefined)) return UNUSUAL
-    this.#hasKeys = false
-    const row = history.begin(client, this.#position(clock), line)
-    for (let n = 0; n < kinds.length; n++) {
-      const kind = kinds.at(n)
-      history.add(kind, history.key(keys.at(n)), kind === READ ? UNREAD : values.at(n))
-    }
-    return row
-  }
-
-  /** Changes nothing unless the event has the operations that were invoked, and answers that the workload can have. */
-  #answerQuickly(
-    transaction: number,
-    { elements, ends, keys, kinds, values, workload }: FastEventParser
-  ): string | undefined {
-    const { history } = this
-    const first = history.starts.at(transaction)
-    if (kinds.length !== history.endOf(transaction) - first) return UNUSUAL
-    if (history.workload === undefined || (workload !== undefined && workload !== history.workload)) return UNUSUAL
-    for (let n = 0; n < kinds.length; n++) {
-      const [i, value] = [first + n, values.at(n)]
-      if (kinds.at(n) !== history.kinds.at(i) || history.key(keys.at(n)) !== history.keys.at(i)) return UNUSUAL
-      const isAnswer = value === NOTHING || (value === LIST) === (history.workload === "append")
-      if (kinds.at(n) === WRITE ? value !== history.values.at(i) : !isAnswer) return UNUSUAL
-    }
-    for (let n = 0, element = 0; n < kinds.length; n++) {
-      if (kinds.at(n) === WRITE) continue
-      let read = values.at(n)
-      if (read === NOTHING) read = INITIAL
-      else if (read === LIST) {
-        read = history.versions.initial(history.keys.at(first + n))
-        for (; element < ends.at(n); element++) read = history.versions.next(read, elements.at(element))
-      }
-      history.values.set(first + n, read)
-    }
-    return undefined
   }
 
   /** Adds the operations of the transaction that began last. */

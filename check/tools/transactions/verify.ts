@@ -99,7 +99,6 @@ export const transactionsAt =
       },
       add: (event, line) => events.add(event, line),
       end: () => events.end(),
-      scan: (bytes, at) => events.scan(bytes, at),
       invoke: (event, client, clock, line) => events.invoke(event, client, clock, line),
       complete: (row, outcome, event, clock) => events.complete(row, outcome, event, clock),
       finish: (read) => {

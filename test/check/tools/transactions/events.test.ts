@@ -27,7 +27,7 @@ const asJson = (edn: string): string =>
   ).replaceAll("nil", "null")
 
 test.each(["append", "register"] as const)(
-  "%s: the quick reader and the one for all cases read the same, in EDN and JSON",
+  "%s: EDN and JSON give the same transactions",
   async (workload) => {
     const lines = [...generate({ workload, transactions: 300, open: 0.05, seed: 5 })]
     const quick = columns(await read(lines.join("\n")))
@@ -37,19 +37,6 @@ test.each(["append", "register"] as const)(
     expect(columns(await read(`[${lines.map(asJson).join(",\n")}]`))).toEqual(quick)
   }
 )
-
-test("events of Jepsen, with nanoseconds and as records, are read quickly, too", () => {
-  for (
-    const [before, more] of [["", ""], ["", ", :time 3291485317004, :index 0"], [
-      "#jepsen.history.Op",
-      ", :time 3291485317004, :index 0"
-    ]]
-  ) {
-    const events = new TransactionEvents("h")
-    const line = `${before}{:process 0, :type :invoke, :f :txn, :value [[:r 5 nil]]${more}}`
-    expect(events.scan(Buffer.from(`${line}\n`), 0)?.end).toBe(line.length)
-  }
-})
 
 test("names of objects and elements may be anything", async () => {
   const history = await read(

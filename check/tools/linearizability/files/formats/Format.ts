@@ -1,7 +1,7 @@
 // What all formats have in common: each reads blocks of bytes, and hands on every history as soon as it is whole.
 import type { History } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
-import type { Event, EventStore } from "./events.ts"
+import type { EventStore } from "./events.ts"
 import type { StepTable } from "./StepTable.ts"
 
 /** A history as a file has it. Of the histories in a bundle each has its id, its model and perhaps its verdict. */
@@ -55,15 +55,11 @@ export interface Meaning {
 export interface Sink<Item> {
   readonly operations: number
   readonly add: (item: Item, line: number) => string | undefined
-  /** Takes the item that begins at `at` from the bytes, if it is written in the usual way on one line; answers where it ends, or -1. */
-  readonly quick?: ((bytes: Uint8Array, at: number, line: number) => number) | undefined
   readonly end: () => void
 }
 
 /** Stores the transactions of a history (check/tools/transactions has it). */
 export interface TransactionSink extends EventStore {
-  /** Reads the event that begins at `at` from the bytes, if it is a transaction on one line, written in the usual way. */
-  readonly scan: (bytes: Uint8Array, at: number) => (Event & { readonly end: number }) | undefined
   /** Takes the rest of the history, whose plain operations become transactions. */
   readonly finish: (read: Read) => void
 }

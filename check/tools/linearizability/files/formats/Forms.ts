@@ -42,13 +42,6 @@ export abstract class Forms {
     this.at++
   }
 
-  /** Goes on where `read` says that it has read to, from the bytes up to the end of the block; -1: it has read nothing. */
-  passBy(read: (bytes: Uint8Array, at: number, line: number) => number): boolean {
-    const to = read(this.bytes, this.at, this.line)
-    if (to !== -1) this.at = to
-    return to !== -1
-  }
-
   /** The rest of the line, if it ends in this block. */
   restOfLine(): string | undefined {
     const lineEnd = endOfLine(this.bytes, this.at, this.end)

@@ -84,27 +84,18 @@ export class Events implements Sink<Event> {
 
   /** Takes the next event. Returns what is wrong with it, if something is. */
   add(event: Event, line: number): string | undefined {
-    return this.#add(event, isTransaction(event), line)
-  }
-
-  /** Reads a transaction straight from the bytes. An event that does not fit changes nothing, and is left to `add`. */
-  readonly quick = (bytes: Uint8Array, at: number, line: number): number => {
-    const event = this.#transactions?.scan(bytes, at)
-    return event !== undefined && this.#add(event, true, line) === undefined ? event.end : -1
-  }
-
-  #add(event: Event, isTransactional: boolean, line: number): string | undefined {
     const { index = null, process = null } = event
     if (index !== null && (!Number.isInteger(index) || (index as number) <= (this.#clock ?? -Infinity))) {
       return `index ${JSON.stringify(index)} is no integer larger than those before`
     }
     const clock = index === null ? (this.#clock ?? 0) + 1 : index as number
-    const wrong = isNemesis(process) ? this.#passOver(process) : this.#pair(event, isTransactional, clock, line)
+    const wrong = isNemesis(process) ? this.#passOver(process) : this.#pair(event, clock, line)
     if (wrong === undefined) this.#clock = clock
     return wrong
   }
 
-  #pair(event: Event, isTransactional: boolean, clock: number, line: number): string | undefined {
+  #pair(event: Event, clock: number, line: number): string | undefined {
+    const isTransactional = isTransaction(event)
     const { process = null } = event
     if (process === null && !isTransactional) {
       return "not an event: expected process, type, f and value, and there is no process"

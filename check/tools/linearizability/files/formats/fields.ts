@@ -35,9 +35,6 @@ const withOthers = (event: Event, map: Fields, known: ReadonlySet<string>): Even
 /** Adds the fields of an event in EDN that are not among the usual ones. */
 export const withOtherEdnFields = (event: Event, others: Fields): Event => withOthers(event, others, ednNames)
 
-/** Is this field of an event in EDN only named in a note? */
-export const isIgnoredInEdn = (name: string): boolean => !ednNames.has(name) && !START.test(name) && !COMMIT.test(name)
-
 /** An event in EDN, also as a record: `#jepsen.history.Op{…}`. */
 export const ednEvent = (form: Json): Event | undefined => {
   if (!isMap(form)) return undefined

@@ -62,7 +62,6 @@ export class MapsReader<Item> implements FormatReader {
 
   #item() {
     const forms = this.#forms
-    if (this.#sink.quick !== undefined && forms.passBy(this.#sink.quick)) return
     const { at, line } = forms
     const item = this.#fastItem?.() ?? this.#itemOf(forms.form())
     const wrong = item === undefined ? "not an event: expected a map of process, type, f and value" : this.#sink.add(item, line)

@@ -92,7 +92,7 @@ test("the fast path gives the events, lines and mistakes of the general reader",
   expect(refused).toBeGreaterThan(RUNS / 10)
 })
 
-test("the fast paths give the transactions, notes and mistakes of the general reader", () => {
+test("the fast path gives the transactions, notes and mistakes of the general reader", () => {
   const random = new Random(2)
   let [scanned, accepted] = [0, 0]
   for (let run = 0; run < RUNS; run++) {
@@ -108,13 +108,7 @@ test("the fast paths give the transactions, notes and mistakes of the general re
         store.finish(read)
       }
       const events = new Events({ file: "h", emit, transactions: () => store }, { fail: "no-effect" })
-      const quick = (bytes: Uint8Array, at: number, line: number) => {
-        const end = events.quick(bytes, at, line)
-        if (end !== -1 && /:node|:error/.test(Buffer.from(bytes.subarray(at, end)).toString())) scanned++
-        return end
-      }
-      const sink = { operations: 0, add: events.add.bind(events), end: () => events.end() }
-      const mistake = isFast ? mistakeIn(text, cut, { ...sink, quick }, () => {}) : mistakeIn(text, cut, sink)
+      const mistake = mistakeIn(text, cut, events, isFast ? () => scanned++ : undefined)
       const { calls, keys, kinds, lines, outcomes, processes, returns, timestamps, values } = store.history
       const columns = [calls, keys, kinds, lines, outcomes, processes, returns, values].map((c) => [...c.whole()])
       return mistake ?? { said, columns, timestamps }
