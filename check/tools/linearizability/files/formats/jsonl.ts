@@ -1,7 +1,7 @@
 // Lockstep's own format: JSON lines. Either one operation per line (one history), or one history per line (a bundle).
 //
 // Lines as programs write them are read straight from their bytes: no string and no object is made of them. Whatever is
-// unusual about a line (escapes, nested values, a mistake) is left to strict.ts, which knows all of JSON.
+// unusual about a line (nested values, a mistake) is left to strict.ts, which knows all of JSON.
 import { APPLIED, FAILED, HistoryWriter, UNKNOWN } from "../../history/History.ts"
 import { Texts } from "../../history/Texts.ts"
 import { viewOf } from "../../history/viewOf.ts"
@@ -9,6 +9,7 @@ import { BACKSLASH, COLON, endOfLine, isDigit, LINE_FEED, QUOTE, SPACE, startsWi
 import type { FormatReader, Reading } from "./Format.ts"
 import { Omissions } from "./Omissions.ts"
 import type { StrictLines } from "./strict.ts"
+import { endOfEscape, numberOfEscaped } from "./escapes.ts"
 import { Times } from "./exact.ts"
 
 const ZERO = 0x30
@@ -27,12 +28,15 @@ const lengths = Int32Array.from(quoted, (name) => name.length)
 const firstWords = Int32Array.from(quoted, (name) => name.readInt32LE(0))
 const lastWords = Int32Array.from(quoted, (name) => name.readInt32LE(name.length - 4))
 /** A line without one of these is for strict.ts. */
-const REQUIRED = (1 << CLIENT) | (1 << OP) | (1 << KEY) | (1 << CALL) | (1 << RETURN)
+const REQUIRED = (1 << OP) | (1 << CALL)
 
 const [NULL, TRUE, FALSE] = ["null", "true", "false"].map((word) => Buffer.from(word)) as [Buffer, Buffer, Buffer]
 
 /** What the reading of a line returns when the line is for strict.ts. */
 const UNUSUAL = -1
+
+/** Whether the value that `endOfValue` passed last is its own canonical text: it has no escape and no space. */
+let isCanonical = true
 
 export class JsonlReader implements FormatReader {
   line = 1
@@ -170,18 +174,23 @@ export class JsonlReader implements FormatReader {
       if (next !== COMMA) return UNUSUAL
     }
     if ((seen & REQUIRED) !== REQUIRED) return UNUSUAL
+    const hasReturn = (seen & (1 << RETURN)) !== 0
+    if (!hasReturn && (seen & (1 << OUTPUT)) !== 0) return UNUSUAL
     i = afterSpace(bytes, i)
     if (bytes[i] === CARRIAGE_RETURN) i++
     if (bytes[i] !== LINE_FEED) return UNUSUAL
     const call = this.#time(bytes, callAt, callEnd)
-    const known = bytes[returnAt] !== NULL[0] ? this.#time(bytes, returnAt, returnEnd) : undefined
+    const known = hasReturn && bytes[returnAt] !== NULL[0] ? this.#time(bytes, returnAt, returnEnd) : undefined
     if (Number.isNaN(call) || (known !== undefined && !(known >= call))) return UNUSUAL
     // Names are only taken from here on, so that a line that is left to strict.ts leaves none behind.
     const op = this.#opNumbers.of(bytes, opAt, opEnd)
-    const key = this.#keyNumbers.of(bytes, keyAt, keyEnd)
+    const hasKey = (seen & (1 << KEY)) !== 0
+    const key = !hasKey ? this.#writer.key("") : this.#keyNumbers.of(bytes, keyAt, keyEnd)
     const returned = applied === FALSE ? FAILED : known ?? (applied === TRUE ? APPLIED : UNKNOWN)
     const row = this.#writer.addRow(client, op, key, value, call, returned, output, this.line)
     if (isStale) this.#writer.markStale(row)
+    if ((seen & (1 << CLIENT)) === 0) this.#omissions.add("client", row)
+    if (!hasKey) this.#omissions.add("key", row)
     if ((seen & (1 << VALUE)) === 0) this.#omissions.add("value", row)
     if ((seen & (1 << OUTPUT)) === 0) this.#omissions.add("output", row)
     return i + 1
@@ -189,7 +198,8 @@ export class JsonlReader implements FormatReader {
 
   /** The number of a value; null, the most frequent one, is 0. */
   #text(bytes: Uint8Array, start: number, end: number): number {
-    return bytes[start] === NULL[0] ? 0 : this.#writer.texts.ofBytes(bytes, start, end)
+    if (bytes[start] === NULL[0]) return 0
+    return isCanonical ? this.#writer.texts.ofBytes(bytes, start, end) : numberOfEscaped(this.#writer.texts, bytes, start, end)
   }
 
   #time(bytes: Uint8Array, start: number, end: number): number {
@@ -252,7 +262,8 @@ const fieldAt = (bytes: Uint8Array, at: number): number => {
   return isName && (field !== APPLIES || startsWith(bytes, at, quoted[field]!)) ? field : UNUSUAL
 }
 
-// The rest finds the end of what begins at `at`: UNUSUAL unless it is written as `canonical` would.
+// The rest finds the end of what begins at `at`: UNUSUAL unless it is written as `canonical` would, but for
+// escapes and spaces.
 
 /** An integer other than -0. What follows it is seen by the caller. */
 const endOfInteger = (bytes: Uint8Array, at: number): number => {
@@ -275,7 +286,7 @@ const isPlain = (word: number): boolean => {
   return (borrows & ~word & 0x80808080) === 0
 }
 
-/** A string without escapes; its quotes belong to it. */
+/** A string; its quotes belong to it. */
 const endOfString = (bytes: Uint8Array, at: number): number => {
   if (bytes[at] !== QUOTE) return UNUSUAL
   const view = viewOf(bytes)
@@ -285,7 +296,13 @@ const endOfString = (bytes: Uint8Array, at: number): number => {
   for (;; i++) {
     const byte = bytes[i]!
     if (byte === QUOTE) return i + 1
-    if (byte === BACKSLASH || byte < SPACE) return UNUSUAL
+    if (byte < SPACE) return UNUSUAL
+    if (byte === BACKSLASH) {
+      const end = endOfEscape(bytes, i)
+      if (end === undefined) return UNUSUAL
+      isCanonical = false
+      i = end - 1
+    }
   }
 }
 
@@ -307,8 +324,9 @@ const endOfScalar = (bytes: Uint8Array, at: number): number => {
   }
 }
 
-/** A scalar, or an array of scalars without spaces. */
+/** A scalar, or an array of scalars with at most one space after each comma. */
 const endOfValue = (bytes: Uint8Array, at: number): number => {
+  isCanonical = true
   if (bytes[at] !== OPEN_BRACKET) return endOfScalar(bytes, at)
   if (bytes[at + 1] === CLOSE_BRACKET) return at + 2
   for (let i = at + 1;; i++) {
@@ -316,5 +334,9 @@ const endOfValue = (bytes: Uint8Array, at: number): number => {
     if (i === UNUSUAL) return UNUSUAL
     if (bytes[i] === CLOSE_BRACKET) return i + 1
     if (bytes[i] !== COMMA) return UNUSUAL
+    if (bytes[i + 1] === SPACE) {
+      isCanonical = false
+      i++
+    }
   }
 }

@@ -1,0 +1,48 @@
+// Goal: the byte reader takes lines as common programs write them, and agrees with the general reader.
+// Method: the same operations as lines and as an array, which only the general reader takes.
+import { expect, test } from "vitest"
+import type { FormatReader, Read, Reading } from "../../../../../../check/tools/linearizability/files/formats/Format.ts"
+import { JsonlReader } from "../../../../../../check/tools/linearizability/files/formats/jsonl.ts"
+import { JsonOperations } from "../../../../../../check/tools/linearizability/files/formats/jsonOperations.ts"
+
+/** What the reader emits, or `undefined` if it leaves a line to the general reader. */
+const read = async (Reader: new(reading: Reading) => FormatReader, text: string): Promise<object | undefined> => {
+  const found: Array<Read> = []
+  const reader = new Reader({ file: "h", emit: (one) => found.push(one) })
+  await reader.missing?.()
+  const bytes = Buffer.from(`${text}\n`)
+  if (reader.read(bytes, bytes.length, true) < bytes.length) return undefined
+  reader.end()
+  const { history, ...rest } = found[0]!
+  const { keyNames, length, texts, values } = history
+  const rows = Array.from({ length }, (_, row) => [history.operation(row), texts.text(values[row]!)])
+  return { ...rest, keyNames, rows, hasHalves: texts.hasHalves }
+}
+
+const expectAgreement = async (lines: ReadonlyArray<string>): Promise<void> =>
+  expect(await read(JsonlReader, lines.join("\n"))).toEqual(await read(JsonOperations, `[${lines.join(",\n")}]`))
+
+const write = (key: string, value: string): string =>
+  `{"client": 1, "op": "write", "key": ${key}, "value": ${value}, "call": 1, "return": 2}`
+
+test.each(["client", "key", "return"])("lines without %s", async (field) => {
+  const line = JSON.stringify({ ...JSON.parse(write('"k"', "1")), [field]: undefined })
+  await expectAgreement([line, line])
+})
+
+test("escapes in keys and values, and spaces in arrays", async () => {
+  const codes = "0000 000a 0022 005c 007f 0080 00e9 00E9 07ff 0800 2028 d7ff d83d de00 dfff e000 ffff".split(" ")
+  const parts = ["", "é", ", ", "\\n", "\\/", '\\"', "\\\\", "u00e9", ...codes.map((code) => `\\u${code}`)]
+  for (const first of [...parts, "\\u4e2d".repeat(1400)]) {
+    const strings = parts.map((second) => `"${first}${second}"`)
+    await expectAgreement(strings.flatMap((text) => [write(text, text), write('"k"', `[${text}, null, " ", -1]`)]))
+  }
+})
+
+test.each(['"\\x"', '"\\u00e"', '"\\u00eg"', '"\\U00e9"', '"\\"', '"\\\n"', "[1, ]", "[1 2]"])(
+  "the general reader gets the invalid %j",
+  async (text) => {
+    expect(await read(JsonlReader, write('"k"', text))).toBeUndefined()
+    expect(await read(JsonlReader, write(text, "1"))).toBeUndefined()
+  }
+)
