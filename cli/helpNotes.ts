@@ -179,7 +179,30 @@ The arguments start an adapter (docs/reference/adapters.md). The flags of drive 
 -- is optional. docs/reference/drive.md has the exit codes.`,
 
   verify: `
-See docs/reference/histories.md and docs/reference/isolation-levels.md.`,
+Verdicts and exit codes:
+  0  ok: a valid order was found, and replayed against the model
+  1  illegal: no valid order exists
+  2  bad input; among several files, one is "refused", and the others are still checked
+  3  unknown, which is no pass: time or memory ran out, no read completed, or no update succeeded or
+     was seen by a read (in a bundle, the last two only get a note)
+Several files exit with the worst code: 2, then 1, then 3.
+
+The verdict's line counts the operations by outcome ("outcomes" in JSON; "operations" omits plain
+ones without effect). A cas that returned false counts as failed, and a :drain as its dequeues.
+Notes list ignored flags, ignored parts of the file, and flags that would change the verdict.
+
+The report explains the first violation on each key. A read is stale if the history up to its return
+would be linearizable had the read begun earlier; the report names the old value and the missed
+write. The axis of --html counts Jepsen's events, or else clock ticks since the first call.
+
+Files are UTF-8 or UTF-16. A directory is searched recursively, and must hold a history. Files are
+selected by name (.jsonl, .ndjson, .edn, .log) or by content (.txt, .json); with --format, any name
+counts. A Jepsen run is one history: history.edn, or else history.txt, or else jepsen.log. Its links
+latest and current add no verdict. These files are skipped, and --json lists them under "skipped":
+other types, results.edn, traces, the server logs of \`lockstep nemesis --data\`, and all other files
+beside or below a run's test.jepsen or test.fressian.
+
+See docs/check/history-formats.md and docs/reference/isolation-levels.md.`,
 
   record: `
 Each workload writes a history in Jepsen's EDN, list-append.edn or rw-register.edn, which is checked

@@ -71,7 +71,7 @@ export const hintsFor = (
   const unknown = history.returns.reduce((count, returned) => (returned === UNKNOWN ? count + 1 : count), 0)
   if (undecided.some(({ reason }) => reason === "time") && unknown > 0) {
     hints.push(
-      `${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/reference/histories.md)`
+      `${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/check/history-formats.md)`
     )
   }
   return hints

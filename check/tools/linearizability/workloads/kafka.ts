@@ -65,8 +65,21 @@ const step = (before: Sent, x: Operation): Sent | undefined => {
 }
 
 /**
- * Each key has one log, on which all replies agree. Each client sends and polls in the order of that log, polls skip
- * nothing, and every acknowledged message is polled.
+ * Log consistency: each key has one log, possibly with unused offsets, with these rules (and anomalies).
+ *
+ * - Every offset in a reply agrees with the log, which has each message at most once (two messages at one offset,
+ *   duplicate message).
+ * - The log has only messages whose send did not fail (unsent message, aborted read).
+ * - In some order that respects real time, each message is sent before it is polled (future read, circular read).
+ * - A client's sends to a key have increasing offsets, unlike in Maelstrom also across an `assign` (nonmonotonic send).
+ * - A client polls consecutive messages (nonmonotonic poll, skipped message).
+ * - An acknowledged message is polled if a later one is, or if a final poll returns nothing of its key (lost message,
+ *   unseen message). A final poll is the last operation of a client to which the key is assigned, after all sends.
+ *
+ * Polls may be stale, and the sends of different clients need not follow real time. A client may poll from any offset
+ * after an `assign` without the key and, while it is subscribed, in each poll. A crash or an unknown outcome ends both
+ * rules about a client's order. Offsets and messages in an `:info` or `:fail` event are ignored, and committed offsets
+ * are not in the history.
  */
 export const kafka: Workload<Sent> = {
   name: "kafka",

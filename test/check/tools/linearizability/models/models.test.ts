@@ -215,7 +215,7 @@ describe("a model made of a built-in one", () => {
   })
 })
 
-test("docs/reference/histories.md has the table of all models (if not: node test/check/tools/linearizability/models/table.ts)", () => {
+test("docs/check/history-formats.md has the table of all models (if not: node test/check/tools/linearizability/models/table.ts)", () => {
   const page = readFileSync(file, "utf8")
   expect(page).toContain("| **`register`** |")
   expect(page).toBe(withModels(page))

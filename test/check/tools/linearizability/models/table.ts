@@ -1,12 +1,12 @@
 /**
- * The table of models in docs/reference/histories.md, generated from the models. To write it, run `node
+ * The table of models in docs/check/history-formats.md, generated from the models. To write it, run `node
  * test/check/tools/linearizability/models/table.ts`.
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { models } from "../../../../../check/tools/linearizability/index.ts"
 
-export const file = fileURLToPath(new URL("../../../../../docs/reference/histories.md", import.meta.url))
+export const file = fileURLToPath(new URL("../../../../../docs/check/history-formats.md", import.meta.url))
 
 /** The column "meaning", by model or by model and operation. */
 const meanings: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ const meanings: Readonly<Record<string, string>> = {
   "kv cas": "null stands for an absent key",
   "kv delete": "may return whether the key existed",
   "kv-empty": "like `kv`, but an absent key reads as the empty string",
-  "versioned-kv": "the [store of MIT 6.5840](workloads.md); an absent key has version 0",
+  "versioned-kv": "the [store of MIT 6.5840](#mit-65840); an absent key has version 0",
   "versioned-kv get": "null stands for `ErrNoKey`",
   "versioned-kv put": "writes if the version matches",
   set: "a set, initially empty",
