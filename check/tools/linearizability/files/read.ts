@@ -1,18 +1,8 @@
 // From the bytes of a history file, as they come, to histories that fit their models.
 import { isUtf8 } from "node:buffer"
 import { adapt } from "./adaptToModel.ts"
-import { EdnEventForms } from "./formats/EdnEventForms.ts"
-import { endOfLine, LINE_FEED } from "./formats/Format.ts"
+import { endOfLine, LINE_FEED, NOT_LOADED } from "./formats/Format.ts"
 import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, TransactionSink } from "./formats/Format.ts"
-import { Events } from "./formats/events.ts"
-import { ednEvent, jsonEvent } from "./formats/fields.ts"
-import { MapsReader } from "./formats/jepsen.ts"
-import { JepsenLogReader } from "./formats/jepsenLog.ts"
-import { JsonForms } from "./formats/json.ts"
-import { JsonlReader } from "./formats/jsonl.ts"
-import { JsonOperations } from "./formats/jsonOperations.ts"
-import { isPlume, PlumeReader } from "./formats/plume.ts"
-import { PorcupineOperations } from "./formats/porcupineOperations.ts"
 import { HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import { largeIntegerIn } from "../history/largeIntegers.ts"
@@ -22,14 +12,13 @@ import type { Model } from "../history/Model.ts"
 import { answersNumbers, hasAnswer, modelFor, models } from "../models/index.ts"
 import type { Json } from "../history/Texts.ts"
 import { beginningWith } from "../models/initialValue.ts"
-import { workloadFor, workloads } from "../workloads/index.ts"
 import { takeNilForAnything, takeNilForEmpty } from "./nilReads.ts"
 import { asUtf8 } from "./utf8.ts"
 
 interface FormatKind {
   readonly fail: FailMeans
   readonly nil: NilMeans
-  readonly reader: (reading: Reading, meaning: Meaning, beginning: string) => FormatReader
+  readonly reader: (reading: Reading, meaning: Meaning, beginning: string) => Promise<FormatReader>
   /** The model unless somebody names one; otherwise the one that has the history's operations. */
   readonly model?: (history: History) => string | undefined
 }
@@ -41,34 +30,37 @@ const knossos = {
   model: (history: History) => (!history.opNames.includes("acquire") ? undefined : answersNumbers(history, "acquire") ? "fenced-lock" : "mutex")
 } satisfies Partial<FormatKind>
 
-const edn: FormatKind["reader"] = (reading, meaning) => {
-  const forms = new EdnEventForms(reading.file)
-  return new MapsReader(forms, new Events(reading, meaning), ednEvent, () => forms.event())
-}
+const ofEvents = (name: "edn" | "json" | "log" | "porcupineJson"): FormatKind["reader"] => async (reading, meaning) =>
+  (await import("./formats/eventReaders.ts"))[name](reading, meaning)
+
+const jsonl: FormatKind["reader"] = async (reading, _, beginning) =>
+  hasOwnLines(beginning)
+    ? new (await import("./formats/jsonl.ts")).JsonlReader(reading)
+    : (await import("./formats/jsonOperations.ts")).jsonOperations(reading)
 
 /** Does each operation have a line? */
 const hasOwnLines = (beginning: string): boolean => !/^\s*(?:\[|\{\s*\n)/.test(beginning)
 
 const formats = {
   // Its operations say themselves what they mean.
-  jsonl: { reader: (reading, _, beginning) => (hasOwnLines(beginning) ? new JsonlReader(reading) : new JsonOperations(reading)), fail: "no-effect", nil: "absent" },
-  "jepsen-edn": { reader: edn, ...knossos },
-  "jepsen-json": { reader: (reading, meaning) => new MapsReader(new JsonForms(reading.file), new Events(reading, meaning), jsonEvent), ...knossos },
+  jsonl: { reader: jsonl, fail: "no-effect", nil: "absent" },
+  "jepsen-edn": { reader: ofEvents("edn"), ...knossos },
+  "jepsen-json": { reader: ofEvents("json"), ...knossos },
   "jepsen-log": {
-    reader: (reading, meaning) => new JepsenLogReader(reading, meaning),
+    reader: ofEvents("log"),
     // As Porcupine takes its logs of etcd.
     fail: "answered-no",
     nil: "absent",
     model: (history) => (history.opNames.every((op) => ["read", "write", "cas"].includes(op)) ? "cas" : knossos.model(history))
   },
-  porcupine: { reader: edn, fail: "no-effect", nil: "absent", model: () => "kv-empty" },
+  porcupine: { reader: ofEvents("edn"), fail: "no-effect", nil: "absent", model: () => "kv-empty" },
   "porcupine-json": {
-    reader: (reading, meaning) => new MapsReader(new JsonForms(reading.file), new PorcupineOperations(reading, meaning), (form) => form),
+    reader: ofEvents("porcupineJson"),
     fail: "no-effect",
     nil: "absent",
     model: (history) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op)) ? undefined : hasAnswer(history, "get", null) ? "kv" : "kv-empty")
   },
-  plume: { reader: (reading) => new PlumeReader(reading), fail: "no-effect", nil: "absent" }
+  plume: { reader: async (reading): Promise<FormatReader> => new (await import("./formats/plume.ts")).PlumeReader(reading), fail: "no-effect", nil: "absent" }
 } satisfies Record<string, FormatKind>
 
 /**
@@ -104,6 +96,8 @@ export interface ReadOptions {
   readonly model?: Model | string | undefined
   /** Who takes the events of a history of transactions, which is not among those that are yielded; otherwise it is refused. */
   readonly transactions?: ((format: Format) => TransactionSink) | undefined
+  /** Loads what `transactions` needs. It is awaited before that is called, and only then. */
+  readonly loadTransactions?: (() => Promise<unknown>) | undefined
   /** Plain operations are to be judged as transactions: `transactions` takes those that no model of single objects can. */
   readonly asTransactions?: boolean | undefined
   /** Called after each block with the operations that were read so far. */
@@ -125,7 +119,7 @@ export const formatOf = (beginning: string): Format | undefined => {
     if (text.startsWith("[") && /"(?:client|call)"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
     if (text.startsWith("[") || (/"process"\s*:/.test(first) && !/"client"\s*:/.test(first))) return "jepsen-json"
   }
-  if (isPlume(text)) return "plume"
+  if (/^[rw]\s*\((?:[^,()\n]*,){3}/.test(text)) return "plume"
   // Only EDN has comments.
   if (text === "" && beginning.trim() !== "") return "jepsen-edn"
   if (text === "" || /^\{\s*(?:["}]|$)/.test(text)) return "jsonl"
@@ -161,6 +155,11 @@ export async function* readHistories(
 class Blocks {
   readonly #options: ReadOptions
   #reader: FormatReader | undefined
+  #format: Format = "jsonl"
+  #sink: TransactionSink | undefined
+  /** The reader has stopped before the first transaction. */
+  #needsSink = false
+  readonly #emitted: Array<Read> = []
   readonly #found: Array<Checkable> = []
   #bytes = new Uint8Array()
   #length = 0
@@ -191,6 +190,7 @@ class Blocks {
     this.#append(Uint8Array.of(LINE_FEED))
     await this.#read(true)
     this.#reader!.end()
+    await this.#fitEmitted()
   }
 
   #append(block: Uint8Array) {
@@ -207,14 +207,16 @@ class Blocks {
 
   async #read(isLast: boolean) {
     this.#checkUtf8(isLast)
-    const reader = (this.#reader ??= this.#open())
-    let taken = this.#readBy(reader, isLast)
-    while (reader.missing !== undefined) {
-      await reader.missing()
-      this.#drop(taken)
-      taken = this.#readBy(reader, isLast)
+    const reader = (this.#reader ??= await this.#open())
+    try {
+      do {
+        await (this.#needsSink ? this.#openSink() : reader.missing?.())
+        this.#drop(this.#readBy(reader, isLast))
+      } while (this.#needsSink || reader.missing !== undefined)
+    } finally {
+      // An error in these histories lies before the reader's.
+      await this.#fitEmitted()
     }
-    this.#drop(taken)
     // What isn't whole is looked at again when it has grown for good: so all looking takes time in proportion to it.
     this.#wanted = 2 * this.#length
   }
@@ -235,9 +237,9 @@ class Blocks {
     this.#checked -= taken
   }
 
-  #open(): FormatReader {
+  #open(): Promise<FormatReader> {
     if (BYTE_ORDER_MARK.equals(this.#bytes.subarray(0, 3))) this.#drop(3)
-    const { asTransactions, fail, file, format: told, keys, model, nil, transactions } = this.#options
+    const { asTransactions, fail, file, format: told, keys, model, transactions } = this.#options
     const beginning = Buffer.from(this.#bytes.buffer, 0, Math.min(this.#length, ENOUGH)).toString()
     const format = told ?? formatOf(beginning)
     if (format === undefined) {
@@ -252,19 +254,35 @@ class Blocks {
       isOwnModel: typeof model === "object",
       asTransactions
     }
-    let sink: TransactionSink | undefined
-    const sinkOf = transactions && (() => sink ??= transactions(format))
-    const emit = (read: Read) => {
+    this.#format = format
+    const sinkOf = () => {
+      this.#needsSink = this.#sink === undefined
+      return this.#sink ?? NOT_LOADED
+    }
+    return kind.reader({ file, emit: (read) => this.#emitted.push(read), transactions: transactions && sinkOf }, meaning, beginning)
+  }
+
+  async #openSink(): Promise<TransactionSink> {
+    this.#needsSink = false
+    await this.#options.loadTransactions?.()
+    return (this.#sink ??= this.#options.transactions!(this.#format))
+  }
+
+  /** Gives each emitted history its model, or passes it to the sink of transactions. */
+  async #fitEmitted() {
+    const { asTransactions, nil, transactions } = this.#options
+    const format = this.#format
+    for (const read of this.#emitted.splice(0)) {
       const { history: { opNames }, hasRealTime = true, hasTransactions = false } = read
       const hasLists = opNames.includes("append") && opNames.includes("read") && read.id === undefined
       const unused = unusedOptions(read, format, this.#options)
       const noted = unused.length === 0 ? read : { ...read, notes: [...read.notes ?? [], ...unused] }
-      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) {
+      if (transactions !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) {
         const nils = nil === "anything" ? takeNilForAnything(read.history).notes : []
-        sinkOf().finish({ ...noted, notes: [...noted.notes ?? [], ...nils] })
-      } else this.#found.push(fitted(noted, format, this.#options))
+        const sink = await this.#openSink()
+        sink.finish({ ...noted, notes: [...noted.notes ?? [], ...nils] })
+      } else this.#found.push(await fitted(noted, format, this.#options))
     }
-    return kind.reader({ file, emit, transactions: sinkOf }, meaning, beginning)
   }
 
   /** A character that the end of the block cuts is looked at with the next block. */
@@ -291,18 +309,20 @@ const startOfLastCharacter = (bytes: Uint8Array, end: number): number => {
   return at
 }
 
-const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format, options: ReadOptions): Checkable => {
+const loadWorkloads = () => import("../workloads/index.ts")
+
+const fitted = async ({ history, model: named, usual, ...rest }: Read, format: Format, options: ReadOptions): Promise<Checkable> => {
   const { asTransactions, file, init, model: wanted, nil } = options
   const kind: FormatKind = formats[format]
   const name = typeof wanted === "object" ? undefined : wanted ?? named ?? kind.model?.(history)
-  const choose = () => typeof wanted === "object" ? wanted : workloadFor(history, name) ?? modelFor(history, name)
-  const first = choose()
+  const choose = async () => typeof wanted === "object" ? wanted : modelFor(history, name) ?? (await loadWorkloads()).workloadFor(history, name)
+  const first = await choose()
   const hasEvents = usual !== undefined
   const empties = first === undefined || (hasEvents && nil === "anything") ? [] : takeNilForEmpty(history, first)
   const isAnything = hasEvents && (nil ?? (asTransactions === true ? "absent" : kind.nil)) === "anything"
   const nils = isAnything ? takeNilForAnything(history) : { rows: [], notes: [] }
   // The answers that remain tell the dialect of a map.
-  const found = nils.rows.length === 0 ? first : choose()
+  const found = nils.rows.length === 0 ? first : await choose()
   const model = found === undefined || init === undefined ? found : beginningWith(found, init)
   if (found !== undefined && model === undefined) {
     throw new HistoryError({ file, reason: `model ${found.name} can't begin with ${JSON.stringify(init)}` })
@@ -311,7 +331,7 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
     const reason =
       name === undefined
         ? `no model has all of these operations: ${history.opNames.join(", ")}`
-        : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...workloads }).join(", ")})`
+        : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...(await loadWorkloads()).workloads }).join(", ")})`
     throw new HistoryError({ file, line: history.lines[0] ?? 1, reason })
   }
   const dropped = [...empties, ...nils.notes, ...adapt(history, usual, model)]

@@ -5,12 +5,9 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { objectsIn } from "../history/parts.ts"
 import type { CheckResult, Verdict } from "../history/Result.ts"
-import { checkWorkload } from "../workloads/checkWorkload.ts"
 import type { WorkloadResult } from "../workloads/checkWorkload.ts"
 import { isWorkload } from "../workloads/Workload.ts"
 import type { WorkloadPromise } from "../workloads/Workload.ts"
-import { checkSequential } from "./sequential.ts"
-import { checkBoundedStaleness } from "./staleness.ts"
 
 export const consistencies = ["linearizable", "sequential"] as const
 export type Consistency = (typeof consistencies)[number]
@@ -51,9 +48,9 @@ export const checkPromise = async (
   { consistency, staleBound, ...options }: PromiseOptions,
   check: (history: History, model: Model, options: CheckOptions) => CheckResult | Promise<CheckResult> = checkLinearizable
 ): Promise<{ readonly report: PromiseReport; readonly result?: CheckResult }> => {
-  if (isWorkload(model)) return { report: reportOf(checkWorkload(history, model, options)) }
+  if (isWorkload(model)) return { report: reportOf((await import("../workloads/checkWorkload.ts")).checkWorkload(history, model, options)) }
   if (consistency === "sequential") {
-    const found = checkSequential(history, model, options)
+    const found = (await import("./sequential.ts")).checkSequential(history, model, options)
     const { promise, verdict } = found
     const report: PromiseReport = {
       promise,
@@ -68,7 +65,7 @@ export const checkPromise = async (
     const result = await check(history, model, options)
     return { report: { promise: "linearizability", ...byKey(result) }, result }
   }
-  const { bad, ...found } = byKey(checkBoundedStaleness(history, model, staleBound, options))
+  const { bad, ...found } = byKey((await import("./staleness.ts")).checkBoundedStaleness(history, model, staleBound, options))
   const said = (reason: string) => `${staleBound === Infinity ? "however old stale reads may be" : `were stale reads called ${staleBound} earlier`}, still ${reason}`
   const report: PromiseReport = { promise: "bounded staleness", staleBound, ...found, bad: bad.map(({ key, reason }) => ({ key, reason: said(reason) })) }
   return { report }

@@ -64,13 +64,16 @@ export interface TransactionSink extends EventStore {
   readonly finish: (read: Read) => void
 }
 
+/** In place of the sink of transactions, and from `Sink.add`: the reader stops before the event, and gets it again. */
+export const NOT_LOADED = "the checker of transactions is not loaded"
+
 /** What a format's reader is told. */
 export interface Reading {
   /** For error messages. */
   readonly file: string
   readonly emit: (read: Read) => void
   /** Who takes the events of transactions; without it they are refused. */
-  readonly transactions?: (() => TransactionSink) | undefined
+  readonly transactions?: (() => TransactionSink | typeof NOT_LOADED) | undefined
 }
 
 /** Reads one file of one format. Its methods throw a `HistoryError` at the first thing that is wrong. */

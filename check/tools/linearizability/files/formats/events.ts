@@ -2,6 +2,7 @@
 // pairs the events of plain operations and of transactions by the same rules. The clock is the order of the events.
 import { HistoryError } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
+import { NOT_LOADED } from "./Format.ts"
 import type { Meaning, Reading, Sink, TransactionSink } from "./Format.ts"
 import { PlainEvents } from "./PlainEvents.ts"
 import { Clients, isNemesis } from "./processes.ts"
@@ -110,7 +111,12 @@ export class Events implements Sink<Event> {
     const isComment = type === "info" && typeof process === "string" && open === undefined && !isTransactional
     if (isComment) return this.#passOver(process)
     if (type === undefined) return `its type is ${shown(event.type ?? null)}: expected invoke, ok, fail or info`
-    const store = isTransactional ? this.#transactions ??= this.#reading.transactions?.() : this.#plain
+    if (isTransactional && this.#transactions === undefined) {
+      const sink = this.#reading.transactions?.()
+      if (sink === NOT_LOADED) return sink
+      this.#transactions = sink
+    }
+    const store = isTransactional ? this.#transactions : this.#plain
     if (store === undefined) return refusalOf(event)
     this.#times.add(event, line)
     if (event.ignored !== undefined) for (const name of event.ignored) this.#ignored.add(name)

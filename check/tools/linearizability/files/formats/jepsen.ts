@@ -2,6 +2,7 @@
 // `{:process 3, :type :invoke, :f :cas, :value [1 4], :time 5120, :index 17}`; in JSON an array of objects.
 // Porcupine's logs of a map are written so, too: `{:process 0, :type :invoke, :f :append, :key "4", :value "x 0 1 y"}`.
 import type { Json } from "../../history/Texts.ts"
+import { NOT_LOADED } from "./Format.ts"
 import type { FormatReader, Sink } from "./Format.ts"
 import { END } from "./Forms.ts"
 import type { Forms } from "./Forms.ts"
@@ -55,17 +56,22 @@ export class MapsReader<Item> implements FormatReader {
       this.#close = closing.get(next)
       this.#isOpen = forms.error("the history that begins here does not end")
       forms.pass()
-    } else this.#item()
+    } else if (!this.#item()) return false
     this.#isFirst = false
     return true
   }
 
-  #item() {
+  /** False if the item must be read again later. */
+  #item(): boolean {
     const forms = this.#forms
     const { at, line } = forms
     const item = this.#fastItem?.() ?? this.#itemOf(forms.form())
     const wrong = item === undefined ? "not an event: expected a map of process, type, f and value" : this.#sink.add(item, line)
-    if (wrong !== undefined) throw forms.error(wrong, at)
+    if (wrong === undefined) return true
+    if (wrong !== NOT_LOADED) throw forms.error(wrong, at)
+    forms.at = at
+    forms.line = line
+    return false
   }
 
   end() {

@@ -4,7 +4,7 @@ import type { Json } from "../../history/Texts.ts"
 import { EdnForms } from "./edn.ts"
 import { Events } from "./events.ts"
 import type { Event } from "./events.ts"
-import { endOfLine } from "./Format.ts"
+import { endOfLine, NOT_LOADED } from "./Format.ts"
 import type { FormatReader, Meaning, Reading } from "./Format.ts"
 import { END } from "./Forms.ts"
 
@@ -75,6 +75,7 @@ export class JepsenLogReader implements FormatReader {
       const text = raw.includes("\u001b") ? stripVTControlCharacters(raw) : raw
       const event = eventInLog(text) ?? this.#otherEvent(text)
       const wrong = event && this.#events.add(event, this.line)
+      if (wrong === NOT_LOADED) return at
       if (wrong !== undefined) throw this.#error(wrong)
       at = lineEnd + 1
       this.line++

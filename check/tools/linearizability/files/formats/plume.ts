@@ -18,9 +18,6 @@ const DIGITS = 9
 /** A message quotes at most so many characters of a line. */
 const QUOTED = 60
 
-/** Does the text begin with a step? */
-export const isPlume = (text: string): boolean => /^[rw]\s*\((?:[^,()\n]*,){3}/.test(text)
-
 export class PlumeReader implements FormatReader {
   line = 1
   operations = 0

@@ -202,7 +202,7 @@ describe("lines read from bytes and lines read as JSON", () => {
     })
 
   /** The same JSON, but no line that is read from its bytes. */
-  const escaped = (text: string) => text.replace('"client"', String.raw`"\u0063lient"`)
+  const escaped = (text: string) => text.replace('"client"', String.raw`"\u0063lient"`).replace('"call"', String.raw`"\u0063all"`)
 
   const outcome = async (lines: ReadonlyArray<string>) => {
     try {

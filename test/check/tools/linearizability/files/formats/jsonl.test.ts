@@ -3,13 +3,14 @@
 import { expect, test } from "vitest"
 import type { FormatReader, Read, Reading } from "../../../../../../check/tools/linearizability/files/formats/Format.ts"
 import { JsonlReader } from "../../../../../../check/tools/linearizability/files/formats/jsonl.ts"
-import { JsonOperations } from "../../../../../../check/tools/linearizability/files/formats/jsonOperations.ts"
+import { jsonOperations } from "../../../../../../check/tools/linearizability/files/formats/jsonOperations.ts"
+
+const fromBytes = (reading: Reading): FormatReader => new JsonlReader(reading)
 
 /** What the reader emits, or `undefined` if it leaves a line to the general reader. */
-const read = async (Reader: new(reading: Reading) => FormatReader, text: string): Promise<object | undefined> => {
+const read = async (open: (reading: Reading) => FormatReader, text: string): Promise<object | undefined> => {
   const found: Array<Read> = []
-  const reader = new Reader({ file: "h", emit: (one) => found.push(one) })
-  await reader.missing?.()
+  const reader = open({ file: "h", emit: (one) => found.push(one) })
   const bytes = Buffer.from(`${text}\n`)
   if (reader.read(bytes, bytes.length, true) < bytes.length) return undefined
   reader.end()
@@ -20,7 +21,7 @@ const read = async (Reader: new(reading: Reading) => FormatReader, text: string)
 }
 
 const expectAgreement = async (lines: ReadonlyArray<string>): Promise<void> =>
-  expect(await read(JsonlReader, lines.join("\n"))).toEqual(await read(JsonOperations, `[${lines.join(",\n")}]`))
+  expect(await read(fromBytes, lines.join("\n"))).toEqual(await read(jsonOperations, `[${lines.join(",\n")}]`))
 
 const write = (key: string, value: string): string =>
   `{"client": 1, "op": "write", "key": ${key}, "value": ${value}, "call": 1, "return": 2}`
@@ -42,7 +43,7 @@ test("escapes in keys and values, and spaces in arrays", async () => {
 test.each(['"\\x"', '"\\u00e"', '"\\u00eg"', '"\\U00e9"', '"\\"', '"\\\n"', "[1, ]", "[1 2]"])(
   "the general reader gets the invalid %j",
   async (text) => {
-    expect(await read(JsonlReader, write('"k"', text))).toBeUndefined()
-    expect(await read(JsonlReader, write(text, "1"))).toBeUndefined()
+    expect(await read(fromBytes, write('"k"', text))).toBeUndefined()
+    expect(await read(fromBytes, write(text, "1"))).toBeUndefined()
   }
 )
