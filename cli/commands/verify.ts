@@ -9,6 +9,7 @@ import { failMeanings, keyPlaces, nilMeanings } from "../../check/tools/lineariz
 import { formatNames, models, workloads } from "../../check/tools/linearizability/index.ts"
 import { consistencies } from "../../check/tools/linearizability/weaker/promises.ts"
 import { historyPicture } from "../../check/tools/linearizability/pictures/HistoryPicture.ts"
+import { verdictPicture } from "../../check/tools/linearizability/pictures/verdictPicture.ts"
 import { levels } from "../../check/tools/transactions/levels.ts"
 import { transactionsPicture } from "../../check/tools/transactions/picture.ts"
 import { Ending, honouringInterrupts } from "../common/Ending.ts"
@@ -115,13 +116,13 @@ export const verify = Command.make("verify", flags, (flags) =>
     }
     const { value } = yield* honouringInterrupts((signal) => Effect.promise(() => verifyHistories({ ...flags, ...given, hasPage: Option.isSome(flags.html) }, signal)))
     if (value.text !== undefined) yield* Console.log(value.text)
-    const { checked, transactions } = value
+    const { checked, only, transactions } = value
     if (transactions !== undefined) yield* writePage(flags.html, () => transactionsPicture(transactions))
-    if (checked?.result !== undefined) {
+    else if (checked?.result !== undefined) {
       const { file, history, model, report, result } = checked
       // These formats have times. The others only order their events.
       const unit = report.format === "jsonl" || report.format === "porcupine-json" ? "tick" : "event"
-      yield* writePage(flags.html, () => historyPicture(history, model, result, { title: file, unit }))
-    }
+      yield* writePage(flags.html, () => historyPicture(history, model, { ...result, verdict: report.verdict }, { title: file, unit }))
+    } else if (only !== undefined) yield* writePage(flags.html, () => verdictPicture(only))
     if (value.ending !== undefined) return yield* new Ending({ ending: value.ending, message: value.message })
   }))

@@ -9,12 +9,14 @@ import type { History } from "../../check/tools/linearizability/history/History.
 import type { Explanation } from "../../check/tools/linearizability/history/Result.ts"
 import type { Json } from "../../check/tools/linearizability/history/Texts.ts"
 import type { Explained } from "../../check/tools/linearizability/pictures/Explained.ts"
+import type { Explainable } from "../../check/tools/linearizability/pictures/Timeline.ts"
+import { runOf } from "../../check/tools/linearizability/files/runs.ts"
 import type { Consistency } from "../../check/tools/linearizability/weaker/promises.ts"
 import type { Format } from "../../check/tools/linearizability/files/read.ts"
 import { verifyFiles } from "../../check/tools/linearizability/files/verify.ts"
 import type { Checked, HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import type { ExplainedAnomaly } from "../../check/tools/transactions/explain.ts"
-import { anomalyLines, summaryLines } from "../../check/tools/transactions/anomalyText.ts"
+import { anomalyLines, smallestFirst, summaryLines } from "../../check/tools/transactions/anomalyText.ts"
 import { breakAll } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
 import { readerAtPromisedLevel } from "../../check/tools/transactions/promisedLevel.ts"
@@ -49,7 +51,7 @@ export interface VerifyFlags {
   /** In MiB. */
   readonly memory: number
   readonly threads: number | undefined
-  /** A page is to be made of the result: only of one history, and only of linearizability. */
+  /** A page is to be made of the result, so several histories are refused. */
   readonly hasPage?: boolean
   /** No explanations. */
   readonly verdictOnly: boolean
@@ -58,9 +60,6 @@ export interface VerifyFlags {
 
 export const defaults = { consistency: "linearizable", level: "strict-serializable", timeout: 10, memory: 2048, threads: availableParallelism() } as const
 
-/** So many bad keys are shown each with a timeline; more of them, with a line. */
-const TIMELINES = 3
-
 /** How the command ends: what goes to stdout; and, unless all is well, the ending, with a line for stderr. */
 export interface Verified {
   readonly text?: string
@@ -68,6 +67,8 @@ export interface Verified {
   readonly checked?: Checked & { readonly file: string; readonly report: HistoryReport }
   /** The same of a history of transactions. */
   readonly transactions?: TransactionsReport
+  /** The report, if there is exactly one. */
+  readonly only?: HistoryReport
   readonly ending?: EndingName
   readonly message: string
 }
@@ -82,9 +83,6 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
   if (staleBound !== undefined && consistency === "sequential") {
     return badInput("--stale-bound goes with --consistency linearizable: sequential consistency knows no time")
   }
-  if (hasPage && (consistency !== "linearizable" || staleBound !== undefined)) {
-    return badInput("--html shows linearizability, and goes with neither --consistency nor --stale-bound")
-  }
   if (level !== undefined && (consistency !== "linearizable" || staleBound !== undefined)) {
     return badInput("--level goes with neither --consistency nor --stale-bound: each says what is asked for")
   }
@@ -92,8 +90,8 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
   const notes = flags.threads !== undefined && threads > 1 ? ["--threads is ignored: transactions are checked on one thread"] : []
   const given = { "--model": model, "--consistency": consistency === "linearizable" ? undefined : consistency, "--stale-bound": staleBound }
   const forOperations = Object.entries(given).find(([, value]) => value !== undefined)?.[0]
-  // The first history; and of those that are not linearizable, as many as may be shown with timelines.
-  const shown: Array<Checked & { readonly report: HistoryReport }> = []
+  let one: Verified["checked"]
+  let smallest: Example | undefined
   const explanations = new Map<HistoryReport, ReadonlyMap<string, Explained>>()
   // Loaded where it is needed only.
   const explained = json && !verdictOnly ? (await import("../../check/tools/linearizability/pictures/Explained.ts")).explained : undefined
@@ -107,9 +105,9 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       init: initial,
       asTransactions: level !== undefined,
       consistency,
-      transactions: (file, format, promised = []) => {
+      transactions: (file, format, promised = [], trial) => {
         const reader = readerAtPromisedLevel(level, promised, (chosen = defaults.level) =>
-          transactionsAt(chosen, timeout * 1000, key, memory * 2 ** 20, { init: initial, notes })(file, format))
+          transactionsAt(chosen, trial?.timeoutMs ?? timeout * 1000, key, memory * 2 ** 20, { init: trial?.init ?? initial, notes })(file, format))
         if (forOperations === undefined) return reader
         const refuse = () => {
           throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
@@ -127,16 +125,19 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       memoryBytes: memory * 2 ** 20,
       onRead: (file, operations) => progress(`${file}: ${amount(operations, "operation")} read`),
       onChecked: (h, checked) => {
-        if (shown.length === 0 || (h.verdict === "illegal" && shown.length <= TIMELINES)) shown.push({ ...checked, report: h })
+        one ??= { ...checked, file: h.file, report: h }
+        for (const { explanation, key, operations } of h.verdict === "illegal" ? badKeys(checked) : []) {
+          if (explanation === undefined || explanation.core.length >= (smallest?.explanation.core.length ?? Infinity)) continue
+          smallest = { ...checked, report: h, explanation, key, operations }
+        }
         if (explained !== undefined) explanations.set(h, explainedKeys(checked, explained))
         progress(`${h.verdict} ${h.file} ${h.id ?? ""}`)
       }
     })
-    const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(verdictOnly ? withoutSteps(report) : report, shown)
+    const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(verdictOnly ? withoutSteps(report) : report, smallest)
     if (report.refused !== undefined) return { text, ending: "badInput", message: report.refused[0]!.message }
-    const [one] = shown
-    const [first] = report.histories
-    const checked = report.histories.length !== 1 ? {} : one === undefined ? { transactions: first as TransactionsReport } : { checked: { ...one, file: one.report.file } }
+    const only = report.histories.length === 1 ? report.histories[0] : undefined
+    const checked = only && { only, ...one && { checked: one }, ..."anomalies" in only && { transactions: only as TransactionsReport } }
     if (report.verdict === "illegal") return { text, ...checked, ending: "violated", message: "" }
     if (signal.aborted) return { text, ending: "interrupted", message: "interrupted: the result is partial" }
     return report.verdict === "unknown" ? { text, ...checked, ending: "undecided", message: "" } : { text, ...checked, message: "" }
@@ -169,7 +170,8 @@ const withoutSteps = (report: VerifyReport): VerifyReport => ({
 const nameOnly = ({ alternative: _, reason: __, ...kind }: ExplainedAnomaly): ExplainedAnomaly =>
   ({ ...kind, isOneOfMany: false, notes: [], steps: [], transactions: [] })
 
-type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
+/** The violation that is shown with a timeline. */
+type Example = Checked & Explainable & { readonly report: HistoryReport }
 
 /** Of the folders, the files that were refused or are no histories: nobody should think that they were checked. */
 const passedOver = ({ refused = [], skipped, traces }: VerifyReport): ReadonlyArray<string> => {
@@ -184,23 +186,30 @@ const passedOver = ({ refused = [], skipped, traces }: VerifyReport): ReadonlyAr
 
 const badKeys = (shown: Checked) => shown.result?.keys.filter((k) => k.verdict === "illegal") ?? []
 
-/** A line for each history and bad key, and for a few bad keys the whole explanation. */
-const asText = async (report: VerifyReport, shown: Shown): Promise<string> => {
-  const explainable = shown.flatMap((one) =>
-    badKeys(one).flatMap(({ explanation, key, operations }) => (explanation === undefined ? [] : [{ one, key, operations, explanation }]))
-  )
-  const bad = report.histories.reduce((count, h) => count + h.bad.length, 0)
-  if (explainable.length === 0) return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report)].join("\n")
-  if (bad > TIMELINES) {
-    const hint = "a history alone, or one key of it with --key KEY, is shown with a timeline"
-    return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report), `(${grouped(bad)} keys have violations: ${hint})`].join("\n")
+/** A line for each history and bad key, and the whole explanation of the smallest violation. */
+const asText = async (report: VerifyReport, example: Example | undefined): Promise<string> => {
+  const { histories, refused = [] } = report
+  const all = [...histories, ...refused]
+  if (all.length > 1 && all.every(({ file }) => runOf(file) !== undefined)) {
+    const { outsideOfRuns, runLine, totalLine } = await import("./storeText.ts")
+    return [...histories.map(runLine), ...passedOver({ ...report, skipped: outsideOfRuns(report) }), totalLine(report)].join("\n")
   }
+  if (example === undefined) return [...histories.flatMap((h) => lines(h)), ...passedOver(report)].join("\n")
   // Loaded where it is needed only.
   const { explanationText } = await import("../../check/tools/linearizability/pictures/Timeline.ts")
   const width = Math.min(Math.max(process.stdout.columns ?? 100, 60), 160)
-  const told = explainable.map(({ one, ...of }) => explanationText(one.history, one.model, of, { width, colour: process.stdout.isTTY }))
-  return [...report.histories.map((h) => lines(h, false).join("\n")), ...told, ...passedOver(report)].join("\n\n")
+  const told = explanationText(example.history, example.model, example, { width, colour: process.stdout.isTTY })
+  const others = reasonLines({ ...example.report, bad: example.report.bad.filter(({ key }) => key !== example.key) })
+  const bad = histories.reduce((count, h) => count + h.bad.length, 0)
+  return [
+    ...histories.flatMap((h) => h === example.report ? [...lines(h, false), "", told, "", ...others] : lines(h)),
+    ...passedOver(report),
+    ...bad === 1 ? [] : [`(${grouped(bad)} keys have violations: a history alone, or one key of it with --key KEY, is shown with a timeline)`]
+  ].join("\n").trimEnd()
 }
+
+const reasonLines = (h: HistoryReport): ReadonlyArray<string> =>
+  h.bad.map(({ key, reason }) => `         ${broken(h, key)}${reason === "" ? "" : `: ${reason}`}`)
 
 const explainedKeys = (checked: Checked, explained: (history: History, explanation: Explanation) => Explained) =>
   new Map(badKeys(checked).flatMap(({ explanation, key }) => (explanation === undefined ? [] : [[key, explained(checked.history, explanation)]])))
@@ -222,7 +231,7 @@ const asData = (report: VerifyReport, explanations: ReadonlyMap<HistoryReport, R
 const lines = (h: HistoryReport, withReasons = true): ReadonlyArray<string> => "anomalies" in h ? transactionLines(h as TransactionsReport) : [
   `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.outcomes.succeeded + h.outcomes.failed + h.outcomes.unknown, "operation")}, `
   + `${amount(h.keys, "key")}, ${h.model}, ${promised(h)}read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}; ${byOutcome(h)}`,
-  ...(withReasons ? h.bad.map(({ key, reason }) => `         ${broken(h, key)}${reason === "" ? "" : `: ${reason}`}`) : []),
+  ...(withReasons ? reasonLines(h) : []),
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
   ...h.undecided.map(({ key, reason }) => `         ${objectAt(key)} is undecided: ${reason}`)
@@ -252,7 +261,7 @@ export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> =
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
   ...[...levelLines(h), ...summaryLines(h.anomalies, h.incomplete)].map((line) => `         ${line}`),
-  ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
+  ...smallestFirst(h.anomalies).flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
 ]
 
 const levelLines = ({ anomalies, strongest, undecidedLevels, verdict }: TransactionsReport): Array<string> => {

@@ -85,12 +85,13 @@ test.each([
 })
 
 test.each([["g-counter", staleCounter, "0"], ["g-set", staleSet, "[]"]])(
-  "--html and --init, which only linearizability has, override %s",
+  "--init overrides %s, and no flag about output does",
   async (workload, operations, init) => {
     const run = addRun(newStore(), workload, { "history.edn": edn(operations) })
-    const drawn = await verifyHistories({ ...flagsOf([run])!, hasPage: true }, new AbortController().signal)
-    expect(drawn.checked?.result?.verdict).toBe("illegal")
-    expect(drawn.text).toContain(`--html overrides the run's workload, ${workload}`)
+    for (const output of [{ hasPage: true }, { json: true }, { verdictOnly: true }]) {
+      const { only } = await verifyHistories({ ...flagsOf([run])!, ...output }, new AbortController().signal)
+      expect(only).toMatchObject({ verdict: "ok", model: workload, promise: "eventual consistency" })
+    }
     expect((await verify(run, "--init", init)).text).toContain(`--init overrides the run's workload, ${workload}`)
   }
 )
@@ -149,11 +150,18 @@ test("a run that cannot be read has its own line, hides no other, and is no pass
   addRun(store, "broadcast", { "history.edn": "{:type :invoke, :process" })
   addRun(store, "g-counter", { "history.edn": edn(staleCounter) })
   addRun(store, "kafka", { "test.jepsen": "JEPSEN" })
-  expect(await reportOn(store)).toMatchObject({ verdict: "unknown", exitCode: 2, refused: { length: 2 } })
+  expect(await reportOn(store)).toMatchObject({ verdict: "unknown", exitCode: 2, refused: { length: 1 } })
   addRun(store, "echo", { "history.edn": edn(echoed("ho")) })
   const { ending, text } = await verify(store)
   expect(ending).toBe("badInput")
   const lines = text!.replaceAll(store, "").matchAll(/^(\w+) +\/([\w-]+)/gm)
   expect(Array.from(lines, ([, verdict, name]) => `${verdict} ${name}`))
-    .toEqual(["illegal echo", "ok g-counter", "refused broadcast", "refused kafka"])
+    .toEqual(["illegal echo", "ok g-counter", "unknown kafka", "refused broadcast"])
+  expect(text!.split("\n").slice(4)).toEqual([expect.stringMatching(/^4 runs: 1 ok, 1 illegal, 1 unknown, 1 refused;/)])
+})
+
+test.each<Record<string, string>>([{ "test.jepsen": "JEPSEN" }, { "jepsen.log": "" }, {
+  "jepsen.log": command("-w echo")
+}])("a run without a history is undecided (%#)", async (files) => {
+  expect((await verify(addRun(newStore(), "echo", files))).ending).toBe("undecided")
 })

@@ -12,6 +12,10 @@ export const operationsShown = (
   { cited, operations }: ExplainedAnomaly["transactions"][number]
 ): ReadonlyArray<string> => abbreviated(operations, cited)
 
+/** The examples in the order in which reports show them. */
+export const smallestFirst = (anomalies: ReadonlyArray<ExplainedAnomaly>): ReadonlyArray<ExplainedAnomaly> =>
+  anomalies.toSorted((a, b) => a.transactions.length - b.transactions.length)
+
 const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>
   `${from} before ${to}${basis === "observed" ? "" : ` (${basis})`}: ${reason}`
 

@@ -15,7 +15,7 @@ import { nameArgument } from "./nameArgument.ts"
 import type { NamedArgument } from "./nameArgument.ts"
 import { Narrator } from "./Narrator.ts"
 import type { Placement } from "./Placement.ts"
-import { ABORTED, COMMITTED, INITIAL, OPEN } from "./Transactions.ts"
+import { ABORTED, COMMITTED, OPEN } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { unprojected } from "./unproject.ts"
 
@@ -208,13 +208,6 @@ const ofFault = ({ owners }: Placement, { claim, commit, name, read }: Found, na
     meaning: meaningOf(name),
     steps: [],
     reason: claim === undefined ? UNCONFIRMED : narrator.tell(claim),
-    notes: commit === undefined ? initialValueHint(narrator.history, claim) : [narrator.tell(commit)]
+    notes: commit === undefined ? [] : [narrator.tell(commit)]
   }
-}
-
-/** Where no register was ever read as nil, a value without a writer may be the initial value. */
-const initialValueHint = (history: Transactions, claim: Finding | undefined): ReadonlyArray<string> => {
-  if (claim?.is !== "unwritten" || history.workload === "append" || history.initial !== INITIAL) return []
-  if (history.values.whole().includes(INITIAL)) return []
-  return [`if registers start with this value, pass --init ${JSON.stringify(history.valueOf(claim.value))}`]
 }

@@ -1,5 +1,6 @@
 // The anomalies of a report: each kind once, with its count and one example.
 import { levelAgainst } from "./anomalyNames.ts"
+import { smallestFirst } from "./anomalyText.ts"
 import { censusOf } from "./census.ts"
 import { checkTransactions } from "./check.ts"
 import { explain } from "./explain.ts"
@@ -35,7 +36,8 @@ export const listAnomalies = (
   const { gaps, tallies } = censusOf(placement, result, memory)
   const all = result.anomalies.map((anomaly) => explain(placement, anomaly, history))
   for (const [name, tally] of tallies) {
-    const isShown = all.some((known) => known.name === name && !isOpen(known))
+    const length = "steps" in tally.example ? tally.example.steps.length : 0
+    const isShown = all.some((known) => known.name === name && !isOpen(known) && known.steps.length <= length)
     if (!isShown) all.push(explain(tally.placement, tally.example, history))
   }
   if (gaps.length > 0) all.push(...behindWrongReads(placement, result, history, deadline, memory))
@@ -44,9 +46,9 @@ export const listAnomalies = (
   const isImplied = (open: ExplainedAnomaly): boolean =>
     [...definite, ...all.slice(0, all.indexOf(open))].some((other) => includes(open.breaks, refuted(other)))
   const kinds = Map.groupBy(all.filter((anomaly) => !isOpen(anomaly) || !isImplied(anomaly)), ({ name }) => name)
-  const anomalies = [...kinds].map(([name, [example]]): ExplainedAnomaly => {
+  const anomalies = [...kinds].map(([name, examples]): ExplainedAnomaly => {
     const { count, unit } = tallies.get(name) ?? { count: 1, unit: "examples" as const }
-    return { ...example!, count, unit }
+    return { ...smallestFirst(examples)[0]!, count, unit }
   })
   const incomplete = reason === undefined ? gaps : [...gaps, "values that identify no committed write were left out"]
   return {

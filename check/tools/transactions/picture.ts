@@ -1,13 +1,12 @@
 /** The visualization of a history of transactions, with one sheet for each anomaly. */
+import { verdictPicture, verdictWords } from "../linearizability/pictures/verdictPicture.ts"
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
-import { closingLines, operationsShown } from "./anomalyText.ts"
+import { closingLines, operationsShown, smallestFirst } from "./anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { breakAll } from "./levels.ts"
 import { abbreviated } from "./Narrator.ts"
 import type { TransactionsReport } from "./verify.ts"
-
-const verdictWords = { ok: "holds", illegal: "is broken", unknown: "is undecided" } as const
 
 const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {
   if (strongest !== undefined) return `${strongest} holds`
@@ -15,28 +14,14 @@ const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {
 }
 
 export const transactionsPicture = (report: TransactionsReport): Picture => ({
-  title: report.file,
+  ...verdictPicture(report),
   about: [
     `${report.promise} ${verdictWords[report.verdict]}`,
     ...(report.verdict === "illegal" ? [weakerLevels(report)] : []),
     amount(report.operations, "transaction"),
     amount(report.keys, "key")
   ].join(" · "),
-  texts: [],
-  operations: {
-    clients: [],
-    labels: [],
-    names: [],
-    values: [],
-    outputs: [],
-    calls: [],
-    returns: [],
-    outcomes: [],
-    reads: [],
-    lines: []
-  },
-  annotations: [],
-  sheets: report.anomalies.map(sheetOf)
+  sheets: smallestFirst(report.anomalies).map(sheetOf)
 })
 
 const CYCLE = "each transaction must come before the next, and the last one before the first, so no order exists"

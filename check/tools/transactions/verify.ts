@@ -4,6 +4,7 @@ import { notesOn } from "../linearizability/files/verify.ts"
 import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
 import { HistoryError } from "../linearizability/history/History.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
+import { earlyReads } from "./earlyReads.ts"
 import { TransactionEvents } from "./events.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { includes, promiseOf } from "./levels.ts"
@@ -110,6 +111,7 @@ export const transactionsAt =
         events.finish(read)
       },
       report: (readSeconds) => reportOn(events, said, readSeconds),
+      earlyReads: () => earlyReads(events.history),
       reportOfPlain
     }
   }

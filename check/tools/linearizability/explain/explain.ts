@@ -8,7 +8,7 @@ import { abridgedCause } from "./abridgedCause.ts"
 import { coreOf, recentCore } from "./core.ts"
 import { describeCall, describeState } from "../history/describe.ts"
 import type { History, Operation } from "../history/History.ts"
-import { failedMaker } from "./failedWrite.ts"
+import { absentMaker } from "./failedWrite.ts"
 import { Machine } from "../procedures/machine.ts"
 import type { Model } from "../history/Model.ts"
 import { inWhole } from "../history/parts.ts"
@@ -82,7 +82,7 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     ?? `no order has a place for ${listed(core.map(words))}, ${forgets ? "whatever came before" : "whatever all others did"}`
   const causes = abridgedCause(operations[blocked]!, core.map((i) => operations[i]!), operations, model.init)
   return {
-    reason: [reason, ...causes].join("; ") + failures(),
+    reason: withAbsentWrites([reason, ...causes].join("; ")),
     core: core.map(row),
     isMinimal,
     forgets,
@@ -92,14 +92,15 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     prefixes: statesBefore() ?? (before.verdict === "ok" ? [prefixOf(before.order)] : [])
   }
 
-  /** The failed writes of what the core saw. */
-  function failures(): string {
-    const failed = new Set(core.map((i) => failedMaker(history, part.rows, row(i))).filter((i) => i !== undefined))
-    return Array.from(failed, (i) => {
+  /** Adds the failed writes of what the core saw, and the later ones of a value without a writer. */
+  function withAbsentWrites(text: string): string {
+    const absent = new Set(core.map((i) => absentMaker(history, part.rows, row(i))).filter((i) => i !== undefined))
+    return [...absent].reduce((said, i) => {
       const line = history.lines[i]!
       const x = history.operation(i)
-      return `; ${callWords(x)}${line === 0 ? "" : ` (line ${line})`}`
-    }).join("")
+      const write = `${callWords(x)}${line === 0 ? "" : ` (line ${line})`}`
+      return x.applied === false ? `${said}; ${write}` : said.replace("nobody made", () => `nobody had made yet: ${write} began later`)
+    }, text)
   }
 
   /** All states that are possible before `blocked` returns, where it does not take long to find them. */

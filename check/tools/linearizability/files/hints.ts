@@ -1,113 +1,114 @@
-// Hints that name an option which may change a verdict: when the model was guessed, the initial value differs, or
-// information is missing.
-import { UNKNOWN } from "../history/History.ts"
+// Hints: the flags that clear a violation. Each one is tried on the file before it is named.
 import type { History } from "../history/History.ts"
-import type { Model } from "../history/Model.ts"
+import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
-import { answersNumbers, hasAnswer } from "../models/index.ts"
-import { allowsEverything, neverAllowed } from "../models/validateModel.ts"
-import type { Format } from "./read.ts"
-import type { PromiseReport } from "../weaker/promises.ts"
-import { finalReadNotes } from "../workloads/finalReads.ts"
+import { hasAnswer } from "../models/index.ts"
+import { isAnswered } from "../workloads/Workload.ts"
+import type { Checkable } from "./read.ts"
+import type { CheckingOptions, HistoryReport, TransactionsReader } from "./verify.ts"
 
-/** The options that the user gave explicitly, and that are therefore not guesses. */
-export interface Told {
-  readonly model?: string | undefined
-  readonly fail?: string | undefined
-  readonly nil?: string | undefined
+type Flags = Pick<CheckingOptions, "fail" | "nil" | "model" | "key" | "init">
+
+interface Candidate {
+  readonly flags: Flags
+  readonly meaning: string
 }
 
-export const hintsFor = (
-  history: History,
-  format: Format,
-  model: Model,
-  { bad, promise, undecided, verdict }: PromiseReport,
-  told: Told
-): ReadonlyArray<string> => {
-  const hints: Array<string> = [...finalReadNotes(history, promise === "eventual consistency")]
-  const isTold = told.model !== undefined
-  if (verdict === "ok" && allowsEverything(history, model))
-    hints.push(`model ${model.name} allows whatever is answered: does its step look at the output?`)
-  for (const name of bad.length > 0 ? neverAllowed(history, model) : []) {
-    const written = { enq: "enqueue", deq: "dequeue" }[name]
-    const call = written === undefined || !format.startsWith("jepsen")
-      ? ""
-      : `; what events call ${written} is ${name} for a model`
-    hints.push(`model ${model.name} allows ${name} in no state${call}`)
-  }
-  if (bad.length > 0 && format === "jepsen-log") {
-    if (told.fail === undefined && hasAnswer(history, "cas", false)) {
-      hints.push(
-        "a compare-and-set that failed is taken for one that found another value; --fail no-effect says that it only had no effect"
-      )
+/** The report on the same file with more flags, or `undefined` if they do not apply or `deadline` has passed. */
+export type Trial = (flags: Flags, deadline: number) => Promise<HistoryReport | undefined>
+
+/** The maximum number of initial values that are tried, and of keys that are tried alone. */
+const MOST = 3
+
+/** A trial may take `factor` times as long as the check, plus `ms`, so that a hard one leaves time for the others. */
+const SHARE = { factor: 3, ms: 2000 }
+
+const weakerModels = new Map<string, Candidate>([
+  ["set", { flags: { model: "g-set" }, meaning: "eventual consistency, as in Maelstrom" }],
+  ["counter", { flags: { model: "pn-counter" }, meaning: "eventual consistency, as in Maelstrom" }],
+  ["queue", { flags: { model: "unordered-queue" }, meaning: "elements may leave in any order" }]
+])
+const FAIL: Candidate = { flags: { fail: "no-effect" }, meaning: "a failed compare-and-set says nothing of the value" }
+const NIL: Candidate = { flags: { nil: "anything" }, meaning: "a read of nil may have read anything" }
+
+/** The hints for an illegal history, with as few flags as possible. The trials get the time that the check has left. */
+export const hintsFor = async (
+  source: Checkable | TransactionsReader,
+  report: HistoryReport,
+  given: CheckingOptions,
+  trial: Trial
+): Promise<ReadonlyArray<string>> => {
+  // A check of transactions starts its clock after the reading.
+  const deadline = performance.now() + (given.timeoutMs ?? 10_000) - (report.seconds + report.readSeconds) * 1000
+  const share = SHARE.ms + SHARE.factor * (report.readSeconds + report.seconds) * 1000
+  const hints: Array<string> = []
+  for (const round of roundsOf(source, report)) {
+    for (const { flags, meaning } of round) {
+      if (performance.now() >= deadline) return hints
+      if (Object.keys(flags).some((name) => given[name as keyof Flags] !== undefined)) continue
+      const found = await trial(flags, Math.min(deadline, performance.now() + share))
+      if (found === undefined || !isCleared(found)) continue
+      const why = found.nothing === undefined ? "" : `: ${found.nothing}`
+      hints.push(`with ${asArguments(flags)} (${meaning}), the verdict is ${found.verdict}${why}`)
     }
-    if (told.nil === undefined && hasAnswer(history, "read", null)) {
-      hints.push(
-        "a read of nil is taken for one that found nothing there; --nil anything says that it may have read anything"
-      )
-    }
-  }
-  if (bad.length > 0 && model.name === "counter" && format.startsWith("jepsen") && answersNumbers(history, "add")) {
-    hints.push("what an add answers is taken for the counter's new value")
-  }
-  if (bad.length > 0 && (model.name === "set" || model.name === "counter") && !isTold) {
-    const weaker = model.name === "set" ? "g-set" : "pn-counter"
-    hints.push(`checked for linearizability; --model ${weaker} checks for eventual consistency, as Maelstrom does`)
-  }
-  if (bad.length > 0 && model.name === "queue" && !isTold) {
-    hints.push("taken for a queue that is first in, first out; --model unordered-queue asks for no order")
-  }
-  const [first, ...more] = firstReadsOfNobodys(history, model, new Set(bad.map(({ key }) => key)))
-  if (first !== undefined) {
-    const other = writtenOtherwise(history, first.value)
-    const next = more.find(({ value }) => value !== first.value)
-    if (other !== undefined) hints.push(`${first.value} was read, and ${other} written: a string is no number`)
-    else if (next === undefined)
-      hints.push(`nobody wrote ${first.value}; if it was there at first, say --init '${first.value}'`)
-    else hints.push(
-        `nobody wrote ${first.value} to ${first.key} and ${next.value} to ${next.key}; if they were there at first, --key and --init say it of each key alone`
-      )
-  }
-  const unknown = history.returns.reduce((count, returned) => (returned === UNKNOWN ? count + 1 : count), 0)
-  if (undecided.some(({ reason }) => reason === "time") && unknown > 0) {
-    hints.push(
-      `${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/check/history-formats.md)`
-    )
+    if (hints.length > 0) break
   }
   return hints
 }
 
-/** The values that the first reads of bad keys saw, if no operation has them; of a few keys. */
-const firstReadsOfNobodys = (
-  history: History,
-  model: Model,
-  bad: ReadonlySet<string>
-): ReadonlyArray<{ readonly key: string; readonly value: string }> => {
-  const { from, name } = model
-  if (from === undefined || history.opNames.includes("append") || !["register", "cas", "kv", "kv-empty"].includes(name))
-    return []
-  const { keyNames, keys, length, opNames, ops, outputs, returns, texts, values } = history
-  const first = new Map<number, number>()
-  for (let i = 0; i < length; i++) {
-    const isRead = opNames[ops[i]!] === "read" || opNames[ops[i]!] === "get"
-    if (isRead && Number.isFinite(returns[i]) && bad.has(keyNames[keys[i]!]!) && !first.has(keys[i]!))
-      first.set(keys[i]!, outputs[i]!)
-  }
-  return [...first].slice(0, 3).flatMap(([key, output]) => {
-    const value = texts.text(output)
-    const isMade = value === "null" || value === model.init
-      || values.some((made, i) => keys[i] === key && made !== 0 && texts.text(made).includes(value))
-    return isMade ? [] : [{ key: keyNames[key]!, value }]
-  })
+/** A search that gave up clears nothing. A report on transactions does not tell that from too little evidence. */
+const isCleared = (found: HistoryReport): boolean =>
+  found.verdict === "ok" || (found.verdict === "unknown" && found.undecided.length === 0 && !("anomalies" in found))
+
+/** Single flags, then two and three together, and at last an initial value for one key. */
+const roundsOf = (source: Checkable | TransactionsReader, report: HistoryReport): Array<Array<Candidate>> => {
+  if (!("history" in source)) return [initialValues(source.earlyReads?.() ?? [])]
+  const { format, history, model } = source
+  const early = model.from === undefined ? [] : earlyReads(history, new Set(report.bad.map(({ key }) => key)))
+  const inits = initialValues(early.map(({ value }) => value))
+  const hasEvents = format !== "jsonl"
+  const fail = hasEvents && hasAnswer(history, "cas", false) ? [FAIL] : []
+  const nil = hasEvents && hasAnswer(history, "read", null) ? [NIL] : []
+  const weaker = weakerModels.get(model.name)
+  const alone = [...Map.groupBy(report.keys > 1 ? early : [], ({ key }) => key)].slice(0, MOST)
+  return [
+    [...inits, ...fail, ...nil, ...weaker === undefined ? [] : [weaker]],
+    [...pairs(fail, nil), ...pairs(inits, [...fail, ...nil])],
+    pairs(inits, pairs(fail, nil)),
+    alone.map(([key, [first]]) => ({ flags: { key, init: first!.value }, meaning: "that key alone" }))
+  ]
 }
 
-/** Many clients answer strings where numbers were given. */
-const writtenOtherwise = ({ texts, values }: History, read: string): string | undefined => {
-  const value = JSON.parse(read) as Json
-  const other = typeof value === "number"
-    ? String(value)
-    : typeof value === "string" && value.trim() !== ""
-    ? Number(value)
-    : NaN
-  return !Number.isNaN(other) && values.includes(texts.of(other)) ? JSON.stringify(other) : undefined
+const pairs = (some: ReadonlyArray<Candidate>, others: ReadonlyArray<Candidate>): Array<Candidate> =>
+  some.flatMap((a) => others.map((b) => ({ flags: { ...a.flags, ...b.flags }, meaning: `${a.meaning}; ${b.meaning}` })))
+
+/** The most frequent values. */
+const initialValues = (values: ReadonlyArray<Json>): Array<Candidate> =>
+  [...Map.groupBy(values, (value) => canonical(value)).values()].sort((a, b) => b.length - a.length).slice(0, MOST)
+    .map(([init]) => ({ flags: { init }, meaning: "the initial value of every key" }))
+
+/** The values that were seen on the `bad` keys ("*" is every key) before an update of that key had returned. */
+const earlyReads = (history: History, bad: ReadonlySet<string>): Array<{ key: string; value: Json }> => {
+  const { calls, keyNames, keys, returns } = history
+  const updated = keyNames.map((key) => (bad.has(key) || bad.has("*") ? Infinity : -Infinity))
+  const isEarly = (row: number): boolean => calls[row]! <= updated[keys[row]!]!
+  const seen: Array<{ row: number; key: string; value: Json }> = []
+  for (let row = 0; row < history.length; row++) {
+    if (!isEarly(row) || !isAnswered(history, row)) continue
+    const { key, op, output, value } = history.operation(row)
+    if (op === "read" || op === "get") seen.push({ row, key, value: output })
+    else if (output !== false) {
+      if (op === "cas" && Array.isArray(value)) seen.push({ row, key, value: value[0] as Json })
+      updated[keys[row]!] = Math.min(updated[keys[row]!]!, returns[row]!)
+    }
+  }
+  return seen.filter(({ row, value }) => value !== null && isEarly(row))
 }
+
+/** The flags as a shell takes them. */
+const asArguments = (flags: Flags): string =>
+  Object.entries(flags).map(([name, value]) => {
+    const text = name === "init" ? canonical(value as Json) : value as string
+    const word = /^[\w.:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
+    return `--${name}${text.startsWith("-") ? "=" : " "}${word}`
+  }).join(" ")

@@ -47,7 +47,7 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
 }
 
 /**
- * The folders that runs have left, each with its best history; a missing one is refused when it is read. Deeper down
+ * The folders that runs have left, each with its best history; a missing one makes the run undecided. Deeper down
  * are the logs of the database, and the history once more, key by key.
  */
 const runsIn = (below: ReadonlyArray<string>): ReadonlyMap<string, string> => {

@@ -1,13 +1,13 @@
 // Completes the options for a history with what its run promised. The given options override the run.
-import { runOf } from "./runs.ts"
+import { isMissing, runOf } from "./runs.ts"
 import type { Run } from "./runs.ts"
-import type { HistoryReport, VerifyOptions } from "./verify.ts"
+import type { CheckingOptions, HistoryReport } from "./verify.ts"
 
 /** The workloads of Maelstrom that have a model of the same name. The models of the others follow from the history. */
 const sameNames = ["echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "kafka"]
 
 export interface RunPromise {
-  readonly options: VerifyOptions
+  readonly options: CheckingOptions
   /** The consistency models for a history of transactions. */
   readonly promised: ReadonlyArray<string>
   /** Adds what the run's directory says to a report on its history. */
@@ -15,7 +15,7 @@ export interface RunPromise {
 }
 
 /** Among several files, `--level` skips the workloads without transactions. */
-export const runPromise = (file: string, given: VerifyOptions, isAmongSeveral: boolean): RunPromise => {
+export const runPromise = (file: string, given: CheckingOptions, isAmongSeveral: boolean): RunPromise => {
   const run = runOf(file)
   if (run === undefined) return { options: given, promised: [], amend: (report) => report }
   const { options, notes } = ofWorkload(run.workload, given, isAmongSeveral)
@@ -24,9 +24,9 @@ export const runPromise = (file: string, given: VerifyOptions, isAmongSeveral: b
 
 const ofWorkload = (
   workload: string,
-  given: VerifyOptions,
+  given: CheckingOptions,
   isAmongSeveral: boolean
-): { readonly options: VerifyOptions; readonly notes: ReadonlyArray<string> } => {
+): { readonly options: CheckingOptions; readonly notes: ReadonlyArray<string> } => {
   const named = `the run's directory names the workload ${workload}`
   // Maelstrom writes :fail for every definite error, in the log too.
   if (workload === "lin-kv") return { options: { ...given, fail: given.fail ?? "no-effect" }, notes: [named] }
@@ -42,14 +42,14 @@ const ofWorkload = (
 }
 
 /** The flag that asks for another model or property than that of the workload. */
-const overridingFlag = (given: VerifyOptions): string | undefined => {
-  const { asTransactions, consistency, init, model, onlyOneFor, staleBound } = given
+const overridingFlag = (given: CheckingOptions): string | undefined => {
+  const { asTransactions, consistency, init, model, staleBound } = given
   if (model !== undefined) return "--model"
   if (asTransactions === true) return "--level"
   if (consistency === "sequential") return "--consistency"
   if (staleBound !== undefined) return "--stale-bound"
-  // None of these workloads has an initial value or a page.
-  return init === undefined ? onlyOneFor : "--init"
+  // None of these workloads has an initial value.
+  return init === undefined ? undefined : "--init"
 }
 
 const needFinalReads = ["eventual consistency", "log consistency"]
@@ -75,3 +75,21 @@ const amended = (
     ...(notes.length === 0 ? {} : { notes })
   }
 }
+
+/** The report on a run whose directory has no history, if `file` stands for one. */
+export const withoutHistory = (file: string): HistoryReport | undefined =>
+  !isMissing(file) ? undefined : {
+    file,
+    format: "jepsen-edn",
+    model: runOf(file)?.workload ?? "no model",
+    promise: "linearizability",
+    verdict: "unknown",
+    nothing: "the run left no history and no log: it was aborted, or they were removed",
+    operations: 0,
+    outcomes: { succeeded: 0, failed: 0, unknown: 0 },
+    keys: 0,
+    bad: [],
+    undecided: [],
+    readSeconds: 0,
+    seconds: 0
+  }

@@ -2,9 +2,10 @@
 import { basename, dirname, join } from "node:path"
 
 // Not imported, as in blocks.ts.
-const { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, statSync } = process.getBuiltinModule(
-  "node:fs"
-)
+const { closeSync, existsSync, lstatSync, openSync, readFileSync, readSync, realpathSync, statSync } = process
+  .getBuiltinModule(
+    "node:fs"
+  )
 
 /** A run leaves the same history in several files. The best comes first. */
 export const historyNames: ReadonlyArray<string> = ["history.edn", "history.txt", "jepsen.log"]
@@ -16,6 +17,10 @@ export const testNames: ReadonlyArray<string> = ["test.jepsen", "test.fressian"]
 export const isStartTime = (name: string): boolean => /^\d{8}T\d{6}\.\d{3}(?:Z|[+-]\d{4})$/.test(name)
 
 const isLinkName = (name: string): boolean => name === "latest" || name === "current"
+
+/** Whether `file` is the history that a run did not write. A broken link is bad input instead. */
+export const isMissing = (file: string): boolean =>
+  basename(file) === "history.edn" && attempt(() => lstatSync(file, { throwIfNoEntry: false }) === undefined) === true
 
 export interface Run {
   readonly workload: string

@@ -1,7 +1,7 @@
 // `lockstep verify`: history files in, a report out. No Effect here, and none where it reads: to load it takes longer than
 // to read and check a hundred histories.
 import { setImmediate } from "node:timers/promises"
-import { blocksOf, nameOf } from "./blocks.ts"
+import { nameOf } from "./blocks.ts"
 import { checkLinearizable } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
 import { FAILED, HistoryError } from "../history/History.ts"
@@ -11,7 +11,10 @@ import type { Sink, TransactionSink } from "./formats/Format.ts"
 import { needOfClients } from "./formats/Omissions.ts"
 import { withoutEvidence, withoutResults } from "./emptyChecks.ts"
 import { filesIn } from "./historyFiles.ts"
-import { hintsFor } from "./hints.ts"
+import type { Trial } from "./hints.ts"
+import { modelNotes } from "./modelNotes.ts"
+import { rereadable } from "./rereadable.ts"
+import type { Json } from "../history/Texts.ts"
 import { isPath, loadModel } from "./loadModel.ts"
 import type { Model } from "../history/Model.ts"
 import { outcomesOf } from "../history/outcomes.ts"
@@ -22,7 +25,7 @@ import type { PromiseOptions, PromiseReport } from "../weaker/promises.ts"
 import { isWorkload } from "../workloads/Workload.ts"
 import { readHistories } from "./read.ts"
 import type { Checkable, Format, ReadOptions } from "./read.ts"
-import { runPromise } from "./runPromise.ts"
+import { runPromise, withoutHistory } from "./runPromise.ts"
 import { worst } from "../history/Result.ts"
 import type { CheckResult, Verdict } from "../history/Result.ts"
 
@@ -38,6 +41,8 @@ export interface HistoryReport extends PromiseReport {
   readonly outcomes: Outcomes
   /** How the file was understood, where that isn't certain. */
   readonly notes?: ReadonlyArray<string>
+  /** Those notes that name flags which were tried, and clear the violation. */
+  readonly hints?: ReadonlyArray<string>
   /** Why nothing could be checked: then the verdict is `unknown`. */
   readonly nothing?: string
   /** The verdict that the bundle itself gives. */
@@ -88,10 +93,10 @@ export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format
   readonly onlyOneFor?: string | undefined
   /**
    * Takes histories of transactions, which otherwise are refused (check/tools/transactions has it). `promised`: the
-   * consistency models that the directory of the run names.
+   * consistency models that the directory of the run names. `trial`: the options with which a hint is tried.
    */
   readonly transactions?:
-    | ((file: string, format: Format, promised?: ReadonlyArray<string>) => TransactionsReader)
+    | ((file: string, format: Format, promised?: ReadonlyArray<string>, trial?: CheckingOptions) => TransactionsReader)
     | undefined
   /** Among several files, one that cannot be checked goes into the report's `refused`, and the others are checked. */
   readonly keepGoing?: boolean | undefined
@@ -101,8 +106,13 @@ export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format
   readonly onChecked?: (report: HistoryReport, checked: Checked) => void
 }
 
+/** The options that reach a check. Those about the output are not among them. */
+export type CheckingOptions = Omit<VerifyOptions, "onlyOneFor" | "onChecked" | "onRead" | "keepGoing">
+
 /** Reads the one history of transactions that a file has, and checks it. */
 export interface TransactionsReader extends Sink<Event>, TransactionSink {
+  /** Values that the registers may have had at first. */
+  readonly earlyReads?: () => ReadonlyArray<Json>
   readonly report: (readSeconds: number) => HistoryReport
   /**
    * Judges a history of plain operations as transactions of one step, given the report on its linearizability.
@@ -123,8 +133,8 @@ const exitCodes = { ok: 0, illegal: 1, unknown: 3 } as const
  * `timeoutMs` is for one history. Rejects with a `HistoryError` at the first file that cannot be read or is malformed,
  * for a folder without histories, and for a model that can't be had.
  */
-export const verifyFiles = async (paths: ReadonlyArray<string>, given: VerifyOptions = {}): Promise<VerifyReport> => {
-  const { format, init, keys, nil, onChecked, onlyOneFor, onRead, signal, threads: count = 1 } = given
+export const verifyFiles = async (paths: ReadonlyArray<string>, { keepGoing, onChecked, onlyOneFor, onRead, ...given }: VerifyOptions = {}): Promise<VerifyReport> => {
+  const { format, signal, threads: count = 1 } = given
   if (paths.length === 0) throw new TypeError("no paths: there is nothing to verify")
   const isAborted = () => signal?.aborted === true
   const model = given.model === undefined ? undefined : await loadModel(given.model)
@@ -142,44 +152,74 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, given: VerifyOpt
     threads ??= new (await import("../check/parallel.ts")).Threads(count)
     return await threads.check(history, model, options)
   }
+  /** Reads and checks the histories of one file. Only the trial of a hint has a `deadline`. */
+  async function* reportsOn(file: string, blocks: AsyncIterable<Uint8Array>, asked: CheckingOptions, deadline?: number) {
+    const name = nameOf(file)
+    const { amend, options, promised } = runPromise(file, asked, files.length > 1)
+    const { asTransactions, fail, init, key, keys, nil } = options
+    const trial = () => deadline === undefined ? undefined : { ...options, explanations: false, timeoutMs: deadline - performance.now() }
+    let start = performance.now()
+    let transactions: TransactionsReader | undefined
+    const read = readHistories(blocks, {
+      transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format, promised, trial()))),
+      asTransactions,
+      file: name,
+      format,
+      fail,
+      nil,
+      keys,
+      init,
+      model: model ?? options.model,
+      onProgress: (operations) => onRead?.(name, operations)
+    })
+    for await (const whole of read) {
+      if (histories.length === 1) refuseMore(name, "several histories")
+      const source = key === undefined ? whole : onKey(whole, key, name)
+      const { report: own, result } = await checkOne(name, source, (performance.now() - start) / 1000, trial() ?? options, check)
+      const report = amend(asTransactions === true ? options.transactions!(name, source.format, [], trial()).reportOfPlain(source, own) : own)
+      const checked: Checked = { history: source.history, model: source.model, ...(result === undefined ? {} : { result }) }
+      yield { report, source, checked: report.promise === own.promise ? checked : undefined }
+      start = performance.now()
+    }
+    if (transactions !== undefined && !isAborted()) yield { report: amend(transactions.report((performance.now() - start) / 1000)), source: transactions }
+  }
   for (const file of files) {
     if (isAborted()) break
     const name = nameOf(file)
-    let start = performance.now()
-    let transactions: TransactionsReader | undefined
+    const aborted = withoutHistory(file)
+    if (aborted !== undefined) {
+      histories.push(aborted)
+      continue
+    }
+    const blocks = rereadable(file, signal)
+    const trial: Trial = async (flags, deadline) => {
+      await setImmediate()
+      if (isAborted()) return undefined
+      try {
+        for await (const { report } of reportsOn(file, blocks.again(deadline), { ...given, ...flags }, deadline)) return report
+      } catch (error) {
+        if (!(error instanceof HistoryError) && !isAborted()) throw error
+      }
+      return undefined
+    }
     try {
-      const { amend, options, promised } = runPromise(file, given, files.length > 1)
-      const read = readHistories(blocksOf(file, signal), {
-        transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format, promised))),
-        asTransactions: options.asTransactions,
-        file: name,
-        format,
-        fail: options.fail,
-        nil,
-        keys,
-        init,
-        model: model ?? options.model,
-        onProgress: (operations) => onRead?.(name, operations)
-      })
-      for await (const whole of read) {
-        if (histories.length === 1) refuseMore(name, "several histories")
-        const history = options.key === undefined ? whole : onKey(whole, options.key, name)
-        const { report: own, result } = await checkOne(name, history, (performance.now() - start) / 1000, options, check)
-        const report = amend(options.asTransactions === true ? options.transactions!(name, history.format).reportOfPlain(history, own) : own)
+      for await (const { checked, report: found, source } of reportsOn(file, blocks.first(), given)) {
+        // A flag cannot be given to one history of a bundle.
+        const isHinted = found.verdict === "illegal" && found.id === undefined && given.explanations !== false
+        const hints = isHinted ? await (await import("./hints.ts")).hintsFor(source, found, given, trial) : []
+        const report = hints.length === 0 ? found : { ...found, notes: [...found.notes ?? [], ...hints], hints }
         histories.push(report)
-        if (report.promise === own.promise) onChecked?.(report, { history: history.history, model: history.model, ...(result === undefined ? {} : { result }) })
+        if (checked !== undefined) onChecked?.(report, checked)
         if (performance.now() > breath) {
           // The search holds the thread: let a signal in between.
           await setImmediate()
           breath = performance.now() + BREATH_MS
         }
         if (isAborted()) break
-        start = performance.now()
       }
-      if (transactions !== undefined && !isAborted()) histories.push(amend(transactions.report((performance.now() - start) / 1000)))
     } catch (error) {
       if (isAborted()) break
-      if (given.keepGoing !== true || files.length === 1 || !(error instanceof HistoryError)) throw error
+      if (keepGoing !== true || files.length === 1 || !(error instanceof HistoryError)) throw error
       refused.push({ file: name, message: error.message })
     }
   }
@@ -203,7 +243,7 @@ const checkOne = async (
   file: string,
   { expected, format, hasProcesses, history, id, model, nilReads = [], notes = [], passedOver = [] }: Checkable,
   readSeconds: number,
-  options: VerifyOptions,
+  options: CheckingOptions,
   check: Parameters<typeof checkPromise>[3]
 ) => {
   const start = performance.now()
@@ -227,7 +267,7 @@ const checkOne = async (
       ...(vacuous !== undefined && nothing === undefined ? [vacuous] : []),
       ...(empty === undefined ? notesOn(passedOver) : []),
       ...unusedMarks(history, options),
-      ...hintsFor(history, format, model, report, options)
+      ...modelNotes(history, format, model, report)
     ]
     const whole: HistoryReport = {
       file,
@@ -254,9 +294,9 @@ const checkOne = async (
   }
 }
 
-const optionOfOtherPromise = ({ asTransactions, consistency, onlyOneFor, staleBound }: VerifyOptions): string | undefined => {
+const optionOfOtherPromise = ({ asTransactions, consistency, staleBound }: CheckingOptions): string | undefined => {
   if (asTransactions === true) return "--level"
-  return consistency === "sequential" ? "--consistency" : staleBound === undefined ? onlyOneFor : "--stale-bound"
+  return consistency === "sequential" ? "--consistency" : staleBound === undefined ? undefined : "--stale-bound"
 }
 
 /** The note on the parts of a file that are no operations. */

@@ -1,7 +1,7 @@
-/** Why an object is not linearizable, for a terminal: a timeline of the core, the longest orders, and where they end. */
+/** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
-import type { Explanation, Prefix } from "../history/Result.ts"
+import type { Explanation } from "../history/Result.ts"
 import { columnsOf } from "../../pages/Columns.ts"
 import { amount, wrap } from "../../pages/text.ts"
 import { operationWords, outcomeOf, shortened } from "./Words.ts"
@@ -15,13 +15,10 @@ export interface TimelineOptions {
 
 /** Operations of the timeline. */
 const mostRows = 24
-/** Orders that are shown, steps at the end of each, and operations that could come next. */
-const mostOrders = 3
-const mostSteps = 6
-const mostNext = 8
+/** Operations of the context among them. */
+const mostContext = 3
 
 const labelLength = 100
-const stateLength = 100
 
 /** A `KeyResult` with an explanation. */
 export interface Explainable {
@@ -44,8 +41,7 @@ export const explanationText = (
   const core = new Set(explanation.core)
   const rows = rowsOf(history, explanation)
   const others = operations - rows.length
-  const shown = explanation.prefixes.slice(0, mostOrders)
-  const more = explanation.prefixes.length - shown.length
+  const why = explanation.prefixes[0]?.next.find(({ row }) => row === explanation.blocked)?.why
   const words: Words = {
     of: (row) => shortened(operationWords(history, row, model), labelLength),
     byClient: (row) => `${words.of(row)} by client ${history.clientName(history.clients[row]!)}`,
@@ -74,14 +70,10 @@ export const explanationText = (
     ...(explanation.isMinimal ? [] : words.paragraph("Time ran out before it was known that the core can't be smaller.", "")),
     ...words.paragraph(
       `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `
-        + `${amount(explanation.before, "operation")} had returned before.`,
+        + `${amount(explanation.before, "operation")} had returned before.`
+        + (why === undefined ? "" : ` After one of the longest orders: ${why}.`),
       ""
-    ),
-    ...shown.flatMap((prefix, n) => {
-      const which = explanation.prefixes.length === 1 ? "The longest order" : `Longest order ${n + 1} of ${explanation.prefixes.length}`
-      return ["", ...orderLines(prefix, which, explanation.blocked, words)]
-    }),
-    ...(more > 0 ? ["", more === 1 ? "1 more such order ends in another state." : `${more} more such orders end in other states.`] : [])
+    )
   ]
   return lines.map((line) => line.trimEnd()).join("\n")
 }
@@ -97,39 +89,12 @@ const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "r
 
 /** What the timeline shows, in the order of the calls: of a core that is large, the end. */
 const rowsOf = (history: History, { blocked, context, core }: Explanation): ReadonlyArray<number> =>
-  [...new Set([...core, ...context, blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b).slice(-mostRows)
+  [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b).slice(-mostRows)
 
 const timesOf = (history: History, row: number): string => {
   const returned = isOpen(history, row) ? "" : String(history.returns[row]!)
   const line = history.lines[row] === 0 ? "" : `, line ${history.lines[row]!}`
   return `${history.calls[row]!}..${returned}${line}`
-}
-
-/** The end of an order, each state beside or below its operation, and what cannot come next. */
-const orderLines = ({ next, order, states }: Prefix, which: string, blocked: number, words: Words): ReadonlyArray<string> => {
-  const from = Math.max(0, order.length - mostSteps)
-  const unknown = order.length - states.length
-  const numberWidth = String(order.length).length
-  const tail = order.slice(from).map((row, k) => ({
-    text: `  ${String(from + k + 1).padStart(numberWidth)} ${words.byClient(row)}`,
-    state: shortened(states[from + k - unknown] ?? "", stateLength)
-  }))
-  const textWidth = Math.max(0, ...tail.map(({ text }) => text.length))
-  const isWide = tail.some(({ state }) => textWidth + 2 + state.length > words.width)
-  const sorted = next.toSorted((a, b) => Number(b.row === blocked) - Number(a.row === blocked))
-  const left = next.length - mostNext
-  return [
-    ...words.paragraph(
-      order.length === 0
-        ? `${which} is empty:`
-        : `${which} has ${amount(order.length, "operation")}; ${from > 0 ? "its end, with " : ""}the state after each:`,
-      ""
-    ),
-    ...tail.flatMap(({ state, text }) => isWide ? [text, `      ${state}`] : [`${text.padEnd(textWidth)}  ${state}`]),
-    "  and none of these can come next:",
-    ...sorted.slice(0, mostNext).flatMap(({ row, why }) => [`  x ${words.byClient(row)}`, ...words.paragraph(why, "      ")]),
-    ...(left > 0 ? [`  x … and ${left} more`] : [])
-  ]
 }
 
 /** A line for each client. */

@@ -218,8 +218,8 @@ const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Descr
     items,
     marked: describe.marked,
     first: [describe.marked, describe.marked.filter((item) => describe.marks.get(item) !== "context")],
-    // Marked bars may have their labels below them.
-    laneHeight: describe.marks.size === 0 ? 34 : 48,
+    // Bars may have their labels below them.
+    laneHeight: 48,
     columnWidth: 24,
     titleOf: describe.titleOf,
     factsOf: describe.factsOf

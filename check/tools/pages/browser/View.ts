@@ -14,6 +14,8 @@ const leastWidth = 3
 const leastMarked = 6
 /** A label below a bar needs so many pixels. */
 const leastCaption = 20
+/** A label is cut only where so many pixels of it remain. */
+const leastAbridged = 180
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 
@@ -37,6 +39,8 @@ export class View {
   #words: Array<readonly [x: number, y: number, width: number, height: number]> = []
   /** For each lane, where the last label below its bars ends, in this drawing. */
   #captionEnds = new Map<number, number>()
+  /** The bars that are too short for their labels, in this drawing. */
+  #unlabelled: Array<Bar> = []
 
   constructor(canvas: HTMLCanvasElement, port: Viewport) {
     this.canvas = canvas
@@ -136,6 +140,7 @@ export class View {
       for (const bars of this.#lanes) this.#drawLane(bars, colour)
       // What stands out is seen from any distance.
       for (const bar of this.scene.bars) if (this.#standsOut(bar)) this.#drawBar(bar, colour)
+      for (const bar of this.#unlabelled.splice(0)) this.#drawWholeLabel(bar, colour)
     }
     this.#drawPoints(colour)
     this.#drawPath(colour)
@@ -282,11 +287,32 @@ export class View {
     const inside = Math.min(to, this.port.width) - left - indent - (isOpen ? 12 : 4)
     c.fillStyle = colour("--text")
     if (isReadWhole(bar) && this.#widthOf(label) > inside && this.#drawCaption(bar, label, inside)) return
+    if (!isReadWhole(bar) && inside < leastAbridged && (isSmall || this.#widthOf(label) > inside)) {
+      if (width >= leastCaption / 2) this.#unlabelled.push(bar)
+      return
+    }
     const [x, text] = [left + indent, fitted(c, label, inside)]
     if (text === "") return
     c.fillText(text, x, middle + 0.5)
     this.#words.push([x - 2, y + 3, this.#widthOf(text) + 4, barHeight - 6])
     if (bar.look === "failed") c.fillRect(x, middle, this.#widthOf(text), 1)
+  }
+
+  /** Draws a label in small type, inside its bar or below it. Without room for all of it, nothing is drawn. */
+  #drawWholeLabel(bar: Bar, colour: Colours) {
+    const c = this.#context
+    c.font = smallFont
+    c.fillStyle = colour("--text")
+    const [from, to] = this.#edges(bar)
+    const width = this.#widthOf(bar.label)
+    const x = Math.max(gutter + 2, Math.min(from + 2, this.port.width - width - 2))
+    const y = this.port.yOf(bar.lane) + (x > from && x + width < to - 2 ? 0 : barHeight / 2 + 8)
+    const isTaken = this.#words.some(([left, top, w, h]) => y > top && y < top + h && x < left + w + 2 && left < x + width + 2)
+    if (!isTaken) {
+      c.fillText(bar.label, x, y)
+      this.#words.push([x - 2, y - 6, width + 4, 12])
+    }
+    c.font = font
   }
 
   /** Draws a label below its bar, where it covers no operation. False if there is more room `inside` the bar. */

@@ -367,7 +367,7 @@ read().then((picture) => {
   if (picture.sheets.length > 0) new Page(picture)
   else {
     document.body.classList.add("empty")
-    $("reason").textContent = "There is nothing to show."
+    $("reason").textContent = "This result has no diagram."
   }
   document.documentElement.dataset["ready"] = "true"
 }, (error: unknown) => {

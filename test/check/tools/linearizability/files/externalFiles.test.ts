@@ -523,7 +523,7 @@ describe("what may mend a verdict is named", () => {
   test("a value that was there at first", async () => {
     const events = edn("0 invoke read nil", "0 ok read 0", "0 invoke write 72", "0 ok write 72")
     expect(await found(events)).toMatch(/^illegal/)
-    expect(await notes()).toEqual([expect.stringContaining("--init '0'")])
+    expect(await notes()).toEqual([expect.stringContaining("with --init 0 ")])
     expect(await found(events, { init: 0 })).toBe("ok register")
     expect(await found(events, { init: 1 })).toMatch(/^illegal/)
     expect(await found(events, { init: 1, model: "mutex" })).toContain("model mutex can't begin with 1")
@@ -533,7 +533,8 @@ describe("what may mend a verdict is named", () => {
     const events = edn('0 invoke read ["a" nil]', '0 ok read ["a" 7]', '0 invoke read ["b" nil]', '0 ok read ["b" 8]')
     expect(await found(events)).toMatch(/^illegal/)
     expect(await notes()).toEqual([
-      "nobody wrote 7 to a and 8 to b; if they were there at first, --key and --init say it of each key alone"
+      expect.stringContaining("with --key a --init 7 "),
+      expect.stringContaining("with --key b --init 8 ")
     ])
     for (const [key, init] of [["a", 7], ["b", 8]] as const)
       expect(await found(events, { key, init })).toMatch(/^unknown register no update/)
@@ -575,10 +576,7 @@ describe("what may mend a verdict is named", () => {
       "1 :ok :read nil"
     ].join("\n")
     expect(await found(log)).toMatch(/^illegal/)
-    expect(await notes()).toEqual([
-      expect.stringContaining("--fail no-effect"),
-      expect.stringContaining("--nil anything")
-    ])
+    expect(await notes()).toEqual([expect.stringContaining("with --fail no-effect --nil anything ")])
     expect(await found(log, { fail: "no-effect", nil: "anything" })).toMatch(/^unknown cas every answered read/)
     const counted = [
       "0 :invoke :read nil",

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest"
 import { checkLinearizable, checkSequential } from "../../../../../check/tools/linearizability/index.ts"
 import type { Json, Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
-import { hintsFor } from "../../../../../check/tools/linearizability/files/hints.ts"
+import { modelNotes } from "../../../../../check/tools/linearizability/files/modelNotes.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 
 type Call = readonly [op: string, value: Json, output: Json, client?: number]
@@ -192,13 +192,13 @@ describe("a model is taken as it is", () => {
 
 test("a model that allows whatever is answered is named beside its ok", () => {
   const said = (model: Model) =>
-    hintsFor(History.of(wrong), "jsonl", model, {
+    modelNotes(History.of(wrong), "jsonl", model, {
       promise: "linearizability",
       verdict: "ok",
       keys: 1,
       bad: [],
       undecided: []
-    }, {})
+    })
   expect(said(own((state, x) => (x.op === "write" ? x.value : state)))).toEqual([
     "model mine allows whatever is answered: does its step look at the output?"
   ])

@@ -16,7 +16,7 @@ const small = staleRead()
 const text = (options?: Parameters<typeof explanationText>[3]) => explanationText(small.history, kv, firstBad(small.result), options)
 
 describe("In a terminal", () => {
-  test("a timeline of the core, then the longest orders, and why nothing can come next", () => {
+  test("a timeline of the core, and where the longest order ends", () => {
     expect(text()).toBe(`"x" is not linearizable: get() -> "a" was called after put("b") had returned, and nobody wrote "a"
 again.
 
@@ -30,32 +30,7 @@ again.
   = 3 get() -> "a" by client 3 @ 50..60
 
 With the return of get() -> "a" by client 3 there is no order any more; 4 operations had returned
-before.
-
-Longest order 1 of 2 has 4 operations; the state after each:
-  1 put("a") by client 1      "a"
-  2 get() -> "a" by client 2  "a"
-  3 put("b") by client 1      "b"
-  4 get() -> "b" by client 2  "b"
-  and none of these can come next:
-  x get() -> "a" by client 3
-      the state is "b", not "a"
-  x put("z") -> ? by client 4
-      after it the state would be "z", and get() -> "a" could not come either
-  x append("c") -> ? by client 6
-      after it the state would be "bc", and get() -> "a" could not come either
-
-Longest order 2 of 2 has 5 operations; the state after each:
-  1 put("z") -> ? by client 4  "z"
-  2 put("a") by client 1       "a"
-  3 get() -> "a" by client 2   "a"
-  4 put("b") by client 1       "b"
-  5 get() -> "b" by client 2   "b"
-  and none of these can come next:
-  x get() -> "a" by client 3
-      the state is "b", not "a"
-  x append("c") -> ? by client 6
-      after it the state would be "bc", and get() -> "a" could not come either`)
+before. After one of the longest orders: the state is "b", not "a".`)
   })
 
   test("operations that overlap are drawn so, also if they only touch; an unknown end is open", () => {

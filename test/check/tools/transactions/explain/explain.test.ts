@@ -48,8 +48,7 @@ describe("the cause is named", () => {
       "1 was written to x before 2, because T3 had ended before T1 began"
     ],
     ["a lost update", "w x 1\nr x 1, w x 2\nr x 1, w x 3", "T1 read x as 1, and so did T2; both then wrote x"],
-    ["a commit that timed out", "open w x 1, w y 2\nr y 2\n> r x nil", "read y as 2, and T1 wrote the 2"],
-    ["a possible initial value", "r x 0\nw x 1", "if registers start with this value, pass --init 0"]
+    ["a commit that timed out", "open w x 1, w y 2\nr y 2\n> r x nil", "read y as 2, and T1 wrote the 2"]
   ])("%s", (_, history, expected) => {
     expect(text(history)).toContain(expected)
   })
