@@ -16,7 +16,7 @@ import type { Format } from "../../check/tools/linearizability/files/read.ts"
 import { verifyFiles } from "../../check/tools/linearizability/files/verify.ts"
 import type { Checked, HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import type { ExplainedAnomaly } from "../../check/tools/transactions/explain.ts"
-import { anomalyLines, smallestFirst, summaryLines } from "../../check/tools/transactions/anomalyText.ts"
+import { exampleLines, summaryLines } from "../../check/tools/transactions/anomalyText.ts"
 import { breakAll } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
 import { readerAtPromisedLevel } from "../../check/tools/transactions/promisedLevel.ts"
@@ -261,7 +261,7 @@ export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> =
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.notes ?? []).map((note) => `         ${note}`),
   ...[...levelLines(h), ...summaryLines(h.anomalies, h.incomplete)].map((line) => `         ${line}`),
-  ...smallestFirst(h.anomalies).flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
+  ...exampleLines(h.anomalies).map((line) => `         ${line}`.trimEnd())
 ]
 
 const levelLines = ({ anomalies, strongest, undecidedLevels, verdict }: TransactionsReport): Array<string> => {

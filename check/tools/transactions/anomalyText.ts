@@ -50,3 +50,14 @@ export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> =
     ...closingLines(anomaly)
   ].map((line) => `  ${line}`)
 ]
+
+/** The examples after the first are printed while all of them fit in so many lines. */
+const EXAMPLE_LINES = 20
+
+/** The smallest examples. */
+export const exampleLines = (anomalies: ReadonlyArray<ExplainedAnomaly>): ReadonlyArray<string> => {
+  const all = smallestFirst(anomalies).map(anomalyLines)
+  const shown = all.filter((_, n) => n === 0 || all.slice(0, n + 1).flat().length <= EXAMPLE_LINES)
+  const left = all.length - shown.length
+  return [...shown.flat(), ...left === 0 ? [] : ["", `(verify --html or --json has ${amount(left, "more example")})`]]
+}

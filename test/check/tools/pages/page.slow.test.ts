@@ -132,6 +132,15 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     }
   })
 
+  it("draws short labels whole, also from a distance", async () => {
+    const { history, result } = simulated({ operations: 200, clients: 3, bad: 1 })
+    const picture = historyPicture(history, kv, result, { title: "labels" })
+    const page = await open({ ...picture, texts: picture.texts.map(() => "cas(1, 2) -> false") })
+    await press(page, "-")
+    expect(new Set((await texts(page)).filter((text) => /^c(?!lient)/.test(text)))).toEqual(new Set(["cas(1, 2) -> false"]))
+    await page.close()
+  })
+
   it("puts a label that is too long for its bar below the bar, and not on the next operation", async () => {
     const long = "an old value that is far too long for its bar"
     const history = History.of([
