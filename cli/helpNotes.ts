@@ -189,11 +189,17 @@ Several files exit with the worst code: 2, then 1, then 3.
 
 The verdict's line counts the operations by outcome ("outcomes" in JSON; "operations" omits plain
 ones without effect). A cas that returned false counts as failed, and a :drain as its dequeues.
-Notes list ignored flags, ignored parts of the file, and flags that would change the verdict.
+Notes list ignored flags and ignored parts of the file.
+
+A hint ("hints" in JSON) names values of --init, --fail, --nil or --model that clear a violation.
+They are tried in the time that --timeout leaves, each for at most 2 s plus three times the check.
+Bundles, pipes of more than 64 MiB and --verdict-only get no hints.
 
 The report explains the first violation on each key. A read is stale if the history up to its return
 would be linearizable had the read begun earlier; the report names the old value and the missed
 write. The axis of --html counts Jepsen's events, or else clock ticks since the first call.
+The text has the smallest examples; --html and --json have all. For a workload, --stale-bound or
+--consistency sequential, the page has only the verdict.
 
 Files are UTF-8 or UTF-16. A directory is searched recursively, and must hold a history. Files are
 selected by name (.jsonl, .ndjson, .edn, .log) or by content (.txt, .json); with --format, any name

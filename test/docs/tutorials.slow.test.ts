@@ -11,7 +11,7 @@ import { blocksOf, commandLines, folder, guides, root, runCommand } from "./Page
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
-const blocks = [...guides, "docs/reference/tla-primer.md"].flatMap(blocksOf)
+const blocks = [...guides, "docs/check/histories.md", "docs/reference/tla-primer.md"].flatMap(blocksOf)
 
 test.for<readonly [command: string, violated: string, Edit]>([
   ["explore figure-8", "LeaderCompleteness", {

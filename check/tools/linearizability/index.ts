@@ -1,4 +1,14 @@
-// The library's linearizability checker (`lockstep/linearizability`).
+// The library's linearizability checker (`lockstep/linearizability`). A check has five stages:
+//
+// 1. files/ parses every format into columns of numbers, with each value interned.
+// 2. history/parts.ts splits the history by key. Keys share the time limit in rounds (check/).
+// 3. history/Procedure.ts ranks the times. At equal times, calls come before returns.
+// 4. models/ chooses from procedures/, where each file begins with its idea, its correctness argument and its source.
+//    A specialized algorithm drops an operation of unknown outcome that no other observed, and a search linearizes it
+//    only where that enables another. Registers, keys, locks and set elements share search.ts. A history that is hard
+//    for one search is often easy for another, so race.ts runs them in turns. Most violations span a short time, so
+//    locally.ts also checks short windows alone.
+// 5. `Checker` replays the order against the model, or explain/ shrinks the history to a counterexample.
 import "../../../src/node.ts"
 export { checkLinearizable, refute } from "./check/check.ts"
 export type { CheckOptions } from "./check/check.ts"

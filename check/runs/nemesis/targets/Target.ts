@@ -1,6 +1,6 @@
 /**
  * The nemesis's interface to a third-party database: how to start a server, read its status and send a client request.
- * Servers run on loopback, in the foreground. `etcd.ts` is an example; see docs/how-to/record-a-history.md.
+ * Servers run on loopback, in the foreground. `etcd.ts` is an example; see docs/check/histories.md.
  */
 
 /** One server of a cluster. */
