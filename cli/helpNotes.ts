@@ -216,21 +216,26 @@ as by \`lockstep verify\`. The report ends with the strongest level that holds i
 transactions may still violate that level: the workloads use single rows by primary key, so they
 cannot find anomalies of predicates, such as phantoms.
 
---json has verdict, strongest, promised (the level that PostgreSQL documents), recordings (outcomes
-and errors) and histories (the reports of verify). No output contains the URL, and passwords in error
-messages are masked.
+Each workload ends with final reads of all written keys, through each host that has a client. A commit
+is lost if a write of it is still missing after 2 s. The reads wait six times --timeout for a server
+that is down. docs/check/isolation.md lists where the URL differs from psql's.
+
+--json has verdict, strongest, promised (the level that PostgreSQL documents), promisedVerdict,
+realTimeVerdict (that level with real time), recordings (outcomes, lost, firstLost, hosts and errors)
+and histories (the reports of verify). No output contains the URL, and passwords in error messages are
+masked.
 
 The command creates one table, lockstep_ with a random suffix, and touches no other. It drops the table
 at the end, also after an error, SIGINT or SIGTERM, and names it on stderr in case the process is
 killed. Somebody else's write to the table appears as an anomaly, such as thin-air-read.
 
 Exit codes:
-  0    The level holds
-  1    The level is violated
+  0    The level holds, and no commit was lost
+  1    The level is violated, or a commit was lost
   2    The user may not create a table, or a client cannot connect or see it (3 in the second
        workload); or the server reports another isolation level than the requested one
-  3    No transaction read a key that another had committed; or the table could not be dropped, and the
-       message has the DROP TABLE to run
+  3    No transaction read a key that another had committed; or the final reads failed; or the table
+       could not be dropped, and the message has the DROP TABLE to run
   4    The optional dependency pg is missing; the message has the line that installs it
   130  Interrupted: the histories are saved, but not checked`,
 

@@ -9,15 +9,27 @@ import { PostgresTable, promises } from "../../check/tools/record/postgres.ts"
 import type { SqlIsolation } from "../../check/tools/record/postgres.ts"
 import { urlProblem } from "../../check/tools/record/postgresUrl.ts"
 import { workloads } from "../../check/tools/record/workloads.ts"
-import { levels } from "../../check/tools/transactions/levels.ts"
+import { definitionOf, levelOf, levels } from "../../check/tools/transactions/levels.ts"
+import type { Level } from "../../check/tools/transactions/levels.ts"
 import packageJson from "../../package.json" with { type: "json" }
 import { badInput, Ending, honouringInterrupts, missingTool, undecided, violated } from "../common/Ending.ts"
-import { recordAll, recordingLines, strongestOfAll, verifyRecording } from "../common/recording.ts"
+import {
+  lostLine,
+  recordAll,
+  recordingLines,
+  strongestOfAll,
+  verdictAt,
+  verifyRecording,
+  worstOf
+} from "../common/recording.ts"
+import type { Verdict } from "../common/recording.ts"
 import { json, result } from "../common/results.ts"
 import { emptyDirectory, within } from "../common/runFlags.ts"
 
 const url = Argument.String("url").pipe(
-  Argument.withDescription("postgres://USER:PASSWORD@HOST:PORT/DATABASE; the password may also be in PGPASSWORD")
+  Argument.withDescription(
+    "postgres://USER:PASSWORD@HOST:PORT[,HOST:PORT]/DATABASE, with parameters and PG* variables as for psql"
+  )
 )
 const isolation = Flag.Literals("isolation", Object.keys(promises) as Array<SqlIsolation>).pipe(
   Flag.withDescription("SQL isolation level of the transactions (default serializable)"),
@@ -58,6 +70,8 @@ const data = Flag.String("data").pipe(
 
 const interrupted = new Ending({ ending: "interrupted", message: "interrupted: no history was checked" })
 
+const outcomes = { ok: "kept", illegal: "violated", unknown: "undecided" } as const
+
 const config = { url, isolation, level, workload, clients, seconds, transactions, timeout, seed, data, json }
 
 export const record = Command.make("record", config, (flags) =>
@@ -90,19 +104,34 @@ export const record = Command.make("record", config, (flags) =>
     )
     const reports = checks.map((check) => check.transactions)
     const isComplete = checks.length === chosen.length
-    const isViolated = checks.some(({ ending }) => ending === "violated")
-    const holds = isComplete && checks.every(({ ending }) => ending === undefined)
-    const strongest = isComplete ? strongestOfAll(reports) : undefined
+    const durability = worstOf(recordings.map(({ lost }) => lost === null ? "unknown" : lost > 0 ? "illegal" : "ok"))
+    // A lost commit violates every level, although an order without real time can put it last.
+    const judge = (at: Level): Effect.Effect<Verdict> =>
+      Effect.promise(async () =>
+        durability === "illegal"
+          ? durability
+          : worstOf([durability, isComplete ? "ok" : "unknown", await verdictAt(at, recordings, reports)])
+      )
     const promised = promises[isolation]
-    const conclusion = `PostgreSQL ${server} at ${isolation} promises ${promised}\n`
-      + `the strongest level that is known to hold in all histories: ${strongest ?? "none"}`
+    const realTimeLevel = levelOf(definitionOf(promised).isolation, "all")
+    const verdict = yield* judge(level)
+    const promisedVerdict = yield* judge(promised)
+    const realTimeVerdict = yield* judge(realTimeLevel)
+    const strongest = isComplete && durability === "ok" ? strongestOfAll(reports) : undefined
+    const conclusion = [
+      `PostgreSQL ${server} at ${isolation} promises ${promised}: ${outcomes[promisedVerdict]}`,
+      `with real time, which is not promised (${realTimeLevel}): ${outcomes[realTimeVerdict]}`,
+      `the strongest level that is known to hold in all histories: ${strongest ?? "none"}`
+    ]
     yield* result(
       flags.json,
       {
-        verdict: isViolated ? "illegal" : holds ? "ok" : "unknown",
+        verdict,
         server,
         isolation,
         promised,
+        promisedVerdict,
+        realTimeVerdict,
         level,
         strongest: strongest ?? null,
         clients,
@@ -115,10 +144,10 @@ export const record = Command.make("record", config, (flags) =>
       [
         recordings.flatMap(recordingLines).join("\n"),
         ...checks.map(({ message, text }) => text ?? message),
-        ...isComplete ? [conclusion] : []
+        [...recordings.map(lostLine), ...isComplete ? conclusion : []].join("\n")
       ].join("\n\n")
     )
-    if (isViolated) return yield* violated
+    if (verdict === "illegal") return yield* violated
     if (wasInterrupted) return yield* interrupted
-    if (!holds || leftBehind !== undefined) return yield* undecided
+    if (verdict === "unknown" || leftBehind !== undefined) return yield* undecided
   }))

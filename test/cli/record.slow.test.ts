@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest"
 import { loadPg } from "../../check/tools/record/Connection.ts"
 import type { DatabaseError } from "../../check/tools/record/Database.ts"
-import { isRollback, PostgresTable } from "../../check/tools/record/postgres.ts"
+import { isRollback, PostgresTable, promises } from "../../check/tools/record/postgres.ts"
 import { recordWorkload } from "../../check/tools/record/recordWorkload.ts"
 import type { Recording } from "../../check/tools/record/recordWorkload.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
@@ -21,6 +21,7 @@ import { isCommit, postgresProxy } from "../support/postgresProxy.ts"
 import type { Interference } from "../support/postgresProxy.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { hasOpenssl } from "../src/shell/transport/certificates.ts"
 
 const directory = temporaryDirectory()
 
@@ -37,7 +38,7 @@ let child: ChildProcess
 /** Runs the command, and checks that it neither prints nor saves the password. */
 const record = async (args: ReadonlyArray<string>, nodeFlags: ReadonlyArray<string> = []) => {
   const TMPDIR = mkdtempSync(join(directory, "run-"))
-  child = spawn(process.execPath, [...nodeFlags, main(), "record", ...args], { env: { TMPDIR } })
+  child = spawn(process.execPath, [...nodeFlags, main(), "record", ...args], { env: { TMPDIR, HOME: TMPDIR } })
   let [stdout, stderr] = ["", ""]
   child.stdout!.setEncoding("utf8").on("data", (text: string) => stdout += text)
   child.stderr!.setEncoding("utf8").on("data", (text: string) => stderr += text)
@@ -127,6 +128,7 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
       ({ anomalies }) => anomalies.some(({ meaning, name }) => name === "G2-item" && meaning === "write skew")
     )
     expect(status).toBe(1)
+    expect(report()).toMatchObject({ promisedVerdict: "ok", realTimeVerdict: "ok" })
     expect(report().histories.map(({ model }) => model)).toEqual(["list-append", "rw-register"])
     for (const recording of report().recordings) {
       expect(recording.committed + recording.failed).toBe(500)
@@ -139,14 +141,16 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
     const { saved, status, stderr, stdout } = await record([url, "--isolation", "serializable", ...bounded(300)])
     expect(status).toBe(0)
     expect(stderr).toMatch(/^running list-append on the table lockstep_\w+ .*\nrunning rw-register /)
-    expect(stdout.match(/^ok .*: 300 transactions/gm)).toHaveLength(2)
+    expect(stdout.match(/^lost commits in .*: none$/gm)).toHaveLength(2)
+    // One transaction is the final read.
+    expect(stdout.match(/^ok .*: 301 transactions/gm)).toHaveLength(2)
     expect(stdout).toMatch(/in all histories: (strict-)?serializable\n$/)
-    expect(saved.map((text) => text.match(/:type :invoke/g)?.length)).toEqual([300, 300])
+    expect(saved.map((text) => text.match(/:type :invoke/g)?.length)).toEqual([301, 301])
   })
 
   test("an error that quotes the password is masked", async () => {
     expect(await record([`postgres://hunter2:hunter2@127.0.0.1:${postgres.port}/postgres`, ...bounded(10)]))
-      .toMatchObject(refusal(/^cannot create a table: password authentication failed for user "\*\*\*" .*\n$/))
+      .toMatchObject(refusal(/^cannot connect to [\d.:]+ password authentication failed for user "\*\*\*" .*\n$/))
   })
 
   test.for(["SIGINT", "SIGTERM"] as const)("%s keeps the history so far, and drops the table", async (signal) => {
@@ -189,6 +193,51 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
     expect(report()).toMatchObject({ dropped: false })
   })
 
+  test.for(["list-append", "rw-register"])("one lost commit of %s fails the weakest level", async (workload) => {
+    const writers = new Set<unknown>()
+    let isDropped = false
+    const url = await through((request, { client, server }) => {
+      if (request.includes("INSERT")) writers.add(client)
+      if (isDropped || !isCommit(request) || !writers.has(client)) return request
+      isDropped = true
+      // The reply to ABORT is withheld. A COMMIT outside a transaction succeeds.
+      server.unpipe(client).once("data", () => {
+        server.write(request, "latin1")
+        server.pipe(client)
+      }).resume()
+      return request.replace("COMMIT\0", "ABORT \0")
+    })
+    const flags = ["--workload", workload, "--isolation", "read-committed", "--level", "read-uncommitted"]
+    const { status, stdout } = await record([url, ...flags, ...bounded(200)])
+    expect(status).toBe(1)
+    expect(stdout).toMatch(/^lost commits in \S+ 1 acknowledged, but missing at the end; .*\.edn:\d+\)$/m)
+    expect(stdout).toContain("promises read-committed: violated")
+  })
+
+  test("clients and final reads are spread over the hosts, and skip one that is down", async () => {
+    const readers = new Set<number>()
+    const ports = await Promise.all([0, 1].map((n) =>
+      postgresProxy(postgres.port, (request) => {
+        if (request.includes("ANY(")) readers.add(n)
+        return request
+      })
+    ))
+    const hosts = [...await freePorts(1), ...ports].map((port) => `127.0.0.1:${port}`)
+    const url = postgres.url().replace(/@.*\//, `@${hosts.join()}/`)
+    const { report, status } = await record([
+      url,
+      "--isolation",
+      "read-committed",
+      "--level",
+      "read-committed",
+      "--json",
+      ...bounded(100)
+    ])
+    expect(status).toBe(0)
+    expect(Object.keys(report().recordings[0]!.hosts).sort()).toEqual(hosts.slice(1).sort())
+    expect(readers.size).toBe(2)
+  })
+
   describe("in this process", () => {
     const { signal } = new AbortController()
     const tableAt = (url: string) => new PostgresTable({ pg: loadPg()!, url, timeoutMs: 900_000 }, "serializable")
@@ -199,7 +248,7 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
       await prepare?.(table.name)
       const file = join(directory, `${table.name}.edn`)
       const options = { clients: 2, seconds: 900, transactions: 80, seed: 1, signal }
-      const recording = await recordWorkload(table.connect, "list-append", file, options).finally(() => table.drop())
+      const recording = await recordWorkload(table, "list-append", file, options).finally(() => table.drop())
       const report = (await verifyRecording(recording, "serializable")).transactions!
       return { recording, report, text: readFileSync(file, "utf8") }
     }
@@ -283,5 +332,50 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
       await until("the table", async () => (await tables()).includes(table.name))
       await table.drop()
     })
+  })
+})
+
+describe.skipIf(!hasPostgres || !hasOpenssl)("over TLS (needs PostgreSQL, pg and the openssl command)", () => {
+  let postgres: Postgres
+
+  beforeAll(async () => {
+    const settings = ["autovacuum=off", "bgwriter_lru_maxpages=0", "wal_buffers=16MB"]
+    postgres = await startPostgres({ tls: true, access: ["hostssl all all 127.0.0.1/32 scram-sha-256"], settings })
+  })
+  afterAll(() => postgres.stop())
+
+  test.for(Object.entries(promises))("a healthy server at %s keeps %s", async ([isolation, level]) => {
+    const run = await record([postgres.url(), "--isolation", isolation, "--level", level, "--json", ...bounded(300)])
+    expect(run).toMatchObject({ status: 0, stderr: expect.stringMatching(/^(running .*\n){2}$/) })
+    expect(run.report()).toMatchObject({ promisedVerdict: "ok", recordings: [{ lost: 0 }, { lost: 0 }] })
+  })
+
+  test.for(
+    [
+      ["off", "list-append", 1],
+      ["off", "rw-register", 1],
+      ["on", "list-append", 0]
+    ] as const
+  )("a crash with synchronous_commit=%s in %s exits with %i", async ([setting, workload, status]) => {
+    // The command is paused twice, and the WAL writer in between, so that the loss does not depend on timing.
+    let requests = 0
+    const port = await postgresProxy(postgres.port, (request) => {
+      if (++requests === 200 || requests === 800) child.kill("SIGSTOP")
+      return request
+    })
+    const url = `${postgres.url(port)}?sslmode=verify-ca&sslrootcert=${postgres.directory}/server.crt`
+      + `&options=-csynchronous_commit%3D${setting}`
+    const running = record([url, "--workload", workload, "--json", ...bounded(600)])
+    const [writer] = await postgres.query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'")
+    await until("the first pause", () => requests >= 200)
+    await postgres.query("CHECKPOINT")
+    if (setting === "off") process.kill(writer as number, "SIGSTOP")
+    child.kill("SIGCONT")
+    await until("the second pause", () => requests >= 800).finally(() => process.kill(writer as number, "SIGKILL"))
+    await postgres.crash().finally(() => child.kill("SIGCONT"))
+    const run = await running
+    expect(run.status).toBe(status)
+    expect(Math.sign(run.report().recordings[0]!.lost!)).toBe(status)
+    expect(run.report()).toMatchObject({ dropped: true })
   })
 })

@@ -8,11 +8,23 @@ export interface Session {
    * is an unknown outcome, unless the error has `applied: false`.
    */
   readonly transact: (steps: ReadonlyArray<Step>) => Promise<ReadonlyArray<Step>>
+  /** Reads, in one transaction, all values that were written to each key, from the oldest to the latest. */
+  readonly written: (keys: ReadonlyArray<number>) => Promise<ReadonlyArray<ReadonlyArray<number>>>
   readonly isOpen: () => boolean
+  readonly host: string
 }
 
-/** Opens a session. The signal closes it. */
-export type Connect = (workload: Workload, signal: AbortSignal) => Promise<Session>
+export interface Database {
+  /** The number of hosts. */
+  readonly hosts: number
+  /** The time limit of each request. */
+  readonly timeoutMs: number
+  /** Opens a session, on the host with the index `client % hosts` if that is available. The signal closes it. */
+  readonly connect: (workload: Workload, signal: AbortSignal, client?: number) => Promise<Session>
+}
+
+/** The SQLSTATE of a table that does not exist. */
+export const undefinedTable = "42P01"
 
 /** An error of the database or of the connection. Its message is one line, and contains no password. */
 export class DatabaseError extends Error {
@@ -26,6 +38,9 @@ export class DatabaseError extends Error {
     this.state = state
   }
 }
+
+/** No host accepted the connection. The message names each host that was tried. */
+export class ConnectError extends DatabaseError {}
 
 /** Whether the error of a rejected operation rules out any effect. */
 export const hadNoEffect = (error: unknown): boolean =>

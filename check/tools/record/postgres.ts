@@ -5,7 +5,9 @@ import type { Level } from "../transactions/levels.ts"
 import { Connection } from "./Connection.ts"
 import type { Server } from "./Connection.ts"
 import { DatabaseError } from "./Database.ts"
-import type { Connect } from "./Database.ts"
+import type { Database, Session } from "./Database.ts"
+import { targetOf } from "./postgresUrl.ts"
+import { readOf } from "./workloads.ts"
 import type { Step, Workload } from "./workloads.ts"
 
 /** SQL's isolation levels, and the level that PostgreSQL's manual describes for each. */
@@ -20,16 +22,26 @@ export type SqlIsolation = keyof typeof promises
 /** Class 40 is "transaction rollback", except for 40003, "statement completion unknown". */
 export const isRollback = (state: string | undefined): boolean => state?.startsWith("40") === true && state !== "40003"
 
+const idOf = (workload: Workload, key: number): string => `${workload === "list-append" ? "list" : "register"} ${key}`
+
 const dropAttempts = 5
 const dropPauseMs = 500
 
-export class PostgresTable {
+/**
+ * Each key is a row with the list of all values that were written to it. A register is the last element of its list,
+ * so a lost write to a register is found even if a later write has replaced it.
+ */
+export class PostgresTable implements Database {
+  readonly hosts: number
+  readonly timeoutMs: number
   readonly name = `lockstep_${randomBytes(8).toString("hex")}`
   readonly #server: Server
   readonly #isolation: string
   #mayExist = false
 
   constructor(server: Server, isolation: SqlIsolation) {
+    this.hosts = targetOf(server.url, server.environment).hosts.length
+    this.timeoutMs = server.timeoutMs
     this.#server = server
     this.#isolation = isolation.replace("-", " ")
   }
@@ -45,7 +57,7 @@ export class PostgresTable {
     try {
       const { rows } = await connection.query("SHOW server_version")
       this.#mayExist = true
-      await connection.query(`CREATE TABLE ${this.name} (id text PRIMARY KEY, list integer[], register integer)`)
+      await connection.query(`CREATE TABLE ${this.name} (id text PRIMARY KEY, list int4[])`)
         .catch((error: DatabaseError) => {
           // The server refused: it is read-only (25), or lacks the schema (3F), the privilege or the free name (42).
           if (/^(25|3F|42)/.test(error.state ?? "")) this.#mayExist = false
@@ -76,8 +88,8 @@ export class PostgresTable {
   }
 
   /** A session is refused unless it sees the table, and its transactions have the requested isolation. */
-  readonly connect: Connect = async (workload, signal) => {
-    const connection = await Connection.open(this.#server, signal)
+  async connect(workload: Workload, signal: AbortSignal, client = 0): Promise<Session> {
+    const connection = await Connection.open(this.#server, signal, client)
     try {
       await this.#begin(connection)
       const actual = (await connection.query("SHOW transaction_isolation")).rows[0]?.["transaction_isolation"]
@@ -90,7 +102,13 @@ export class PostgresTable {
       connection.close()
       throw error
     }
-    return { transact: (steps) => this.#transact(connection, workload, steps), isOpen: () => connection.isOpen }
+    return {
+      transact: (steps) =>
+        this.#transact(connection, () => Array.fromAsync(steps, (step) => this.#run(connection, workload, step))),
+      written: (keys) => this.#transact(connection, () => this.#written(connection, workload, keys)),
+      isOpen: () => connection.isOpen,
+      host: connection.host
+    }
   }
 
   /** The server ends a transaction whose client has vanished, so that its locks do not block the DROP. */
@@ -99,12 +117,11 @@ export class PostgresTable {
     return connection.query(`BEGIN ISOLATION LEVEL ${this.#isolation}; ${limit}`)
   }
 
-  async #transact(connection: Connection, workload: Workload, steps: ReadonlyArray<Step>): Promise<Array<Step>> {
+  async #transact<A>(connection: Connection, body: () => Promise<A>): Promise<A> {
     let isCommitting = false
     try {
       await this.#begin(connection)
-      const results: Array<Step> = []
-      for (const step of steps) results.push(await this.#run(connection, workload, step))
+      const results = await body()
       isCommitting = true
       const { command } = await connection.query("COMMIT")
       if (command === "COMMIT") return results
@@ -124,17 +141,26 @@ export class PostgresTable {
 
   async #run(connection: Connection, workload: Workload, step: Step): Promise<Step> {
     const [f, key, value] = step
-    const column = workload === "list-append" ? "list" : "register"
-    const id = `${column} ${key}`
+    const id = idOf(workload, key)
     if (f === "r") {
-      const { rows } = await connection.query(`SELECT ${column} FROM ${this.name} WHERE id = $1`, [id])
-      return [f, key, (rows[0]?.[column] ?? null) as Step[2]]
+      const { rows } = await connection.query(`SELECT list FROM ${this.name} WHERE id = $1`, [id])
+      return readOf(workload, key, (rows[0]?.["list"] ?? []) as Array<number>)
     }
     await connection.query(
-      `INSERT INTO ${this.name} AS stored (id, ${column}) VALUES ($1, $2) ON CONFLICT (id) `
-        + `DO UPDATE SET ${column} = ${f === "append" ? "stored.list || " : ""}excluded.${column}`,
-      [id, f === "append" ? [value] : value]
+      `INSERT INTO ${this.name} AS stored (id, list) VALUES ($1, $2) ON CONFLICT (id) `
+        + "DO UPDATE SET list = stored.list || excluded.list",
+      [id, [value]]
     )
     return step
+  }
+
+  async #written(
+    connection: Connection,
+    workload: Workload,
+    keys: ReadonlyArray<number>
+  ): Promise<Array<Array<number>>> {
+    const ids = keys.map((key) => idOf(workload, key))
+    const { rows } = await connection.query(`SELECT id, list FROM ${this.name} WHERE id = ANY($1)`, [ids])
+    return ids.map((id) => (rows.find((row) => row["id"] === id)?.["list"] ?? []) as Array<number>)
   }
 }

@@ -7,6 +7,12 @@ export type Workload = (typeof workloads)[number]
 /** The value of a read is `null` before the read, and for a key that was never written. */
 export type Step = readonly [f: "r" | "append" | "w", key: number, value: number | ReadonlyArray<number> | null]
 
+/** The read of a key to which these values were written. */
+export const readOf = (workload: Workload, key: number, written: ReadonlyArray<number>): Step => {
+  const value = workload === "list-append" ? written : written.at(-1)!
+  return ["r", key, written.length === 0 ? null : value]
+}
+
 /** Few keys are in use at a time, so that transactions conflict. */
 const activeKeys = 8
 /** A new key replaces one that has had this many writes, so that lists stay short. */

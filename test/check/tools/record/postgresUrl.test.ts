@@ -16,7 +16,11 @@ test.for([
   "postgres://me:12?secret@db/test",
   "postgres://me:12#secret@db/test",
   "postgres://me:a@secret/b@db/test",
-  "postgres://me@db/test?password=a#secret"
+  "postgres://me@db/test?password=a#secret",
+  "postgres://me@db/test?password=a&secret=b",
+  "postgres://me:secret/test",
+  "postgres://me:secret@db/test?gssencmode=require",
+  "postgres://me:secret@db/test?sslrootcert=system&sslmode=require"
 ])("%s is refused without being quoted", (url) => {
   expect(urlProblem(url)).toMatch(/^(?!.*secret)./)
 })
