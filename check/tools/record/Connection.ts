@@ -86,7 +86,7 @@ export class Connection {
           connection.close()
           const { message } = error as DatabaseError
           if (settings["sslmode"] === "prefer" && message.includes("does not support SSL")) continue
-          reasons.add(`${connection.host}: ${message}`)
+          reasons.add(`${connection.host}: ${message.replace(/; if the root CA .*/, "; check sslrootcert")}`)
           triesNext = unavailable.test(message)
           if (triesNext) break
         }

@@ -55,7 +55,8 @@ export const tlsOptions = (settings: Settings, home: string, host: string): Conn
     checkServerIdentity: (_, peer) => {
       // Unlike Node, libpq accepts an IP address as the common name.
       const isNamed = peer.subjectaltname === undefined && peer.subject?.CN === host
-      return checksName && !isNamed ? checkServerIdentity(host, peer) : undefined
+      if (!checksName || isNamed || checkServerIdentity(host, peer) === undefined) return undefined
+      return new Error(`the certificate is for ${peer.subjectaltname ?? String(peer.subject?.CN)}, and not for ${host}`)
     }
   }
 }
