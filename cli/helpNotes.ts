@@ -208,7 +208,7 @@ latest and current add no verdict. These files are skipped, and --json lists the
 other types, results.edn, traces, the server logs of \`lockstep nemesis --data\`, and all other files
 beside or below a run's test.jepsen or test.fressian.
 
-See docs/check/history-formats.md and docs/reference/isolation-levels.md.`,
+See docs/check/history-formats.md and docs/check/isolation.md.`,
 
   record: `
 Each workload writes a history in Jepsen's EDN, list-append.edn or rw-register.edn, which is checked

@@ -251,7 +251,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   const libraries = [
     "docs/reference/commands.md",
     "docs/reference/drive.md",
-    "docs/reference/isolation-levels.md",
+    "docs/check/isolation.md",
     "docs/check/scenarios.md"
   ].flatMap(blocksOf).filter(({ language }) => language === "ts")
   written.push(...libraries.map(({ text }, n) => write(`libraries-${n}.ts`, text)))

@@ -27,7 +27,7 @@ export interface Workload {
   readonly steps?: number
   /** `time`: milliseconds of the run. */
   readonly next: (time: number) => Wanted
-  /** What it does to a key, as docs/reference/isolation-levels.md has it. `to` is absent where it only reads; then `from` is what it has read. */
+  /** What it does to a key, as docs/check/isolation.md has it. `to` is absent where it only reads; then `from` is what it has read. */
   readonly told: (key: string, from: string | null, to?: string | null) => ReadonlyArray<MicroOperation>
   /** Why these values can't be there at one moment, which is after a transaction. */
   readonly wrong?: (values: Values) => string | undefined

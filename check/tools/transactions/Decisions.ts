@@ -1,4 +1,5 @@
 // Decides single levels of one history: a level is violated if the dependencies that it counts have a cycle.
+// See Adya (1999), and Cerone & Gotsman (2018) for snapshot isolation. The two weakest levels need only that graph.
 import type { Verdict } from "../linearizability/history/Result.ts"
 import { concluded } from "./versionOrder.ts"
 import type { Rung } from "./Dependencies.ts"

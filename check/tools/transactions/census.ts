@@ -1,4 +1,9 @@
 // Finds and counts every kind of anomaly in a history that is known to violate a level.
+// Counts use only the dependencies that the reads show directly, without repeated values and lists that fit no order.
+// A group may count for several kinds, but the two transactions of a lost update do not count again as a cycle. A
+// `-process` or `-realtime` cycle counts only if it joins transactions that share no group without that order.
+// No name contradicts a level that holds, except that a `G0` may include a transaction of unknown outcome, whose writes
+// read uncommitted takes for dirty.
 import { cycleKinds, levelAgainst, nameOf, timedName } from "./anomalyNames.ts"
 import { CertainGraph } from "./CertainGraph.ts"
 import { cyclesOfKind } from "./cyclesByKind.ts"

@@ -1,4 +1,5 @@
 // Looks for one cycle of a given kind in each strongly connected component of a dependency graph.
+// The search for `G-nonadjacent` tries only shortest paths, and may miss one beside other cycles.
 import type { CycleKind } from "./anomalyNames.ts"
 import type { Deadline } from "./Deadline.ts"
 import { RW, TIME, WR, WW } from "./Dependencies.ts"

@@ -1,6 +1,8 @@
 // Searches for a version order of registers with blind writes, whose order the reads do not reveal. The transactions
 // are sorted in an order that respects all known constraints. Where two version chains overlap in that order, one must
 // come first: the search tries both choices, unless a learned clause decides.
+// Inference prunes the search (Biswas & Enea 2019). Real time gives the first guess even for levels that ignore it,
+// and never changes their verdict.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import type { Chains } from "./Chains.ts"
 import { conclude } from "./versionOrder.ts"

@@ -5,6 +5,8 @@
  *
  * `--stale 0.001` is the share of transactions that read an old snapshot; `--open 0.01` that of unknown outcome.
  * `--plant G2-item` has this anomaly when nine tenths are over; anomalyExamples.ts has their names.
+ * `--clients 300 --keys 30 --writes 1000000` gives concurrent blind writes. With a late anomaly on registers, finding
+ * the strongest level may need a longer `--timeout`.
  */
 import { writeSync } from "node:fs"
 import { parseArgs } from "node:util"
