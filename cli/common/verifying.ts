@@ -20,10 +20,8 @@ import { exampleLines, summaryLines } from "../../check/tools/transactions/anoma
 import { breakAll } from "../../check/tools/transactions/levels.ts"
 import type { Level } from "../../check/tools/transactions/levels.ts"
 import { readerAtPromisedLevel } from "../../check/tools/transactions/promisedLevel.ts"
-import { transactionsAt } from "../../check/tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../check/tools/transactions/verify.ts"
 import type { EndingName } from "./exitCodes.ts"
-import { workloads } from "../../check/tools/linearizability/workloads/index.ts"
 import { progress } from "./progress.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
@@ -95,6 +93,7 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
   const explanations = new Map<HistoryReport, ReadonlyMap<string, Explained>>()
   // Loaded where it is needed only.
   const explained = json && !verdictOnly ? (await import("../../check/tools/linearizability/pictures/Explained.ts")).explained : undefined
+  let checker: typeof import("../../check/tools/transactions/verify.ts")
   try {
     const report = await verifyFiles(paths, {
       model,
@@ -105,9 +104,10 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       init: initial,
       asTransactions: level !== undefined,
       consistency,
+      loadTransactions: async () => (checker = await import("../../check/tools/transactions/verify.ts")),
       transactions: (file, format, promised = [], trial) => {
         const reader = readerAtPromisedLevel(level, promised, (chosen = defaults.level) =>
-          transactionsAt(chosen, trial?.timeoutMs ?? timeout * 1000, key, memory * 2 ** 20, { init: trial?.init ?? initial, notes })(file, format))
+          checker.transactionsAt(chosen, trial?.timeoutMs ?? timeout * 1000, key, memory * 2 ** 20, { init: trial?.init ?? initial, notes })(file, format))
         if (forOperations === undefined) return reader
         const refuse = () => {
           throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
@@ -249,9 +249,10 @@ const promised = ({ promise, staleBound }: HistoryReport): string => {
 
 const objectAt = (key: string): string => (key === "" ? "the object without a key" : `key ${key}`)
 
-const broken = ({ keys, model, promise }: HistoryReport, key: string): string => {
-  if (Object.hasOwn(workloads, model)) return `${keys === 1 ? "" : `${objectAt(key)} `}violates ${promise}`
-  return promise === "sequential consistency" ? "not sequentially consistent" : `${objectAt(key)} is not linearizable`
+const broken = ({ keys, promise }: HistoryReport, key: string): string => {
+  if (promise === "linearizability" || promise === "bounded staleness") return `${objectAt(key)} is not linearizable`
+  if (promise === "sequential consistency") return "not sequentially consistent"
+  return `${keys === 1 ? "" : `${objectAt(key)} `}violates ${promise}`
 }
 
 /** A history of transactions, and each anomaly. */

@@ -1,23 +1,11 @@
 // Claims in words. The narrator names transactions T1, T2, ... as it mentions them, and remembers the operations and
 // list elements that it cited, so that abbreviations keep them.
 import { canonical } from "../linearizability/history/Texts.ts"
+import { abbreviated } from "./abbreviated.ts"
 import { firstDifference, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Ordered } from "./claims.ts"
 import { ABORTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
-
-/** Longer lists are abbreviated. */
-const SHOWN = 12
-
-/** Keeps both ends of a long list, and the items at `positions` with their neighbours. Each gap becomes "…". */
-export const abbreviated = (items: ReadonlyArray<string>, positions: Iterable<number>): ReadonlyArray<string> => {
-  if (items.length <= SHOWN) return items
-  const kept = new Set([0, items.length - 2, ...positions].flatMap((n) => [n - 1, n, n + 1]))
-  return items.flatMap((item, n) => {
-    if (kept.has(n) || (kept.has(n - 1) && kept.has(n + 1))) return [item]
-    return kept.has(n - 1) ? ["…"] : []
-  })
-}
 
 export class Narrator {
   readonly history: Transactions

@@ -1,7 +1,7 @@
 // An explained anomaly as lines of text.
 import { amount } from "../pages/text.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
-import { abbreviated } from "./Narrator.ts"
+import { abbreviated } from "./abbreviated.ts"
 
 const outcomes = { committed: "", aborted: ", aborted", unknown: ", outcome unknown" } as const
 

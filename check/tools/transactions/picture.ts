@@ -5,7 +5,7 @@ import { amount } from "../pages/text.ts"
 import { closingLines, operationsShown, smallestFirst } from "./anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { breakAll } from "./levels.ts"
-import { abbreviated } from "./Narrator.ts"
+import { abbreviated } from "./abbreviated.ts"
 import type { TransactionsReport } from "./verify.ts"
 
 const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {

@@ -244,7 +244,8 @@ class Blocks {
     const format = told ?? formatOf(beginning)
     if (format === undefined) {
       const table = isTable(beginning) ? "; of a table, each row must become a line of JSON" : ""
-      throw new HistoryError({ file, line: 1, reason: `not a history in any known format (${formatNames.join(", ")})${table}` })
+      const comment = /^(?:```|\/\/|# )/.test(beginning) ? "; remove the comment or Markdown fence" : ""
+      throw new HistoryError({ file, line: 1, reason: `not a history in any known format (${formatNames.join(", ")})${table}${comment}` })
     }
     const kind: FormatKind = formats[format]
     const meaning: Meaning = {
@@ -264,7 +265,7 @@ class Blocks {
 
   async #openSink(): Promise<TransactionSink> {
     this.#needsSink = false
-    await this.#options.loadTransactions?.()
+    if (this.#sink === undefined) await this.#options.loadTransactions?.()
     return (this.#sink ??= this.#options.transactions!(this.#format))
   }
 

@@ -78,7 +78,7 @@ export interface Checked {
   readonly result?: CheckResult
 }
 
-export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format" | "fail" | "nil" | "keys" | "init"> {
+export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format" | "fail" | "nil" | "keys" | "init" | "loadTransactions"> {
   /** The name of a model, or the path of a module that has one (see `loadModel`). */
   readonly model?: string | undefined
   /** Ends the work after the block or the history it is at. */
@@ -162,6 +162,7 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, { keepGoing, onC
     let transactions: TransactionsReader | undefined
     const read = readHistories(blocks, {
       transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format, promised, trial()))),
+      loadTransactions: options.loadTransactions,
       asTransactions,
       file: name,
       format,
@@ -176,6 +177,7 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, { keepGoing, onC
       if (histories.length === 1) refuseMore(name, "several histories")
       const source = key === undefined ? whole : onKey(whole, key, name)
       const { report: own, result } = await checkOne(name, source, (performance.now() - start) / 1000, trial() ?? options, check)
+      if (asTransactions === true) await options.loadTransactions?.()
       const report = amend(asTransactions === true ? options.transactions!(name, source.format, [], trial()).reportOfPlain(source, own) : own)
       const checked: Checked = { history: source.history, model: source.model, ...(result === undefined ? {} : { result }) }
       yield { report, source, checked: report.promise === own.promise ? checked : undefined }
