@@ -2,12 +2,16 @@
 import { dirname, sep } from "node:path"
 import type { HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import { amount, grouped } from "../../check/tools/pages/text.ts"
+import { smallestFirst } from "../../check/tools/transactions/anomalyText.ts"
+import type { TransactionsReport } from "../../check/tools/transactions/verify.ts"
 
 export const runLine = (report: HistoryReport): string => {
   const { bad, file, hints = [], model, nothing, outcomes, promise, undecided, verdict } = report
   const count = outcomes.succeeded + outcomes.failed + outcomes.unknown
   const checked = `${amount(count, "anomalies" in report ? "transaction" : "operation")}, ${model}, ${promise}`
-  const cause = hints[0] ?? bad[0]?.reason ?? nothing ?? (undecided[0] && `out of ${undecided[0].reason}`)
+  const [anomaly] = smallestFirst((report as Partial<TransactionsReport>).anomalies ?? [])
+  const cause = hints[0] ?? (anomaly && `${anomaly.name}: ${anomaly.meaning}`) ?? bad[0]?.reason ?? nothing
+    ?? (undecided[0] && `out of ${undecided[0].reason}`)
   return `${verdict.padEnd(7)}  ${dirname(file)}: ${[count > 0 && checked, cause].filter(Boolean).join("; ")}`
 }
 

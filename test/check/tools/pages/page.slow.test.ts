@@ -137,7 +137,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     const picture = historyPicture(history, kv, result, { title: "labels" })
     const page = await open({ ...picture, texts: picture.texts.map(() => "cas(1, 2) -> false") })
     await press(page, "-")
-    expect(new Set((await texts(page)).filter((text) => /^c(?!lient)/.test(text)))).toEqual(new Set(["cas(1, 2) -> false"]))
+    expect(new Set((await texts(page)).filter((text) => /^c(?!l)/.test(text)))).toEqual(new Set(["cas(1, 2) -> false"]))
     await page.close()
   })
 
