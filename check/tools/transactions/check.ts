@@ -35,7 +35,11 @@ export const checkTransactions = (
     const patience = new Deadline(deadline)
     const placed = place(history, patience)
     const limits = { deadline, memory, spare: Math.max(SPARE_MS, SPARE_FACTOR * (performance.now() - start)) }
-    return (rungOf(level).reads ? checkCommitted : checkUncommitted)({ history, placed, patience, limits }, level)
+    const check = rungOf(level).reads ? checkCommitted : checkUncommitted
+    const result = check({ history, placed, patience, limits }, level)
+    if (result.verdict !== "unknown" || !("repeated" in placed)) return result
+    const nothing = nothingIn(history)
+    return nothing === undefined ? { ...result, isAmbiguous: true } : undecided(level, nothing)
   }) ?? undecided(level, LATE)
 }
 

@@ -121,18 +121,7 @@ export const explain = (
   const { meaning, name, notes, ...account } = "steps" in found
     ? ofCycle(placement, found, narrator, isRecorded)
     : ofFault(placement, found, narrator)
-  const transactions = narrator.transactions.map((t) => {
-    const outcome = history.outcomes.at(t)
-    return {
-      name: narrator.name(t),
-      process: history.processOf(t),
-      line: history.lines.at(t),
-      call: history.calls.at(t),
-      return: outcome === OPEN ? null : history.returns.at(t),
-      outcome: outcome === COMMITTED ? "committed" : outcome === ABORTED ? "aborted" : "unknown",
-      ...narrator.operations(t)
-    } as const
-  })
+  const transactions = transactionsNamedBy(narrator)
   return {
     name,
     meaning,
@@ -210,4 +199,20 @@ const ofFault = ({ owners }: Placement, { claim, commit, name, read }: Found, na
     reason: claim === undefined ? UNCONFIRMED : narrator.tell(claim),
     notes: commit === undefined ? [] : [narrator.tell(commit)]
   }
+}
+
+export const transactionsNamedBy = (narrator: Narrator): ExplainedAnomaly["transactions"] => {
+  const { history } = narrator
+  return narrator.transactions.map((t) => {
+    const outcome = history.outcomes.at(t)
+    return {
+      name: narrator.name(t),
+      process: history.processOf(t),
+      line: history.lines.at(t),
+      call: history.calls.at(t),
+      return: outcome === OPEN ? null : history.returns.at(t),
+      outcome: outcome === COMMITTED ? "committed" : outcome === ABORTED ? "aborted" : "unknown",
+      ...narrator.operations(t)
+    } as const
+  })
 }

@@ -33,6 +33,8 @@ export interface TransactionsResult {
   readonly anomalies: ReadonlyArray<Fault | Cycle>
   /** Why the verdict is `unknown`; or, if it is `illegal`, what the anomalies leave out. */
   readonly reason?: string
+  /** Repeated values left the verdict `unknown`. */
+  readonly isAmbiguous?: boolean
   /** What the faults speak of. */
   readonly placement?: Placement
 }

@@ -8,6 +8,7 @@ import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { listAnomalies } from "./listAnomalies.ts"
 import { hasUpdate } from "./outcomes.ts"
+import { searchStrictOrder } from "./searchStrictOrder.ts"
 import { timestampNote } from "./timestamps.ts"
 import { transactionsOf } from "./Transaction.ts"
 import type { Transaction } from "./Transaction.ts"
@@ -44,8 +45,9 @@ export const verifyTransactions = (
   init?: Json
 ): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
-  const { placement, ...result } = checkTransactions(history, level, deadline, memory)
-  if (result.verdict === "ok" && !hasUpdate(history)) {
+  const { isAmbiguous, placement, ...result } = checkTransactions(history, level, deadline, memory)
+  const searched = isAmbiguous ? searchStrictOrder(history, { ...result, anomalies: [] }, deadline, memory) : undefined
+  if ((searched ?? result).verdict === "ok" && !hasUpdate(history)) {
     return {
       ...result,
       verdict: "unknown",
@@ -55,6 +57,7 @@ export const verifyTransactions = (
       anomalies: []
     }
   }
+  if (searched !== undefined) return searched
   if (placement === undefined) return { ...result, anomalies: [] }
   const list = listAnomalies({ ...result, placement }, history, deadline, memory)
   const timestampMismatch = includes(result.level, "snapshot-isolation") ? timestampNote(placement) : undefined
