@@ -16,7 +16,7 @@ import type { CheckResult } from "../history/Result.ts"
 export interface Task {
   readonly history: ReturnType<History["share"]>
   /** The name of a built-in model, or the module that has one. */
-  readonly model: string | URL
+  readonly model: string | { readonly href: string }
   readonly starts: Int32Array
   readonly rows: Int32Array
   /** The objects in the order in which they are taken, and how many have been. */
@@ -76,7 +76,7 @@ export class Threads {
       const few = Math.ceil(queue.length / (TURNS * threads))
       const task: Task = {
         history: columns.share(name instanceof URL),
-        model: name,
+        model: name instanceof URL ? { href: name.href } : name,
         starts: inSharedMemory(objects.starts),
         rows: inSharedMemory(objects.rows),
         queue,

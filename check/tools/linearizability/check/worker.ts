@@ -8,7 +8,7 @@ import { models } from "../models/index.ts"
 import { turns } from "./parallel.ts"
 import type { Reply, Task } from "./parallel.ts"
 
-const modelOf = async (ref: string | URL): Promise<Model> => {
+const modelOf = async (ref: Task["model"]): Promise<Model> => {
   if (typeof ref === "string") return models[ref]!
   const module = (await import(ref.href)) as { readonly default?: Model; readonly model?: Model }
   return (module.default ?? module.model)!
