@@ -49,14 +49,14 @@ export const linearizabilityWatchers: ReadonlyArray<Watcher> = [
   mistake("W27", "queues: an arbitrary candidate is chosen as the next element", "random, queue", [
     ["procedures/fifo", "    const e = candidates.pop()\n", "    let e = candidates.pop()\n    if (candidates.size > 0 && dc[candidates.top]! < (dr[byDr[nextDr]!] ?? OPEN)) { const other = candidates.pop(); candidates.push(e); e = other }\n"]
   ]),
-  mistake("W30", "two values: changes are ordered by call time instead of deadline", "random, mutex", [
-    ["procedures/toggles", "[new Heap(deadlines), new Heap(deadlines)]", "[new Heap(calls), new Heap(calls)]"]
+  mistake("W30", "mutexes: acquires are ordered by call time instead of deadline", "random, mutex", [
+    ["procedures/holders", "new Heap(returns))\n  const releases", "new Heap(calls))\n  const releases"]
   ], "check"),
-  mistake("W31", "two values: changes of unknown outcome are omitted", "random, mutex", [
-    ["procedures/toggles", "      if (isRead[event] === 0) changes[value[event]!]!.push(event)\n", "      if (isRead[event] === 0) { if (returns[event] !== OPEN) changes[value[event]!]!.push(event) }\n"]
+  mistake("W31", "mutexes: releases of unknown outcome are omitted", "random, mutex", [
+    ["procedures/holders", "      releases[h]!.push(event)\n", "      if (returns[event] !== OPEN) releases[h]!.push(event)\n"]
   ]),
-  mistake("W32", "two values: every write is assumed to change the value", "random, register", [
-    ["procedures/toggles", "    if (k === Kind.WRITE && returns[i]! < lastCall) return undefined\n", ""]
+  mistake("W32", "registers: every cell is treated as a lock", "random, register", [
+    ["procedures/holders", "  if ((kinds & ~applicable) !== 0) return undefined\n", ""]
   ]),
   mistake("W33", "sets: an element appears with its last add instead of its first", "random, set", [
     ["procedures/growOnly", "          if (elements.called[element] === NONE) elements.called[element] = i\n", "          elements.called[element] = i\n"]

@@ -23,7 +23,6 @@ import { numbered } from "../../../tools/linearizability/procedures/numbered.ts"
 import type { Budget, Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
 import type { Steps } from "../../../tools/linearizability/procedures/race.ts"
 import { search } from "../../../tools/linearizability/procedures/search.ts"
-import { toggles } from "../../../tools/linearizability/procedures/toggles.ts"
 
 /** A procedure that may have no answer. */
 export type Attempt = (history: History) => (part: Part, budget: Budget) => Found | undefined
@@ -39,7 +38,6 @@ const ofCells = (compile: (history: History) => Cells): Readonly<Record<string, 
   return {
     distinct: attempt((cells) => distinct(cells.values)),
     appends: attempt(appends),
-    toggles: attempt(() => toggles),
     holders: attempt(() => holders),
     // In groups as small as the histories.
     locally: attempt((cells) => (cell, { bytes }) => {

@@ -12,7 +12,6 @@ import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
 import { breadthFirst, bytesOfEach, race } from "./race.ts"
 import { search } from "./search.ts"
-import { toggles } from "./toggles.ts"
 import { uint8s } from "../history/scratch.ts"
 
 /** The procedure for a model whose objects are cells. `compile` says what its operations do. */
@@ -33,7 +32,6 @@ export const cellProcedure = (history: History, model: Model, compile: (history:
       part,
       whereDistinct(cell) ??
         whereAppended(cell) ??
-        toggles(cell) ??
         holders(cell) ??
         bySearching(cell, part, budget)
     )

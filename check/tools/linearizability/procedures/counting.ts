@@ -8,7 +8,7 @@
 //   from there it can still go on as far as from any lower value.
 // - The next add is the one that answers the next value. If there is none it is, of those that may come anywhere and are
 //   open, the one that must be done first; one of unknown outcome last. In an order that takes another now, the two can
-//   be exchanged (as in toggles.ts).
+//   be exchanged (as in holders.ts).
 import { Heap } from "./Heap.ts"
 import { FAILED } from "../history/History.ts"
 import type { History } from "../history/History.ts"

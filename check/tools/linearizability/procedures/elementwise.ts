@@ -12,7 +12,7 @@ import type { Budget, Found, Part } from "../history/Procedure.ts"
 const ABSENT = 0
 const PRESENT = 1
 
-/** Elements of a set as cells: one says whether it is there. */
+/** Elements of a set as cells: one says whether it is there. Without blind writes, it is a mutex (holders.ts). */
 const elementCells = (history: History): Cells => {
   const { length, opNames, ops, outputs, texts } = history
   const [add, remove, contains] = ["add", "remove", "contains"].map((name) => opNames.indexOf(name))
@@ -23,13 +23,13 @@ const elementCells = (history: History): Cells => {
   const b = new Int32Array(length)
   for (let i = 0; i < length; i++) {
     if (ops[i] === contains) {
-      known[i] = Kind.READ
-      a[i] = outputs[i] === yes ? PRESENT : ABSENT
+      known[i] = Kind.NOT
+      a[i] = outputs[i] === yes ? ABSENT : PRESENT
     } else if (ops[i] === add || ops[i] === remove) {
       b[i] = ops[i] === add ? PRESENT : ABSENT
-      a[i] = outputs[i] === no ? b[i]! : 1 - b[i]!
-      known[i] = outputs[i] === yes ? Kind.SWAP : outputs[i] === no ? Kind.READ : Kind.WRITE
-      open[i] = Kind.WRITE
+      a[i] = 1 - b[i]!
+      known[i] = outputs[i] === yes ? Kind.SWAP : outputs[i] === no ? Kind.NOT : Kind.WRITE
+      open[i] = Kind.TRY
     }
   }
   return { known, open, a, b, init: ABSENT, values: 2 }

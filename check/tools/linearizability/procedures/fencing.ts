@@ -1,5 +1,5 @@
 // Locks with fencing tokens: the tokens say in which order the lock was acquired, so there is only one way to go forward
-// in time: acquire, release, acquire, release, …, each only when something has to go now that needs it (as in toggles.ts).
+// in time: acquire, release, acquire, release, …, each only when something has to go now that needs it (as in holders.ts).
 // A holder whose token somebody released by name was released by that; any other, by one of its client's releases: of
 // those that are open, the one that must be done first.
 //

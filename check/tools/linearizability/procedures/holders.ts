@@ -1,5 +1,7 @@
-// Locks that a client holds: cells that go from free to a holder and back. Forward in time, lazily, as in toggles.ts:
+// Locks that a client holds: cells that go from free to a holder and back. Forward in time, lazily:
 // failed attempts go as soon as they fail, and something changes only when something has to go now that needs it.
+// No order is lost: a change that is not needed yet may as well go later, and two open changes that do the same can be
+// exchanged so that the one with the earlier return goes first. A mutex has one holder, and so needs no guess.
 //
 // Mostly there is only one way to go on. Who holds the lock must release it before anybody else can have it, and of a
 // client's releases, as of its acquires, the one that must be done first is as good as any. The choice is who comes next

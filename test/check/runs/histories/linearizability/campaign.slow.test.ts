@@ -19,7 +19,7 @@ const exercised: Readonly<Record<string, ReadonlyArray<string>>> = {
   "unordered-queue": ["chosen"],
   versioned: ["chosen"],
   "versioned-kv": ["chosen"],
-  mutex: ["chosen", "toggles", "holders", "search"],
+  mutex: ["chosen", "holders", "search"],
   lock: ["chosen", "holders", "search"],
   "fenced-lock": ["chosen", "fencing"],
   shard: ["chosen", "numbered"]
