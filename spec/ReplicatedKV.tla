@@ -225,6 +225,6 @@ Promise == INSTANCE KV WITH
 
 RefinesKV == [][Promise!Next]_(Promise!vars)
 
-\* And begins like it, when nothing has happened yet.
-BeginsAsKV == Promise!Init
+\* The whole refinement, for a model without an opening script.
+BeginsAsKV == Promise!Init /\ RefinesKV
 =============================================================================
