@@ -73,6 +73,7 @@ func (c *cluster) reset(req request) map[string]any {
 	traits := map[string]any{
 		"electionTimeoutMs": 2 * electionTicks * tickMs, "heartbeatMs": tickMs,
 		"transport": "datagrams", "restart": true, "compact": true, "reads": "quorum", "transfer": true,
+		"followerReads": true,
 	}
 	if c.config.CheckQuorum {
 		traits["stickyMs"] = electionTicks * tickMs

@@ -37,6 +37,7 @@ const TRAITS = {
   restart: true,
   compact: true,
   reads: "quorum",
+  followerReads: true,
   transfer: true
 } as const
 

@@ -154,6 +154,7 @@ export const parseTraits = (reply: unknown): Traits => {
     ...isAbsent(reads) || reads === ""
       ? {}
       : { reads: reads === "quorum" ? reads : wrong("traits.reads", '"quorum" or absent', reads) },
+    ...flag("traits.followerReads", it["followerReads"] ?? false) ? { followerReads: true } : {},
     ...flag("traits.transfer", it["transfer"] ?? false) ? { transfer: true } : {},
     ...isAbsent(recoveryMs) || recoveryMs === 0 ? {} : { recoveryMs: whole("traits.recoveryMs", recoveryMs, 1) },
     deterministic: flag("traits.deterministic", it["deterministic"] ?? true),

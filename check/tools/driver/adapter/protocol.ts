@@ -38,6 +38,8 @@ export interface Traits {
   readonly compact: boolean
   /** Present if the library serves linearizable reads without relying on clocks. */
   readonly reads?: "quorum"
+  /** Whether followers answer reads too, so that one that never does is stuck. */
+  readonly followerReads?: boolean
   /** Whether a leader can be asked to hand over to another server. */
   readonly transfer?: boolean
   /** The time within which a cluster without faults commits again. */

@@ -1,4 +1,5 @@
 /** Judges calm phases. A cluster is stuck only if the same servers do apply a value in a run without faults. */
+import type { Summary } from "../campaign/Report.ts"
 import type { Run } from "../run/Run.ts"
 import { type Calm, limitOf, Phase } from "./phase.ts"
 import { type Stuck, stuckOf } from "./Stuck.ts"
@@ -7,7 +8,7 @@ import { type Stuck, stuckOf } from "./Stuck.ts"
 export const grace = 4
 
 export class Recovery {
-  readonly counts = { recovered: 0, unjudged: 0, slowestMs: 0 }
+  readonly counts: NonNullable<Summary["recovery"]> = { recovered: 0, unjudged: 0, slowestMs: 0 }
   /** The choices of servers that apply nothing even without faults, such as a majority without the only candidate. */
   readonly #unable = new Set<string>()
   readonly #isSetAside: (stuck: Stuck, run: Run) => boolean
@@ -18,12 +19,12 @@ export class Recovery {
   }
 
   /** Ends a run. `again` begins a run with the same setup, so the run can take no further step. */
-  async judge(run: Run, calm: Calm, again: () => Promise<Run>): Promise<void> {
+  async judge(run: Run, calm: Calm, again: () => Promise<Run>, deadline?: number): Promise<void> {
     if (run.violation) return
     const choice = JSON.stringify([run.servers.length, calm.servers, run.traits])
     if (this.#unable.has(choice)) return void this.counts.unjudged++
     const limit = limitOf(run.traits)
-    const phase = new Phase(run, calm)
+    const phase = new Phase(run, calm, deadline)
     let ending = await phase.play(limit)
     // A server that has reported an error may well have stopped.
     const seemsStuck = (): boolean => ending.result === "stuck" && !run.violations.has("Error")
@@ -34,11 +35,15 @@ export class Recovery {
       this.counts.slowestMs = Math.max(this.counts.slowestMs, ending.ms)
       return
     }
+    let isFlooded = ending.result === "flooded"
     if (seemsStuck()) {
-      const { result } = await new Phase(await again(), { ...calm, losesAll: false }).play(grace * limit)
+      const control = new Phase(await again(), { servers: calm.servers, losesAll: false }, deadline)
+      const { result } = await control.play(grace * limit)
       if (result === "recovered") return run.report(stuckOf(run, calm, ending))
+      isFlooded = result === "flooded" || control.isSpent
       this.#unable.add(choice)
     }
+    if (isFlooded || phase.isSpent) this.counts.flooded = (this.counts.flooded ?? 0) + 1
     this.counts.unjudged++
   }
 }

@@ -14,6 +14,7 @@ export interface Repeated {
 /** Its `step` is the last one before the calm phase. */
 export interface Stuck extends Violation {
   readonly calm: Calm
+  readonly awaited: Ending["awaited"]
   /** The final states of the chosen servers. */
   readonly states: ReadonlyArray<State>
   /** The last message of each form that the waiting servers have sent or received late in the phase. */
@@ -34,17 +35,27 @@ const cycleOf = (run: Run, { from, waiting }: Ending): Array<Repeated> => {
   return [...forms.values()]
 }
 
+const failures = {
+  value: { one: "applies no new value", many: "apply no new value" },
+  read: { one: "answers no read", many: "answer no read" }
+} as const
+
 export const stuckOf = (run: Run, calm: Calm, ending: Ending): Stuck => {
-  const { from, ms, waiting } = ending
+  const { awaited, from, ms, waiting } = ending
+  const states = calm.servers.map((server) => run.state(server))
+  const failure = failures[awaited][waiting.length === 1 ? "one" : "many"]
+  const hasIdled = calm.idle && awaited === "value" && states.some(({ leader }) => leader)
+  const write = calm.losesAll ? "one write, whose first messages may be lost," : "one write"
+  const idling = hasIdled ? `, after ${write} and no further write` : ""
   const among = calm.servers.length === run.servers.length ? "" : ` among ${calm.servers.map(nameOf).join(", ")}`
   return {
     rule: "Stuck",
     server: waiting[0]!,
-    reason: `${waiting.map(nameOf).join(", ")} ${waiting.length === 1 ? "applies" : "apply"} no new value `
-      + `in ${grouped(ms)} ms without faults${among}`,
+    reason: `${waiting.map(nameOf).join(", ")} ${failure} in ${grouped(ms)} ms without faults${among}${idling}`,
     step: from - 1,
     calm,
-    states: calm.servers.map((server) => run.state(server)),
+    awaited,
+    states,
     cycle: cycleOf(run, ending)
   }
 }

@@ -15,7 +15,8 @@ export const drawCalm = (run: Run, random: Random): Calm => {
   const among = leader !== undefined && size < run.servers.length && random.percent(50)
     ? pick.others(leader)
     : run.servers
-  return { servers: random.percent(40) ? run.servers : pick.some(among, size), losesAll: random.percent(50) }
+  const servers = random.percent(40) ? run.servers : pick.some(among, size)
+  return { servers, losesAll: random.percent(50), idle: random.percent(50) }
 }
 
 /**

@@ -8,6 +8,11 @@ export interface Calm {
   readonly servers: ReadonlyArray<ServerId>
   /** Whether the phase begins with the loss of every message in flight. */
   readonly losesAll: boolean
+  /**
+   * Whether a leader gets no further write once it has stored one, so that its timers must bring the followers up to
+   * date. `losesAll` then includes the messages of the first write. Reads follow when all servers have the value.
+   */
+  readonly idle?: boolean
 }
 
 export interface Ending {
@@ -19,8 +24,9 @@ export interface Ending {
   /** The position in the transcript of the phase's first step. */
   readonly from: number
   readonly ms: number
-  /** The chosen servers that have not applied a new value. */
+  /** The chosen servers that have not applied a new value, or else those that have answered no read. */
   readonly waiting: ReadonlyArray<ServerId>
+  readonly awaited: "value" | "read"
 }
 
 /** Most clusters recover within so many timeouts. */
@@ -28,6 +34,8 @@ const usualTimeouts = 5
 /** The messages in flight are delivered so many times after a tick: some libraries answer each reply at once. */
 const hopsPerTick = 4
 const mostDeliveries = 200_000
+/** A deadline ends only a phase with so many deliveries, so that the last run of a healthy search gets its verdict. */
+const mostLateDeliveries = 20_000
 
 /** After the usual time, the clocks of servers without a leader run faster in turn, each for some timeouts. */
 const drift = { timeouts: 2, factor: 4 }
@@ -80,43 +88,74 @@ export class Phase {
   readonly #applied = new Set<ServerId>()
   #seen: number
   readonly #proposals = new Map<ServerId, { readonly term: number; readonly ms: number }>()
+  readonly #isIdle: boolean
+  readonly #firstRead: number
+  readonly #answered = new Set<ServerId>()
+  #lastReadMs = -Infinity
+  readonly #deadline: number
 
-  constructor(run: Run, { losesAll, servers }: Calm) {
+  /** The deadline is a value of `performance.now()`. */
+  constructor(run: Run, { idle = false, losesAll, servers }: Calm, deadline = Infinity) {
     this.#run = run
+    this.#isIdle = idle
+    this.#deadline = deadline
+    this.#firstRead = run.nextRead
     this.#losesAll = losesAll
     this.#servers = servers
     this.#firstValue = run.nextValue
     this.#from = this.#seen = run.transcript.length
   }
 
-  /** Plays until every chosen server has applied a new value, or the phase has lasted `mostMs`. It reports nothing. */
+  /** Plays until no chosen server waits, or the phase has lasted `mostMs`. It reports nothing. */
   async play(mostMs: number): Promise<Ending> {
     if (this.#losesAll && this.#ms === 0) await this.#lose(this.#run.inFlight)
     while (!this.#isOver && this.#ms < mostMs) await this.#round()
-    const isBlocked = !this.#isOver && hasBlockedCall(this.#run, this.#servers, lastQuarterOf(this.#run, this.#from))
-    return { result: isBlocked ? "blocked" : this.#result, from: this.#from, ms: this.#ms, waiting: this.#waiting }
+    const awaited = this.#lagging.length > 0 ? "value" : "read"
+    return { result: this.#result, from: this.#from, ms: this.#ms, waiting: this.#waiting, awaited }
   }
 
-  /** A server may also get the value within a snapshot. */
-  get #waiting(): ReadonlyArray<ServerId> {
+  #observe(): void {
     for (const { step, outcome } of this.#run.transcript.slice(this.#seen)) {
+      if (outcome.reads?.some(([read]) => read >= this.#firstRead)) this.#answered.add(step.server)
       const fresh = outcome.applied.find(([, value]) => value !== null && value >= this.#firstValue)
       if (fresh === undefined) continue
       this.#index = Math.min(this.#index, fresh[0])
       this.#applied.add(step.server)
     }
     this.#seen = this.#run.transcript.length
+  }
+
+  /** The servers without a new value. A server may also get the value within a snapshot. */
+  get #lagging(): ReadonlyArray<ServerId> {
+    this.#observe()
     return this.#servers.filter((it) => !this.#applied.has(it) && this.#run.state(it).snapshot[0] < this.#index)
+  }
+
+  get #waiting(): ReadonlyArray<ServerId> {
+    const lagging = this.#lagging
+    const { followerReads, reads } = this.#run.traits
+    if (lagging.length > 0 || !this.#isIdle || reads === undefined) return lagging
+    return followerReads || this.#answered.size === 0 ? this.#servers.filter((it) => !this.#answered.has(it)) : []
+  }
+
+  get #isLate(): boolean {
+    return this.#deliveries >= mostLateDeliveries && performance.now() >= this.#deadline
+  }
+
+  /** Whether the phase has used up its budget of messages. */
+  get isSpent(): boolean {
+    return this.#deliveries >= mostDeliveries
   }
 
   get #result(): Ending["result"] {
     if (this.#run.violation) return "violated"
     if (this.#waiting.length === 0) return "recovered"
-    return this.#deliveries >= mostDeliveries ? "flooded" : "stuck"
+    if (this.isSpent ? this.#ms < limitOf(this.#run.traits) : this.#isLate) return "flooded"
+    return hasBlockedCall(this.#run, this.#servers, lastQuarterOf(this.#run, this.#from)) ? "blocked" : "stuck"
   }
 
   get #isOver(): boolean {
-    return this.#result !== "stuck"
+    return this.#run.violation !== undefined || this.#waiting.length === 0 || this.isSpent || this.#isLate
   }
 
   get #hasLeader(): boolean {
@@ -140,6 +179,7 @@ export class Phase {
     // A call to a server that is cut off fails only after that server has replied.
     for (const server of run.traits.transport === "calls" ? run.servers : this.#servers) {
       await this.#propose()
+      await this.#read()
       await this.#deliver()
       if (this.#isOver) return
       await run.tick(server, this.#isFast(server) ? drift.factor * ms : ms)
@@ -162,11 +202,32 @@ export class Phase {
     for (const server of this.#servers) {
       const { leader, term } = this.#run.state(server)
       const last = this.#proposals.get(server)
-      const isDue = last?.term !== term || this.#ms - last.ms >= timeoutOf(this.#run.traits)
-      if (!leader || !isDue || this.#isOver) continue
+      if (!leader || this.#isOver) continue
+      if (last?.term === term && (!this.#isDue(last.ms) || this.#isIdle && this.#hasStored(server))) continue
+      const isLost = this.#isIdle && this.#losesAll && this.#proposals.size === 0
+      const since = this.#run.transcript.length
       this.#proposals.set(server, { term, ms: this.#ms })
       await this.#run.propose(server)
+      if (isLost) await this.#lose(this.#run.inFlight.filter(({ step }) => step >= since))
     }
+  }
+
+  #isDue(lastMs: number): boolean {
+    return this.#ms - lastMs >= timeoutOf(this.#run.traits)
+  }
+
+  /** Only a value of the leader's own term counts, since the leader need not commit any other. */
+  #hasStored(leader: ServerId): boolean {
+    const { log, snapshot, term } = this.#run.state(leader)
+    return snapshot[1] === term && snapshot[0] >= this.#index
+      || log.some(([written, value]) => written === term && value !== null && value >= this.#firstValue)
+  }
+
+  /** A server may drop a read, so it gets one per timeout. An earlier read could wake a leader as a write does. */
+  async #read(): Promise<void> {
+    if (this.#lagging.length > 0 || !this.#isDue(this.#lastReadMs)) return
+    this.#lastReadMs = this.#ms
+    for (const server of this.#waiting) if (!this.#isOver) await this.#run.read(server)
   }
 
   /** Each hop delivers all that is in flight, so no backlog can delay a heartbeat. A stuck leader gets fewer hops. */

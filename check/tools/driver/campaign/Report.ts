@@ -68,8 +68,8 @@ export interface Summary {
   readonly ignored: Partial<Record<Rule, number>>
   /** With the option `known`: the number of runs that each of its texts has ended. */
   known?: ReadonlyArray<{ readonly text: string; runs: number }>
-  /** Of a search: the calm phases that ended with a new value, and those without a verdict. */
-  recovery?: { recovered: number; unjudged: number; slowestMs: number }
+  /** Of a search: the calm phases that ended with a new value, those without a verdict, and the floods among them. */
+  recovery?: { recovered: number; unjudged: number; slowestMs: number; flooded?: number }
   /** Of a search: the scenarios that it may play, and whose point no run has reached. */
   unreached?: ReadonlyArray<string>
   /** Present if the option `seconds` has ended the search. */
@@ -96,7 +96,7 @@ export interface SavedRun {
   readonly rule: Rule
   readonly ignore: ReadonlyArray<Rule>
   /** With the rule `Stuck`: the calm phase that follows the actions. */
-  readonly calm?: { readonly servers: ReadonlyArray<number>; readonly losesAll: boolean }
+  readonly calm?: { readonly servers: ReadonlyArray<number>; readonly losesAll: boolean; readonly idle?: boolean }
   readonly actions: ReadonlyArray<Action>
   /** What the adapter replied. A replay is compared with it, and an adapter with threads may never repeat it. */
   readonly transcript: ReadonlyArray<Exchange>

@@ -82,6 +82,11 @@ export class Campaign {
     return ignore.includes("Stuck") || known.some((text) => stuckSignature(stuck).includes(text))
   }
 
+  /** A flood ends the search, which can no longer pass, and would spend most of its time on further floods. */
+  get #isFlooded(): boolean {
+    return this.#recovery.counts.flooded !== undefined && !this.#options.ignore?.includes("Stuck")
+  }
+
   #scenarioOf(number: number): Scenario | undefined {
     const { scenario } = this.#options
     return scenario === undefined ? scenarios[number % runsPerRound] : scenarios.find(({ name }) => name === scenario)
@@ -116,7 +121,7 @@ export class Campaign {
     const runs = this.#options.runs ?? (seconds === undefined ? defaults.runs : Infinity)
     const deadline = performance.now() + 1000 * (seconds ?? Infinity)
     const seeds = new Random(seed)
-    for (let number = 0; number < runs; number++) {
+    for (let number = 0; number < runs && !this.#isFlooded; number++) {
       const size = servers ?? this.#sizeOf(number)
       const setup = { servers: size, seed: seeds.below(2 ** 31), aside: ignore, judgesDeath: true }
       const scenario = this.#scenarioOf(number)
@@ -134,7 +139,7 @@ export class Campaign {
       const ending = new Random(setup.seed)
       const moves = scenario ? undefined : await this.#playRandomly(run, number, new Random(movesSeed), ending)
       const hasFailedEarly = run.violation !== undefined
-      await this.#recovery.judge(run, drawCalm(run, ending), () => this.#begin(setup))
+      await this.#recovery.judge(run, drawCalm(run, ending), () => this.#begin(setup), deadline)
       run.finish()
       addRun(this.summary, run)
       this.#report("searching")
@@ -156,6 +161,9 @@ export class Campaign {
   #doubt(): string | undefined {
     const { known = [], outOfTime, runs, unreached = [] } = this.summary
     if (runs === 0) return "the shard has no run"
+    if (this.#isFlooded) {
+      return "the servers used up the last run's messages or time without recovering, which may be a livelock"
+    }
     if (outOfTime && this.#options.runs !== undefined) return "the time ended before the requested runs"
     if (known.reduce((sum, entry) => sum + entry.runs, 0) === runs) return "every run ended at a known finding"
     const scenario = scenarios.find(({ name }) => name === this.#options.scenario)

@@ -17,8 +17,9 @@ const masked = (text: string): string =>
     .replace(/[\s\p{Cc}]+/gu, " ").trim()
 
 /** Whether a chosen server leads, and the kinds of the messages that repeat. */
-export const stuckSignature = ({ cycle, states }: Stuck): string => {
+export const stuckSignature = ({ awaited, cycle, states }: Stuck): string => {
   const kinds = [...new Set(cycle.map(({ text }) => kindOf(text) || "unnamed"))].sort().join(", ")
+  if (awaited === "read") return `Stuck at a read: ${kinds || "no messages"}`
   return `Stuck ${states.some(({ leader }) => leader) ? "with" : "without"} a leader: ${kinds || "no messages"}`
 }
 

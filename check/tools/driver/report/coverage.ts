@@ -49,6 +49,9 @@ export const unjudgedLines = (met: Summary, traits: Traits | undefined): Readonl
   return [
     ...gaps.flatMap(([count, line]) => count === 0 ? [line] : []),
     ...met.recovery?.unjudged ? [`recovery in ${amount(met.recovery.unjudged, "run")}: ${unjudgedRecovery}`] : [],
+    ...traits?.reads && !traits.followerReads
+      ? ['whether followers answer reads: the adapter has no trait "followerReads"']
+      : [],
     ...met.unreached?.length ? [`scenarios that never reached their point: ${met.unreached.join(", ")}`] : [],
     "membership changes, and crashes in the middle of a step: the driver has no such test",
     "other schedules: a pass is not a proof"

@@ -41,7 +41,8 @@ export const calmSchema = (servers: number): Schema.Codec<Calm> => {
     new Set(chosen).size === chosen.length && 2 * chosen.length > servers
   return object(Schema.Struct({
     servers: list(whole(1, servers)).check(Schema.makeFilter((it) => isMajority(it) || "a majority, without repeats")),
-    losesAll: expecting("true or false", Schema.Boolean)
+    losesAll: expecting("true or false", Schema.Boolean),
+    idle: Schema.optionalKey(expecting("true or false", Schema.Boolean))
   }))
 }
 

@@ -138,6 +138,9 @@ export class Run {
   get nextValue(): number {
     return this.#lastValue + 1
   }
+  get nextRead(): number {
+    return this.#readJudge.last + 1
+  }
 
   get counts(): Counts {
     const { acked, committed } = this.#writeJudge
@@ -211,7 +214,7 @@ export class Run {
     return this.do({ op: "propose", server, value: this.nextValue })
   }
   read(server: ServerId): Promise<boolean> {
-    return this.do({ op: "read", server, read: this.#readJudge.last + 1 })
+    return this.do({ op: "read", server, read: this.nextRead })
   }
   transfer(server: ServerId, to: ServerId): Promise<boolean> {
     return this.do({ op: "transfer", server, to })

@@ -15,6 +15,7 @@ const fields = {
     "restart",
     "compact",
     "reads",
+    "followerReads",
     "transfer",
     "recoveryMs",
     "deterministic",

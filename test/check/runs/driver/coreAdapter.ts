@@ -83,7 +83,9 @@ export const coreAdapter = ({ transport = "datagrams", ...overrides }: CoreOptio
     ask: (request) => {
       if (request.op === "reset") {
         cluster = new Cluster(request, settings, transport)
-        return { traits: { ...traits, restart: true, compact: true, reads: "quorum", transfer: true } }
+        return {
+          traits: { ...traits, restart: true, compact: true, reads: "quorum", followerReads: true, transfer: true }
+        }
       }
       try {
         return cluster.step(request)
