@@ -176,7 +176,16 @@ docs/reference/conformance.md has the format, the rules and the exit codes.`,
 
   drive: `
 The arguments start an adapter (docs/reference/adapters.md). The flags of drive come before them, and
--- is optional. docs/reference/drive.md has the exit codes.`,
+-- is optional. No shell runs the command, so do not quote it as a whole. docs/check/your-raft.md
+explains the reports.
+
+Verdicts and exit codes:
+  0    passed: no rule is violated, apart from --ignore and --known; or no test of --check failed
+  1    violated: a rule is violated; failed: the adapter hung in a run, or a test of --check failed
+  2    bad usage or a bad saved run; failed: the adapter breaks the protocol
+  3    undecided: the runs tested nothing, or a replay could not repeat the saved run
+  4    the adapter's command cannot be started
+  130  interrupted: the adapter is ended, and a finding is printed and saved as far as it was shrunk`,
 
   verify: `
 Verdicts and exit codes:

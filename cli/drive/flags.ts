@@ -36,7 +36,7 @@ export const flags = {
   ),
   steps: integer(
     "steps",
-    `maximum number of steps with faults in a random run; a tenth of the runs has four times as many (default ${defaults.steps})`
+    `maximum number of steps with faults in a random run; a tenth of the runs has five servers and four times as many (default ${defaults.steps})`
   ),
   servers: integer("servers", "number of servers (default: 5 in about every third run, otherwise 3)"),
   scenario: Flag.Literals("scenario", [...scenarios.map(({ name }) => name), "none"]).pipe(
@@ -57,7 +57,7 @@ export const flags = {
   ),
   save: file("save", `write a finding's run to this file, for --replay (default ${defaultSave})`),
   replay: file("replay", "repeat the saved run in this file, or each one in this directory, and do not search"),
-  lines: file("lines", "write a finding's run to this file as input for lockstep conform"),
+  lines: file("lines", "write a finding's run to this file for lockstep conform, which knows only its own rules"),
   check: Flag.Boolean("check").pipe(
     Flag.withDescription("test whether the adapter follows the protocol, and do not search"),
     Flag.withDefault(false)

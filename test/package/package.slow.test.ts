@@ -250,7 +250,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   const written = examples.map(({ text }, n) => write(names[n]!, text))
   const libraries = [
     "docs/reference/commands.md",
-    "docs/reference/drive.md",
+    "docs/check/your-raft.md",
     "docs/check/isolation.md",
     "docs/check/scenarios.md"
   ].flatMap(blocksOf).filter(({ language }) => language === "ts")

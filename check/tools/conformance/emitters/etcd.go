@@ -1,4 +1,10 @@
 // etcd.go: lines for lockstep conform, from the Ready loop of a server of etcd's raft 3.6 or 3.7.
+//
+//	emitter := NewEmitter(file, id, storage, isRestart) // before raft.StartNode or raft.RestartNode
+//	// In the Ready loop, after saving and before sending:
+//	emitter.Saved(rd)
+//	// For each committed membership change:
+//	emitter.Changed(node.ApplyConfChange(change))
 package main
 
 import (

@@ -1,4 +1,11 @@
 // hashicorp.go: stores for hashicorp/raft that write lines for lockstep conform.
+//
+//	emitter, err := NewEmitter("s1.ndjson", address, logs, stable)
+//	r, err := raft.NewRaft(config, fsm, emitter, emitter, snapshots, transport)
+//	emitter.Started(r)
+//
+// Use one file per server, and keep the file across restarts. The emitter forwards the optional interfaces of your log
+// store: `MonotonicLogStore` and, for version 1.8, `CommitTrackingLogStore`.
 package main
 
 import (

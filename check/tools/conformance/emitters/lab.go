@@ -1,5 +1,47 @@
 // lab.go: a mutex for a Raft of the MIT labs that writes lines for lockstep conform.
 // Every name starts with "conform", to avoid those of a solution. The file needs only Go 1.15, as the labs' go.mod says.
+//
+//  1. Copy `lab.go` next to `raft.go`.
+//
+//  2. In `type Raft struct`, change `mu sync.Mutex` or `mu sync.RWMutex` to `mu conformMutex`. Remove an initializer such
+//     as `mu: sync.Mutex{}` or `rf.mu = sync.Mutex{}`, and the import of `sync` if it is now unused.
+//
+//  3. In `Make`, after `readPersist` and before the first goroutine starts, add this call. Replace the right-hand sides
+//     with your own fields or helpers. Any integer type works.
+//
+//     rf.mu.observe(peers, me, persister, func() conformState {
+//     return conformState{
+//     Term:      rf.currentTerm,
+//     Vote:      rf.votedFor, // -1 or nil: no vote
+//     Leader:    rf.state == Leader,
+//     LastIndex: len(rf.log) - 1, // with snapshots, add the snapshot's last index
+//     LastTerm:  rf.log[len(rf.log)-1].Term,
+//     Commit:    rf.commitIndex,
+//     }
+//     })
+//
+// The function runs inside every `Unlock`, so it must not lock `rf.mu`: do not call `GetState` there. All indexes count
+// from the start of the whole log: if yours are relative to the snapshot, add its last index. If your log can be empty,
+// return the snapshot's index and term in that case, or 0 and 0. Add `Applied: rf.lastApplied` to check that only
+// committed entries are applied.
+//
+// Set `CONFORM` to a directory, and run any number of tests. Each test writes its own file:
+//
+//	CONFORM=$PWD/traces go test -run 3C
+//	for file in traces/*.ndjson; do lockstep conform "$file"; done
+//
+// A file is named after the test and its start time. With one process per server (main/raft1d.go), it is named after
+// the program, the test's random socket name and the group.
+//
+// With one process per server, rebuild the server program after each change; the labs' `make` does so. Without `CONFORM`,
+// the emitter writes nothing.
+//
+// The tester crashes a server by copying its persister, and stops the server a moment later. At the restart, the emitter
+// overwrites the lines from after that copy with spaces. The field `disk`, a checksum of the persisted state, identifies
+// these lines. State that your code failed to persist stays in the trace, and is reported.
+//
+// Limits: `rf.mu` must protect all the fields that the function reads. In the sharded lab, groups that run in one process
+// share a file and cannot be judged.
 package raft
 
 import (

@@ -1,4 +1,16 @@
 // raft_rs.rs: lines for lockstep conform, from the loop that handles a server's Ready of raft-rs.
+//
+// A leader of raft-rs sends entries while it saves them, so the emitter is called before each send:
+//
+//     let mut ready = node.ready();
+//     emitter.sends(&node, &ready);
+//     send(ready.take_messages());
+//     // The snapshot, the entries and the hard state are saved here.
+//     emitter.saved(&node, &ready);
+//     send(ready.take_persisted_messages());
+//     let mut light = node.advance(ready);
+//     emitter.saved(&node, &Ready::default());
+//     send(light.take_messages());
 use raft::{prelude::*, StateRole};
 use serde_json::json;
 use std::io::Write;

@@ -1,4 +1,4 @@
-// Goal: each emitter of docs/how-to/check-your-raft.md compiles, and writes correct lines. Method: scripted servers.
+// Goal: each emitter of docs/check/your-raft.md compiles, and writes correct lines. Method: scripted servers.
 import { cpSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
