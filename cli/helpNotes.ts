@@ -172,10 +172,16 @@ and the report.`,
 The command needs Java. docs/reference/traces.md describes the files.`,
 
   conform: `
-docs/reference/conformance.md has the format, the rules and the exit codes.`,
+Exit codes:
+  0  the run is accepted
+  1  a line violates a rule, or the history is not linearizable
+  2  a file is malformed, or contains several runs
+  3  undecided: no server became leader
+
+docs/check/adapters.md has the format and the rules.`,
 
   drive: `
-The arguments start an adapter (docs/reference/adapters.md). The flags of drive come before them, and
+The arguments start an adapter (docs/check/adapters.md). The flags of drive come before them, and
 -- is optional. No shell runs the command, so do not quote it as a whole. docs/check/your-raft.md
 explains the reports.
 

@@ -1,4 +1,4 @@
-/** The rows that check Lockstep's servers against the conformance rules for any Raft (docs/reference/conformance.md). */
+/** The rows that check Lockstep's servers against the conformance rules for any Raft (docs/check/adapters.md). */
 import * as Effect from "effect/Effect"
 import { grouped } from "../../tools/support/figures.ts"
 import { firstViolationIn } from "../../runs/conformance/lockstepObservations.ts"

@@ -1,5 +1,5 @@
 /**
- * The observable state of a server of any Raft implementation: one line of a file, as described in docs/reference/conformance.md.
+ * The observable state of a server of any Raft implementation: one line of a file, as described in docs/check/adapters.md.
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 

@@ -4,6 +4,13 @@
  *
  * A server may take several steps between two lines. So a rule forbids only what no sequence of steps can do, from the
  * previous state of server i (`a`) to its current state (`b`), given the facts about the other servers (`f`).
+ *
+ * To check lines in-process, without files:
+ * 1. Create `Facts` with the servers and any bootstrap entries.
+ * 2. Convert each line with `observationFrom` of parseLine.ts. Write "no vote" as `null`: only the file reader infers
+ *    other spellings and bootstrap entries.
+ * 3. Call `begin` with each server's first line.
+ * 4. Call `take` with every line. It returns the violated rule or `undefined`. Its third argument disables rules.
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"

@@ -1,4 +1,4 @@
-/** Parses the text of a line into an observation; docs/reference/conformance.md defines the format. */
+/** Parses the text of a line into an observation; docs/check/adapters.md defines the format. */
 import { whose } from "../linearizability/files/formats/wrongCommandHint.ts"
 import { otherName } from "./fieldNames.ts"
 import type { Id, Observation } from "./Observation.ts"

@@ -1,4 +1,4 @@
-/** The requests and replies between the driver and an adapter; docs/reference/adapters.md defines them. */
+/** The requests and replies between the driver and an adapter; docs/check/adapters.md defines them. */
 
 /** Servers are numbered from 1. */
 export type ServerId = number

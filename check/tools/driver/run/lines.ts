@@ -3,7 +3,7 @@ import { entryAt, lastOf } from "../adapter/protocol.ts"
 import type { ServerId, State } from "../adapter/protocol.ts"
 import { nameOf } from "./Violation.ts"
 
-/** A line of docs/reference/conformance.md. */
+/** A line of docs/check/adapters.md. */
 export type Line = {
   readonly node: string
   readonly term: number

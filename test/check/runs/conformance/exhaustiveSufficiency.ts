@@ -5,6 +5,8 @@
  *
  *     node test/check/runs/conformance/exhaustiveSufficiency.ts --servers 3 --terms 2 --entries 2
  *
+ * `--bootstrap 1,1` starts with a bootstrap entry.
+ *
  * States that no rule can distinguish are merged: facts about a term matter only while a server may still become its
  * leader or its leader may still commit, and servers are symmetric.
  */
