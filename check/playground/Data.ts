@@ -14,6 +14,8 @@ export interface Opened {
   readonly scenario?: string
   /** The id of a mutant. */
   readonly mutant?: string
+  /** The id of a chapter or challenge. */
+  readonly lesson?: string
 }
 
 export interface Data {

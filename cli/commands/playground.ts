@@ -11,6 +11,8 @@ import { join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { mutantOf, openScenarios } from "../../check/models/scenario/Stepper.ts"
 import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
+import { lessonName, lessonNamed } from "../../check/playground/lessonNames.ts"
+import { playgroundData } from "../../check/playground/playgroundPage.ts"
 import { badInput } from "../common/Ending.ts"
 import { readFile } from "../common/readFile.ts"
 import { json, result } from "../common/results.ts"
@@ -19,6 +21,11 @@ import { writePlayground } from "../common/writePlayground.ts"
 const scenario = Argument.String("scenario").pipe(
   Argument.withDescription("scenario file to open (default: the first lesson)"),
   Argument.optional
+)
+
+const lesson = Flag.String("lesson").pipe(
+  Flag.withDescription("name of the lesson to open, such as snapshots"),
+  Flag.optional
 )
 
 const html = Flag.String("html").pipe(
@@ -36,6 +43,12 @@ const readScenario = Effect.fnUntraced(function*(file: string) {
     if (!(error instanceof Stuck) || mutantOf(text) === undefined) return yield* badInput(error.message)
   }
   return text
+})
+
+const findLesson = Effect.fnUntraced(function*(name: string) {
+  const ids = Object.keys((yield* Effect.promise(playgroundData)).lessons)
+  return lessonNamed(name.replace(/^#/, ""), ids)
+    ?? (yield* badInput(`--lesson: ${JSON.stringify(name)} is not one of ${ids.map(lessonName).join(", ")}`))
 })
 
 const temporaryFile = Effect.try({
@@ -69,12 +82,22 @@ const openInBrowser = (file: string): Promise<boolean> =>
     child.on("error", end).on("exit", end).unref()
   })
 
-export const playground = Command.make("playground", { scenario, html, json }, (flags) =>
-  Effect.gen(function*() {
-    const opened = Option.isSome(flags.scenario) ? { scenario: yield* readScenario(flags.scenario.value) } : {}
-    const file = Option.isSome(flags.html) ? flags.html.value : yield* temporaryFile
-    yield* writePlayground(Option.some(file), () => opened)
-    const isOpen = Option.isNone(flags.html) && (yield* Effect.promise(() => openInBrowser(file)))
-    const line = isOpen ? `The playground is open in your browser: ${file}` : `Open this file in a browser: ${file}`
-    yield* result(flags.json, { file: resolve(file), opened: isOpen }, line)
-  }))
+export const playground = Command.make(
+  "playground",
+  { scenario, lesson, html, json },
+  (flags) =>
+    Effect.gen(function*() {
+      if (Option.isSome(flags.scenario) && Option.isSome(flags.lesson)) {
+        return yield* badInput("give a scenario or --lesson, not both")
+      }
+      const opened = {
+        ...Option.isSome(flags.scenario) && { scenario: yield* readScenario(flags.scenario.value) },
+        ...Option.isSome(flags.lesson) && { lesson: yield* findLesson(flags.lesson.value) }
+      }
+      const file = Option.isSome(flags.html) ? flags.html.value : yield* temporaryFile
+      yield* writePlayground(Option.some(file), () => opened)
+      const isOpen = Option.isNone(flags.html) && (yield* Effect.promise(() => openInBrowser(file)))
+      const line = isOpen ? `The playground is open in your browser: ${file}` : `Open this file in a browser: ${file}`
+      yield* result(flags.json, { file: resolve(file), opened: isOpen }, line)
+    })
+)

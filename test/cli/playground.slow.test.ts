@@ -49,7 +49,14 @@ describe("lockstep playground", () => {
     expect(existsSync(join(directory, "started"))).toBe(false)
   })
 
+  it("opens a lesson by its name", () => {
+    expect(lockstep(["playground", "--lesson", "snapshots", "--html", "lesson.html"]).status).toBe(0)
+    expect(openedIn("lesson.html")).toEqual({ lesson: "07a-snapshots" })
+  })
+
   it.each([
+    ["an unknown lesson", ["--lesson", "snap"], /^--lesson: "snap" is not one of .* snapshots, .*\n$/],
+    ["a lesson with a scenario", ["own.txt", "--lesson", "snapshots"], /^.*not both\n$/],
     ["a missing scenario", ["missing.txt"], /^missing\.txt: cannot be read: .*\n$/],
     ["an unknown command", [file("bad.txt", "servers 3\n\nexplode s1\n")], /^.*bad\.txt:3: .*explode.*\n$/],
     ["a file that cannot be written", ["--html", "missing/page.html"], /^missing\/page\.html: cannot be written: .*\n$/]

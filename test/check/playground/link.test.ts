@@ -14,7 +14,7 @@ describe("a link", () => {
   })
 
   it.each([
-    ["#chapter-2", `link: expected "run=" after "#"`],
+    ["#chapter-2", `link: expected "run=" after "#", or the name of a lesson`],
     ["#run=", "is incomplete or corrupt"],
     ["#run=%%%", "is incomplete or corrupt"],
     ["#run=c2VydmVycw", "is incomplete or corrupt"],

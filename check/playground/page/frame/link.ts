@@ -58,7 +58,7 @@ export const readFragment = async (fragment: string): Promise<Linked> => {
   const run = fields.get("run")
   const lesson = fields.get("lesson")
   const step = fields.get("step")
-  if (run === null) throw new Error(`link: expected "run=" after "#"`)
+  if (run === null) throw new Error(`link: expected "run=" after "#", or the name of a lesson`)
   if (step !== null && !/^\d{1,9}$/.test(step)) throw new Error(`link: expected a number after "step="`)
   const text = await inflate(run).catch(() => {
     throw new Error(`link: the text after "run=" is incomplete or corrupt; copy the whole link again`)

@@ -1,4 +1,5 @@
 /** The session as a link and as scenario text, and the way back. */
+import { lessonNamed } from "../../lessonNames.ts"
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
@@ -53,18 +54,21 @@ const openLinked = ({ lesson, step, text }: Linked): void => {
   goTo(path[step]!)
 }
 
-/** Opens the run of the page's URL, if the URL has one. */
+/** Opens the lesson or the run of the page's URL, if the URL has one. */
 export const openLink = async (): Promise<void> => {
   if (location.hash.length <= 1) return
+  const lesson = lessonNamed(location.hash.slice(1), Object.keys(data.lessons))
+  if (lesson !== undefined) return openLesson(lesson)
   await readFragment(location.hash).then(
     (linked) => attempt(() => openLinked(linked)),
     (error: Error) => fail(error.message)
   )
 }
 
-/** Opens the scenario that the page was written with, or else the first lesson. */
+/** Opens the lesson or scenario that the page was written with, or else the first lesson. */
 export const openDefault = (): void => {
-  const { mutant, scenario } = data.opened ?? {}
+  const { lesson, mutant, scenario } = data.opened ?? {}
+  if (lesson !== undefined) return openLesson(lesson)
   if (scenario !== undefined && open({ text: scenario, mutant })) return
   const { error } = getSession()
   if (mutant !== undefined || !resumeLesson()) openLesson(firstLesson)

@@ -33,6 +33,17 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     await press(page, "Next")
   }
 
+  it("loses to the address of a lesson", async () => {
+    const page = await open()
+    await finishChapter(page)
+    await page.goto(`${page.url()}#snapshots`)
+    await expect.poll(() => chosen(page), { timeout: 60_000 }).toBe("07a-snapshots")
+    await finishChapter(page)
+    await reload(page)
+    expect(await chosen(page)).toBe("07a-snapshots")
+    expect(await chosen(await visit({ opened: { lesson: "06a-figure-8" } }))).toBe("06a-figure-8")
+  })
+
   it("survives a reload, loses to a link, and can be reset", async () => {
     const page = await open()
     const first = await chosen(page)
