@@ -37,12 +37,14 @@ import {
 } from "./deductions.ts"
 import { isCommittedSnapshot, isUndoneTruncation, truncated } from "./excuses.ts"
 import type { Id, Log, Observation } from "./Observation.ts"
-import type { RuleText } from "./ruleTexts.ts"
+import type { CitedRule, RuleText } from "./ruleTexts.ts"
 
 /** Why a line can't be a Raft's. */
 export interface Broken {
   readonly rule: RuleText
   readonly why: string
+  /** The rule to show instead, if the line has installed a snapshot. */
+  readonly cites?: CitedRule
   /** The line that contradicts it. */
   readonly against?: Observation | undefined
   /** Whoever's further lines may still allow it; nobody's, if undefined. */
@@ -180,6 +182,7 @@ const Kept: Rule = (f, _i, a, b) => {
   if (b.last[0] >= a.commit && conflicts(f, a.last, b.last, a.term, b.term)) return undefined
   return {
     rule: b.restart ? "log" : "Fig2.AE3",
+    ...!b.restart && b.last[0] > 0 && b.written?.snapshot === b.last[0] && { cites: "Fig13.IS6" },
     why: `had ${upTo(a.last)}, and now has ${upTo(b.last)}: what is lost may count as stored`,
     against: a,
     awaits: f.servers
@@ -204,6 +207,7 @@ const Fitting: Rule = (f, _i, a, b) => {
     if (term !== right && right !== unknown) {
       return {
         rule: "Fig2.AE3",
+        ...!b.restart && from + n === snapshot && { cites: "Fig13.IS7" },
         why: `writes ${entry([from + n, term])}; before ${entry(b.last)} comes ${entry([from + n, right])}`
       }
     }

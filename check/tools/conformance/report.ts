@@ -4,8 +4,9 @@ import { nameOf } from "../linearizability/files/blocks.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
+import { lessonLine, lessons } from "./lessons.ts"
 import type { Observation } from "./Observation.ts"
-import { ruleTexts } from "./ruleTexts.ts"
+import { citedTexts, ruleTexts } from "./ruleTexts.ts"
 
 const place = ({ file, line }: Observation): string => `${file}:${line}`
 
@@ -23,6 +24,10 @@ const stateWords = (
 
 /** `s1.ndjson:29: s1 leads in term 4, and …` */
 const wrongWords = ({ look, why }: Wrong): string => `${place(look)}: ${look.node} ${why}`
+
+const ruleText = ({ cites, rule }: Wrong): string => cites === undefined ? ruleTexts[rule] : citedTexts[cites]
+
+const lessonOf = ({ cites, rule }: Wrong): string => lessons[cites ?? rule]
 
 const counts = ({ committed, lines, servers, terms }: Verdict): string =>
   `${amount(servers.length, "server")}, ${amount(lines, "line")}, ${amount(terms, "term")} with a leader, ${
@@ -47,25 +52,26 @@ export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): str
     const why = status === "accepted" ? counts(verdict) : "nobody has come to lead: there is nothing to judge"
     return [`${words} ${name}: ${why}`, ...more].join("\n")
   }
-  const { against, rule } = broken
+  const { against } = broken
   return [
     `REJECTED  ${wrongWords(broken)}`,
     ...against === undefined ? [] : [`          against ${place(against)}: ${against.node} ${stateWords(against)}`],
-    `          ${ruleTexts[rule]}`,
+    `          ${ruleText(broken)}`,
     ...others.map((other) => `          or the mistake is ${wrongWords(other)}`),
-    ...more
+    ...more,
+    `          ${lessonLine(lessonOf(broken))}`
   ].join("\n")
 }
 
 const lookData = (look: Observation | undefined) =>
   look === undefined ? undefined : { file: look.file, line: look.line, node: look.node, state: stateWords(look) }
 
-const wrongData = ({ against, look, rule, why }: Wrong) => ({
-  ...lookData(look),
-  rule,
-  text: ruleTexts[rule],
-  why,
-  against: lookData(against)
+const wrongData = (wrong: Wrong) => ({
+  ...lookData(wrong.look),
+  rule: wrong.rule,
+  text: ruleText(wrong),
+  why: wrong.why,
+  against: lookData(wrong.against)
 })
 
 /** What `--json` has. */
@@ -112,7 +118,7 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
     }
   })
   const reason = broken === undefined ? `${title}: ${status}` : [
-    `${broken.look.node} ${broken.why}. ${ruleTexts[broken.rule]}`,
+    `${broken.look.node} ${broken.why}. ${ruleText(broken)}`,
     ...others.map((other) => `. Or the mistake is ${wrongWords(other)}`)
   ].join("")
   return {

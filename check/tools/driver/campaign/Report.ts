@@ -1,4 +1,5 @@
 /** What a campaign takes and what it returns. A report is plain data. */
+import type { Explanation } from "../explanation/Explanation.ts"
 import type { Failure } from "../adapter/Adapter.ts"
 import type { Request, Traits } from "../adapter/protocol.ts"
 import type { Action } from "../moves/actions.ts"
@@ -106,6 +107,7 @@ export interface Finding extends FailingRun {
   readonly saved: SavedRun
   /** The finding without the numbers of its run, for the option `known`. */
   readonly signature: string
+  readonly explanation: Explanation
   /** The ignored rules that the run also violates. The finding may be their consequence. */
   readonly after: ReadonlyArray<Rule>
   /** Whether a signal has ended the work on the finding, which may then be long, and lack `replays` and `loss`. */

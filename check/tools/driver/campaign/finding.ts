@@ -2,6 +2,7 @@
 import { setImmediate } from "node:timers/promises"
 import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
 import { faultsOf, isStuck } from "../calm/Stuck.ts"
+import { explanationOf } from "../explanation/Explanation.ts"
 import { perform } from "../moves/actions.ts"
 import { ignoredIn } from "../run/ignoredIn.ts"
 import { Run } from "../run/Run.ts"
@@ -37,6 +38,7 @@ export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding =>
   ...failingRunOf(run, seed),
   after: ignoredIn(run),
   signature: signatureOf(run),
+  explanation: explanationOf(run.violation!, run.transcript),
   saved: {
     format: "lockstep-drive-1",
     servers,

@@ -1,8 +1,10 @@
 /** A report in sentences and stories. The text and the page lay out the same account. */
+import { lessonLine } from "../../conformance/lessons.ts"
 import { amount, grouped } from "../../pages/text.ts"
 import { isStuck } from "../calm/Stuck.ts"
 import type { AdapterFailure, FailingRun, Finding, Report, Summary } from "../campaign/Report.ts"
-import { driverRuleTexts, lossRules, nameOf, type Violation } from "../run/Violation.ts"
+import { explanationOf } from "../explanation/Explanation.ts"
+import { lossRules, nameOf, type Violation } from "../run/Violation.ts"
 import { metLines, unjudgedLines } from "./coverage.ts"
 import { stateText, storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
@@ -35,6 +37,8 @@ export interface Account {
   readonly verdict: Report["verdict"]
   readonly headline: string
   readonly notes: ReadonlyArray<string>
+  /** The lists that come before the steps. */
+  readonly opening?: ReadonlyArray<List>
   readonly chapters: ReadonlyArray<Chapter>
   readonly lists: ReadonlyArray<List>
 }
@@ -43,10 +47,22 @@ export interface Account {
 const shownRequests = 12
 const shownLines = 20
 
-const conclusionOf = ({ against, reason, rule, step }: Violation): ReadonlyArray<string> => [
-  `${rule === "Stuck" ? "After step" : "Step"} ${step + 1}: ${reason}`
-  + `${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
-  `Rule ${rule}. ${driverRuleTexts[rule]}.`
+const conclusionOf = ({ transcript, violation }: FailingRun): ReadonlyArray<string> => {
+  const { against, step } = violation
+  const { reason, rule, text } = explanationOf(violation, transcript)
+  return [
+    `${rule === "Stuck" ? "After step" : "Step"} ${step + 1}: ${reason}`
+    + `${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
+    `Rule ${rule}. ${text}.`
+  ]
+}
+
+/** The violating step, its rule and its lesson. */
+const causeNotes = ({ explanation, transcript, violation: { rule, step } }: Finding): ReadonlyArray<string> => [
+  ...rule === "Stuck" ? [] : [`In step ${step + 1}, ${storyOf(transcript.slice(0, step + 1), []).at(-1)!.action}.`],
+  `${explanation.text}.`,
+  lessonLine(explanation.lesson),
+  ...explanation.rule === rule ? [] : [`For --ignore and --known, this finding's id is ${rule}.`]
 ]
 
 const chapterOf = (heading: string, run: FailingRun, toldSteps: number): Chapter => {
@@ -61,7 +77,7 @@ const chapterOf = (heading: string, run: FailingRun, toldSteps: number): Chapter
     from: events.filter(({ number }) => number <= toldSteps).length,
     violating: step + 1,
     against: against === undefined ? undefined : against + 1,
-    conclusion: conclusionOf(run.violation)
+    conclusion: conclusionOf(run)
   }
 }
 
@@ -80,7 +96,7 @@ const chaptersOf = (finding: Finding): ReadonlyArray<Chapter> => {
   if (loss === undefined) return [first]
   const shared = loss.afresh ? 0 : sharedSteps(finding, loss)
   if (loss.violation.step < shared) {
-    return [{ ...first, conclusion: [...first.conclusion, ...conclusionOf(loss.violation)] }]
+    return [{ ...first, conclusion: [...first.conclusion, ...conclusionOf(loss)] }]
   }
   const heading = shared === 0
     ? `A loss that a client can see, in a new run of the scenario ${loss.scenario} (${sizeOf(loss)})`
@@ -150,6 +166,7 @@ const stuckLists = (violation: Violation): ReadonlyArray<List> => {
   const { calm: { losesAll, servers }, cycle, states, step } = violation
   const messages = cycle.slice(-shownMessages).map(({ from, text, to }) => `${nameOf(from)} → ${nameOf(to)}  ${text}`)
   return [
+    { heading: "The last cycle of messages", lines: messages.length === 0 ? ["none"] : messages },
     {
       heading: `The states after the calm phase, which follows step ${step + 1}`
         + (losesAll ? " and first loses every message in flight" : ""),
@@ -157,8 +174,7 @@ const stuckLists = (violation: Violation): ReadonlyArray<List> => {
         const role = state.leader ? "leader" : state.vote === servers[n] ? "candidate" : "follower"
         return `${nameOf(servers[n]!)}: ${stateText(role, state)}`
       })
-    },
-    { heading: "The last cycle of messages", lines: messages.length === 0 ? ["none"] : messages }
+    }
   ]
 }
 
@@ -173,10 +189,11 @@ export const accountOf = (report: Report, isReplay: boolean): Account => {
     const causes = finding.after.map((rule) => `This run also violates the ignored rule ${rule}, a possible cause.`)
     return {
       verdict,
-      headline: `${finding.violation.rule}: ${finding.violation.reason}`,
-      notes: [...lossNotes(finding), ...searchNotes(finding, report), ...notes, ...causes],
+      headline: `${finding.explanation.rule}: ${finding.explanation.reason}`,
+      notes: [...causeNotes(finding), ...lossNotes(finding), ...searchNotes(finding, report), ...notes, ...causes],
+      opening: stuckLists(finding.violation),
       chapters: chaptersOf(finding),
-      lists: [...stuckLists(finding.violation), ...stderrLists(finding.violation.stderr), {
+      lists: [...stderrLists(finding.violation.stderr), {
         heading: "Signature, for --known",
         lines: [finding.signature]
       }]

@@ -38,7 +38,7 @@ ${block(conclusion)}`
 const listHtml = ({ heading, lines }: List): string => `<h2>${safe(heading)}</h2>\n${block(lines)}`
 
 export const pageOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
-  const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
+  const { chapters, headline, lists, notes, opening = [], verdict } = accountOf(report, isReplay)
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -51,7 +51,7 @@ export const pageOf = (report: Report, { isReplay = false, replay }: ReportOptio
 <body class="${verdict}">
 <h1><span>${verdict}</span> ${safe(headline)}</h1>
 ${[...notes, ...chapters.length === 0 ? [] : [legend]].map((note) => `<p>${safe(note)}</p>`).join("\n")}
-${[...chapters.map(chapterHtml), ...lists.map(listHtml)].join("\n")}
+${[...opening.map(listHtml), ...chapters.map(chapterHtml), ...lists.map(listHtml)].join("\n")}
 ${replay === undefined ? "" : `<h2>Replay</h2>\n${block([commandLine(replay)], "command")}`}
 </body>
 </html>

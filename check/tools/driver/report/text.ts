@@ -68,10 +68,11 @@ const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
 const listLines = ({ heading, lines }: List): ReadonlyArray<string> => ["", `${heading}:`, ...indented(lines, 2)]
 
 export const textOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
-  const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
+  const { chapters, headline, lists, notes, opening = [], verdict } = accountOf(report, isReplay)
   return [
     `${words[verdict]} ${headline}`,
     ...indented([...notes, ...chapters.length === 0 ? [] : [legend]], 10),
+    ...opening.flatMap(listLines),
     ...chapters.flatMap(chapterLines),
     ...lists.flatMap(listLines),
     ...replay === undefined ? [] : ["", "Replay:", `  ${commandLine(replay)}`]

@@ -54,7 +54,7 @@ describe("a deadlock", () => {
     expect(finding.search!.replays).toBe(true)
     expect(finding.transcript.length).toBeLessThan(Math.min(40, finding.search!.steps))
     expect(textOf(report)).toMatch(
-      /The states after the calm phase[^]*The last cycle of messages:\n {2}s\d → s\d {2}\w/
+      /The last cycle of messages:\n {2}s\d → s\d {2}\w[^]*The states after the calm phase/
     )
     expect(textOf(report).split("\n").length).toBeLessThan(100)
 

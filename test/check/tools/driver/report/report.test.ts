@@ -67,7 +67,7 @@ test("markup and control characters of an adapter stay text, on the terminal and
 test("the page has an arrow for each delivered message, and marks both steps of the violation", async () => {
   const report = await drive(createAdapter("stale-tail"), { scenario: "stale-tail" })
   const page = pageOf(report)
-  const delivered = textOf(report).match(/ receives from /g)!
+  const delivered = textOf(report).match(/\d {2}s\d receives from /g)!
   expect(page.match(/<path class="message"/g)).toHaveLength(delivered.length)
   expect(page.match(/<rect class="state \w+ (violating|against)"/g)).toHaveLength(2)
   expect(page).not.toMatch(/NaN|undefined/)
