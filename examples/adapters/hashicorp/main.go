@@ -1,4 +1,16 @@
 // An adapter for hashicorp/raft with its production stores: go build -o adapter . && lockstep drive -- ./adapter
+//
+// The adapter uses BoltDB and file snapshots, without pipelining, and lowers TrailingLogs so that short runs send
+// snapshots. The library has threads, so runs vary, and a shrunk run may not replay.
+//
+// The search for Stuck in docs/check/findings.md succeeded for nine of the seeds 1 to 10: seven loops of snapshots,
+// and two of refused AppendEntries. Shrinking takes minutes, and may turn the first loop into the second. With
+// default flags, those seeds gave Fig2.AE3 six times, and each loop twice.
+//
+// A copy of the library that discards a conflicting log recovered in all 50 runs of the first search, and lacked the
+// loss that the scenario stale-prefix sometimes shows. The two AppendEntries loops of the default search remained
+// until appendEntries also compared the previous entry with the snapshot: it accepts a compacted one only if it is
+// the last.
 package main
 
 import (

@@ -12,6 +12,6 @@ test("every saved run of a finding parses, and the page of findings links to it"
   expect(paths.length).toBeGreaterThan(0)
   for (const path of paths) {
     expect(parseSavedRun(read(path), path).actions.length).toBeGreaterThan(0)
-    expect(read("docs/reference/findings.md")).toContain(`(../../${path})`)
+    expect(read("docs/check/findings.md")).toContain(`(../../${path})`)
   }
 })

@@ -1,5 +1,12 @@
 // An adapter for the unmodified module github.com/jmsadair/raft, with its default timeouts and its own file storage.
 // It takes no snapshots and changes no members.
+//
+// Messages are calls, as over gRPC. The adapter bootstraps every server, as the library's tests do, although its
+// documentation asks for only one.
+//
+// If becomeFollower clears the vote only when the term rises, the saved run violates no rule. The scenario
+// erased-vote shows the loss: a lagging voter refuses the winner's entries, erases its vote, and grants a delayed
+// request.
 package main
 
 import (

@@ -1,7 +1,15 @@
-// Runs the unmodified @markwylde/liferaft 1.4.0 under `lockstep drive`. See docs/reference/findings.md.
+// Runs the unmodified @markwylde/liferaft 1.4.0 under `lockstep drive`. See docs/check/findings.md.
 //
 // The library keeps its own log, over memdown as in its own tests, and its default timeouts. Messages are calls, as in
 // its TCP example. Servers never restart, because the library does not claim to save its term and vote.
+//
+// Each saved run violates the same rule over leveldown, the default store. Each of four patches clears its own run
+// and no other: term 0 for an empty log; ignoring a request whose previous term differs; comparing an entry's term
+// with the leader's before a commit; removing the deletion. The loss after a finding may come from another of the
+// bugs.
+//
+// A search reaches the bug of the empty log with --ignore for each of Fig2.L4, Fig2.AE2, Fig2.AE3 and
+// StateMachineSafety.
 import { createRequire } from "node:module"
 import { createInterface } from "node:readline"
 

@@ -1,7 +1,10 @@
-"""Runs the unmodified pysyncobj 0.3.17 under `lockstep drive`. See docs/reference/findings.md.
+"""Runs the unmodified pysyncobj 0.3.17 under `lockstep drive`. See docs/check/findings.md.
 
 The library keeps its own journal and dump files, and its default timeouts. The adapter replaces the clock, the random
 numbers and the TCP transport. A restart is the end of a process, not a power failure: every write survives.
+
+Messages travel on ordered connections. Snapshot chunks are `append_entries` messages with the leader's commit index.
+If that handler returns early unless the snapshot is complete, the saved run violates no rule.
 """
 
 import itertools

@@ -2,6 +2,8 @@
 
 The only fault is a pause of the leader. The exit code is 1 if an acknowledged write is lost, and 0 otherwise.
 The outcome depends on timing, so repeat the script if the first attempt loses nothing.
+
+The snapshot has 1 MB, so that its chunks arrive separately.
 """
 
 import os

@@ -1,5 +1,13 @@
 // An adapter for the unmodified module github.com/seaweedfs/raft, with its default timeouts and its own file storage.
 // It takes no snapshots and changes no members.
+//
+// Messages are calls, as over gRPC and HTTP. A run begins when every server has the first server's join entry. The
+// library has threads, so a new finding may not replay; the saved runs do. Most searches need --ignore Stuck to get
+// past the deadlock. Adding the 9 bytes clears corrupt-log.json, and comparing indexes only for equal terms clears
+// no-leader.json.
+//
+// To see the corruption without Lockstep, call AppendEntries with two entries, replace the second in a later term,
+// Stop, and start a server on the same directory: open silently discards the file from the first undecodable record.
 package main
 
 import (

@@ -1,6 +1,14 @@
 // This program shows a finding in hashicorp/raft without the driver: go run ./overtcp
 // Five servers with the default configuration talk over TCP on loopback, and are only stopped and started.
 // The exit code is 1 if two servers apply different values at one index, and 0 otherwise.
+//
+// The program sets up four preconditions while one follower is stopped:
+//  1. A leader stores more than 64 uncommitted entries (MaxAppendEntries), and stops.
+//  2. The next leader commits 11,000 writes, more than the 10,240 that a compaction keeps (TrailingLogs).
+//  3. That leader takes a snapshot, which the first leader installs when it returns.
+//  4. A leadership transfer makes the first leader lead again.
+//
+// The follower then returns and applies the uncommitted entries. Its wrong state lasts until it installs a snapshot.
 package main
 
 import (

@@ -1,4 +1,7 @@
 //! An adapter for raft-rs: cargo build && lockstep drive -- target/debug/adapter
+//!
+//! Messages are datagrams. Each read has its own context, and is served once the state machine has reached its index.
+//! If the library's `advance` releases only the confirmed read, repeated-read.json violates no rule.
 use raft::prelude::*;
 use raft::storage::MemStorage;
 use raft::{GetEntriesContext, SnapshotStatus, StateRole};
