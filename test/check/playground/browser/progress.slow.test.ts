@@ -41,7 +41,7 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     await finishChapter(page)
     await reload(page)
     expect(await chosen(page)).toBe("07a-snapshots")
-    expect(await chosen(await visit({ opened: { lesson: "06a-figure-8" } }))).toBe("06a-figure-8")
+    expect(await chosen(await visit({ lesson: "06a-figure-8" }))).toBe("06a-figure-8")
   })
 
   it("survives a reload, loses to a link, and can be reset", async () => {
