@@ -50,7 +50,7 @@ const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws", "acorn"]
   .concat("node_modules/@sveltejs/acorn-typescript/LICENSE.md")
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
-for (const path of ["spec", "check/models/scenarios"]) copy(path)
+for (const path of ["spec", "check/models/scenarios", "examples/adapters/go"]) copy(path)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
 // It also reads which rules the rest of src imports.
 for (const path of ["src", "check/models/proof", "check/models/raft/MessageFields.ts"]) {

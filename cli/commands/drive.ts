@@ -3,14 +3,21 @@ import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import { printable } from "../../check/tools/pages/text.ts"
 import { badInput } from "../common/Ending.ts"
+import type { Ending } from "../common/Ending.ts"
 import { flags, replayDirectory, usageProblem } from "../drive/flags.ts"
+import type { Flags } from "../drive/flags.ts"
+import { isLab, withLabAdapter } from "../drive/lab.ts"
 import { replayAll } from "../drive/replayAll.ts"
 import { runCampaign, runCheck } from "../drive/run.ts"
+
+const run = (given: Flags): Effect.Effect<void, Ending> => {
+  const directory = replayDirectory(given)
+  if (directory !== undefined) return replayAll(given, directory)
+  return given.check ? runCheck(given) : runCampaign(given)
+}
 
 export const drive = Command.make("drive", flags, (given) => {
   const problem = usageProblem(given)
   if (problem !== undefined) return Effect.fail(badInput(printable(problem)))
-  const directory = replayDirectory(given)
-  if (directory !== undefined) return replayAll(given, directory)
-  return given.check ? runCheck(given) : runCampaign(given)
+  return isLab(given.words[0]!) ? Effect.scoped(Effect.flatMap(withLabAdapter(given), run)) : run(given)
 })

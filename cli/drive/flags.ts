@@ -66,7 +66,10 @@ export const flags = {
   json
 }
 
-export type Flags = Command.Command.Config.Infer<typeof flags>
+export type Flags = Command.Command.Config.Infer<typeof flags> & {
+  /** The adapter's command, if `words` names a directory. */
+  readonly adapter?: ReadonlyArray<string>
+}
 
 const fileFlags = ["replay", "save", "lines", "html"] as const
 
@@ -111,7 +114,7 @@ const rangeProblem = (given: Flags): string | undefined => {
 
 const modeProblem = (given: Flags): string | undefined => {
   if (!given.check && Option.isNone(given.replay)) return undefined
-  const isGiven = (name: Exclude<keyof Flags, "check" | "json">): boolean =>
+  const isGiven = (name: Exclude<keyof Flags, "adapter" | "check" | "json">): boolean =>
     name === "ignore" || name === "known" || name === "words"
       ? given[name].length > 0
       : Option.isSome<unknown>(given[name])

@@ -28,7 +28,7 @@ import type { Flags } from "./flags.ts"
 
 /** The work's value, or `undefined` if a signal prevents it. The adapter's processes have ended in either case. */
 export const withAdapter = <A>(
-  { timeout, words: [command, ...args] }: Flags,
+  { timeout, words, adapter: [command, ...args] = words }: Flags,
   work: (adapter: Adapter, signal: AbortSignal) => Promise<A>
 ): Effect.Effect<{ readonly value: A | undefined; readonly wasInterrupted: boolean }, Ending> =>
   honouringInterrupts((signal) =>

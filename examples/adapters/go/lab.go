@@ -14,9 +14,9 @@ import (
 type Lab struct {
 	Make              any  // The function Make.
 	State             any  // A func(*Raft) LabState. It runs while the server is at rest, and must not lock.
-	ElectionTimeoutMs int  // The longest election timeout.
-	HeartbeatMs       int  // The heartbeat interval.
-	NoRestarts        bool // True for a Raft that does not persist its state yet.
+	ElectionTimeoutMs int  // The longest election timeout. It is measured if it is 0.
+	HeartbeatMs       int  // The heartbeat interval. It is measured if it is 0.
+	NoRestarts        bool // True to crash no server, even though the Raft persists some state.
 }
 
 // LabState is the state of one server. Indexes count from the start of the whole log.
@@ -30,20 +30,26 @@ type LabState struct {
 	Log           []Entry // The entries from SnapshotIndex+1 on, without a placeholder entry.
 }
 
-// Serve speaks the adapter protocol until standard input ends, and then exits.
+// Serve speaks the adapter protocol until standard input ends, and then exits. The program's argument is the JSON of a
+// measurement. Without an argument, the program takes that measurement.
 func (lab Lab) Serve() {
 	makeType, stateType := reflect.TypeOf(lab.Make), reflect.TypeOf(lab.State)
 	switch {
-	case lab.ElectionTimeoutMs <= 0 || lab.HeartbeatMs <= 0:
+	case lab.ElectionTimeoutMs < 0 || lab.HeartbeatMs < 0:
 		giveUp("lockstep.Lab needs a positive ElectionTimeoutMs and HeartbeatMs")
 	case !isFunction(makeType, 4):
 		giveUp("lockstep.Lab needs Make: a func(peers, me, persister, applyCh) that returns the Raft")
 	case !isFunction(stateType, 1) || stateType.Out(0) != reflect.TypeFor[LabState]():
 		giveUp("lockstep.Lab needs State: a func(*Raft) lockstep.LabState")
 	}
-	traits := Traits{ElectionTimeoutMs: lab.ElectionTimeoutMs, HeartbeatMs: lab.HeartbeatMs, Transport: "calls"}
-	traits.Restart, traits.Compact = !lab.NoRestarts, true
-	Serve(traits, lab.start)
+	if len(os.Args) < 2 {
+		asTest(lab.measure)
+	}
+	traits := Traits{Transport: "calls"}
+	if err := json.Unmarshal([]byte(os.Args[1]), &traits); err != nil {
+		giveUp("the argument is no measurement: %v", err)
+	}
+	Serve(traits, func(life *Life) Server { return lab.start(life, traits.ElectionTimeoutMs) })
 }
 
 func isFunction(candidate reflect.Type, parameters int) bool {
@@ -53,27 +59,30 @@ func isFunction(candidate reflect.Type, parameters int) bool {
 
 // labService is the service on top of a lab's Raft. Its state, and so its snapshot, is the list of applied commands.
 type labService struct {
-	life     *Life
-	raft     reflect.Value
-	commands []any
-	covered  int      // The number of commands in the latest snapshot.
-	proposed sync.Map // The values that this server accepted as the leader.
+	life      *Life
+	pace      *pace
+	raft      reflect.Value
+	commands  []any
+	covered   int      // The number of commands in the latest snapshot.
+	installed int      // The index of the latest snapshot from applyCh.
+	proposed  sync.Map // The values that this server accepted as the leader.
 }
 
-type labRaft interface {
-	Start(command any) (index, term int, isLeader bool)
-	Snapshot(index int, snapshot []byte)
+type labPersister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
 }
 
-func (lab Lab) start(life *Life) Server {
+// start makes a server. In runs with an even seed, its service is busy for up to busyMs at a time.
+func (lab Lab) start(life *Life, busyMs int) Server {
 	makeRaft := reflect.ValueOf(lab.Make)
 	parameter := makeRaft.Type().In
 	// A crashed server is frozen, so its successor can share the persister, and Kill is never needed.
 	if life.Disk["persister"] == nil {
 		life.Disk["persister"] = reflect.New(parameter(2).Elem()).Interface()
 	}
-	persister := life.Disk["persister"].(interface{ ReadSnapshot() []byte })
-	service := &labService{life: life}
+	persister := life.Disk["persister"].(labPersister)
+	service := &labService{life: life, pace: newPace(life)}
 	if snapshot := persister.ReadSnapshot(); len(snapshot) > 0 {
 		service.restore(snapshot)
 	}
@@ -82,9 +91,18 @@ func (lab Lab) start(life *Life) Server {
 	peers := labPeers(parameter(0), life, service.handle)
 	made := makeRaft.Call([]reflect.Value{peers, reflect.ValueOf(life.ID - 1), reflect.ValueOf(persister), applyCh})
 	service.raft = reflect.ValueOf(made[0].Interface())
-	raft, complete := made[0].Interface().(labRaft)
+	raft, complete := made[0].Interface().(interface{ Start(any) (int, int, bool) })
 	if !complete {
-		giveUp("the result of Make lacks the skeleton's method Start or Snapshot")
+		giveUp("the result of Make lacks the skeleton's method Start")
+	}
+	// Until 2020, each solution has its own interface for snapshots.
+	compactor, compacts := raft.(interface{ Snapshot(int, []byte) })
+	for _, name := range []string{"SnapshotValid", "Snapshot", "SnapshotIndex", "SnapshotTerm"} {
+		_, exists := parameter(3).Elem().FieldByName(name)
+		compacts = compacts && exists
+	}
+	if life.Seed%2 == 0 && busyMs > 0 {
+		go service.pace.alternate(busyMs)
 	}
 	return Server{
 		State: func() State {
@@ -100,10 +118,10 @@ func (lab Lab) start(life *Life) Server {
 			}
 		},
 		Compact: func() {
-			if len(service.commands) > service.covered {
+			if compacts && len(service.commands) > service.covered {
 				service.covered = len(service.commands)
 				snapshot, _ := json.Marshal(service.commands)
-				raft.Snapshot(service.covered, snapshot)
+				compactor.Snapshot(service.covered, snapshot)
 			}
 		},
 	}
@@ -146,9 +164,9 @@ func (service *labService) handle(_ int, request any) any {
 
 // receive reads applyCh. It makes the checks that the course's tester makes.
 func (service *labService) receive(applyCh reflect.Value) {
-	for applyMsg := range applyCh.Seq() {
+	for applyMsg := range service.pace.messages(applyCh) {
 		field := applyMsg.FieldByName
-		if field("SnapshotValid").Bool() {
+		if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
 			service.install(int(field("SnapshotTerm").Int()), int(field("SnapshotIndex").Int()), field("Snapshot").Bytes())
 		} else if field("CommandValid").Bool() {
 			service.apply(int(field("CommandIndex").Int()), proposedValue(field("Command").Interface()))
@@ -158,7 +176,11 @@ func (service *labService) receive(applyCh reflect.Value) {
 
 func (service *labService) apply(index int, value any) {
 	if next := len(service.commands) + 1; index != next {
-		fail("applyCh delivers index %d, but the service expects index %d", index, next)
+		cause := ""
+		if index <= service.installed {
+			cause = fmt.Sprintf(": the snapshot of index %d has overtaken the entry", service.installed)
+		}
+		fail("applyCh delivers index %d, but the service expects index %d%s", index, next, cause)
 	}
 	service.commands = append(service.commands, value)
 	service.life.Applied(index, value)
@@ -178,6 +200,7 @@ func (service *labService) install(term, index int, snapshot []byte) {
 		}
 	}
 	service.restore(snapshot)
+	service.installed = index
 	if service.covered != index {
 		fail("applyCh delivers the snapshot of index %d with SnapshotIndex %d", service.covered, index)
 	}

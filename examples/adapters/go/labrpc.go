@@ -6,75 +6,63 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"unsafe"
 )
 
 // labMessage is a request or a reply of the course's labrpc.
 type labMessage struct {
 	method  string
-	args    reflect.Value
 	encoded []byte
 	text    string
 }
 
-// labPeers makes the slice of *labrpc.ClientEnd for Make. ClientEnd.Call writes each request to a private channel, which
-// labrpc's network would read. The adapter reads that channel instead, so labrpc stays unchanged.
+// Like labrpc, the adapter ignores errors of gob.
+func encode(method, title string, body any) labMessage {
+	var encoded bytes.Buffer
+	gob.NewEncoder(&encoded).Encode(body)
+	return labMessage{method, encoded.Bytes(), title + " " + summary(reflect.ValueOf(body))}
+}
+
+func (message labMessage) decode(into any) {
+	gob.NewDecoder(bytes.NewReader(message.encoded)).Decode(into)
+}
+
+// labPeers makes the slice of *labrpc.ClientEnd for Make. The build's overlay adds the field Lockstep to ClientEnd, and
+// redirects Call to it.
 func labPeers(sliceType reflect.Type, life *Life, handle func(from int, request any) any) reflect.Value {
 	peers := reflect.MakeSlice(sliceType, life.Servers, life.Servers)
 	for peer := range life.Servers {
 		end := reflect.New(sliceType.Elem().Elem())
-		requests := privateField(end, "ch")
-		requests.Set(reflect.MakeChan(requests.Type(), 0))
 		peers.Index(peer).Set(end)
-		call := func(request any) (any, bool) {
-			if peer+1 == life.ID {
-				return handle(life.ID, request), true
-			}
-			return life.Call(peer+1, request)
+		hook := end.Elem().FieldByName("Lockstep")
+		if !hook.IsValid() {
+			giveUp("lockstep.Lab needs the build of `lockstep drive DIRECTORY`")
 		}
-		go func() {
-			for received := range requests.Seq() {
-				reqMsg := reflect.New(received.Type())
-				reqMsg.Elem().Set(received)
-				go forward(reqMsg, call)
+		hook.Set(reflect.ValueOf(func(name string, args, reply any) bool {
+			_, method, _ := strings.Cut(name, ".")
+			request := encode(method, method, args)
+			if peer+1 == life.ID {
+				handle(life.ID, request).(labMessage).decode(reply)
+				return true
 			}
-		}()
+			response, ok := life.Call(peer+1, request)
+			if ok {
+				response.(labMessage).decode(reply)
+			}
+			return ok
+		}))
 	}
 	return peers
 }
 
-func forward(reqMsg reflect.Value, call func(request any) (reply any, ok bool)) {
-	_, method, _ := strings.Cut(privateField(reqMsg, "svcMeth").String(), ".")
-	args := reflect.New(privateField(reqMsg, "argsType").Interface().(reflect.Type))
-	// Like labrpc, the adapter ignores errors of gob.
-	gob.NewDecoder(bytes.NewReader(privateField(reqMsg, "args").Bytes())).DecodeValue(args)
-	replyCh := privateField(reqMsg, "replyCh")
-	replyMsg := reflect.New(replyCh.Type().Elem())
-	if reply, ok := call(labMessage{method: method, args: args.Elem(), text: method + " " + summary(args)}); ok {
-		privateField(replyMsg, "ok").SetBool(true)
-		privateField(replyMsg, "reply").SetBytes(reply.(labMessage).encoded)
-	}
-	replyCh.Send(replyMsg.Elem())
-}
-
-func (request labMessage) dispatch(raft reflect.Value) labMessage {
-	handler := raft.MethodByName(request.method)
+func (message labMessage) dispatch(raft reflect.Value) labMessage {
+	handler := raft.MethodByName(message.method)
 	if !handler.IsValid() {
-		giveUp("a peer calls %s, but %v has no such method", request.method, raft.Type())
+		giveUp("a peer calls %s, but %v has no such method", message.method, raft.Type())
 	}
-	reply := reflect.New(handler.Type().In(1).Elem())
-	handler.Call([]reflect.Value{request.args, reply})
-	var encoded bytes.Buffer
-	gob.NewEncoder(&encoded).EncodeValue(reply)
-	return labMessage{encoded: encoded.Bytes(), text: request.method + " reply " + summary(reply)}
-}
-
-func privateField(pointer reflect.Value, name string) reflect.Value {
-	field := pointer.Elem().FieldByName(name)
-	if !field.IsValid() {
-		giveUp("%v has no field %s: the adapter needs the labrpc of 2022 to 2025", pointer.Type().Elem(), name)
-	}
-	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
+	args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
+	message.decode(args.Interface())
+	handler.Call([]reflect.Value{args.Elem(), reply})
+	return encode(message.method, message.method+" reply", reply.Interface())
 }
 
 // summary prints a message with its field names, and with only the length of each slice.

@@ -24,6 +24,7 @@ type Life struct {
 	Disk    map[string]any // Storage in memory that survives crashes.
 
 	server Server
+	pace   *pace // Only a lab has one.
 	now    time.Time
 	work   chan func() // The channels are made outside the bubble, so its clock stands still while it waits on them.
 	done   chan struct{}
@@ -96,8 +97,10 @@ func (life *Life) begin(t *testing.T, after time.Time) {
 	go synctest.Test(t, func(*testing.T) {
 		time.Sleep(max(0, time.Until(after)) + time.Second + time.Duration(life.Seed%1000*10+int64(life.ID)))
 		for action := range life.work {
+			running.Store(life.pace)
 			action()
 			synctest.Wait()
+			life.pace.finishStep()
 			life.now = time.Now()
 			life.done <- struct{}{}
 		}

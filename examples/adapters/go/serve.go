@@ -49,10 +49,14 @@ func Serve(traits Traits, start func(*Life) Server) {
 			}
 		}
 	}
-	// Only a test may create a bubble. The adapter has read its own flags by now.
+	asTest(serveRun)
+}
+
+// asTest runs a function and exits. Only a test may create a bubble. The adapter has read its own flags by now.
+func asTest(body func(*testing.T)) {
 	os.Args = os.Args[:1]
 	matchAll := func(string, string) (bool, error) { return true, nil }
-	testing.Main(matchAll, []testing.InternalTest{{Name: "Run", F: serveRun}}, nil, nil)
+	testing.Main(matchAll, []testing.InternalTest{{Name: "Run", F: body}}, nil, nil)
 }
 
 func supervise() (exitCode int) {
@@ -164,7 +168,7 @@ func panicSite(stack string) string {
 
 var (
 	stackFrame    = regexp.MustCompile(`(?m)^(.*)\n\t(.+\.go:\d+)`)
-	standardFrame = regexp.MustCompile(`^(runtime|internal|sync|time|log|testing|reflect|panic)[./(]`)
+	standardFrame = regexp.MustCompile(`^(runtime|internal|sync|time|log|testing|reflect|panic)[./(]|lockstep\.(acquire|\(\*(RW)?Mutex\))`)
 )
 
 // sourceLine returns the file and line of the innermost frame outside Go's runtime.

@@ -1,30 +1,20 @@
 // Goal: a lab's Raft is driven without changes, whatever its year, and is judged rightly. Method: build the sample lab.
-import { readFileSync } from "node:fs"
+import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { buildSampleLab, labBugs } from "../../check/runs/driver/sampleLab.ts"
+import { copySampleLab, labBugs } from "../../check/runs/driver/sampleLab.ts"
 import type { Adapter } from "../../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../../check/tools/driver/campaign/drive.ts"
+import { buildLab } from "../../../check/tools/driver/lab/build.ts"
+import type { Built } from "../../../check/tools/driver/lab/build.ts"
+import { readLab } from "../../../check/tools/driver/lab/Lab.ts"
 import { checkAdapter } from "../../../check/tools/driver/run/checkAdapter.ts"
 import { Run } from "../../../check/tools/driver/run/Run.ts"
+import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
-import { labAdapter } from "../../../scripts/labAdapter.ts"
-import { blocksOf } from "../../docs/Page.ts"
 import type { Edit } from "../../support/compile.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
-
-const read = (file: string): string =>
-  readFileSync(join(import.meta.dirname, "../../../examples/adapters/lab", file), "utf8")
-
-it("the file that students copy is the current kit: node scripts/labAdapter.ts", () => {
-  expect(read("lockstep.go")).toBe(labAdapter())
-})
-
-it("the function in the how-to page is the sample's", () => {
-  const shown = blocksOf("docs/how-to/drive-your-lab.md").find(({ language }) => language === "go")!
-  expect(shown.text.replace("6.5840/", "sample/")).toBe(read("sample/raft/lockstep_test.go"))
-})
 
 const inRaft = (from: string, to: string): Edit => ["raft/raft.go", from, to]
 const beforeSnapshot = "func (rf *Raft) Snapshot("
@@ -93,14 +83,81 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
   let directory = ""
   beforeAll(() => void (directory = temporaryDirectory()))
 
-  const adapterWith = (edits: ReadonlyArray<Edit>): Adapter => {
-    const adapter = spawnAdapter(buildSampleLab(directory, edits), [], { timeoutMs: 600_000 })
+  const build = (raft: string): Promise<Built> => buildLab(readLab(raft), temporaryDirectory())
+  const start = ({ command: [program, argument] }: Built): Adapter => {
+    const adapter = spawnAdapter(program, [argument], { timeoutMs: 600_000 })
     onTestFinished(() => adapter.close())
     return adapter
   }
+  const adapterWith = async (edits: ReadonlyArray<Edit>): Promise<Adapter> =>
+    start(await build(copySampleLab(directory, edits)))
+
+  it("is judged by one command, which leaves its tree untouched", () => {
+    const raft = copySampleLab(directory)
+    const tree = (): unknown => globSync(`${directory}/**`).sort().map((file) => [file, statSync(file).mtimeMs])
+    const before = tree()
+    const program = join(import.meta.dirname, "../../../bin/lockstep")
+    const { status, stderr, stdout } = spawnSync(program, ["drive", "--runs", "4", raft], { encoding: "utf8" })
+    expect(stderr).toContain("state.Term = int(rf.currentTerm)")
+    expect(stderr).toMatch(/Lab of 2023 or 2024: election timeout up to [67]00 ms, heartbeat every 100 ms/)
+    expect(stdout).toContain("races between goroutines")
+    expect([status, tree()]).toEqual([0, before])
+  })
+
+  it("passes as a lab of 2020 without a module, persistence or snapshots", async () => {
+    const raft = copySampleLab(directory, [
+      inRaft("sample/labrpc", "../labrpc"),
+      inRaft("rf.persister.Save(state.Bytes(), rf.snapshot)", ""),
+      inRaft("SnapshotValid: true, ", ""),
+      ["raft/skeleton.go", ", SnapshotValid", ""]
+    ])
+    rmSync(join(directory, "go.mod"))
+    const built = await build(raft)
+    expect(readLab(raft).year).toBe("2020 or earlier")
+    expect(built.measurement).toMatchObject({ restart: false, compact: false, timed: true })
+    expect(await drive(start(built), { runs: 4 })).toMatchObject({ verdict: "passed" })
+  })
+
+  it("refuses a wrong draft, and prefers a corrected one, also beside an old copy of the adapter", async () => {
+    const raft = copySampleLab(directory, [inRaft("type Raft struct {", "type Raft struct {\ncommitIdx int")])
+    const { draft, message } = await build(raft).catch((error: unknown) => error) as { draft: string; message: string }
+    expect(message).toMatch(/a leader that has committed .* Commit:0/)
+    const corrected = draft.replace("commitIdx", "commitIndex").replace(
+      "Make: Make",
+      "$&, HeartbeatMs: 99, NoRestarts: true"
+    )
+    writeFileSync(join(raft, "lockstep_test.go"), corrected)
+    writeFileSync(join(raft, "own_test.go"), corrected)
+    mkdirSync(join(directory, "lockstep"))
+    writeFileSync(join(directory, "lockstep/lockstep.go"), "package lockstep\ntype Lab struct{}")
+    expect((await build(raft)).measurement).toMatchObject({ heartbeatMs: 99, restart: false, compact: true })
+  })
+
+  it("names the file and line of a compiler's error", async () => {
+    const raft = copySampleLab(directory, [inRaft("go rf.ticker()", "missing()")])
+    const line = readFileSync(join(raft, "raft.go"), "utf8").split("\n").indexOf("\tmissing()") + 1
+    await expect(build(raft)).rejects.toMatchObject({ message: `raft.go:${line}:2: undefined: missing` })
+  })
+
+  it.for(["Mutex", "RWMutex"])("passes if it holds its %s while it sends to a slow service", async (mutex) => {
+    const adapter = await adapterWith([
+      inRaft("sync.Mutex", `sync.${mutex}`),
+      // The term is wrong inside the critical section, which the driver must never see.
+      inRaft(
+        "rf.mu.Unlock()\n\t\tapplyCh <- message",
+        "rf.currentTerm--\napplyCh <- message\nrf.currentTerm++\nrf.mu.Unlock()"
+      )
+    ])
+    expect(await drive(adapter, { runs: 12 })).toMatchObject({ verdict: "passed" })
+  })
+
+  it("is rejected if a snapshot overtakes entries while the service is busy", async () => {
+    const report = await drive(await adapterWith(labBugs["overtaking snapshot"]))
+    expect(report).toMatchObject({ finding: { violation: { reason: expect.stringContaining("has overtaken") } } })
+  })
 
   it.for([[2022, of2022], [2025, of2025]] as const)("passes with the skeleton of %i", async ([, edits]) => {
-    const adapter = adapterWith(edits)
+    const adapter = await adapterWith(edits)
     const { checks } = await checkAdapter(adapter)
     expect(checks.filter(({ status }) => status !== "ok").map(({ name }) => name)).toEqual(["determinism"])
     const { summary, verdict } = await drive(adapter, { runs: 8 })
@@ -109,19 +166,19 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
   })
 
   it("passes with no-ops that CommandIndex does not count", async () => {
-    expect(await drive(adapterWith(hiddenNoOps), { runs: 4 })).toMatchObject({ verdict: "passed" })
+    expect(await drive(await adapterWith(hiddenNoOps), { runs: 4 })).toMatchObject({ verdict: "passed" })
   })
 
   it.for([["unsaved vote", "votedFor"], ["Figure 8", "Fig2.L4"]] as const)(
     "is rejected with the bug: %s",
     async ([bug, rule]) => {
-      const report = await drive(adapterWith(labBugs[bug]))
+      const report = await drive(await adapterWith(labBugs[bug]))
       expect(report).toMatchObject({ finding: { violation: { rule }, loss: { violation: {} } } })
     }
   )
 
   it("reports panics, exits and misuse of applyCh as findings, and its own trouble as no finding", async () => {
-    const adapter = adapterWith(misbehaving)
+    const adapter = await adapterWith(misbehaving)
     const reasonFor = async (value: number): Promise<string | undefined> => {
       const run = await Run.begin(adapter, { servers: 3, seed: 1 })
       await run.do({ op: "propose", server: 1, value })

@@ -54,6 +54,9 @@ export const unjudgedLines = (met: Summary, traits: Traits | undefined): Readonl
       : [],
     ...met.unreached?.length ? [`scenarios that never reached their point: ${met.unreached.join(", ")}`] : [],
     "membership changes, and crashes in the middle of a step: the driver has no such test",
+    ...traits?.deterministic === false
+      ? ["races between goroutines or threads: the driver does not schedule them within a step"]
+      : [],
     "other schedules: a pass is not a proof"
   ]
 }

@@ -1,0 +1,111 @@
+/** Builds a lab's adapter outside the lab's tree, and lets it measure the lab. */
+import { spawn } from "node:child_process"
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { basename, join } from "node:path"
+import type { Traits } from "../adapter/protocol.ts"
+import { draftsOf, unknown } from "./draft.ts"
+import { LabError, readGo } from "./Lab.ts"
+import type { Lab } from "./Lab.ts"
+import { overlayOf, stateFile } from "./overlay.ts"
+
+export class MissingGo extends Error {}
+
+export class BadDraft extends LabError {
+  readonly draft: string
+
+  constructor(reason: string, draft: string) {
+    super(reason)
+    this.draft = draft
+  }
+}
+
+/** examples/adapters/go/measure.go writes it. */
+export interface Measurement extends Pick<Traits, "electionTimeoutMs" | "heartbeatMs" | "restart" | "compact"> {
+  readonly timed: boolean
+  readonly mismatch?: string
+}
+
+export interface Built {
+  readonly command: readonly [program: string, argument: string]
+  readonly measurement: Measurement
+  /** Absent if the lab has its own state file. */
+  readonly draft?: string
+}
+
+type Execute = (
+  words: ReadonlyArray<string>,
+  cwd: string,
+  env?: NodeJS.ProcessEnv
+) => Promise<{ readonly ok: boolean; readonly output: string }>
+
+const executor = (signal: AbortSignal | undefined): Execute => ([program, ...args], cwd, env) =>
+  new Promise((resolve) => {
+    const child = spawn(program!, args, {
+      cwd,
+      env: { ...process.env, PWD: cwd, ...env },
+      signal,
+      timeout: 600_000,
+      killSignal: "SIGKILL"
+    })
+    let output = ""
+    const add = (text: string): void => void (output = (output + text).slice(-4000))
+    for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", add)
+    child.on("error", ({ message }) => add(message))
+    child.on("close", (code) => resolve({ ok: code === 0, output: output.trim() }))
+  })
+
+/** Skeletons until 2020 are no modules. */
+const environmentOf = ({ directory, prefix }: Lab, scratch: string): NodeJS.ProcessEnv =>
+  prefix === "" || prefix === "../"
+    ? { GO111MODULE: "off", GOPATH: prefix === "" ? join(directory, "../..") : scratch }
+    : {}
+
+const buildWith = async (lab: Lab, state: string, scratch: string, execute: Execute): Promise<Built> => {
+  const replacements = [...overlayOf(lab, state)].map(([file, text], n) => {
+    if (text === undefined) return [file, ""] as const
+    const copy = join(scratch, `overlay-${n}-${basename(file)}`)
+    writeFileSync(copy, text)
+    return [file, copy] as const
+  })
+  const overlay = join(scratch, "overlay.json")
+  writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }))
+  const program = join(scratch, "adapter")
+  const words = ["go", "test", "-c", "-vet=off", "-tags=lockstep", "-overlay", overlay, "-o", program]
+  const compiled = await execute(words, lab.directory, { GOTMPDIR: scratch, ...environmentOf(lab, scratch) })
+  if (!compiled.ok) {
+    const errors = compiled.output.split("\n").filter((line) => !line.startsWith("#")).map((line) =>
+      line.replace(/^.*overlay-\d+-|^\.\//, "")
+    )
+    throw new LabError(errors.find((line) => /^(?!lockstep_test)\S+\.go:\d/.test(line)) ?? errors[0])
+  }
+  const result = join(scratch, "measurement.json")
+  rmSync(result, { force: true })
+  const { output } = await execute([program], scratch, { GOMAXPROCS: "1", GODEBUG: "asynctimerchan=0,randseednop=0" })
+  if (!existsSync(result)) throw new LabError(`the lab does not start: ${output.split("\n", 1)[0]}`)
+  const text = readFileSync(result, "utf8")
+  const mismatch = /the adapter cannot read server.*/.exec(output)?.[0]
+  return { command: [program, text], measurement: { ...JSON.parse(text) as Measurement, ...mismatch && { mismatch } } }
+}
+
+/** Uses the lab's state file, or else the first draft that agrees with the lab's behaviour. */
+export const buildLab = async (lab: Lab, scratch: string, signal?: AbortSignal): Promise<Built> => {
+  const execute = executor(signal)
+  const { ok, output } = await execute(["go", "version"], scratch)
+  if (!ok || Number(/go1\.(\d+)/.exec(output)?.[1]) < 25) {
+    throw new MissingGo(`a lab needs Go 1.25 or later on the PATH${ok ? `, not ${output}` : ""}`)
+  }
+  const own = join(lab.directory, stateFile)
+  if (existsSync(own)) return buildWith(lab, readGo(own), scratch, execute)
+  let firstFailure: BadDraft | undefined
+  for (const draft of draftsOf(lab)) {
+    if (draft.includes(unknown)) throw new BadDraft(`no field was found for the places marked ${unknown}`, draft)
+    const built = await buildWith(lab, draft, scratch, execute).catch((error: unknown) => {
+      throw error instanceof LabError && error.message.startsWith(stateFile)
+        ? new BadDraft(error.message, draft)
+        : error
+    })
+    if (built.measurement.mismatch === undefined) return { ...built, draft }
+    firstFailure ??= new BadDraft(built.measurement.mismatch, draft)
+  }
+  throw firstFailure!
+}
