@@ -7,7 +7,7 @@ import { type CitedRule, citedTexts } from "../../conformance/ruleTexts.ts"
 import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Exchange } from "../run/Run.ts"
 import { driverRuleTexts, nameOf, type Rule, type Violation } from "../run/Violation.ts"
-import { causeOf } from "./causes.ts"
+import { causeOf, namesSnapshot } from "./causes.ts"
 
 export interface Explanation {
   /** The rule that the step breaks, and its text. */
@@ -36,7 +36,7 @@ export const driverLessons: Readonly<Record<Rule | CitedRule, string>> = {
 const stuckLesson = ({ awaited, cycle, states }: Stuck): string | undefined => {
   if (awaited === "read") return "read-index"
   if (!states.some(({ leader }) => leader)) return "election"
-  return cycle.some(({ text }) => /^\S*snap/i.test(text)) ? "snapshots" : undefined
+  return cycle.some(({ text }) => namesSnapshot(text)) ? "snapshots" : undefined
 }
 
 /** The lesson of a rule that several kinds of step can violate. */

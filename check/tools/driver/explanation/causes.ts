@@ -2,7 +2,6 @@
 import type { Log } from "../../conformance/Observation.ts"
 import type { CitedRule } from "../../conformance/ruleTexts.ts"
 import { entryAt, lastOf, type State } from "../adapter/protocol.ts"
-import { kindOf } from "../moves/actions.ts"
 import type { Exchange } from "../run/Run.ts"
 import { nameOf, type Rule, type Violation } from "../run/Violation.ts"
 
@@ -26,6 +25,9 @@ interface Change {
 const logRules: ReadonlyArray<Rule> = ["log", "Fig2.AE2", "Fig2.AE3", "Fig2.AE4", "LogMatching", "LeaderAppendOnly"]
 const commitRules: ReadonlyArray<Rule> = ["commitIndex", "Fig2.AE5", "StateMachineSafety"]
 const machineRules: ReadonlyArray<Rule> = ["ApplyOrder", "MachineDiffers", "AppliedUncommitted", "AppliedDiffers"]
+
+/** Whether a message's text calls it a snapshot. A mere field of that name does not count. */
+export const namesSnapshot = (text: string): boolean => /^[\w.-]*snap|\ba snapshot\b/i.test(text)
 
 const entry = ([index, term]: Log): string => index === 0 ? "no entry" : `entry ${index} of term ${term}`
 
@@ -132,7 +134,7 @@ export const causeOf = (violation: Violation, transcript: ReadonlyArray<Exchange
   const sender = op === "deliver" ? stateAfter(message!.step, message!.from) : undefined
   if (!sender?.leader) return undefined
   // A server may compact in any step, so a new snapshot alone does not show that the message has carried one.
-  const isSnapshot = /snap/i.test(kindOf(message!.text)) || isForeign && b.snapshot[0] === sender.snapshot[0]
+  const isSnapshot = namesSnapshot(message!.text) || isForeign && b.snapshot[0] === sender.snapshot[0]
   // A deposed leader's message may be rejected in a step that applies earlier entries.
   if (sender.term < a.term && !machineRules.includes(rule)) {
     const action = `is in term ${a.term}, and obeys ${nameOf(message!.from)}, the leader of term ${sender.term}`

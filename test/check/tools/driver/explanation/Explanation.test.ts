@@ -75,7 +75,8 @@ test.each<[string, string, Partial<State>, Partial<State>, string]>([
   ["a snapshot with another term", "InstallSnapshot", {}, { snapshot: [2, 1] }, "Fig13.IS5"],
   ["a deposed leader's snapshot", "MsgSnap", { term: 3 }, { term: 3, snapshot: [2, 2] }, "Fig13.IS1"],
   ["a snapshot in an unnamed message", "", { log: tail }, { snapshot: [2, 2], log: [[1, 9]] }, "Fig13.IS7"],
-  ["a compaction during a request", "AppendEntries", { log: tail }, { snapshot: [2, 1] }, "Fig2.AE3"]
+  ["a chunk that commits", "append, chunk of a snapshot", { log: tail }, { log: tail, commit: 2 }, "Fig13.IS7"],
+  ["a compaction during a request", "Append Snapshot:nil", { log: tail }, { snapshot: [2, 1] }, "Fig2.AE3"]
 ])("%s has its rule", (_, text, before, after, rule) => {
   const exchange = (server: number, op: string, state: Partial<State>): Exchange =>
     ({
