@@ -95,6 +95,8 @@ export interface SavedRun {
   readonly servers: number
   readonly seed: number
   readonly rule: Rule
+  /** Of an adapter with threads: whether at least half of the replays showed the finding when it was saved. */
+  readonly repeatable?: boolean
   readonly ignore: ReadonlyArray<Rule>
   /** With the rule `Stuck`: the calm phase that follows the actions. */
   readonly calm?: { readonly servers: ReadonlyArray<number>; readonly losesAll: boolean; readonly idle?: boolean }
@@ -147,6 +149,8 @@ export type Report = Verdict & {
   readonly traits?: Traits | undefined
   /** Of a replay: the first position at which its transcript differs from the saved one. */
   readonly differsAt?: number | undefined
+  /** Of a replay that passes: the rule of the saved finding, unless it is ignored. */
+  readonly gone?: Rule | undefined
   /** Of a replay: the number of saved actions that it could not take. */
   readonly skipped?: number | undefined
 }

@@ -13,6 +13,7 @@ import type { Run } from "../run/Run.ts"
 import { type Scenario, scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
+import { withRepeatability } from "./replay.ts"
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
 import { knownAs, stuckSignature } from "./signature.ts"
 import { addRun, emptySummary } from "./summary.ts"
@@ -207,7 +208,7 @@ export class Campaign {
     }
     this.#report("continuing")
     const finding = await withLoss({ ...findingOf(shrunk.run, setup), search }, this.#begin, signal)
-    return { verdict: "violated", finding }
+    return { verdict: "violated", finding: await withRepeatability(finding, this.#begin, signal) }
   }
 }
 

@@ -199,12 +199,16 @@ export const accountOf = (report: Report, isReplay: boolean): Account => {
       }]
     }
   }
-  const counts = isReplay ? `the replay of ${amount(summary.steps, "step")}` : `${countsText(summary)}, seed ${seed}`
+  const replays = summary.runs > 1 ? `${summary.runs} replays` : `the replay of ${amount(summary.steps, "step")}`
+  const gone = report.gone === undefined ? "" : `the finding (${report.gone}) is gone from this run: `
+  const counts = isReplay ? replays : `${countsText(summary)}, seed ${seed}`
   const others = Object.keys(summary.ignored).length === 0 ? "rule" : "other rule"
   const apart = summary.known?.some(({ runs }) => runs > 0) ? ", apart from known findings" : ""
   return {
     verdict,
-    headline: verdict === "passed" ? `no ${others} was violated in ${counts}${apart}` : `${report.reason} (${counts})`,
+    headline: verdict === "passed"
+      ? `${gone}no ${others} was violated in ${counts}${apart}`
+      : `${report.reason} (${counts})`,
     notes,
     chapters: [],
     lists: isReplay ? [{ heading: "Not judged", lines: ["other runs: search again without --replay"] }] : [

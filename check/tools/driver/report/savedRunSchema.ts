@@ -30,6 +30,7 @@ export const Document = object(Schema.Struct({
   servers: whole(serverRange.least, serverRange.most),
   seed: whole(0),
   rule: oneOf(allRules),
+  repeatable: Schema.optionalKey(expecting("true or false", Schema.Boolean)),
   ignore: list(oneOf(allRules)),
   calm: Schema.optionalKey(Schema.Unknown),
   transcript: list<object>(object(Schema.Record(Schema.String, Schema.Unknown))),
