@@ -185,6 +185,9 @@ The arguments start an adapter (docs/check/adapters.md). The flags of drive come
 -- is optional. No shell runs the command, so do not quote it as a whole. docs/check/your-raft.md
 explains the reports.
 
+To write your own Raft, run lockstep drive --starter DIRECTORY. Then lockstep drive DIRECTORY grades
+its stages in order, and stops at the first failure. An incomplete stage has the exit code 1.
+
 Verdicts and exit codes:
   0    passed: no rule is violated, apart from --ignore and --known; or no test of --check failed
   1    violated: a rule is violated; failed: the adapter hung in a run, or a test of --check failed

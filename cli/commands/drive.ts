@@ -4,11 +4,13 @@ import * as Command from "effect/cli/Command"
 import { printable } from "../../check/tools/pages/text.ts"
 import { badInput } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
-import { flags, replayDirectory, usageProblem } from "../drive/flags.ts"
+import { flags, isGrading, replayDirectory, usageProblem } from "../drive/flags.ts"
 import type { Flags } from "../drive/flags.ts"
+import { gradeAll } from "../drive/gradeAll.ts"
 import { isLab, withLabAdapter } from "../drive/lab.ts"
 import { replayAll } from "../drive/replayAll.ts"
 import { runCampaign, runCheck } from "../drive/run.ts"
+import { writeStarter } from "../drive/writeStarter.ts"
 
 const run = (given: Flags): Effect.Effect<void, Ending> => {
   const directory = replayDirectory(given)
@@ -19,5 +21,7 @@ const run = (given: Flags): Effect.Effect<void, Ending> => {
 export const drive = Command.make("drive", flags, (given) => {
   const problem = usageProblem(given)
   if (problem !== undefined) return Effect.fail(badInput(printable(problem)))
+  if (given.starter) return writeStarter(given.words[0]!, given.json)
+  if (isGrading(given)) return gradeAll(given)
   return isLab(given.words[0]!) ? Effect.scoped(Effect.flatMap(withLabAdapter(given), run)) : run(given)
 })

@@ -4,13 +4,16 @@ import * as Argument from "effect/cli/Argument"
 import type * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { statSync } from "node:fs"
+import { join } from "node:path"
 import { defaults } from "../../check/tools/driver/campaign/Report.ts"
 import { serverRange } from "../../check/tools/driver/report/savedRunSchema.ts"
 import { allRules } from "../../check/tools/driver/run/Violation.ts"
 import { scenarios } from "../../check/tools/driver/scenarios/index.ts"
+import { stages } from "../../check/tools/driver/stages/grade.ts"
 import { html } from "../common/html.ts"
 import { json } from "../common/results.ts"
 import { areSame, writeProblem } from "../protocols/files.ts"
+import { isStarter } from "./isStarter.ts"
 
 const defaultSave = "drive-finding.json"
 export const defaultTimeout = 10
@@ -21,7 +24,7 @@ const file = (name: string, about: string) => Flag.String(name).pipe(Flag.withDe
 
 export const flags = {
   words: Argument.String("command").pipe(
-    Argument.withDescription("the adapter's command and its arguments, after --"),
+    Argument.withDescription("the adapter's command and its arguments, after --; or the directory of your Raft"),
     Argument.variadic({ min: 1 })
   ),
   seed: integer("seed", `seed of the schedules (default ${defaults.seed})`),
@@ -62,6 +65,11 @@ export const flags = {
     Flag.withDescription("test whether the adapter follows the protocol, and do not search"),
     Flag.withDefault(false)
   ),
+  starter: Flag.Boolean("starter").pipe(
+    Flag.withDescription("write a Raft in TypeScript with empty handlers into the directory"),
+    Flag.withDefault(false)
+  ),
+  stage: Flag.Literals("stage", stages).pipe(Flag.withDescription("grade only this stage of a starter"), Flag.optional),
   html,
   json
 }
@@ -112,12 +120,30 @@ const rangeProblem = (given: Flags): string | undefined => {
   return unknown === undefined ? undefined : `--ignore ${unknown}: expected one of ${allRules.join(", ")}`
 }
 
+const isSet = (value: Flags[keyof Flags] = false): boolean =>
+  typeof value === "boolean" ? value : "length" in value ? value.length > 0 : Option.isSome<unknown>(value)
+
+/** Whether the command grades the stages of a starter. */
+export const isGrading = ({ check, replay, words }: Flags): boolean =>
+  isStarter(words) && !check && Option.isNone(replay)
+
 const modeProblem = (given: Flags): string | undefined => {
+  const isGiven = (name: keyof Flags): boolean => isSet(given[name])
+  if (given.starter) {
+    const hasOther = Object.entries(given).some(([name, value]) =>
+      !["starter", "words", "json"].includes(name) && isSet(value)
+    )
+    return hasOther || given.words.length > 1
+      ? "--starter takes one directory, and no other flag but --json"
+      : undefined
+  }
+  if (isGiven("stage") && !isStarter(given.words)) return "--stage needs a directory that --starter has written"
+  if (isGrading(given)) {
+    const name = (["seconds", "shard", "steps", "servers", "scenario", "ignore", "known"] as const).find(isGiven)
+    const command = `node ${join(given.words[0]!, "main.ts")}`
+    return name && `--${name} does not apply to stages: to search freely, drive the command ${command}`
+  }
   if (!given.check && Option.isNone(given.replay)) return undefined
-  const isGiven = (name: Exclude<keyof Flags, "adapter" | "check" | "json">): boolean =>
-    name === "ignore" || name === "known" || name === "words"
-      ? given[name].length > 0
-      : Option.isSome<unknown>(given[name])
   const ofSearch = ["runs", "seconds", "shard", "steps", "scenario", "known"] as const
   const unused = given.check
     ? [...ofSearch, "ignore", ...fileFlags] as const

@@ -1,8 +1,9 @@
 /** Runs a campaign, a replay or the check of an adapter, and writes the results. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { resolve } from "node:path"
 import { AdapterError } from "../../check/tools/driver/adapter/Adapter.ts"
-import type { Adapter } from "../../check/tools/driver/adapter/Adapter.ts"
+import type { Adapter, ProcessOptions } from "../../check/tools/driver/adapter/Adapter.ts"
 import { spawnAdapter } from "../../check/tools/driver/adapter/spawnAdapter.ts"
 import { drive } from "../../check/tools/driver/campaign/drive.ts"
 import { replay } from "../../check/tools/driver/campaign/replay.ts"
@@ -16,6 +17,7 @@ import { BadSavedRun, parseSavedRun, savedRunText } from "../../check/tools/driv
 import { checksText, textOf } from "../../check/tools/driver/report/text.ts"
 import { checkAdapter } from "../../check/tools/driver/run/checkAdapter.ts"
 import type { Rule } from "../../check/tools/driver/run/Violation.ts"
+import { atStage } from "../../check/tools/driver/stages/grade.ts"
 import { amount, printable } from "../../check/tools/pages/text.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
@@ -25,17 +27,27 @@ import { replaceFile } from "../common/replaceFile.ts"
 import { result } from "../common/results.ts"
 import { defaultTimeout, parseShard, saveFile } from "./flags.ts"
 import type { Flags } from "./flags.ts"
+import { isStarter } from "./isStarter.ts"
+
+/** The replay of a starter shows what its Raft prints. */
+const adapterOf = ({ adapter: built, replay, stage, words }: Flags, options: ProcessOptions): Adapter => {
+  const [command, ...args] = built ?? words
+  if (!isStarter(words)) return spawnAdapter(command!, args, options)
+  const onStderr = Option.isSome(replay) ? (text: string): void => void process.stderr.write(text) : undefined
+  const adapter = spawnAdapter(process.execPath, [resolve(command!, "main.ts")], { ...options, onStderr })
+  return Option.isSome(stage) ? atStage(adapter, stage.value) : adapter
+}
 
 /** The work's value, or `undefined` if a signal prevents it. The adapter's processes have ended in either case. */
 export const withAdapter = <A>(
-  { timeout, words, adapter: [command, ...args] = words }: Flags,
+  given: Flags,
   work: (adapter: Adapter, signal: AbortSignal) => Promise<A>
 ): Effect.Effect<{ readonly value: A | undefined; readonly wasInterrupted: boolean }, Ending> =>
   honouringInterrupts((signal) =>
     Effect.tryPromise({
       try: async () => {
-        const timeoutMs = 1000 * Option.getOrElse(timeout, () => defaultTimeout)
-        const adapter = spawnAdapter(command!, args, { timeoutMs, signal })
+        const timeoutMs = 1000 * Option.getOrElse(given.timeout, () => defaultTimeout)
+        const adapter = adapterOf(given, { timeoutMs, signal })
         try {
           return await work(adapter, signal)
         } finally {
@@ -84,7 +96,7 @@ export const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
     )
   )
 
-const searchOptions = (given: Flags): Options => ({
+export const searchOptions = (given: Flags): Options => ({
   seed: Option.getOrUndefined(given.seed),
   runs: Option.getOrUndefined(given.runs),
   seconds: Option.getOrUndefined(given.seconds),
@@ -108,6 +120,7 @@ export const replayWords = (given: Flags, file: string | undefined): ReadonlyArr
     ]
     : flagWords("replay", file),
   ...given.ignore.flatMap((rule) => flagWords("ignore", rule)),
+  ...flagWords("stage", Option.getOrUndefined(given.stage)),
   ...flagWords("timeout", Option.getOrUndefined(given.timeout)),
   "--",
   ...given.words
@@ -117,7 +130,7 @@ const write = (file: Option.Option<string>, text: () => string): Effect.Effect<v
   Option.isSome(file) ? replaceFile(file.value, text()) : Effect.void
 
 /** Prints the report before it writes any file, so that a full disk loses no finding. */
-const publish = Effect.fnUntraced(function*(given: Flags, report: Report) {
+export const publish = Effect.fnUntraced(function*(given: Flags, report: Report, fields: object = {}) {
   const finding = report.verdict === "violated" ? report.finding : undefined
   const save = saveFile(given)
   const file = Option.getOrUndefined(finding === undefined ? given.replay : Option.orElse(given.replay, () => save))
@@ -125,13 +138,21 @@ const publish = Effect.fnUntraced(function*(given: Flags, report: Report) {
     replay: finding !== undefined || report.verdict === "failed" ? replayWords(given, file) : undefined,
     isReplay: Option.isSome(given.replay)
   }
-  const data = { ...report, replay: options.replay && commandLine(options.replay) }
+  const data = { ...fields, ...report, replay: options.replay && commandLine(options.replay) }
   yield* result(given.json, data, textOf(report, options))
   if (finding !== undefined) {
     yield* write(save, () => savedRunText(finding.saved))
     yield* write(given.lines, () => finding.lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
   }
   yield* write(given.html, () => pageOf(report, options))
+})
+
+/** Publishes a report, with further fields for `--json`, and ends with its exit code. */
+export const conclude = Effect.fnUntraced(function*(given: Flags, report: Report, fields: object = {}) {
+  if (report.verdict === "failed" && report.failure.failure === "missing") return yield* failureEnding(report.failure)
+  yield* publish(given, report, fields)
+  if (report.verdict === "failed") return yield* failureEnding(report.failure)
+  if (report.verdict !== "passed") return yield* (report.verdict === "violated" ? violated : undecided)
 })
 
 export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
@@ -153,8 +174,5 @@ export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
     yield* publish(given, report?.verdict === "violated" ? report : partial)
     return yield* interrupted
   }
-  if (report.verdict === "failed" && report.failure.failure === "missing") return yield* failureEnding(report.failure)
-  yield* publish(given, report)
-  if (report.verdict === "failed") return yield* failureEnding(report.failure)
-  if (report.verdict !== "passed") return yield* (report.verdict === "violated" ? violated : undecided)
+  yield* conclude(given, report)
 })

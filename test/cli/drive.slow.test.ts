@@ -4,6 +4,7 @@ import { once } from "node:events"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { starterFiles } from "../../check/tools/driver/stages/starter.ts"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { until } from "../../check/tools/support/until.ts"
 import { runCommand } from "../docs/Page.ts"
@@ -69,6 +70,8 @@ test.for(
 
 test.for(
   [
+    ["--stage election", "--stage needs a directory"],
+    ["--starter --runs 2", "--starter takes one directory"],
     ["--runs 0", "--runs 0: expected 1 to"],
     ["--ignore vote", "--ignore vote: expected one of"],
     ["--shard 3/2", "--shard 3/2: expected INDEX/COUNT"],
@@ -128,4 +131,31 @@ test("without --, the words from the adapter's command on belong to the adapter"
   const { status, stdout } = lockstep("drive", "--runs", "5", "--seed=2", "--json", ...forgetful.slice(1))
   expect(status).toBe(1)
   expect(JSON.parse(stdout)).toMatchObject({ verdict: "violated", seed: 2 })
+})
+
+test("a starter has no type error, is never overwritten, and is graded up to its first failure", async () => {
+  const solve = (stages: number): void => writeFileSync(join(cwd, "my raft/raft.ts"), starterFiles(stages)["raft.ts"]!)
+  const graded = () => lockstep("drive", "my raft", "--runs", "12", "--json")
+  expect(lockstep("drive", "--starter", "my raft").status).toBe(0)
+  const tsc = join(import.meta.dirname, "../../node_modules/typescript/bin/tsc")
+  expect(spawnSync(process.execPath, [tsc, "-p", "my raft"], { cwd, encoding: "utf8" })).toMatchObject({
+    status: 0,
+    stdout: ""
+  })
+  expect(lockstep("drive", "my raft")).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/election\nINCOMPLETE/)
+  })
+  solve(2)
+  expect(lockstep("drive", "--starter", "my raft").status).toBe(2)
+  expect(lockstep("drive", "--ignore", "votedFor", "my raft").status).toBe(2)
+  const report = JSON.parse(graded().stdout)
+  expect(report).toMatchObject({ verdict: "violated", stage: "persistence", passed: ["election", "replication"] })
+  expect((await runCommand({ command: report.replay }, cwd)).status).toBe(1)
+  solve(4)
+  expect(await runCommand({ command: report.replay }, cwd)).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("is gone")
+  })
+  expect(graded().status).toBe(0)
 })

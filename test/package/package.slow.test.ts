@@ -151,6 +151,11 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     expect(readFileSync(join(user, "drive.html"), "utf8")).toContain("<svg")
   })
 
+  test("drive writes a starter, and grades it", () => {
+    expect(lockstep("drive", "--starter", "my-raft").status).toBe(0)
+    expect(lockstep("drive", "my-raft")).toMatchObject({ status: 1, stdout: expect.stringContaining("INCOMPLETE") })
+  })
+
   test("the playground is prebuilt, and opens scenarios and counterexamples", () => {
     const prebuilt = readFileSync(join(user, "node_modules/lockstep/dist/check/playground/playground.html"), "utf8")
     const written = (...args: ReadonlyArray<string>): string => {

@@ -61,14 +61,15 @@ class Cluster {
   private readonly ids: number[]
   private readonly bug: Bug | undefined
   private readonly servers = new Map<number, Raft>()
-  private readonly inFlight = new Map<number, Message>()
+  private readonly inFlight = new Map<number, string>()
   private messageCount = 0
   private effects: Effects = { sent: [], applied: [], acked: [], reads: [] }
   private seed: number
 
   private readonly host: Host = {
     send: (to, message) => {
-      this.inFlight.set(++this.messageCount, message)
+      // A message in flight must not change with its sender's log.
+      this.inFlight.set(++this.messageCount, JSON.stringify(message))
       this.effects.sent.push({ id: this.messageCount, to, text: describe(message) })
     },
     apply: (index, value) => this.effects.applied.push([index, value]),
@@ -90,7 +91,8 @@ class Cluster {
       this.perform(step)
       return { state: stateOf(this.servers.get(step.server)!), ...this.effects }
     } catch (error) {
-      return { error: String(error) }
+      const place = error instanceof Error ? /\braft\.ts:\d+/.exec(error.stack ?? "") : null
+      return { error: `${String(error)}${place ? ` (${place[0]})` : ""}` }
     }
   }
 
@@ -102,7 +104,7 @@ class Cluster {
       case "tick":
         return server.tick(step.ms)
       case "deliver":
-        server.receive(this.inFlight.get(step.id)!)
+        server.receive(JSON.parse(this.inFlight.get(step.id)!))
         if (!step.keep) this.inFlight.delete(step.id)
         return
       case "lose":

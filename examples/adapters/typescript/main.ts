@@ -8,6 +8,9 @@ import { parseArgs } from "node:util"
 import { createAdapter } from "./adapter.ts"
 import { BUGS } from "./raft.ts"
 
+// Stdout is reserved for the replies.
+console.log = console.info = console.debug = console.error
+
 const { values } = parseArgs({ options: { bug: { type: "string" } } })
 const bug = BUGS.find((name) => name === values.bug)
 if (bug !== values.bug) {

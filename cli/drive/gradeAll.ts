@@ -1,0 +1,57 @@
+/** Grades the stages of a starter in order, up to the first that does not pass. */
+import * as Console from "effect/Console"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import type { Progress } from "../../check/tools/driver/campaign/Report.ts"
+import { countsText } from "../../check/tools/driver/report/account.ts"
+import { storyOf } from "../../check/tools/driver/report/story.ts"
+import { statesTable } from "../../check/tools/driver/report/text.ts"
+import { grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
+import { interrupted, violated } from "../common/Ending.ts"
+import { progress } from "../common/progress.ts"
+import { result } from "../common/results.ts"
+import type { Flags } from "./flags.ts"
+import { conclude, publish, searchOptions, withAdapter } from "./run.ts"
+
+const numberOf = (stage: Stage): number => stages.indexOf(stage) + 1
+
+const incompleteText = (stage: Stage, { reason, transcript }: Incomplete): string =>
+  [
+    `INCOMPLETE ${reason}`,
+    "",
+    ...statesTable(storyOf(transcript, [])).map((line) => `  ${line}`),
+    "",
+    `See the methods marked "Stage ${numberOf(stage)}" in raft.ts.`
+  ].join("\n")
+
+export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
+  const say = (line: string): Effect.Effect<void> => given.json ? Effect.void : Console.log(line)
+  const chosen = Option.isSome(given.stage) ? [given.stage.value] : stages
+  const passed: Array<Stage> = []
+  for (const stage of chosen) {
+    yield* say(`Stage ${numberOf(stage)} of ${stages.length}: ${stage}`)
+    const onProgress = ({ phase, summary }: Progress): void => progress(`${phase}: ${countsText(summary)}`)
+    const { value: report, wasInterrupted } = yield* withAdapter(
+      given,
+      (adapter, signal) => grade(adapter, stage, { ...searchOptions(given), signal, onProgress })
+    )
+    const staged = { ...given, stage: Option.some(stage) }
+    const fields = { stage, passed }
+    if (report === undefined || wasInterrupted) {
+      if (report?.verdict === "violated") yield* publish(staged, report, fields)
+      else yield* result(
+          given.json,
+          { ...fields, verdict: "undecided", reason: "interrupted" },
+          "undecided interrupted"
+        )
+      return yield* interrupted
+    }
+    if (report.verdict === "incomplete") {
+      yield* result(given.json, { ...fields, ...report }, incompleteText(stage, report))
+      return yield* violated
+    }
+    if (report.verdict === "passed") passed.push(stage)
+    if (report.verdict !== "passed" || stage === chosen.at(-1)) return yield* conclude(staged, report, fields)
+    yield* say(`passed    ${countsText(report.summary)}\n`)
+  }
+})
