@@ -29,7 +29,7 @@ test *ARGS: setup
     #!/bin/sh
     status=0
     if [ "${1-}" != --smoke ]; then
-      for project in . check/tools/pages/browser check/playground/page; do tsc -p $project || status=1; done
+      for project in . tsconfig.build.json check/tools/pages/browser check/playground/page; do tsc --noEmit -p $project || status=1; done
       oxlint --ignore-path=.oxlintignore || status=1
       dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npx --yes rust-just format"' >&2; status=1; }
     fi
