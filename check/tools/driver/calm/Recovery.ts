@@ -1,5 +1,4 @@
 /** Judges calm phases. A cluster is stuck only if the same servers do apply a value in a run without faults. */
-import type { Summary } from "../campaign/Report.ts"
 import type { Run } from "../run/Run.ts"
 import { type Calm, limitOf, Phase } from "./phase.ts"
 import { type Stuck, stuckOf } from "./Stuck.ts"
@@ -7,8 +6,15 @@ import { type Stuck, stuckOf } from "./Stuck.ts"
 /** A cluster gets so many times its limit before it is reported. */
 export const grace = 4
 
+interface Counts {
+  recovered: number
+  unjudged: number
+  slowestMs: number
+  flooded?: number
+}
+
 export class Recovery {
-  readonly counts: NonNullable<Summary["recovery"]> = { recovered: 0, unjudged: 0, slowestMs: 0 }
+  readonly counts: Counts = { recovered: 0, unjudged: 0, slowestMs: 0 }
   /** The choices of servers that apply nothing even without faults, such as a majority without the only candidate. */
   readonly #unable = new Set<string>()
   readonly #isSetAside: (stuck: Stuck, run: Run) => boolean
