@@ -187,6 +187,7 @@ explains the reports.
 
 To write your own Raft, run lockstep drive --starter DIRECTORY. Then lockstep drive DIRECTORY grades
 its stages in order, and stops at the first failure. An incomplete stage has the exit code 1.
+A DIRECTORY with Go files is a solution of the MIT lab (docs/check/your-lab.md), and needs Go 1.25.
 
 Verdicts and exit codes:
   0    passed: no rule is violated, apart from --ignore and --known; or no test of --check failed

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { BadDraft, buildLab, MissingGo } from "../../check/tools/driver/lab/build.ts"
 import type { Built } from "../../check/tools/driver/lab/build.ts"
-import { goFiles, LabError, readLab } from "../../check/tools/driver/lab/Lab.ts"
+import { LabError, readLab } from "../../check/tools/driver/lab/Lab.ts"
 import type { Lab } from "../../check/tools/driver/lab/Lab.ts"
 import { hasSlowService, stateFile } from "../../check/tools/driver/lab/overlay.ts"
 import { printable } from "../../check/tools/pages/text.ts"
@@ -13,15 +13,6 @@ import { badInput, honouringInterrupts, interrupted, missingTool } from "../comm
 import type { Ending } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import type { Flags } from "./flags.ts"
-
-export const isLab = (path: string): boolean => {
-  try {
-    return goFiles(path).length > 0
-  } catch {
-    // Starting the path as a command reports the reason.
-    return false
-  }
-}
 
 const notes = (lab: Lab, { draft, measurement }: Built, file: string): ReadonlyArray<string> => [
   draft === undefined
@@ -47,7 +38,7 @@ const refusal = (error: unknown, file: string): Effect.Effect<never, Ending> => 
 /** The flags with the lab's adapter, which exists until the scope ends. */
 export const withLabAdapter = Effect.fnUntraced(function*(given: Flags) {
   const [path, extra] = given.words
-  if (extra !== undefined) return yield* badInput(printable(`${extra}: put the flags before the lab's directory`))
+  if (extra !== undefined) return yield* badInput(printable(`${extra}: a lab takes no arguments; put flags before --`))
   const file = printable(join(path!, stateFile))
   const attempt = <A>(action: () => A): Effect.Effect<A, Ending> =>
     Effect.try({ try: action, catch: (error) => error }).pipe(Effect.catch((error) => refusal(error, file)))

@@ -1,4 +1,5 @@
 /** Finds the adapter's command among the arguments of `drive`, because wrappers such as `npx rust-just` drop `--`. */
+import { isLab } from "../../check/tools/driver/lab/Lab.ts"
 import { isStarter } from "./isStarter.ts"
 
 /** The flags that take no value. */
@@ -6,11 +7,11 @@ const switches = ["--check", "--starter", "--json", "--help", "-h", "--version",
 
 const takesValue = (word: string): boolean => word.startsWith("-") && !word.includes("=") && !switches.includes(word)
 
-/** Inserts `--` before the first word that is neither a flag nor a flag's value. Flags may follow a starter. */
+/** Inserts `--` before the first word that is neither a flag nor a flag's value. Flags may follow a starter or lab. */
 export const withSeparator = (args: ReadonlyArray<string>): ReadonlyArray<string> => {
   if (args.includes("--")) return args
   const isWord = (word: string, n: number): boolean => !word.startsWith("-") && !takesValue(args[n - 1] ?? "")
   const start = args.findIndex(isWord)
   if (start < 0 || args.slice(0, start).includes("--starter") || isStarter(args.filter(isWord))) return args
-  return [...args.slice(0, start), "--", ...args.slice(start)]
+  return isLab(args[start]!) ? args : [...args.slice(0, start), "--", ...args.slice(start)]
 }

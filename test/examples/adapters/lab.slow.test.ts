@@ -72,7 +72,7 @@ case 2: log.New(log.Writer(), "", 0).Fatal("no way")
 case 3: services[0] <- ApplyMsg{CommandValid: true, CommandIndex: 2}
 case 4: services[0] <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2, Snapshot: []byte("[1]")}
 case 5: services[0] <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2}
-case 6: rf.log = nil
+case 6: rf.log, rf.snapshotIndex = nil, 1
 case 7: rf.mu.Lock()
 case 8: services[1] <- ApplyMsg{}
 }`
@@ -97,7 +97,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     const tree = (): unknown => globSync(`${directory}/**`).sort().map((file) => [file, statSync(file).mtimeMs])
     const before = tree()
     const program = join(import.meta.dirname, "../../../bin/lockstep")
-    const { status, stderr, stdout } = spawnSync(program, ["drive", "--runs", "4", raft], { encoding: "utf8" })
+    const { status, stderr, stdout } = spawnSync(program, ["drive", raft, "--runs", "4"], { encoding: "utf8" })
     expect(stderr).toContain("state.Term = int(rf.currentTerm)")
     expect(stderr).toMatch(/Lab of 2023 or 2024: election timeout up to [67]00 ms, heartbeat every 100 ms/)
     expect(stdout).toContain("races between goroutines")

@@ -59,3 +59,12 @@ export const readLab = (path: string): Lab => {
   if (labrpc.size === 0) throw new LabError(`${path}: the package labrpc is not beside this directory`)
   return { directory, sources, code, prefix, labrpc, year: yearOf(code, joined(labrpc)) }
 }
+
+export const isLab = (path: string): boolean => {
+  try {
+    return goFiles(path).length > 0
+  } catch {
+    // Starting the path as a command reports the reason.
+    return false
+  }
+}
