@@ -43,8 +43,8 @@ const executor = (signal: AbortSignal | undefined): Execute => ([program, ...arg
     const child = spawn(program!, args, {
       cwd,
       env: { ...process.env, PWD: cwd, ...env },
-      signal,
-      timeout: 600_000,
+      // The option `timeout` would keep Node alive if the program is missing.
+      signal: AbortSignal.any([AbortSignal.timeout(600_000), ...signal ? [signal] : []]),
       killSignal: "SIGKILL"
     })
     let output = ""
