@@ -15,8 +15,9 @@ import { main } from "../support/Program.ts"
 
 export const root = fileURLToPath(new URL("../../", import.meta.url))
 
-/** The pages with exercises. */
-export const guides: ReadonlyArray<string> = globSync("docs/tutorials/*.md", { cwd: root }).sort()
+/** The pages that quote or break rules, as chapters.ts describes. */
+export const guides: ReadonlyArray<string> = globSync(["README.md", "docs/{learn,tutorials}/*.md"], { cwd: root })
+  .sort()
 
 export interface Block {
   /** The page's path in the project. */

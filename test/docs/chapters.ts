@@ -1,0 +1,57 @@
+/**
+ * What a page takes from the sources. docs/learn/1-elections.md has an example of both kinds.
+ *
+ * - A block `typescript PATH#NAME` or `tla PATH#NAME` holds that definition without its comments.
+ *   `node test/docs/chapters.ts` fills these blocks. With `PATH` alone, a block is an excerpt that its author copies.
+ * - A block `diff PATH` breaks a rule: its `+` lines replace its `-` lines, which may be part of a source line. The next
+ *   block is `sh broken`, with lines such as `lockstep explore election # exits 1: violates VoteOnce`.
+ */
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
+import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
+import { source } from "../../check/zoo/mutants/Workshop.ts"
+import { blocksOf, guides, root } from "./Page.ts"
+
+/** The text without its comments, and without the lines that hold nothing else. */
+export const uncommented = (text: string): string =>
+  text.replace(/\n? *(\/\/.*|\\\*.*|\/\*[^]*?\*\/|\(\*[^]*?\*\))/g, "")
+
+/** A top-level definition continues while its lines are indented, or begin with a closing bracket. */
+const definition = (path: string, name: string): string => {
+  const head = path.endsWith(".tla") ? `${name}(\\(.*\\))? +==` : `(export )?const ${name}\\b`
+  const found = new RegExp(`^${head}.*(\\n+[ )}\\]].*)*`, "m").exec(uncommented(source(path)))
+  if (found === null) throw new Error(`${path} does not define ${name}`)
+  return found[0]
+}
+
+/** The page's text with the current definitions in its blocks. */
+export const withRules = (text: string): string =>
+  text.replace(
+    /^(```\w+ (\S+)#(\w+))\n[^]*?^```$/gm,
+    (_, fence: string, path: string, name: string) => `${fence}\n${definition(path, name)}\n\`\`\``
+  )
+
+export interface Breakage {
+  readonly page: string
+  readonly edit: Edit
+  /** The arguments of `lockstep`. */
+  readonly command: string
+  readonly violated: string
+}
+
+/** Each command that the page runs on a broken rule. */
+export const breakagesOf = (page: string): ReadonlyArray<Breakage> =>
+  blocksOf(page).flatMap(({ info, language, line, text }, index, blocks) => {
+    if (language !== "diff") return []
+    const without = (sign: string): string =>
+      text.trimEnd().split("\n").filter((row) => !row.startsWith(sign)).map((row) => row.slice(1)).join("\n")
+    const edit = { file: info, from: without("+"), to: without("-") }
+    return (blocks[index + 1]?.text ?? "").trimEnd().split("\n").map((row) => {
+      const said = /^lockstep (.+?) +# exits 1: violates (\w+)$/.exec(row)
+      if (said === null)
+        throw new Error(`${page}:${line}: expected "lockstep … # exits 1: violates NAME" after the edit`)
+      return { page, edit, command: said[1]!, violated: said[2]! }
+    })
+  })
+
+if (import.meta.main) { for (const page of guides) writeFileSync(join(root, page), withRules(source(page))) }
