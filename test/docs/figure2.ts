@@ -1,36 +1,45 @@
-/** Generates docs/reference/figure-2.md: `node test/docs/figure2.ts` writes the page. */
+/** Generates docs/learn/figure-2.md: `node test/docs/figure2.ts` writes the page. */
 import { globSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { messageGroups, stateGroups } from "../../check/playground/figure2/fields.ts"
 import { specOf, typescriptOf } from "../../check/playground/figure2/Figure2.ts"
 import type { Bug, FieldGroup, Place, Rule, RuleGroup } from "../../check/playground/figure2/Figure2.ts"
-import { notInProof, proofParts, proofPartsOf } from "../../check/playground/figure2/proofParts.ts"
-import type { ProofPart } from "../../check/playground/figure2/proofParts.ts"
-import { figure2Rules, ruleGroups } from "../../check/playground/figure2/rules.ts"
-import { invariantTexts } from "../../check/models/table/invariantTexts.ts"
-import { mutants } from "../../check/zoo/mutants/mutants.ts"
+import { proofParts, proofPartsOf } from "../../check/playground/figure2/proofParts.ts"
+import { ruleGroups } from "../../check/playground/figure2/rules.ts"
 
 const root = join(import.meta.dirname, "../..")
-export const file: string = join(root, "docs/reference/figure-2.md")
+export const file: string = join(root, "docs/learn/figure-2.md")
 
 const introduction = `# Figure 2: Raft on one page
 
 <!-- Generated from check/playground/figure2 by: node test/docs/figure2.ts -->
 
 Figure 2 of the [Raft paper](https://raft.github.io/raft.pdf) sums up the algorithm: what a server stores, what it
-sends, and which rules it follows. This page says the same in other words, and links each rule to its code.
-[Raft rules](raft-rules.md) lists the rules beyond the figure, such as those for snapshots.
-
-The [playground](playground.md) has this page as a panel, where a rule lights up when it fires.
+sends, and which rules it follows. This page says the same in other words.
 `
 
-const aboutDetails = `## Behind each rule
+const aboutRules = `## Rules
 
-A comment such as \`Fig2.AE3\` marks a rule's lines in both languages. Only F1 and State have no such comment.
+"All servers" means the voters. During a [membership change](5-membership.md), a decision needs a majority of the old
+voters and one of the new.
 
-Each bug is a mutant of the [bug zoo](../../check/zoo/README.md), and the playground can inject it. "Proof" names the
-definitions at which the [proof](../check/proof.md) fails with the rule's bugs. For the bug C01,
-\`lockstep zoo --proof --only C01\` shows that.
+Each rule links to its code, to [bugs](../../check/zoo/README.md) that break it, and to the definitions at which the
+[proof](../check/proof.md) then fails, as \`lockstep zoo --proof --only C01\` shows. The [playground](playground.md)'s
+panel **Figure 2** explains and injects each bug.
+`
+
+const beyond = `## Beyond the figure
+
+These modules are in \`src/raft\` and \`spec\`, where a comment such as \`Fig2.AE3\` or \`Fig13.IS6\` marks a rule's lines.
+
+| Topic | Modules | Section of Ongaro's dissertation |
+|---|---|---|
+| [PreVote, CheckQuorum](1-elections.md) | Election, Replication | 9.6, 6.2 |
+| [Sending while saving](3-crashes.md) | Unsaved | 10.2.1 |
+| [Snapshots](4-snapshots.md) | Snapshot | 5 |
+| [Membership, leadership transfer](5-membership.md) | Membership, Transfer | 4, 3.10 |
+| [Reads](6-clients.md) | Read, Vouch, ReadRound | 6.4 |
+| [Recovery of one of two servers](../run/backup.md) | Alone | none |
 `
 
 /** Wraps at 120 columns. A name in backticks and a link's text may break at a space. */
@@ -40,52 +49,48 @@ const wrapped = (text: string, indent = ""): string =>
     return `${lines}${width > 120 ? `\n${indent}` : " "}${word}`
   })
 
-const item = (label: string, text: string): string => wrapped(`- **${label}:** ${text}`, "  ")
-
 const linesOf = (path: string): ReadonlyArray<string> => readFileSync(join(root, path), "utf8").split("\n")
 
-/** A link to the definition `name`, or to the comment inside it that names the rule `id`. */
-const link = (path: string, name: string, id = ""): string => {
+/** The address of the definition `name`, or of the comment inside it that names the rule `id`. */
+const address = (path: string, name: string, id = ""): string => {
   const lines = linesOf(path)
   const first = lines.findIndex((line) => line.startsWith(`export const ${name} `) || line.startsWith(`${name}(`))
   if (first < 0) throw new Error(`${path} does not define ${name}`)
   const inside = lines.slice(first + 1, lines.findIndex((line, n) => n > first && /^\S/.test(line)))
   const marked = inside.findIndex((line) => line.includes(`Fig2.${id}:`))
-  return `[\`${name}\`](../../${path}#L${first + marked + 2})`
+  return `../../${path}#L${first + marked + 2}`
 }
 
-const bugText = ({ mutant: id }: Bug): string => {
-  const { expected, title } = mutants.find((mutant) => mutant.id === id)!
-  const path = globSync("check/zoo/mutants/*.ts", { cwd: root })
-    .find((each) => linesOf(each).includes(`    id: "${id}",`))!.replaceAll("\\", "/")
-  const [first] = expected
-  const kind = first !== undefined && first.name in invariantTexts ? "violates" : "fails the progress check"
-  const effect = first === undefined ? "" : ` It ${kind} \`${first.name}\`.`
-  return wrapped(`  - Bug [${id}](../../${path}): ${title}.${effect}`, "    ")
+const bugLink = ({ mutant: id }: Bug): string => {
+  const marker = `    id: "${id}",`
+  const path = globSync("check/zoo/mutants/*.ts", { cwd: root }).find((each) => linesOf(each).includes(marker))!
+  return `[${id}](../../${path.replaceAll("\\", "/")})`
 }
 
-const partText = (name: ProofPart): string => `${link(proofParts[name].file, name)}. ${proofParts[name].says}`
+const codeLinks = (place: Place, id: string): string => {
+  const { name } = place
+  return `[\`${name}\`](${address(typescriptOf(place), name, id)}) ([TLA+](${address(specOf(place), name, id)}))`
+}
+
+const labelled = (label: string, links: ReadonlyArray<string>): ReadonlyArray<string> =>
+  links.length === 0 ? [] : [`${label}: ${links.join(", ")}.`]
 
 const ruleText = (rule: Rule): string => {
-  const { bugs, differs, id, places, title, without } = rule
-  const links = (pathOf: (place: Place) => string): string =>
-    places.map((place) => link(pathOf(place), place.name, id)).join(", ")
-  const items = [
-    ...(differs === undefined ? [] : [item("Unlike the paper", differs)]),
-    item("Code", `${links(typescriptOf)} in TypeScript; ${links(specOf)} in TLA+.`),
-    item("Without it", without),
-    ...bugs.map(bugText),
-    item("Proof", proofPartsOf(rule).map(partText).join(" ") || notInProof)
+  const { bugs, differs, id, places, sentence, without } = rule
+  const links = [
+    ...labelled("Code", places.map((place) => codeLinks(place, id))),
+    ...labelled("Bugs", bugs.map(bugLink)),
+    ...labelled("Proof", proofPartsOf(rule).map((name) => `[\`${name}\`](${address(proofParts[name].file, name)})`))
   ]
-  return `### ${id}: ${title}\n\n${items.join("\n")}\n`
+  const items = [
+    ...(differs === undefined ? [] : [`In Lockstep: ${differs}`]),
+    `Without it: ${without}`,
+    links.join(" ")
+  ]
+  return `${wrapped(`**${id}.** ${sentence}`)}\n\n${items.map((item) => wrapped(`- ${item}`, "  ")).join("\n")}\n`
 }
 
-const sentenceText = ({ id, sentence, title }: Rule): string => {
-  const anchor = `${id} ${title}`.toLowerCase().replaceAll(/[^\w ]/g, "").replaceAll(" ", "-")
-  return item(`[${id}](#${anchor})`, sentence)
-}
-
-const groupText = ({ rules, title }: RuleGroup): string => `### ${title}\n\n${rules.map(sentenceText).join("\n")}\n`
+const groupText = ({ rules, title }: RuleGroup): string => `### ${title}\n\n${rules.map(ruleText).join("\n")}`
 
 const fieldsText = ({ differs, fields, title }: FieldGroup): string =>
   [
@@ -101,10 +106,9 @@ export const page: string = [
   ...stateGroups.map(fieldsText),
   "## Messages\n",
   ...messageGroups.map(fieldsText),
-  "## Rules\n",
+  aboutRules,
   ...ruleGroups.map(groupText),
-  aboutDetails,
-  ...figure2Rules.map(ruleText)
+  beyond
 ].join("\n")
 
 if (import.meta.main) writeFileSync(file, page)

@@ -17,7 +17,8 @@ export const stateGroups: ReadonlyArray<FieldGroup> = [
       commitIndex: "How far this server knows the log to be committed. A committed entry is never lost or replaced.",
       lastApplied: "How far this server has executed the log. It never exceeds `commitIndex`."
     },
-    differs: "The figure has no variable for the role. Lockstep also keeps a candidate's votes, in `votesGranted`."
+    differs: "The figure has no variable for the role, and PreVote adds the role `preCandidate`. Lockstep also keeps "
+      + "a candidate's votes, in `votesGranted`."
   },
   {
     title: "In memory, on a leader, for each follower",

@@ -16,7 +16,8 @@ const allServers: ReadonlyArray<Rule> = [
     title: "Yield to a later term",
     sentence:
       "A server that sees a later term in any message adopts that term, and becomes a follower with an unused vote.",
-    differs: "With CheckQuorum, a server in contact with a leader ignores a RequestVote and its term.",
+    differs: "With CheckQuorum, a server in contact with a leader ignores a RequestVote and its term, except in a "
+      + "leadership transfer. Such a server also ignores a PreVote request.",
     places: [{ module: "Election", name: "UpdateTerm" }],
     without: "A leader that takes the new term but keeps its role leads a term that it never won.",
     bugs: [{ mutant: "E13", breaks: "MayWin" }]
@@ -26,7 +27,8 @@ const allServers: ReadonlyArray<Rule> = [
     title: "Remember across a crash",
     sentence:
       "A server saves its term, its vote and its log before it sends a message. A restart resets everything else.",
-    differs: "A snapshot survives too. `commitIndex` and `lastApplied` then restart at the snapshot's last index.",
+    differs: "By default, a leader sends new entries while it saves them, and counts its own copy only once it is "
+      + "saved. A snapshot survives too. `commitIndex` and `lastApplied` then restart at the snapshot's last index.",
     places: [{ module: "Raft", name: "Restart" }],
     without: "A server that forgets its vote can vote again in the same term, so two candidates can win that term.",
     bugs: [{ mutant: "E01", breaks: "VoteIsRemembered" }, { mutant: "E02", breaks: "MayFollow" }]
@@ -38,6 +40,7 @@ const followers: ReadonlyArray<Rule> = [
     id: "F1",
     title: "Reply to requests",
     sentence: "A follower sends nothing of its own accord. It only replies to RequestVote and AppendEntries.",
+    differs: "A follower also replies to PreVote and InstallSnapshot, and asks the leader for the index of a read.",
     places: [{ module: "Raft", name: "Handle" }],
     without:
       "Progress is lost: without replies, no candidate wins and no entry commits. To the others, a silent follower "
@@ -50,7 +53,7 @@ const followers: ReadonlyArray<Rule> = [
     sentence:
       "A follower becomes a candidate when its election timer runs out. The timer starts again when the follower "
       + "hears from the leader of its term, or grants a vote.",
-    differs: "With PreVote, the follower first asks whether it could win.",
+    differs: "With PreVote, the follower first asks whether it could win. A learner never starts an election.",
     places: [{ module: "Election", name: "Timeout" }],
     without:
       "Progress is lost: a crashed leader is never replaced. If a refused vote restarts the timer too, a candidate "
@@ -94,7 +97,7 @@ const candidates: ReadonlyArray<Rule> = [
     title: "Try again",
     sentence: "A candidate whose timer runs out before the election is decided starts another one, in the next term.",
     places: [{ module: "Election", name: "Timeout" }],
-    without: "Progress is lost: after a split vote, all candidates wait for ever.",
+    without: "Progress is lost: after a split vote, all candidates wait forever.",
     bugs: [{ mutant: "E16" }]
   }
 ]
@@ -128,7 +131,7 @@ const leaders: ReadonlyArray<Rule> = [
     title: "Send what a follower lacks",
     sentence: "A leader sends each follower its entries from that follower's `nextIndex` on.",
     differs: "Once the logs match, the leader advances `nextIndex` as it sends, and does not wait for the reply. "
-      + "`maxInflight` limits how far it runs ahead.",
+      + "`maxInflight` limits how far it runs ahead. A follower that needs compacted entries gets the snapshot.",
     places: [{ module: "Replication", name: "Replicate" }, { module: "Replication", name: "Probe" }],
     without: "Progress is lost: an entry that never reaches a majority never commits.",
     bugs: [{ mutant: "R17" }]
@@ -151,7 +154,7 @@ const leaders: ReadonlyArray<Rule> = [
       + "sends again from there.",
     differs: "The leader goes back by a whole term at a time, not by one entry.",
     places: [{ module: "Replication", name: "BackUp" }, { module: "Replication", name: "HandleAppendEntriesResponse" }],
-    without: "Progress is lost: a follower whose log differs rejects the same request for ever. The proof "
+    without: "Progress is lost: a follower whose log differs rejects the same request forever. The proof "
       + "needs only that the leader goes back, and never forward.",
     bugs: [{ mutant: "R13", breaks: "Means" }]
   },
