@@ -1,4 +1,17 @@
-/** What all kinds of storage share: one save at a time, and no more of them after a failure. */
+/**
+ * What all kinds of storage share: one save at a time, and no more of them after a failure.
+ *
+ * A process that exited before an fsync, or after a failed one, may have left data only in the page cache. Recovery
+ * therefore makes durable what it has read. The file engine fsyncs the directory and rewrites the last frame. The SQLite
+ * engine moves the commits of the write-ahead log into the database, and fsyncs it.
+ *
+ * The file engine preallocates segments with zeros, because an fsync is faster when the length does not change. Short
+ * frames are thus written twice, and a nearly full disk stops the server up to 64 KiB earlier. A finished segment is
+ * truncated to its frames, so recovery notices a frame that is missing from its end.
+ *
+ * SQLite runs in its own thread, because its fsync blocks. It has `PRAGMA fullfsync`, because a plain fsync on macOS
+ * leaves data in the drive's cache.
+ */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"

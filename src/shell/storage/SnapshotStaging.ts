@@ -1,6 +1,7 @@
 /**
  * The staging area for the chunks of a snapshot, which are written before its record. Only the latest snapshot is
- * staged.
+ * staged. Other records are saved meanwhile, so heartbeats do not wait for a large state. SQLite writes the rows a few
+ * at a time, and deletes those of the previous snapshot likewise. A received snapshot is written with its record.
  */
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
