@@ -2,6 +2,9 @@
  * The lock protocol: cross-shard transactions in shards that are not converted to intents (Conversion.ts). Locks and
  * records are values in the key-value store of their shard, under reserved names, and a transaction is made of ordinary
  * swaps on one shard each. src/client/LockProtocol.ts sends them.
+ *
+ * On two shards, a read or a write takes five entries, and a writer waits for three. An abandoned transaction ends only
+ * when a request meets one of its locks. This protocol is simulated, but not model-checked.
  */
 import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
 import type { Data, Operation, Said, Swap } from "../kv/Map.ts"

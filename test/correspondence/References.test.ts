@@ -48,7 +48,7 @@ test("a reference to what isn't there is noticed, with its line", () => {
   ])
 })
 
-test("docs/README.md lists every page, layout.md every directory, and tla.md every module", () => {
+test("docs/README.md lists every page, architecture.md every directory, and tla.md every module", () => {
   const missing = (page: string, names: ReadonlyArray<string>) => {
     const text = readFileSync(join(root, page), "utf8")
     return names.filter((name) => !text.includes(name))
@@ -56,7 +56,7 @@ test("docs/README.md lists every page, layout.md every directory, and tla.md eve
   expect(missing("docs/README.md", globSync("*/*.md", { cwd: join(root, "docs") }))).toEqual([])
   for (const top of ["src", "check", "check/tools", "check/models", "check/playground", "check/runs"]) {
     const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
-    expect(missing("docs/internals/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
+    expect(missing("docs/internals/architecture.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
   }
   const guide = readFileSync(join(root, "docs/learn/tla.md"), "utf8").split(/^## /m).find((part) =>
     part.startsWith("Reading order")

@@ -1,4 +1,7 @@
-/** The entry of every read: it is refused, served at once, or joins a confirmation round. */
+/**
+ * The entry of every read: it is refused, served at once, or joins a confirmation round. `readThen` calls back, because
+ * a fiber would cost as much as the rest of the read. `read` wraps it in an Effect.
+ */
 import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"

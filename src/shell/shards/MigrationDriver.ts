@@ -3,6 +3,9 @@
  * configuration, incoming chunks, and the confirmation that an outgoing shard has arrived. A proposal may be repeated,
  * or made by two servers that both believe they lead, because each entry identifies its subject
  * (`src/shards/Group.ts`).
+ *
+ * The leader acts only on state that is on its own disk (`applied`). Its memory may be ahead, and a crash would undo
+ * state that other groups had acted on.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -1,4 +1,9 @@
-/** The watches of a server: their limits, and a hub for each replica that has watchers. */
+/**
+ * The watches of a server: their limits, and a `Hub` for each replica that has watchers. A `Feed` leads a shard's
+ * watchers along a `Leg` to the latest view, in a `Cohort`. A round therefore costs as much as the changed keys and the
+ * watchers that they concern. A watcher whose connection is full leaves its cohort at the first part that it misses,
+ * and cohorts that reach the same view are merged.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
