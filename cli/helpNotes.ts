@@ -3,7 +3,26 @@
 const modelCheck = `
 A violation in one of Lockstep's models comes with a shortest counterexample: a table, a space-time
 diagram and a scenario. Custom bounds apply only to these models (docs/check/models.md).
+--html opens it in the playground, up to any step of TLC that the code cannot take.
 A flag that does not apply is refused with exit code 2.`
+
+const userFile = `
+A twin or driver is the default export of an ES module (.ts, .mts, .js or .mjs). Node erases its
+types, so enum is not available, relative imports need their extension, and TypeScript cannot lie
+under node_modules. In a CommonJS package, run \`npm pkg set type=module\`. An import of
+lockstep/protocol needs no installed package. The file may export helpers and nil, and for equal
+also toSpec, fromSpec, hidden, refines and exact. A misspelled option is an error.
+
+The file runs in a worker thread, without process.chdir, and console.log goes to stderr. Await all
+work, and do not call process.exit. A call that does not return is ended 4 s after Ctrl-C or
+--timeout, and the result is undecided.
+
+The text has a counterexample's last 50 steps. The page has all, with large states whole for the
+first and the last 200. --html and --itf replace no input or source file.`
+
+const timeline = `
+The timeline of --html has a column for each instant with an event, so short operations stay visible
+and those that touch overlap. Press t for real time. From 25 clients on, clients share lanes.`
 
 const operation = (negative?: string): string => `
 The operation takes effect only once, however often the command retries it.
@@ -93,10 +112,11 @@ Exit codes:
 The command needs Java. It writes the twin beside the module by default, and refuses an existing file.`,
 
   cover: `
-The command needs Java. docs/reference/commands.md describes the driver's file and the finding.`,
+The command needs Java. docs/reference/formats.md describes the finding.
+${userFile}`,
 
   follow: `
-The command needs Java. The log - is stdin. docs/reference/commands.md describes the finding.`,
+The command needs Java. The log - is stdin. docs/reference/formats.md describes the finding.`,
 
   fuzz: `
 The command shrinks the first failure, and prints its seed, its path and a scenario that reproduces
@@ -169,7 +189,7 @@ The bugs go into the code and the specification, one at a time. check/zoo/README
 and the report.`,
 
   validate: `
-The command needs Java. docs/reference/traces.md describes the files.`,
+The command needs Java. docs/reference/formats.md describes the files.`,
 
   conform: `
 Exit codes:
@@ -181,6 +201,9 @@ Exit codes:
 docs/check/adapters.md has the format and the rules.`,
 
   drive: `
+--check finds most faults of an adapter. An adapter must flush stdout after each line, and log only
+to stderr. One that exits or hangs is a finding, except at reset, where the exit code is 2.
+
 The arguments start an adapter (docs/check/adapters.md). The flags of drive come before them, and
 -- is optional. No shell runs the command, so do not quote it as a whole. docs/check/your-raft.md
 explains the reports.
@@ -197,7 +220,8 @@ Verdicts and exit codes:
   4    the adapter's command cannot be started
   130  interrupted: the adapter is ended, and a finding is printed and saved as far as it was shrunk`,
 
-  verify: `
+  verify: `${timeline}
+
 Verdicts and exit codes:
   0  ok: a valid order was found, and replayed against the model
   1  illegal: no valid order exists

@@ -16,7 +16,7 @@ import { json, result } from "../common/results.ts"
 import { amount, grouped } from "../../check/tools/pages/text.ts"
 
 const files = Argument.String("trace").pipe(
-  Argument.withDescription("trace files (format: docs/reference/traces.md)"),
+  Argument.withDescription("trace files (format: docs/reference/formats.md)"),
   Argument.variadic({ min: 1 })
 )
 

@@ -35,7 +35,7 @@ export interface WakeUp {
 }
 
 // Clients and servers of every version choose their next step by the following texts. They are wire protocol: none may
-// change (docs/reference/wire-protocol.md).
+// change (docs/reference/formats.md).
 
 /** Why a server doesn't say what keys have without an entry of the log. */
 export const isDoubted = "a key may have ended: only the log can tell"

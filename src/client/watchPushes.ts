@@ -1,4 +1,9 @@
-/** The pushes of LOCKSTEP.WATCH, as a server writes them and a client reads them (docs/reference/wire-protocol.md). */
+/**
+ * The pushes of LOCKSTEP.WATCH, as a server writes them and a client reads them (docs/reference/formats.md).
+ *
+ * The client library keeps a second connection to a server for its watches. It closes that connection after a malformed
+ * push, or after 3 to 4 seconds without a byte. At most 256 of its watches wait for their first push at a time.
+ */
 import { chunkBytes } from "../wire/Pushes.ts"
 import { bulk, encode, integer, push } from "../wire/Resp.ts"
 import type { Bytes, Protocol, RespValue } from "../wire/Resp.ts"

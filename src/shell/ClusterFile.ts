@@ -1,6 +1,6 @@
 /**
  * The file that a cluster is started with, the same for all of its servers: who they are, where they are, and how they are
- * configured. JSON; docs/reference/cluster-file.md says what each field means.
+ * configured. JSON; docs/reference/configuration.md says what each field means.
  */
 import * as Context from "effect/Context"
 import * as Data from "effect/Data"

@@ -1,4 +1,12 @@
-/** The parts of a process's heap: for the states, snapshots and logs of its Raft groups, and for data in transit. */
+/**
+ * The parts of a process's heap: for the states, snapshots and logs of its Raft groups, and for data in transit.
+ *
+ * The program and its connections take 64 MiB, and garbage collection and data in transit 15% of the rest. The groups
+ * have equal shares of the remainder. The memory limit is 7/8 of a share; 1/8 is a reserve for the log, sessions, new
+ * TTLs and incoming shards. A server takes a snapshot early when its log has filled what the state leaves of the share.
+ * With `maxRaftStateBytes: -1`, the log counts as part of the state. Sessions and their cached replies use half of the
+ * reserve before they count against the limit.
+ */
 import { getHeapStatistics } from "node:v8"
 
 const mebibyte = 2 ** 20

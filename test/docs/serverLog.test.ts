@@ -1,4 +1,4 @@
-// Goal: docs/reference/server-log.md has a row for each warning and error of the server, and no row for a message that
+// Goal: docs/reference/errors.md has a row for each warning and error of the server, and no row for a message that
 // does not exist. Method: read the messages from the source (serverMessages.ts), and compare their first words.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -53,7 +53,7 @@ const sentencesAt = (origin: string): ReadonlyArray<string> => {
   return found
 }
 
-const page = readFileSync(join(root, "docs/reference/server-log.md"), "utf8")
+const page = readFileSync(join(root, "docs/reference/errors.md"), "utf8")
 
 /** The messages in the first column of a section's table. */
 const listedUnder = (heading: string): ReadonlyArray<string> => {

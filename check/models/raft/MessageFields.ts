@@ -19,7 +19,7 @@
  *   where the code supplies the default. [`ruleView.test.ts`, once too many lack a counterpart]
  * - check/runs/coverage/exercise.ts: Call the constructor and the handler with the default, if no model sends such a
  *   message. [`check coverage`: "never executed"]
- * - docs/reference/traces.md: Describe the field under "Messages". [nothing]
+ * - docs/reference/formats.md: Describe the field under "Messages". [nothing]
  *
  * The wire decoder does not use this table, because it is a hot path. Its fuzzer is an independent check, and the proof
  * keeps its trusted code to itself.

@@ -1,5 +1,5 @@
 /**
- * The trace format, version 5: what one line of a trace file holds. docs/reference/traces.md defines its fields.
+ * The trace format, version 5: what one line of a trace file holds. docs/reference/formats.md defines its fields.
  */
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"

@@ -2,6 +2,9 @@
  * The epoch of a new cluster (`src/kv/Epochs.ts`). A leader whose state was never used commits the entry of a restore
  * before any request. The servers cannot write that entry in advance, as restored servers do: a founder that starts
  * late would outrank the entries that an earlier version has committed in its first terms.
+ *
+ * Reads wait for the entry, on a follower for at most `electionTimeout.max`. A user's machine needs no first epoch,
+ * because its sessions end with their servers.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

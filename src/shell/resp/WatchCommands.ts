@@ -1,4 +1,10 @@
-/** The commands that open and close a watch of a prefix (docs/reference/wire-protocol.md#watches). */
+/**
+ * The commands that open and close a watch of a prefix (docs/reference/formats.md#watches).
+ *
+ * If a client does not read, the server buffers about 200 KiB and three parts for its connection, and stops its
+ * watches. They take turns when the client reads again. If the last of them ends for lag instead, the server closes the
+ * connection. A `NOLIST` watch does not stop: its pushes wait. A part has at most 80 KiB and one more change.
+ */
 import type { Answer } from "../../client/Servers.ts"
 import { type Bytes, error, integer, readInteger, type RespValue } from "../../wire/Resp.ts"
 import { type Client, type Command, ok, type Surroundings, syntaxError } from "./Command.ts"

@@ -1,4 +1,10 @@
-/** Counts the values that Redis commands fetch from other servers, or make, in the budget. */
+/**
+ * Counts the values that Redis commands fetch from other servers, or make, in the budget.
+ *
+ * Values are admitted within the budget or, if that is more, half of it and the heap that states and logs leave.
+ * Otherwise the reply is `BUSY`, for a Redis read only after retries until `commandTimeout`. A read that alone fetches
+ * so much gets `ERR`.
+ */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import { notDone } from "../../client/Gateway.ts"

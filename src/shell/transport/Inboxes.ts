@@ -1,4 +1,9 @@
-/** Passes each control message to all listeners. A message without a listener is lost, as any message may be. */
+/**
+ * Passes each control message to all listeners. A message without a listener is lost, as any message may be.
+ *
+ * Messages that wait for the disk may take half the process's budget. Beyond that, a group above its equal share drops
+ * entries and snapshot chunks, and the other groups continue.
+ */
 import type { Letter } from "../Transport.ts"
 
 export class Inbox {

@@ -1,4 +1,14 @@
-/** The cluster members known to this server: the peers that it dials, and the peers that may dial it. */
+/**
+ * The cluster members known to this server: the peers that it dials, and the peers that may dial it.
+ *
+ * A server dials the members of its active configuration and of the latest committed one. It takes their addresses from
+ * those configurations, or else from the cluster file. A new member is therefore dialled at once, and a removed member
+ * is disconnected when its removal commits.
+ *
+ * A server accepts a non-member whose configuration is later than its own committed one, because the accepting server
+ * may be behind. Replies go to the address that the non-member announces. Any other non-member is refused, and learns
+ * the index of its removal. That server then exits.
+ */
 import * as Latch from "effect/Latch"
 import type * as Effect from "effect/Effect"
 import { Configuration, Members } from "../../raft/Server.ts"

@@ -3,6 +3,10 @@
  * one for control messages; and one for replies, votes and repeated heartbeats, which are small and wait for nothing
  * else. Small Raft messages of all lanes share a frame. A large message is sent in fragments, so that other lanes can
  * overtake it. Only one message is fragmented at a time, so the peer buffers only one.
+ *
+ * For a slow peer, the queue holds 32 MiB per group, 1 MiB of replies, and control messages up to 32 MiB or half the
+ * process's budget, and then drops new messages. For a disconnected peer, it holds the latest 16 KiB of each lane,
+ * because outdated messages would delay the catch-up.
  */
 import type { Writable } from "node:stream"
 import type { Message } from "../../raft/Message.ts"

@@ -1,6 +1,9 @@
 /**
  * `Peers` for a sharded cluster. Each group has its own members, but all processes connect to each other, because
  * shards migrate between groups.
+ *
+ * In a sharded cluster, the members of all groups are connected. A server learns of its removal through a control
+ * message. It stops its replica of that group, and exits after its last group has removed it.
  */
 import type { ServerId } from "../../raft/Server.ts"
 import type { Address } from "../../wire/Address.ts"

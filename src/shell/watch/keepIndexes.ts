@@ -1,4 +1,11 @@
-/** Keeps a `KeyIndex` for each shard of a server, off the path of writes. */
+/**
+ * Keeps a `KeyIndex` for each shard of a server, off the path of writes.
+ *
+ * Each server keeps its keys sorted in segments of up to 8,192. It updates them every 100 ms, plus 200 ms for each
+ * million keys. A listing applies the writes since then, and needs one binary search in each segment. The index takes 8
+ * bytes for each key. An overwritten key of up to 32 bytes keeps its first copy there, which takes up to 48 bytes more.
+ * A longer key has no copy, and its overwrite costs as a new key does.
+ */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Shard } from "../../shards/Configs.ts"

@@ -1,4 +1,13 @@
-/** Bounds the memory that slow watchers keep: old states, and the parts that wait in their connections. */
+/**
+ * Bounds the memory that slow watchers keep: old states, and the parts that wait in their connections.
+ *
+ * A watcher that does not read has no queue. It keeps the state of its last view, or two states in the middle of a
+ * view. States share their unchanged keys, so an old state costs the keys and values that were replaced since, and 300
+ * bytes for each. A full connection also holds one part for each watch, at 80 bytes for each change. The server
+ * computes that estimate once a second. An installed snapshot shares nothing, so a large one can end all watches of its
+ * replica. A subscriber has a queue, and no limit in time. A value that waits for many watchers is held and counted
+ * once.
+ */
 import type { KeyChange } from "../../client/WatchEvents.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison } from "./Comparison.ts"

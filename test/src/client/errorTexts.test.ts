@@ -15,7 +15,7 @@ import {
 import { withVersionGate } from "../../../src/shell/operating/VersionGate.ts"
 import { memoryReplica, Terminal, testServer } from "../shell/resp/fakes.ts"
 
-const manual = readFileSync(new URL("../../../docs/reference/wire-protocol.md", import.meta.url), "utf8")
+const manual = readFileSync(new URL("../../../docs/reference/formats.md", import.meta.url), "utf8")
 
 test.each([
   ["a key may have ended: only the log can tell", isDoubted],

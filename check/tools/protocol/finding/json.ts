@@ -1,4 +1,4 @@
-/** A finding as JSON that loses nothing. docs/reference/commands.md describes the document. */
+/** A finding as JSON that loses nothing. docs/reference/formats.md describes the document. */
 import type { Counts, Finding, LimitName, Method, Step, Verdict } from "./Finding.ts"
 
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }

@@ -7,6 +7,8 @@
  * starts the program, which must be Redis 7 or newer, and prints what differs (exit code 1). The second asks a cluster,
  * whose keys it deletes. With `--record` all commands are printed with Redis' replies instead: the `.jsonl` files were
  * made so with Redis 8.8, for the tests that run without a Redis.
+ *
+ * `DELEX`, `IFEQ`, `IFNE`, `BITCOUNT`, `DBSIZE` and the newer `BITOP` operations need Redis 8.4.
  */
 import { readFileSync } from "node:fs"
 import * as net from "node:net"

@@ -1,5 +1,5 @@
 // Random key commands, valid and invalid: conflicting options, malformed numbers, too many or too few arguments. The
-// differences from Redis that docs/reference/redis-commands.md lists are left out.
+// differences from Redis that docs/reference/redis.md lists are left out.
 import type { Bytes } from "../../../../../src/wire/Resp.ts"
 import type { Random } from "../../../../../check/tools/support/Random.ts"
 
