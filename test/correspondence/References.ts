@@ -32,8 +32,9 @@ const anchorsOf = (page: string): ReadonlySet<string> =>
     Array.from(page.replaceAll(/^```[^]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm), ([, heading]) => anchorOf(heading!))
   )
 
-/** From the top of the project; a `*` stands for any name. */
-const paths = /(?<![\w/.@-])(?:bench|check|cli|docs|examples|spec|src|test|traces)\/[\w*./-]*[\w*](?:#[\w-]+)?/g
+/** From the top of the project; a `*` stands for any name. test/docs/quotes.test.ts checks the included rules. */
+const paths =
+  /(?<!^```(?:typescript|tla) (?=\S+#))(?<![\w/.@-])(?:bench|check|cli|docs|examples|spec|src|test|traces)\/[\w*./-]*[\w*](?:#[\w-]+)?/g
 /** On pages also files by their last names, such as Network.test.ts; not those of the reader (./mine.ts). */
 const names =
   /(?<![\w./*-])(?!(?:bench|check|cli|docs|examples|spec|src|test|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
