@@ -201,12 +201,10 @@ Exit codes:
 docs/check/adapters.md has the format and the rules.`,
 
   drive: `
---check finds most faults of an adapter. An adapter must flush stdout after each line, and log only
-to stderr. One that exits or hangs is a finding, except at reset, where the exit code is 2.
-
 The arguments start an adapter (docs/check/adapters.md). The flags of drive come before them, and
 -- is optional. No shell runs the command, so do not quote it as a whole. docs/check/your-raft.md
-explains the reports.
+explains the reports. An adapter must flush stdout after each line, and log only to stderr. One that
+exits or hangs is a finding, except at reset, where the exit code is 2.
 
 To write your own Raft, run lockstep drive --starter DIRECTORY. Then lockstep drive DIRECTORY grades
 its stages in order, and stops at the first failure. An incomplete stage has the exit code 1.

@@ -1,9 +1,4 @@
-/**
- * Passes each control message to all listeners. A message without a listener is lost, as any message may be.
- *
- * Messages that wait for the disk may take half the process's budget. Beyond that, a group above its equal share drops
- * entries and snapshot chunks, and the other groups continue.
- */
+/** Passes each control message to all listeners. A message without a listener is lost, as any message may be. */
 import type { Letter } from "../Transport.ts"
 
 export class Inbox {

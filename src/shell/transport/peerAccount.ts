@@ -1,6 +1,9 @@
 /**
  * Counts the messages to and from peers in the process's budget. The budget never refuses them, because they have
  * bounds of their own. Together they take at most a quarter of it, so slow peers cannot starve the clients.
+ *
+ * Received messages that wait for the disk may take half the process's budget. Beyond that, a group above its equal
+ * share drops entries and snapshot chunks, and the other groups continue.
  */
 import type { ByteBudget } from "../Budget.ts"
 
