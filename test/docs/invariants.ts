@@ -6,12 +6,24 @@ import { invariantGroups } from "../../check/models/table/invariantTexts.ts"
 export const file: string = fileURLToPath(new URL("../../docs/check/invariants.md", import.meta.url))
 
 /** A list item, wrapped at 120 columns. */
-const item = ([name, sentence]: readonly [string, string]): string =>
-  `- \`${name}\`: ${sentence}`.replace(/^(?=.{121})(.{1,120}) /, "$1\n  ")
+const item = (text: string): string => `- ${text}`.replace(/(?=.{119})(.{1,118}) /g, "$1\n  ")
 
-const sections = Object.entries(invariantGroups).map(([heading, sentences]) =>
-  `## ${heading}\n\n${Object.entries(sentences).map(item).join("\n")}\n`
-)
+const groups = Object.entries(invariantGroups)
+const raftGroups = groups.findIndex(([heading]) => heading === "Storage")
+
+const sections = [
+  ...groups.slice(0, raftGroups).flatMap(([heading, sentences]) => [
+    `## ${heading}\n`,
+    ...Object.entries(sentences).map(([name, sentence]) => item(`\`${name}\`: ${sentence}`)),
+    ""
+  ]),
+  "## Beyond Raft\n",
+  "[invariantTexts.ts](../../check/models/table/invariantTexts.ts) states each of these in a sentence.\n",
+  ...groups.slice(raftGroups).map(([heading, sentences]) =>
+    item(`${heading}: ${Object.keys(sentences).map((name) => `\`${name}\``).join(", ")}`)
+  ),
+  ""
+]
 
 const [, before, after] = /^([^]*<!-- Generated .*\n)[^]*(<!-- End of [^]*)$/.exec(readFileSync(file, "utf8"))!
 

@@ -13,6 +13,7 @@ import { until } from "../../check/tools/support/until.ts"
 import { hasJava } from "../support/hasJava.ts"
 
 const oldest = /\d+\.\d+/.exec(packageJson.engines.node)![0]
+const nodeTypes = ["--types", "node", "--typeRoots", join(import.meta.dirname, "../../node_modules/@types")]
 const here = folder()
 /** The project that the tests use. */
 let user = ""
@@ -276,12 +277,13 @@ test("the examples of its pages are well typed there, and those for vitest pass"
 })
 
 test.skipIf(!hasJava)("your-protocol.md prints what it shows, and its files are well typed (needs Java)", () => {
+  output(user, "bash", "-c", blocksOf("docs/check/your-protocol.md").find(({ text }) => text.startsWith("cp "))!.text)
   const { actual, shown } = session(
     "docs/check/your-protocol.md",
     user,
     (command) => run(user, "sh", "-c", command)
   )
-  expect(shown.map(({ status }) => status)).toEqual([0, 1, 0, 1, 0])
+  expect(shown.map(({ status }) => status)).toEqual([0, 0, 1, 0, 1])
   expect(actual).toEqual(shown)
   const options = [
     "--ignoreConfig",
@@ -293,7 +295,7 @@ test.skipIf(!hasJava)("your-protocol.md prints what it shows, and its files are 
     "nodenext",
     "--allowImportingTsExtensions"
   ]
-  expect(run(user, "node_modules/.bin/tsc", ...options, "twin.ts", "driver.ts")).toEqual({
+  expect(run(user, "node_modules/.bin/tsc", ...options, ...nodeTypes, "twin.ts", "driver.ts")).toEqual({
     status: 0,
     stdout: "",
     stderr: ""
@@ -348,7 +350,6 @@ describe("lockstep/replica", () => {
     expect(shown.map(({ status }) => status)).toEqual([1, 0])
     expect(actual).toEqual(shown)
     expect(blocks[0]!.text).toContain(" effect@4")
-    const nodeTypes = ["--types", "node", "--typeRoots", join(import.meta.dirname, "../../node_modules/@types")]
     const options = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--allowImportingTsExtensions"]
     expect(run(user, "node_modules/.bin/tsc", ...options, ...nodeTypes, "server.ts", "check.ts"))
       .toEqual({ status: 0, stdout: "", stderr: "" })

@@ -66,7 +66,19 @@ export interface SimulationResult extends SimulationCounts {
 export class SimulationError extends Error {
   override readonly name = "SimulationError"
   readonly verdict: "violated" | "undecided"
-  /** What does not hold, such as `Deterministic` or `Invariant`. */
+  /**
+   * What does not hold, such as `Deterministic` or `Invariant`.
+   *
+   * - `NoThrow`, `ReturnsPair`, `Deterministic`, `Immutable`: `apply` or `migrate` breaks its contract.
+   * - `CommandFits`, `StateFits`, `ResultFits`: A value does not fit its Schema, has an extra field, or cannot be
+   *   stored.
+   * - `SnapshotRestores`: A Schema's transformation alters the state, or what `apply` does with it.
+   * - `Invariant`: A state, migrated if it is old, violates an invariant.
+   * - `Upgrade`: The versions treat an old entry differently, or cannot read each other's snapshots, or an old result
+   *   does not fit.
+   * - `ReplicasAgree`, `AppliedOnce`, `Linearizable`: A server or reply differs from applying each command once, in
+   *   log order.
+   */
   readonly property: string
   readonly seed: number
   /** The shrunk commands that were applied, in log order. */

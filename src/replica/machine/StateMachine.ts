@@ -5,14 +5,18 @@ import type * as Schema from "effect/Schema"
 export interface ApplyContext {
   /** The index of the command's log entry. */
   readonly index: number
-  /** Log time in milliseconds. It starts at 0, never falls, and stands still while no server runs. */
+  /**
+   * Log time in milliseconds. It starts at 0, never falls, and stands still while no server runs.
+   *
+   * A restart may lose the time since the latest command.
+   */
   readonly time: number
   /** The group's version at this entry. It is below the machine's until all members run the machine's. */
   readonly version: number
 }
 
 export interface StateMachine<State, Command, Result> {
-  /** A data directory and a group belong to one name. */
+  /** A data directory and a group belong to one name: 1 to 63 letters, digits, dots, hyphens or underscores. */
   readonly name: string
   /** A whole number from 1. A server stops if its group has moved to a higher one. */
   readonly version: number

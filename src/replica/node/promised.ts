@@ -18,21 +18,41 @@ export interface CallOptions {
 
 export interface Node<State, Command, Result> extends AsyncDisposable {
   readonly id: ServerId
-  /** Applies the command once, between the call and its return. Concurrent commands take effect in any order. */
+  /**
+   * Applies the command once, between the call and its return. Concurrent commands take effect in any order.
+   *
+   * `apply` gets the exact command, apart from a Struct's field order.
+   */
   readonly submit: (command: Command, options?: CallOptions) => Promise<Result>
   /** Queries a state that has every command completed before the call. A throw of `query` rejects only this call. */
   readonly read: <A>(query: (state: State) => A, options?: CallOptions) => Promise<A>
   /** `read`, with the index and the log time of the state. */
   readonly readWithContext: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
-  /** Queries this server's own state, and asks no other. The state may be of any age, and older after a restart. */
+  /**
+   * Queries this server's own state, and asks no other. The state may be of any age, and older after a restart.
+   *
+   * A server without a snapshot must first hear from a leader.
+   */
   readonly readStale: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
-  /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
+  /**
+   * A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest.
+   *
+   * The first is awaited without a timeout, and a server that is cut off falls silent. A failure throws `Stopped`.
+   */
   readonly states: () => AsyncIterable<StateAt<State>>
-  /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
+  /**
+   * This server's view of the leadership, then its changes. A slow consumer skips to the latest.
+   *
+   * The iteration ends at `close`, and throws `Stopped` after a failure.
+   */
   readonly leadership: () => AsyncIterable<Leadership>
   /** This server's own view. The call asks no other server. */
   readonly status: () => Promise<NodeStatus>
-  /** At the leader: adds a server that was started with `join`. It catches up as a learner, and then votes. */
+  /**
+   * At the leader: adds a server that was started with `join`. It catches up as a learner, and then votes.
+   *
+   * Changes of members need no `http` address, and a repeated call resumes the change.
+   */
   readonly addMember: (id: ServerId, member: NewMember & CallOptions) => Promise<void>
   /** At the leader: makes a learner a voter, once it has caught up. */
   readonly promoteMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>

@@ -13,7 +13,11 @@ import { adoptStandalone, layerNoPeers, standaloneFile, standaloneId } from "./s
 export type Cluster = string | ClusterOptions
 
 export interface StartOptions<C extends Cluster = string> {
-  /** The data directory, which is created if necessary. */
+  /**
+   * The data directory, which is created if necessary.
+   *
+   * A relative path is resolved once, at the start.
+   */
   readonly data: string
   /**
    * The path of the cluster file, or its content as an object, whose `tls` paths are relative to the working directory.

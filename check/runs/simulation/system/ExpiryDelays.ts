@@ -1,6 +1,13 @@
 /**
  * How late a key may expire. Log time stands still, or a leader cannot act on it, during a fault, while the key's shard
  * is frozen, and while a transaction holds the key. Such periods do not count towards a TTL. All other time does.
+ *
+ * A key with a TTL of d must be gone d/0.95 + 400 ms after the reply. These periods do not count:
+ *
+ * - the time in which its shard is frozen, a transaction holds the key, or a backup is taken;
+ * - each fault, with the checkpoint period of 5 s before it and 1.2 s after it;
+ * - a planned leadership transfer, with 1.2 s after it;
+ * - the whole time in which the network loses messages.
  */
 
 /** A leader proposes the entry that removes a key, and the monitor sees it applied, within this time. */

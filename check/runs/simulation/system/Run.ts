@@ -1,4 +1,55 @@
-/** One run of a plan, and its verdict. */
+/**
+ * One run of a plan, and its verdict.
+ *
+ * A run checks these properties:
+ *
+ * - `Linearizability`: The replies fit a sequential key-value store with TTLs (`Model.ts`). A refused request has no
+ *   effect. A request without a reply takes effect once or never.
+ * - `NeverEarly`: A key with a TTL of d exists for at least d/1.05 after the request was sent. A lock has one holder
+ *   for as long.
+ * - `NeverBack`: No read finds an expired key after another read has missed it.
+ * - `NeverLate`: No read finds a key after its deadline (`ExpiryDelays.ts`).
+ * - `EventuallyGone`: The key has left the servers' state by its deadline, with or without a reader.
+ * - `NeverAgain`: No session id repeats in a shard, and a lock's tokens grow, across restores.
+ * - `NoFalseAlarm`: All digests of one log at one index are equal, and no server refuses writes because of them.
+ * - `Fencing`: A write under a lock fails once a later token has been granted.
+ * - `AllOrNothing`: `EXEC` runs nothing if one of its commands was refused.
+ * - `QuotaSparesReadsAndDeletes`: No read and no deletion gets `OOM`.
+ * - `RepliesFit`, `Exception`: No valid command gets `ERR` or an internal error, `KEYS` lists no internal name, and no
+ *   server or client dies.
+ * - `SizeFits`: `DBSIZE` agrees with `KEYS` at the end of a run.
+ * - `MigrationsEnd`, `ConversionEnds`: A migration ends within 15 s under message loss and steady writes. So does a
+ *   conversion under faults.
+ * - `GrowthEnds`: An added server votes within 15 s, and a grown group elects a leader without its first server.
+ * - `StallIsSurvived`: Within 4.5 s of a stall, the other servers commit two writes in every shard. The stalled server
+ *   still replies to a read, if only with an error.
+ * - `FramesFit`: Each message between servers fits in a frame, and its receiver can decode it.
+ * - `BytesBounded`, `BytesReturned`: Under `pressure`, unanswered requests as the sockets count them, fetched values
+ *   and states stay within their limits. After every run, each budget becomes empty.
+ * - `LimitsHold`: A request at a limit is accepted, and one beyond it is refused. What was accepted is read back
+ *   unchanged.
+ * - `BackupsSucceed`: A backup succeeds after a group has left and stopped.
+ * - `Available`, `NoIntentStays`: Within 10 s after the last fault, every key can be read and deleted, and no intent,
+ *   record or lock of a transaction is left. The lock protocol may leave records.
+ * - `ViewIsReal`: In each shard, a view or a list is a state that the shard has had by then, without reserved keys.
+ * - `ViewNeverBack`: No view has an earlier state of a shard than the view before it, or a state of a restored
+ *   cluster, unless it says `restored`.
+ * - `BackupIsConfirmed`: A leader that reaches no quorum gives no confirmed backup.
+ * - `UpdatesFit`: `changes` are exactly the difference between two views, and only a restore sets `restored`.
+ * - `ViewCatchesUp`: Every view is current within 10 s after the last fault, and after the last write. In `watch`,
+ *   also while the watcher's server is still in trouble.
+ * - `NoEventIsMissed`: Within 10 s after the last fault, and after the last write, a subscriber has heard of the last
+ *   change of every key. In `watch`, also while its server is cut off or stalled. One that stopped reading hears of
+ *   every expiry, or loses its connection.
+ *
+ * Views are judged against the state after every entry that any replica has applied. A list and a first view are also
+ * reads in the history, so `Linearizability` requires them to have every write that was acknowledged before the call.
+ * With the lock protocol, only the keys that they have count as reads.
+ *
+ * Backup and restore are operations of the model. A restored cluster must therefore have every write that was
+ * acknowledged before the backup began, and no write that began after it ended. Keys that are only written together
+ * show a torn transaction.
+ */
 import * as Effect from "effect/Effect"
 import type { Operation } from "../../../tools/linearizability/index.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"

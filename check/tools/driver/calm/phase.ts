@@ -1,4 +1,17 @@
-/** The calm phase of a run: some servers get a network without faults, and must apply a new value. */
+/**
+ * The calm phase of a run: some servers get a network without faults, and must apply a new value.
+ *
+ * The driver chooses all servers or a bare majority, and cuts off the others. In half of the runs it first loses every
+ * message in flight. It then advances the clocks evenly, delivers messages in order, and proposes a value to each
+ * leader once per election timeout. Every chosen server must apply a new value, or install a snapshot that covers one.
+ * All other rules still hold.
+ *
+ * Half of the phases are *idle*: a leader that has stored a value gets no other, and the initial loss includes the
+ * first write's messages. Timers alone must then update the followers. Reads follow, once per timeout.
+ *
+ * After five timeouts, the clocks of servers without a leader run faster in turn, because an adapter may fix the
+ * timeouts.
+ */
 import type { ServerId, Traits } from "../adapter/protocol.ts"
 import { patience, tickOf } from "../run/healthy.ts"
 import type { Message, Run } from "../run/Run.ts"

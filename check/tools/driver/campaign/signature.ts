@@ -1,4 +1,9 @@
-/** Describes a finding without the numbers of its run, so that a known finding is recognized in other runs. */
+/**
+ * Describes a finding without the numbers of its run, so that a known finding is recognized in other runs.
+ *
+ * A death adds stderr's assertion, panic or last line. For `Stuck` the signature says whether a server leads, and
+ * lists the cycle's kinds of messages.
+ */
 import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import { kindOf } from "../moves/actions.ts"
 import type { Run } from "../run/Run.ts"

@@ -1,4 +1,12 @@
-/** A transcript as a story: numbered events in words, each with its effects. The text and the page share it. */
+/**
+ * A transcript as a story: numbered events in words, each with its effects. The text and the page share it.
+ *
+ * - A message appears when it arrives or is lost. All others are still in flight.
+ * - Step numbers have gaps: consecutive ticks share a line, and the losses of a final restart or broken connection are
+ *   hidden.
+ * - A server is called a candidate from its vote for itself until its state changes or it restarts.
+ * - The library's own entries, such as no-ops, have no value.
+ */
 import { amount, grouped } from "../../pages/text.ts"
 import type { Entry, ServerId, State, Value } from "../adapter/protocol.ts"
 import type { Exchange } from "../run/Run.ts"

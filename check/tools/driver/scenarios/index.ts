@@ -1,4 +1,9 @@
-/** Scripted scenarios, and the search for a loss that a client can see. */
+/**
+ * Scripted scenarios, and the search for a loss that a client can see.
+ *
+ * The search for a loss continues the run by `random` moves, or by a `takeover`, which elects one server and lets
+ * every leader commit. It also tries new runs of the scenarios that violate the same rule.
+ */
 import { Random } from "../../support/Random.ts"
 import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
@@ -30,7 +35,11 @@ const script = (name: string, play: Scenario["play"], servers = 3): Scenario => 
   play: async (run) => run.servers.length >= servers && play(run)
 })
 
-/** Each one begins with servers that have just started. */
+/**
+ * Each one begins with servers that have just started.
+ *
+ * `long-figure-8` has 70 old entries, for a library that limits a message to 64.
+ */
 export const scenarios: ReadonlyArray<Scenario> = [
   script("forgotten-vote", forgottenVote),
   script("figure-8", figure8),

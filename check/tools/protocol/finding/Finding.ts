@@ -52,7 +52,11 @@ export interface Finding {
   readonly firstIndex?: 0 | 1
   /** What is wrong at the end of the behaviour, line by line. */
   readonly detail?: ReadonlyArray<string>
-  /** For each predicate of `sometimes` that was reached, unless the finding has a counterexample. */
+  /**
+   * For each predicate of `sometimes` that was reached, unless the finding has a counterexample.
+   *
+   * Each has a shortest behaviour. A search that ends by a signal or at the memory limit has none.
+   */
   readonly witnesses?: ReadonlyArray<Witness>
   /** What was not checked, and assumptions such as symmetry. */
   readonly notes?: ReadonlyArray<string>

@@ -18,9 +18,18 @@ import type { Counts, Finding, LimitName } from "./Finding.ts"
 export interface Limits {
   readonly signal?: AbortSignal | undefined
   readonly timeoutMs?: number | undefined
-  /** MiB of this process's heap and buffers, without Java's (default 4096). A nearly full heap also ends a search. */
+  /**
+   * MiB of this process's heap and buffers, without Java's (default 4096). A nearly full heap also ends a search.
+   *
+   * For `tlc`, the limit is Java's heap, with Java's default.
+   */
   readonly memoryMb?: number | undefined
-  /** A search ends once it has found more states than this. */
+  /**
+   * A search ends once it has found more states than this.
+   *
+   * Only `cover` (200,000) and `follow` (100,000 candidates at one line) have a default. `tlc` compares `maxStates`
+   * with TLC's progress reports, so its search can exceed that limit.
+   */
   readonly maxStates?: number | undefined
   /** Called a few times a second. */
   readonly onProgress?: ((counts: Counts) => void) | undefined

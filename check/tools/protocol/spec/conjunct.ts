@@ -1,4 +1,11 @@
-/** The oracle's question `conjunct` (java/Conjunct.java), which names the part of an invariant that is false. */
+/**
+ * The oracle's question `conjunct` (java/Conjunct.java), which names the part of an invariant that is false.
+ *
+ * The diagnosis descends through definitions, `INSTANCE`, `LET`, conjunctions and `\A`, and through `=>`, `IF` and
+ * `CASE` if one of those follows. It stops at any other operator, such as `\/`, `~` or `\E`. Of several false
+ * conjuncts, it names the first. If the diagnosis fails or reaches a limit, its lines are missing, and the verdict is
+ * the same.
+ */
 import type { Watch } from "../finding/index.ts"
 import { stateText } from "./judge.ts"
 import type { Session } from "./Session.ts"

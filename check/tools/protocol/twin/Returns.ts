@@ -1,6 +1,20 @@
 /**
  * Finds a forgotten `return` in the source of a function. `undefined` is a valid way to say "not enabled" or "false",
  * so the result alone does not show the mistake.
+ *
+ * The tools read the source of each action, domain and predicate, and of the functions that these call by name or
+ * through a table (up to 100 each).
+ *
+ * - A record is a statement, as in `(s) => { n: s.n + 1 }`, or is returned to `forEach`: an error.
+ * - A function never returns a value, but is used as a condition, as a value, or by `some`, `filter` and the like: an
+ *   error.
+ * - An action returns `undefined`, and a branch ends in a call or an assignment without `return`: an error.
+ * - An action calls a function on the state and drops the result: an error if that function only builds a record;
+ *   otherwise a note.
+ * - An action returns `undefined`, is never enabled, and its source does not show why: `undecided`.
+ * - An action returns `undefined` otherwise, as `(s) => { if (s.open) return { open: false } }` does: a note.
+ *
+ * `executions` reports only the errors.
  */
 import type { AnyNode } from "acorn"
 import type { Code, Source } from "./Source.ts"

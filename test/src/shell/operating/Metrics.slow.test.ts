@@ -204,7 +204,9 @@ describe("real servers", () => {
 
   test("the reference lists exactly the exposed metrics, and the alerts and the text name no others", () => {
     const both = scrapes.unsharded + scrapes.sharded + withCertificates()
-    expect(all(reference, /^\| `(lockstep_\w+)` \| (\w+) \|/gm)).toEqual(all(both, /^# TYPE (\w+) (\w+)$/gm))
+    const listed = [...reference.matchAll(/^\| (\w+) \| (`lockstep_.*)/gm)]
+      .flatMap(([, type, names]) => all(names!, /`(\w+)`/g).map((name) => `${name} ${type}`))
+    expect(listed.sort()).toEqual(all(both, /^# TYPE (\w+) (\w+)$/gm))
     const exposed = all(both, /\b(lockstep_\w+)/g)
     expect(all(rules + reference, /\b(lockstep_\w+)/g).filter((name) => !exposed.includes(name))).toEqual([])
   })

@@ -217,7 +217,7 @@ describe("a model made of a built-in one", () => {
 
 test("docs/check/history-formats.md has the table of all models (if not: node test/check/tools/linearizability/models/table.ts)", () => {
   const page = readFileSync(file, "utf8")
-  expect(page).toContain("| **`register`** |")
+  expect(page).toContain("- **`register`** is")
   expect(page).toBe(withModels(page))
-  expect(withModels(page.replace("| `read` |", "| `look` |"))).toBe(page)
+  expect(withModels(page.replace("- `read` →", "- `look` →"))).toBe(page)
 })

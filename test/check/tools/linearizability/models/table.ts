@@ -8,7 +8,7 @@ import { models } from "../../../../../check/tools/linearizability/index.ts"
 
 export const file = fileURLToPath(new URL("../../../../../docs/check/history-formats.md", import.meta.url))
 
-/** The column "meaning", by model or by model and operation. */
+/** The meanings, by model or by model and operation. */
 const meanings: Readonly<Record<string, string>> = {
   register: "a read/write register, initially null",
   "cas cas": "writes `to` if the value is `from`; returns whether it wrote",
@@ -47,16 +47,16 @@ const meanings: Readonly<Record<string, string>> = {
   "shard query": "the latest if negative or too large"
 }
 
-const table = (): string => {
-  const rows = Object.entries(models).flatMap(([name, { operations }]) => [
-    `| **\`${name}\`** | | | | ${meanings[name] ?? ""} |`,
+const table = (): string =>
+  Object.entries(models).flatMap(([name, { operations }]) => [
+    `- **\`${name}\`** is ${meanings[name]}.`,
     ...Object.entries(operations ?? {}).map(([op, { output, value }]) => {
-      const words = [value, output].map((shape) => (shape.words === "null" ? "" : shape.words))
-      return `| | \`${op}\` | ${words.join(" | ")} | ${meanings[`${name} ${op}`] ?? ""} |`
+      const takes = value.words === "null" ? "" : `(${value.words})`
+      const gives = output.words === "null" ? "" : ` → ${output.words}`
+      const meaning = meanings[`${name} ${op}`]
+      return `  - \`${op}\`${takes}${gives}${meaning === undefined ? "" : `: ${meaning}`}`
     })
-  ])
-  return ["| model | operation | `value` | `output` | meaning |", "|---|---|---|---|---|", ...rows].join("\n")
-}
+  ]).join("\n")
 
 /** The page as it should be. */
 export const withModels = (page: string): string =>
