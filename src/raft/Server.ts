@@ -47,7 +47,7 @@ export const NoConfiguration: Configuration = Configuration([[]], [])
 
 /**
  * The log after what a snapshot has replaced: its first entry has index `lastIncludedIndex + 1` (names of Figure 13).
- * Nobody counts positions himself: `entryAt`, `termAt`, `lastIndex`, `entriesFrom` do, so compaction changes no rule.
+ * Nobody counts positions himself: `entryAt`, `termAt`, `lastIndex`, `entriesFrom` do.
  */
 export interface Log {
   readonly lastIncludedIndex: Index
