@@ -153,8 +153,9 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
   })
 
   test("drive writes a starter, and grades it", () => {
-    expect(lockstep("drive", "--starter", "my-raft").status).toBe(0)
-    expect(lockstep("drive", "my-raft")).toMatchObject({ status: 1, stdout: expect.stringContaining("INCOMPLETE") })
+    const directory = `my raft for ${which}`
+    expect(lockstep("drive", "--starter", directory).status).toBe(0)
+    expect(lockstep("drive", directory)).toMatchObject({ status: 1, stdout: expect.stringContaining("INCOMPLETE") })
   })
 
   test("the playground is prebuilt, and opens scenarios and counterexamples", () => {
