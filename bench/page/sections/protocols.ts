@@ -6,7 +6,6 @@ import type { Section } from "./Section.ts"
 
 export const protocols: Section = {
   name: "protocols",
-  headline: { what: "Exploring your own protocol, by CPU time", peer: "TLC" },
   tools: ["Java"],
   seconds: 170,
   measure: async (quick) =>

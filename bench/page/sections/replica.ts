@@ -18,7 +18,6 @@ const rowOf = (name: string, rounds: ReadonlyArray<Round>): Comparison => {
 
 export const replica: Section = {
   name: "replica",
-  headline: { what: "Commands a second of your own state machine", peer: "hashicorp/raft" },
   tools: ["Go"],
   seconds: 50,
   measure: async (quick) => {

@@ -9,7 +9,6 @@ import type { Section } from "./Section.ts"
 
 export const transactions: Section = {
   name: "transactions",
-  headline: { what: "Writes a second in a sharded cluster", peer: "etcd, which has no shards" },
   tools: ["etcd", "Go"],
   seconds: 70,
   measure: async (quick) => {

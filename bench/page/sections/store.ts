@@ -6,7 +6,7 @@ import { etcd, lockstep } from "../../cluster/kinds.ts"
 import { buildLoad } from "../../cluster/load.ts"
 import type { Planned } from "../../cluster/rows.ts"
 import type { Figures } from "../../cluster/sides.ts"
-import { DELAY_MS, measureSlowDisk } from "../../cluster/slowDisk.ts"
+import { measureSlowDisk } from "../../cluster/slowDisk.ts"
 import { both, compareRates, pick, tableOf } from "./cells.ts"
 import { paceOf } from "./Section.ts"
 import type { Section, Table } from "./Section.ts"
@@ -57,7 +57,6 @@ export const writes: Section = {
 
 export const slowDisk: Section = {
   name: "slow-disk",
-  headline: { what: `Durable writes a second, each fsync ${DELAY_MS} ms slower`, peer: "etcd" },
   tools: ["etcd", "Go", "strace"],
   seconds: 55,
   measure: async (quick) => table("writes", await measureSlowDisk(paceOf(quick)))
@@ -65,7 +64,6 @@ export const slowDisk: Section = {
 
 export const reads: Section = {
   name: "reads",
-  headline: { what: "Linearizable reads a second", peer: "etcd" },
   tools: ["etcd", "Go"],
   seconds: 85,
   measure: async (quick) => {
