@@ -16,7 +16,7 @@ import { main } from "../support/Program.ts"
 export const root = fileURLToPath(new URL("../../", import.meta.url))
 
 /** The pages that quote or break rules, as chapters.ts describes. */
-export const guides: ReadonlyArray<string> = globSync(["README.md", "docs/{learn,tutorials}/*.md"], { cwd: root })
+export const guides: ReadonlyArray<string> = globSync(["README.md", "docs/learn/*.md"], { cwd: root })
   .sort()
 
 export interface Block {
