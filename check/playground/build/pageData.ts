@@ -41,7 +41,9 @@ const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): Readonl
 export const pageData = async (): Promise<Data> => {
   const modules = engineModules()
   const models = allModels()
-  const texts = Object.fromEntries([...ruleFiles, ...ruleFiles.map(specFileOf)].map((file) => [file, read(file)]))
+  // A specification compresses best right after its TypeScript.
+  const files = ruleFiles.flatMap((file) => [file, specFileOf(file)])
+  const texts = Object.fromEntries(files.map((file) => [file, read(file)]))
   const lessons = globSync("check/playground/lessons/*.txt", { cwd: root }).toSorted()
   const table = new Set(loadModels().map(({ name }) => name))
   const offered = offeredMutants(models, texts)
