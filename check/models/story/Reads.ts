@@ -1,8 +1,9 @@
 /** The ReadIndex reads of a run, and the values that they return. */
 import { decode } from "../../../src/kv/Encoding.ts"
 import { valueOf } from "../../../src/kv/Map.ts"
-import { Confirmed, ReadIndex } from "../../../src/raft/Read.ts"
+import { ReadIndex } from "../../../src/raft/Read.ts"
 import type { Server } from "../../../src/raft/Server.ts"
+import { ConfirmedBy } from "../../../src/raft/Vouch.ts"
 import { MachineAt } from "../../../src/raft/World.ts"
 import type { Cluster } from "../cluster/Cluster.ts"
 import { mapAt } from "./Answers.ts"
@@ -31,7 +32,8 @@ export const readsAfter = (
     const leader = cluster.servers.get(read.leader)!
     const isWaiting = read.answeredAt === undefined && !cluster.down.has(leader.id)
     if (!isWaiting || !steps.some(({ after }) => after.id === leader.id)) return read
-    if (!around(() => Confirmed(leader, read)) || leader.lastApplied < read.index) return read
+    // A scenario has only the messages of Raft, so heartbeats alone confirm its reads.
+    if (!around(() => ConfirmedBy(leader, read, [])) || leader.lastApplied < read.index) return read
     return { ...read, answeredAt: depth, value: valueAt(leader, read) }
   })
 }

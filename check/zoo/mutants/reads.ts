@@ -50,10 +50,21 @@ export const readMutants: ReadonlyArray<Mutant> = [
       file: read,
       from: "s.currentTerm === read.term && IsQuorum(s, answering(s, (round) => round > read.round))",
       to: "s.currentTerm === read.term"
+    }, {
+      file: vouch,
+      from: `
+  && IsQuorum(s, [
+    ...new Set([s.id, ...vouchers, ...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])
+  ])`,
+      to: ""
     }],
     spec: [{
       file: specRead,
       from: "  /\\ IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})\n",
+      to: ""
+    }, {
+      file: specVouch,
+      from: "  /\\ IsQuorum(s, {s.id} \\cup vouchers \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})\n",
       to: ""
     }],
     expected: [{ model: "read", name: "ReadsAreFresh" }]
@@ -62,8 +73,8 @@ export const readMutants: ReadonlyArray<Mutant> = [
     id: "Q06",
     rule: "diss. 6.4",
     title: "replies to an earlier heartbeat round confirm a read (etcd #20418)",
-    edits: [{ file: read, from: "round > read.round", to: "round >= read.round" }],
-    spec: [{ file: specRead, from: "s.answered[j] > read.round", to: "s.answered[j] >= read.round" }],
+    edits: [read, vouch].map((file) => ({ file, from: "> read.round", to: ">= read.round" })),
+    spec: [specRead, specVouch].map((file) => ({ file, from: "> read.round", to: ">= read.round" })),
     expected: [{ model: "read", name: "ReadsAreFresh" }]
   },
   {
@@ -165,8 +176,8 @@ export const readMutants: ReadonlyArray<Mutant> = [
     id: "Q13",
     rule: "diss. 6.4",
     title: "a read of an earlier term is confirmed when the same server leads again",
-    edits: [{ file: read, from: "s.currentTerm === read.term && ", to: "" }],
-    spec: [{ file: specRead, from: "  /\\ s.currentTerm = read.term\n", to: "" }],
+    edits: [read, vouch].map((file) => ({ file, from: " && s.currentTerm === read.term", to: "" })),
+    spec: [specRead, specVouch].map((file) => ({ file, from: "  /\\ s.currentTerm = read.term\n", to: "" })),
     expected: [{ model: "zoo-read-outlives", name: "ReadsAreFresh" }]
   },
   {

@@ -56,8 +56,7 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
   },
   Read: {
     ReadIndex: "A leader begins a read by noting its `commitIndex`. It must first have committed an entry of its term.",
-    Confirmed: "A read is confirmed once a majority has answered a heartbeat sent after the read began. No other "
-      + "leader can have committed anything before that read.",
+    Confirmed: "The invariants use this case of `ConfirmedBy`, which counts only heartbeats. No server calls it.",
     HoldsLease: "A leader may answer a read on its own while a majority has acknowledged a heartbeat so recently that "
       + "none of those servers may vote for another leader yet."
   },
@@ -130,7 +129,8 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
   },
   Vouch: {
     Vouches: "A server confirms a leader if it is still in that leader's term.",
-    ConfirmedBy: "A read is confirmed once a majority has confirmed the leader, or has answered a later heartbeat.",
+    ConfirmedBy: "A read is confirmed once a majority has confirmed the leader, or has answered a heartbeat sent "
+      + "after the read began. No newer leader can have committed anything before that read.",
     Ticket: "The leader gives a follower a read index at once if that follower's own confirmation completes a majority."
   },
   World: {
