@@ -5,3 +5,20 @@ export const lessonName = (id: string): string => id.replace(/^\d+[a-z]-/, "")
 /** The id of the chapter or challenge with this name. */
 export const lessonNamed = (name: string, ids: ReadonlyArray<string>): string | undefined =>
   ids.find((id) => lessonName(id) === name)
+
+/** The pages of docs/learn, each with the ids of the lessons that it explains. */
+const chapters: Readonly<Record<string, RegExp>> = {
+  "raft-from-the-start": /^00/,
+  "1-elections": /^(01|08|13[ab])/,
+  "2-replication": /^(02|05|06|13[c-fi])/,
+  "3-crashes": /^03/,
+  "4-snapshots": /^(07|13[gh])/,
+  "5-membership": /^09/,
+  "6-clients": /^(04|10|11)/,
+  "7-sharding": /^12[ac]/,
+  "8-transactions": /^12b/
+}
+
+/** The lesson's chapter of the manual, as a path below `docs`. */
+export const manualPageOf = (id: string): string =>
+  `learn/${Object.keys(chapters).find((name) => chapters[name]!.test(id))}.md`

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process"
 import { createHash } from "node:crypto"
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import { promisify } from "node:util"
 import { gunzipSync } from "node:zlib"
 import type { Data, Opened } from "./Data.ts"
@@ -10,6 +11,8 @@ import { jsonElement } from "./jsonElement.ts"
 
 const root = join(import.meta.dirname, "../..")
 const prebuilt = join(import.meta.dirname, "playground.html")
+/** In the package, `root` is the directory `dist`, and the manual is beside it. */
+const manual = pathToFileURL(join(root, existsSync(prebuilt) ? "../docs/" : "docs/")).href
 const hour = 60 * 60 * 1000
 
 const sourcesDigest = (): string => {
@@ -41,7 +44,7 @@ const built = async (): Promise<string> => {
 /** The page, which starts with this run. Without one, it starts with the first lesson. */
 export const playgroundPage = async (opened: Opened = {}): Promise<string> =>
   readFileSync(existsSync(prebuilt) ? prebuilt : await built(), "utf8")
-    .replace(jsonElement("opened", {}), () => jsonElement("opened", opened))
+    .replace(jsonElement("opened", {}), () => jsonElement("opened", opened) + jsonElement("manual", { url: manual }))
 
 /** The data of the page. With `linkRules`, it gives the page's engine without a browser. */
 export const playgroundData = async (): Promise<Data> => {

@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { Moment } from "../../../check/models/scenario/Stepper.ts"
+import { manualPageOf } from "../../../check/playground/lessonNames.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import type { Rules } from "../../../check/playground/page/engine/Rules.ts"
 import { isSolved } from "../../../check/playground/page/lessons/isSolved.ts"
@@ -8,7 +10,7 @@ import type { Part } from "../../../check/playground/page/lessons/parseLesson.ts
 import { routesOf } from "../../../check/playground/page/lessons/routes.ts"
 import type { Route } from "../../../check/playground/page/lessons/routes.ts"
 import { Node } from "../../../check/playground/page/session/Node.ts"
-import { playgroundData } from "../../support/Playground.ts"
+import { playgroundData, playgroundPage } from "../../../check/playground/playgroundPage.ts"
 
 const data = await playgroundData()
 const parts = Object.entries(data.lessons).map(([id, source]) => parseLesson(id, source))
@@ -33,6 +35,11 @@ describe("the lessons", () => {
     expect(numbers(parts)).toEqual(all)
     expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(all)
     expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(new Set([...all].slice(1)))
+  })
+
+  it("each link to a chapter of the manual that exists", async () => {
+    const { url } = JSON.parse(/<script id="manual"[^>]*>([^<]*)/.exec(await playgroundPage())![1]!)
+    expect(Object.keys(data.lessons).filter((id) => !existsSync(new URL(url + manualPageOf(id))))).toEqual([])
   })
 
   it("name the file and the line that a challenge lacks", () => {

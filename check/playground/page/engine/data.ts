@@ -8,3 +8,6 @@ const bytes = new Uint8Array(packed.length).map((_, n) => packed.charCodeAt(n))
 const unpacked = new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip")))
 
 export const data: Data = { ...await unpacked.json(), opened: JSON.parse(textOf("opened")) }
+
+/** The `file:` URL of the directory `docs` of the installation that wrote this page. */
+export const manualUrl: string | undefined = JSON.parse(textOf("manual") || "{}").url

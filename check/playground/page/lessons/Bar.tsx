@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact"
 import { back, forward, setPlaying, useSession } from "../session/session.ts"
+import { ManualLink } from "./ManualLink.tsx"
 import { sceneOf } from "./scene.ts"
 
 export interface BarProps {
@@ -39,7 +40,9 @@ export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarPro
         <button class="lesson-play" data-playing={playing} onClick={() => setPlaying(!playing)}>
           {playing ? "Pause" : "Play"}
         </button>
-        <small class="lesson-caption">{caption}</small>
+        <small class="lesson-caption">
+          <span>{caption}</span> {session.lesson !== undefined && <ManualLink lesson={session.lesson} />}
+        </small>
       </nav>
       <div class="lesson-text" aria-live="polite">
         <p>{children}</p>
