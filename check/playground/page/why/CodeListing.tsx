@@ -1,4 +1,4 @@
-/** A rule's text with syntax colours and marks, scrolled to the deciding condition. */
+/** A rule's text with syntax colours and marks and without comments, scrolled to the deciding condition. */
 import type { ComponentChildren, JSX } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
 import { commonEnds } from "./lineChanges.ts"
@@ -26,6 +26,14 @@ export const Truth = ({ value }: { readonly value: boolean }): JSX.Element => (
 )
 
 const overlaps = (a: Range, b: Range): boolean => a.start < b.end && b.start < a.end
+
+/** What remains of a comment: the rules of Figure 2 that it names. The sentences above the code explain them. */
+const labelOf = ({ text }: Token): string => {
+  const ids = text.match(/Fig2\.\w+/g)
+  return ids === null ? "" : `${text.startsWith("/") ? "//" : "\\*"} ${ids.join(", ")}`
+}
+
+const commentToLineEnd = /\s*(\/\/|\\\*).*/
 
 const styleOf = (token: Token, text: string): string => {
   if (token.kind !== "word") return `why-${token.kind}`
@@ -111,6 +119,8 @@ export const CodeListing = ({ explained, label, listing, onKeyDown, onUnfold }: 
         )
       }
       const token = lineTokens.find((token) => overlaps(token, piece))
+      if (token?.kind === "comment")
+        return token.start === piece.start && <span class="why-comment">{labelOf(token)}</span>
       const around = lineMarks.filter((mark) => overlaps(mark, piece))
       const innermost = around.findLast((mark) => mark.kind !== "value")
       return (
@@ -138,7 +148,15 @@ export const CodeListing = ({ explained, label, listing, onKeyDown, onUnfold }: 
   const removed = removedLines(original ?? [], lines)
   const isAdded = (line = "") => original?.includes(line) === false && line.trim() !== ""
   const removedBefore = (n: number) =>
-    removed.get(n)?.map((line) => <RemovedLine line={line} successor={isAdded(lines[n]) ? lines[n]! : ""} />)
+    removed.get(n)?.map((line) => line.replace(commentToLineEnd, "")).filter(Boolean).map((line) => (
+      <RemovedLine line={line} successor={isAdded(lines[n]) ? lines[n]! : ""} />
+    ))
+  const isOnlyComment = (line: Range): boolean =>
+    !folds.some((fold) => overlaps(fold, line))
+    && tokens.some((token) =>
+      token.kind === "comment" && labelOf(token) === "" && overlaps(token, line)
+      && (text.slice(line.start, token.start) + text.slice(token.end, line.end)).trim() === ""
+    )
   let at = start
   return (
     <div class="why-code" ref={box} role="group" aria-label={label} tabIndex={0} onKeyDown={onKeyDown}>
@@ -146,6 +164,7 @@ export const CodeListing = ({ explained, label, listing, onKeyDown, onUnfold }: 
         const range = { start: at, end: at + line.length }
         at = range.end + 1
         if (folds.some((fold) => fold.start < range.start && range.end <= fold.end)) return null
+        if (isOnlyComment(range)) return removedBefore(n)
         return (
           <>
             {removedBefore(n)}
