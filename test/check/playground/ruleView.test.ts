@@ -21,7 +21,7 @@ const rules = ruleFiles.flatMap((file) =>
   rulesIn(sources, file).map((name) => {
     const { tla } = ruleView(sources, { file, name })
     const conditions = observationsOf(sources, { file, name })
-      .filter(({ kind }) => kind === "test")
+      .filter(({ isInLoop, kind }) => kind === "test" && !isInLoop)
       .map(({ code }) => oneLine(code))
     return { file, name, tla, conditions, counterparts: counterpartsOf(name, conditions, tla.text, tla) }
   })
@@ -33,7 +33,7 @@ const paired = (conditions: ReadonlyArray<string>, body: string): ReadonlyArray<
     .map((found) => found && `${found.start}: ${body.slice(found.start, found.end)}`)
 
 describe("conditions in both languages", () => {
-  it.each(["src/raft/", "src/"])("at least nine in ten of those in %s are marked", (under) => {
+  it.each(["src/raft/", "src/"])("at least nine in ten of those outside loops in %s are marked", (under) => {
     const found = rules.filter(({ file }) => file.startsWith(under)).flatMap(({ counterparts }) => counterparts)
     expect(found.length).toBeGreaterThan(150)
     expect(found.filter(Boolean).length / found.length).toBeGreaterThanOrEqual(0.9)

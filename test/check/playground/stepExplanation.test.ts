@@ -67,7 +67,8 @@ describe("the rule of a step", () => {
     })
     expect(view(node, { suggested: "NotCalled" })!.name).toBe("AdvanceCommitIndex")
     const { tla, typescript } = view(node, { suggested: "Replicate" })!
-    expect([marked(typescript), marked(tla)]).toEqual([["false: next <= last"], ["true: next > last"]])
+    expect([marked(typescript), marked(tla)]).toEqual([["false: next <= last"], []])
+    expect(marked(view(node)!.tla)).toEqual(["false: committed = {}"])
   })
 
   it("a changed rule opens where it acts, with its former lines and without marks in the TLA+", () => {

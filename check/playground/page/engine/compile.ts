@@ -16,6 +16,7 @@ export interface Range {
 export interface Site extends Range {
   readonly kind: "test" | "value" | "arm" | "statement"
   readonly name?: string
+  readonly isInLoop?: boolean
 }
 
 export interface Sites {
@@ -63,6 +64,7 @@ const requireOf = ({ source, specifiers }: ImportDeclaration): string =>
 const generate = (file: string, text: string, program: Program, hasProbes: boolean): Sites & { code: string } => {
   const sites: Array<Site> = []
   const functions: Record<string, Range> = {}
+  let loopEnd = 0
 
   /** The node's text, with each child replaced. */
   const copy = (node: Node, each: (child: AnyNode) => string): string => {
@@ -76,7 +78,7 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
   }
 
   const probe = ({ start, end, loc }: Node, site: Omit<Site, keyof Range>): string =>
-    `$probe.at(${sites.push({ start, end, ...site }) - 1},${loc?.start.line}`
+    `$probe.at(${sites.push({ start, end, isInLoop: start < loopEnd, ...site }) - 1},${loc?.start.line}`
 
   /** A function's result is a condition if it is a comparison. */
   const returned = (node: AnyNode, depth: number): string =>
@@ -122,6 +124,7 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
       case "ForStatement":
       case "ForInStatement":
       case "ForOfStatement":
+        loopEnd = Math.max(loopEnd, node.end)
         return copy(node, (child) => {
           if (child === node.body && hasProbes) return `{$probe.turn(${lineOf(node)});${plain(child)}}`
           return "test" in node && child === node.test ? test(child) : plain(child)

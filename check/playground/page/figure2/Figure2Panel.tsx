@@ -6,6 +6,7 @@ import type { Rule } from "../../figure2/Figure2.ts"
 import { firedIn } from "../../figure2/fired.ts"
 import type { Fired } from "../../figure2/fired.ts"
 import { figure2Rules, ruleGroups } from "../../figure2/rules.ts"
+import { sentenceInForce } from "../../figure2/sentenceInForce.ts"
 import { data } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import { Fields } from "./Fields.tsx"
@@ -30,7 +31,7 @@ const RuleCard = ({ fired, onOpen, rule }: Props & { readonly rule: Rule }): JSX
     </span>
     {fired.has(rule.id) && <span class="figure2-effect">{fired.get(rule.id)}</span>}
     <span class="figure2-sentence">
-      <Prose text={rule.sentence} />
+      <Prose text={sentenceInForce(rule, useSession().node.moment)} />
     </span>
   </button>
 )

@@ -6,6 +6,7 @@ import { typescriptOf } from "../../figure2/Figure2.ts"
 import type { Rule } from "../../figure2/Figure2.ts"
 import { notInProof, proofParts, proofPartsOf } from "../../figure2/proofParts.ts"
 import type { ProofPart } from "../../figure2/proofParts.ts"
+import { sentenceInForce } from "../../figure2/sentenceInForce.ts"
 import { offeredBugs } from "../../search/bugs.ts"
 import { openChecker } from "../checker/store.ts"
 import { data } from "../engine/data.ts"
@@ -104,7 +105,7 @@ export const RuleDialog = ({ onClose, rule }: Props): JSX.Element => {
     <Dialog title={`${rule.id}: ${rule.title}`} onClose={onClose}>
       <div class="figure2-detail">
         <p class="figure2-statement">
-          <Prose text={rule.sentence} />
+          <Prose text={sentenceInForce(rule, useSession().node.moment)} />
         </p>
         <Difference text={rule.differs} />
         <nav>

@@ -15,7 +15,7 @@ interface Props {
 export const Sentences = ({ isCalled, isChanged, rule }: Props): JSX.Element => {
   const { engine, node } = useSession()
   const [showsAll, showAll] = useState(false)
-  const all = sentencesOf(rule)
+  const all = sentencesOf(rule, node.moment)
   const chosen = isCalled ? sentencesFor(all, new Set(firedIn(engine, node.moment, node.calls).keys())) : all
   return (
     <p class="why-summary">

@@ -12,7 +12,7 @@ import { listedCalls, openedCall } from "./chooseCall.ts"
 import { CodeListing, Truth } from "./CodeListing.tsx"
 import { unusedExtensions } from "./extensions.ts"
 import { RuleEditor } from "./RuleEditor.tsx"
-import { isChanged, isShown, rulesIn, ruleView } from "./ruleView.ts"
+import { isChanged, isShown, languagesDiffer, rulesIn, ruleView, runsChanged } from "./ruleView.ts"
 import type { RuleName, RuleView, Sources } from "./ruleView.ts"
 import { Sentences } from "./Sentences.tsx"
 import { StepSummary } from "./StepSummary.tsx"
@@ -42,11 +42,13 @@ const changedRule = (sources: Sources): RuleName | undefined =>
     .flatMap((file) => rulesIn(sources, file).map((name) => ({ file, name })))
     .find((rule) => isChanged(sources, rule))
 
-const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string => {
+const tlaNote = ({ edits }: Session, sources: Sources, view: RuleView, isCalled: boolean): string => {
   if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
   if (view.tla.original !== undefined) return "The bug is injected here too. A changed rule has no marks."
-  if (view.typescript.original !== undefined) return "No marks: the bug changes only the TypeScript."
-  return isCalled ? "Marks are copied from the TypeScript." : "Hover over a symbol for help."
+  if (view.typescript.original !== undefined || languagesDiffer(sources)) {
+    return "No marks: the bug changes only the TypeScript."
+  }
+  return isCalled ? "Marks follow from the TypeScript." : "Hover over a symbol for help."
 }
 
 const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => void; readonly sources: Sources }) => {
@@ -154,7 +156,11 @@ export const WhyPanel = (): JSX.Element => {
           )}
         </p>
       </div>
-      <Sentences rule={rule} isCalled={call !== undefined} isChanged={typescript.original !== undefined} />
+      <Sentences
+        rule={rule}
+        isCalled={call !== undefined}
+        isChanged={call === undefined ? isChanged(sources, rule) : runsChanged(sources, call, node.calls)}
+      />
       <div class="why-panes">
         <section class="why-pane why-typescript">
           <header>
@@ -183,7 +189,7 @@ export const WhyPanel = (): JSX.Element => {
           </header>
           <CodeListing listing={typescript} label="The rule in TypeScript" onUnfold={onUnfold} />
         </section>
-        <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} onUnfold={onUnfold} />
+        <TlaPane view={view} note={tlaNote(session, sources, view, call !== undefined)} onUnfold={onUnfold} />
       </div>
       {editing !== undefined && (
         <RuleEditor

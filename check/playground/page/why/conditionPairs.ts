@@ -1,6 +1,6 @@
 /**
  * Conditions that the two languages word differently. The TLA+ has the value of the TypeScript, or the opposite value
- * if the pair is `negated`. The operands of one `||` or `&&` may share a counterpart.
+ * if the pair is `negated`. The operands of one `||` or `&&` may share a counterpart. A condition in a loop has none.
  */
 
 export type ConditionPair = readonly [typescript: string, tla: string, relation?: "negated"]
@@ -11,7 +11,10 @@ const atHome = `phase \\in {"decide", "settle", "forget"}`
 /** By the name of the rule. */
 export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair>>> = {
   // Raft.
-  AdvanceCommitIndex: [["n > s.commitIndex", "n \\in s.commitIndex + 1 .. lastIndex(s.log)"]],
+  AdvanceCommitIndex: [
+    ["n > s.commitIndex", "committed = {}", "negated"],
+    ["termAt(s.log, n) === s.currentTerm", "committed = {}", "negated"]
+  ],
   HasLeases: [["(s.settings.lease ?? 0) > 0", "Settings.lease > 0"]],
   Eligible: [
     ["Voters(InForce(s)).includes(s.id)", eligible],
@@ -26,7 +29,6 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["limit > 0", "Settings.maxInflightBytes > 0"],
     ["sizeOf(s.log, match + 1, end) > limit", "sizeOf(s.log, match + 1, end) > Settings.maxInflightBytes"]
   ],
-  Replicate: [["next <= last", "next > last", "negated"]],
   Full: [
     ["s.commitIndex + 1 < last", "s.commitIndex + 1 < lastIndex(log)"],
     [
@@ -34,24 +36,7 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
       "sizeOf(log, s.commitIndex + 1, lastIndex(log)) > Settings.maxUncommittedBytes"
     ]
   ],
-  Extend: [["!s.members.includes(j)", "j \\in Peers(l) \\ s.members"]],
-  batchEnd: [
-    ["end < last", "k \\in next + 1 .. last"],
-    [
-      "(size += Size(entryAt(s.log, end + 1))) <= s.settings.maxBatchBytes",
-      "sizeOf(s.log, next, k) <= Settings.maxBatchBytes"
-    ]
-  ],
-  firstNew: [
-    ["k <= prev + entries.length", "k \\in Max({prev, log.lastIncludedIndex}) + 1 .. prev + Len(entries)"],
-    ["k <= lastIndex(log)", "k > lastIndex(log)", "negated"],
-    ["termAt(log, k) === entries[k - prev - 1]!.term", "termAt(log, k) # entries[k - prev].term", "negated"]
-  ],
-  firstOfTerm: [
-    ["first - 1 > log.lastIncludedIndex", "n \\in log.lastIncludedIndex + 1 .. k"],
-    ["termAt(log, first - 1) === termAt(log, k)", "termAt(log, n) = termAt(log, k)"]
-  ],
-  BackUp: [["k >= first", "k \\in Max({match + 1, s.log.lastIncludedIndex}) .. m.rejectedIndex - 1"]],
+  BackUp: [["k >= first", "ours # {}"], ["termAt(s.log, k) === m.conflictTerm", "ours # {}"]],
   Answered: [
     ["!s.settings.checkQuorum", "Settings.checkQuorum", "negated"],
     ["round <= (l.answered[j] ?? 0)", "round <= latest"]
@@ -84,27 +69,9 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     + "...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])])",
     "IsQuorum(s, {s.id} \\cup vouchers \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})"
   ]],
-  Ticket: [
-    ["read !== undefined", "r \\in ReadIndex(s)"],
-    ["read.term === term", "r.term = term"],
-    ["ConfirmedBy(s, read, [j])", "ConfirmedBy(s, r, {j})"]
-  ],
+  // `r` ranges over at most one read.
+  Ticket: [["read.term === term", "r.term = term"], ["ConfirmedBy(s, read, [j])", "ConfirmedBy(s, r, {j})"]],
   IsIndispensable: [["!IsQuorum(s, Voters(now).filter((j) => j !== s.id))", "~ IsQuorum(s, Voters(now) \\ {s.id})"]],
-
-  // Raft's snapshots and the shards both have a rule of this name.
-  Install: [
-    ["m.lastIncludedIndex <= lastIndex(s.log)", "m.lastIncludedIndex <= lastIndex(@)"],
-    [
-      "termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm",
-      "termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm"
-    ],
-    ["hasArrived(g, i, s, num)", "hasArrived(g, i, s, piece.num)"],
-    ["done", "piece.done"],
-    ["num > g.config.num", "piece.num > g.config.num"],
-    ["copy !== before.copy", "piece.copy # before.copy"],
-    ["offset !== before.pieces", "piece.offset # before.pieces"],
-    ["!done", "~ piece.done"]
-  ],
 
   // Sessions.
   Hear: [
@@ -124,11 +91,20 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["obstacle !== undefined", "isLocked(content.kv, entry.request)"],
     [`request.type === "open"`, `entry.request.type = "open"`]
   ],
-  Reconfigure: [
-    ["dest === i", "config.holder[s] # i", "negated"],
-    ["holderOf(g.config, s) === null", "g.config.holder[s] = Nil"]
+  // Raft's snapshots and the shards both have a rule of this name.
+  Install: [
+    ["m.lastIncludedIndex <= lastIndex(s.log)", "m.lastIncludedIndex <= lastIndex(@)"],
+    [
+      "termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm",
+      "termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm"
+    ],
+    ["hasArrived(g, i, s, num)", "hasArrived(g, i, s, piece.num)"],
+    ["done", "piece.done"],
+    ["num > g.config.num", "piece.num > g.config.num"],
+    ["copy !== before.copy", "piece.copy # before.copy"],
+    ["offset !== before.pieces", "piece.offset # before.pieces"],
+    ["!done", "~ piece.done"]
   ],
-  joined: [["end === null", "end(key) # Nil", "negated"]],
   hasArrived: [["!awaits(g, i, s)", "s \\notin awaited(g, i)"]],
   arrivingIn: [["here === undefined", "s \\in DOMAIN g.arriving", "negated"]],
 
@@ -147,7 +123,6 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["response === false", "response = Nil", "negated"]
   ],
   Step: [[`type === "no"`, `type \\in {"no", "refused"}`], [`type === "refused"`, `type \\in {"no", "refused"}`]],
-  blockerOf: [["id !== undefined", "\\E pair \\in intent.held : pair[1] \\in keys"]],
   swapped: [["response !== true", "~ done.response"]],
   Prepare: [["swapped(store, swap) === undefined", "swapped(store, swap) = Nil"]],
   Decide: [["after === undefined", "after = Nil"]],
@@ -155,6 +130,5 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["Table.get(store.ledger.records, id) !== undefined", "\\E record \\in store.ledger.records : record.id = id"],
     ["vote === undefined", `voteIn(store, slotOf(id)) = "open"`]
   ],
-  Abort: [["end !== null", "pair[2] # Nil"]],
   Commit: [["intent === undefined", "intentsOf(store, id) = {}"]]
 }

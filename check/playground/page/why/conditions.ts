@@ -39,6 +39,13 @@ const continuesAfter = /^(\.|\.\.|[-+*%<>#=[(]|[<>=]=|\|->|\\(in|notin|cup|cap|o
 const codeTokens = (text: string, range?: Range): ReadonlyArray<Token> =>
   tlaTokens(text, range).filter(({ kind }) => kind !== "comment")
 
+/** Whether the text names a variable that the tokens bind, as in `{n \in S : …}`. It then has no single value. */
+const namesBound = (tokens: ReadonlyArray<Token>, text: string): boolean =>
+  tokens.some(({ text: name }, n) =>
+    tokens[n + 1]?.text === "\\in" && /^([{[:]|\\[AE]|CHOOSE)$/.test(tokens[n - 1]?.text ?? "")
+    && codeTokens(text).some((word, k, words) => word.text === name && words[k - 1]?.text !== ".")
+  )
+
 /** Where `wanted` occurs among the tokens as a whole condition. */
 const occurrences = (tokens: ReadonlyArray<Token>, wanted: string, isNegated: boolean): ReadonlyArray<Counterpart> => {
   const words = codeTokens(wanted)
@@ -66,7 +73,9 @@ export const counterpartsOf = (
   return texts.map((condition, n) => {
     const pair = conditionPairs[name]?.find(([typescript]) => typescript === condition)
     const found = [
-      ...wordings(condition).flatMap((wording) => occurrences(tokens, wording, false)),
+      ...wordings(condition).flatMap((wording) =>
+        namesBound(tokens, wording) ? [] : occurrences(tokens, wording, false)
+      ),
       ...pair === undefined ? [] : occurrences(tokens, pair[1], pair[2] === "negated")
     ].sort((a, b) => a.start - b.start)
     const repeat = texts.slice(0, n).filter((earlier) => earlier === condition).length

@@ -1,6 +1,6 @@
 /** A rule in both languages, with what the probes saw in one call of it. */
 import type { Texts } from "../../Data.ts"
-import { specFileOf } from "../../ruleFiles.ts"
+import { ruleFiles, specFileOf } from "../../ruleFiles.ts"
 import type { Call, Rules, Site } from "../engine/Rules.ts"
 import { branches, placeOf } from "./branches.ts"
 import { counterpartsOf, definitionOf, oneLine } from "./conditions.ts"
@@ -77,6 +77,17 @@ const operatorText = (spec: string, name: string): string | undefined => {
 export const isChanged = ({ originals, texts }: Sources, { file, name }: RuleName): boolean =>
   texts[file] !== originals[file] && declarationIn(texts[file]!, name) !== declarationIn(originals[file]!, name)
 
+/** Whether the call ran a changed rule: itself, or one that it called. `calls` are all calls of the step. */
+export const runsChanged = (sources: Sources, call: Call, calls: ReadonlyArray<Call>): boolean => {
+  const later = calls.slice(calls.indexOf(call) + 1)
+  const end = later.findIndex(({ depth }) => depth <= call.depth)
+  return [call, ...end < 0 ? later : later.slice(0, end)].some((rule) => isChanged(sources, rule))
+}
+
+/** Whether a bug has changed a file in TypeScript only. */
+export const languagesDiffer = ({ originals, texts }: Sources): boolean =>
+  ruleFiles.some((file) => texts[file] !== originals[file] && texts[specFileOf(file)] === originals[specFileOf(file)])
+
 interface Observation extends Site {
   readonly code: string
   readonly isSeen: boolean
@@ -87,8 +98,13 @@ interface Observation extends Site {
 export const observationsOf = (sources: Sources, { file, name }: RuleName, call?: Call): ReadonlyArray<Observation> => {
   const [text, { functions, sites }] = [sources.texts[file]!, sources.sitesOf(file)]
   const { end, start } = functions[name]!
+  const order = [...call?.seen.keys() ?? []]
+  // A value is out of date if its loop has since returned to an earlier place.
+  const isOutdated = (site: Site, n: number): boolean =>
+    site.kind !== "statement" && order.includes(n)
+    && order.slice(order.indexOf(n)).some((later) => sites[later]!.end <= site.start)
   const own = sites.flatMap((site, n) =>
-    start <= site.start && site.end <= end
+    start <= site.start && site.end <= end && !isOutdated(site, n)
       ? [{ ...site, isSeen: call?.seen.has(n) ?? false, value: call?.seen.get(n) }]
       : []
   )
@@ -165,7 +181,9 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
   const originalTla = correctTla === operatorText(spec, name) ? undefined : correctTla?.split("\n")
   const own = call === undefined ? [] : observationsOf(sources, rule, call)
   const conditions = own.filter(({ kind }) => kind === "test")
-  const counterparts = counterpartsOf(name, conditions.map(({ code }) => code), spec, operator)
+  // A loop shows its last turn, to which nothing in the specification corresponds.
+  const paired = conditions.filter(({ isInLoop }) => !isInLoop)
+  const counterparts = counterpartsOf(name, paired.map(({ code }) => code), spec, operator)
   const folds = (original ?? originalTla ? [] : branches[name] ?? []).flatMap(([needing, inTypescript, inTla]) => {
     const [typescript, tla] = [placeOf(inTypescript, text, { start, end }), placeOf(inTla, spec, operator)]
     if (typescript === undefined || tla === undefined || !needing.every((one) => unused.includes(one))) return []
@@ -178,7 +196,7 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
   const marks: Array<Mark> = []
   const tlaMarks = new Map<string, Mark>()
   const markTla = (range: Range | undefined, mark: Mark) => {
-    if (range === undefined || !marksTla || original !== undefined) return
+    if (range === undefined || !marksTla || original !== undefined || languagesDiffer(sources)) return
     // Of the conditions that share a counterpart, the one evaluated last gives the value of the whole.
     tlaMarks.set(`${range.start} ${range.end}`, { ...mark, start: range.start, end: range.end })
   }
@@ -188,7 +206,7 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
     if (!site.isSeen) marks.push({ ...range, kind: "skipped" })
     else if (site.kind === "test") {
       const mark = { ...range, kind: "condition", value: Boolean(site.value), decides: site === deciding } as const
-      const counterpart = counterparts[conditions.indexOf(site)]
+      const counterpart = counterparts[paired.indexOf(site)]
       marks.push(mark)
       markTla(counterpart, { ...mark, value: mark.value !== counterpart?.isNegated })
     } else if (site.kind === "value" && text.slice(start, site.start).includes(`const ${site.name}`)) {
@@ -196,7 +214,7 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
       if (shortText(site.value) === undefined) continue
       const mark = { ...range, kind: "value", label: `${site.name} = ${shortText(site.value)}` } as const
       marks.push(mark)
-      if (!Array.isArray(site.value)) markTla(definitionOf(site.name!, spec, operator), mark)
+      if (!Array.isArray(site.value) && !site.isInLoop) markTla(definitionOf(site.name!, spec, operator), mark)
     }
   }
   return {

@@ -1,4 +1,6 @@
 /** The sentences that the panel shows above a rule. */
+import type { Moment } from "../../../models/scenario/Stepper.ts"
+import { sentenceInForce } from "../../figure2/sentenceInForce.ts"
 import { rulesOf } from "../../figure2/rules.ts"
 import { ruleSentences } from "./ruleSentences.ts"
 import type { RuleName } from "./ruleView.ts"
@@ -10,11 +12,14 @@ export interface Sentence {
   readonly text: string
 }
 
-/** The rule's own sentence, if it has one, and then those of Figure 2. */
-export const sentencesOf = ({ file, name }: RuleName): ReadonlyArray<Sentence> => {
+/** The rule's own sentence, if it has one, and then those of Figure 2 as they hold at `moment`. */
+export const sentencesOf = ({ file, name }: RuleName, moment?: Moment): ReadonlyArray<Sentence> => {
   const text = ruleSentences[file.replaceAll(/^.*\/|\.ts$/g, "")]?.[name]
   const figure = file.startsWith("src/raft/") ? rulesOf(name) : []
-  return [...text === undefined ? [] : [{ text }], ...figure.map(({ id, sentence }) => ({ id, text: sentence }))]
+  return [
+    ...text === undefined ? [] : [{ text }],
+    ...figure.map((rule) => ({ id: rule.id, text: sentenceInForce(rule, moment) }))
+  ]
 }
 
 /** The sentences that explain one call: those of the rules that fired, or else the rule's own, or else all. */
