@@ -1,8 +1,9 @@
 /** The bar below the cluster: Run and Step, and what the user can do to the selected server and to the network. */
-import type { JSX } from "preact"
+import type { ComponentChildren, JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Shown } from "../lessons/shown.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
@@ -14,15 +15,13 @@ import { canFinishChange, heartbeatCommand, scheduleOf } from "./schedule.ts"
 
 const speeds = [0.5, 1, 3, 10]
 
-interface Props {
+interface TransportProps {
   readonly m: RaftMoment
   readonly speed: number
   readonly setSpeed: (speed: number) => void
-  readonly showsClients: boolean
-  readonly showClients: (shows: boolean) => void
 }
 
-const Transport = ({ m, setSpeed, speed }: Pick<Props, "m" | "speed" | "setSpeed">): JSX.Element => {
+export const Transport = ({ m, setSpeed, speed }: TransportProps): JSX.Element => {
   const { engine, node, playing } = useSession()
   const { next } = scheduleOf(engine, m)
   // Inside a recorded run, the first event opens a branch on which the cluster is on its own.
@@ -110,22 +109,19 @@ const ActionButtons = ({ actions, m }: { m: RaftMoment; actions: ReadonlyArray<A
   )
 }
 
-const basicActions = new Set(["Time out", "Heartbeat", "Write", "Crash", "Restart"])
-
-/** The actions of the simple view: those that the first lessons explain. */
-export const BasicActions = ({ m }: Pick<Props, "m">): JSX.Element => {
-  const s = m.servers.get(useSession().selected) ?? m.servers.get(m.ids[0]!)!
-  return (
-    <section class="panel cluster-actions" aria-label="Actions">
-      <div role="group" aria-label={`Server ${s.id}`}>
-        <b title="Click a server, or press its number, to select it">{s.id}</b>
-        <ActionButtons m={m} actions={actionsOn(m, s).filter(({ name }) => basicActions.has(name))} />
-      </div>
-    </section>
-  )
+interface Props {
+  readonly m: RaftMoment
+  /** What the simple view has. The full view has every action. */
+  readonly shown?: Shown
+  /** The controls at the two ends of the bar. */
+  readonly first?: ComponentChildren
+  readonly last?: ComponentChildren
 }
 
-export const Actions = ({ m, showClients, showsClients, ...transport }: Props): JSX.Element => {
+const basicActions = ["time out", "heartbeat", "write", "apply", "crash", "restart"]
+
+export const Actions = ({ first, last, m, shown }: Props): JSX.Element => {
+  const offers = (name: string): boolean => shown === undefined || [...basicActions, ...shown].includes(name)
   const { engine, fail, selected } = useSession()
   const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
   const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
@@ -152,33 +148,44 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
   const props = { m, s, onClose: () => setDialog(undefined) }
   return (
     <section class="panel cluster-actions" aria-label="Actions">
-      <Transport m={m} {...transport} />
+      {first}
       <div role="group" aria-label={`Server ${s.id}`}>
         <b title="Click a server, or press its number, to select it">{s.id}</b>
-        <ActionButtons m={m} actions={actionsOn(m, s)} />
-        {!isDown && canFinishChange(engine, s)
+        <ActionButtons m={m} actions={actionsOn(m, s).filter(({ name }) => offers(name.toLowerCase()))} />
+        {offers("members") && (!isDown && canFinishChange(engine, s)
           ? (
             <CommandButton command={`finish-change ${s.id}`} about="Go on to the new configuration">
               Finish change
             </CommandButton>
           )
-          : opener("Members", "members", "Change the cluster’s members", notLeader ?? alone)}
-        {opener("Transfer", "transfer", "Transfer leadership to another server", notLeader ?? alone)}
-        <button type="button" title={`Show the state of ${s.id}`} onClick={() => inspectServer(s.id)}>Inspect</button>
+          : opener("Members", "members", "Change the cluster’s members", notLeader ?? alone))}
+        {offers("transfer")
+          && opener("Transfer", "transfer", "Transfer leadership to another server", notLeader ?? alone)}
+        {offers("inspect") && (
+          <button
+            type="button"
+            title={`Show the state of ${s.id}`}
+            onClick={() => inspectServer(s.id)}
+          >
+            Inspect
+          </button>
+        )}
       </div>
-      <div role="group" aria-label="Network">
-        <CommandButton
-          command={partitionCommand([...groups.map((group) => group.filter((id) => id !== s.id)), [s.id]])}
-          about={`Cut ${s.id} off from all other servers`}
-          whyNot={alone ?? (isIsolated ? `${s.id} is already isolated` : undefined)}
-          shortcut="i"
-        >
-          Isolate
-        </CommandButton>
-        {opener("Partition", "partition", "Split the network into groups", alone)}
-        <CommandButton command="heal" about="End the partition" shortcut="h">Heal</CommandButton>
-      </div>
-      <button type="button" aria-pressed={showsClients} onClick={() => showClients(!showsClients)}>Clients</button>
+      {offers("isolate") && (
+        <div role="group" aria-label="Network">
+          <CommandButton
+            command={partitionCommand([...groups.map((group) => group.filter((id) => id !== s.id)), [s.id]])}
+            about={`Cut ${s.id} off from all other servers`}
+            whyNot={alone ?? (isIsolated ? `${s.id} is already isolated` : undefined)}
+            shortcut="i"
+          >
+            Isolate
+          </CommandButton>
+          {offers("partition") && opener("Partition", "partition", "Split the network into groups", alone)}
+          <CommandButton command="heal" about="End the partition" shortcut="h">Heal</CommandButton>
+        </div>
+      )}
+      {last}
       {dialog === "members" && <MembersDialog {...props} />}
       {dialog === "transfer" && <TransferDialog {...props} />}
       {dialog === "partition" && <PartitionDialog {...props} />}

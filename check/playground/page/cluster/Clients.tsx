@@ -8,6 +8,7 @@ import { useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import type { Engine } from "./Engine.ts"
 import { freshValue } from "./freshValue.ts"
+import { storeLabel } from "./labels.ts"
 import { judge } from "./verdict.ts"
 
 /** The most operations listed; the verdict is about all of them. */
@@ -58,6 +59,14 @@ const History = ({ m }: { m: RaftMoment }): JSX.Element => {
   )
 }
 
+/** The clients' panel without its controls. */
+export const ClientHistory = ({ m }: { m: RaftMoment }): JSX.Element => (
+  <section class="panel cluster-clients">
+    <h2>Clients</h2>
+    <History m={m} />
+  </section>
+)
+
 const Requests = ({ at, client, m }: { m: RaftMoment; client: number; at: ServerId }): JSX.Element => {
   const { engine } = useSession()
   const state = m.clients.get(client)
@@ -94,8 +103,7 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
   const [client, setClient] = useState(1)
   const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
   const numbers = [...new Set([1, 2, 3, ...m.clients.keys()])].sort((a, b) => a - b)
-  const pairs = m.clients.size === 0 ? [] : engine.tableEntries(engine.mapOf(s).data)
-  const store = m.down.has(s.id) ? "crashed" : pairs.map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
+  const store = m.down.has(s.id) ? "crashed" : m.clients.size === 0 ? "empty" : storeLabel(engine, s)
   const waits = m.reads.some(({ answeredAt, leader, term }) =>
     answeredAt === undefined && !m.down.has(leader) && m.servers.get(leader)!.role === "leader"
     && m.servers.get(leader)!.currentTerm === term

@@ -2,7 +2,7 @@
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import { useSession } from "../session/session.ts"
-import { Actions } from "./Actions.tsx"
+import { Actions, Transport } from "./Actions.tsx"
 import { Clients } from "./Clients.tsx"
 import { Logs } from "./Logs.tsx"
 import { Messages } from "./Messages.tsx"
@@ -21,7 +21,15 @@ export const ClusterRow = (): JSX.Element | null => {
       <Logs key={root} m={m} />
       <Messages m={m} />
       {showsClients && <Clients m={m} />}
-      <Actions {...{ m, speed, setSpeed, showsClients }} showClients={(shows) => choose({ root, shows })} />
+      <Actions
+        m={m}
+        first={<Transport {...{ m, speed, setSpeed }} />}
+        last={
+          <button type="button" aria-pressed={showsClients} onClick={() => choose({ root, shows: !showsClients })}>
+            Clients
+          </button>
+        }
+      />
     </div>
   )
 }

@@ -8,18 +8,13 @@ import { select, useSession } from "../session/session.ts"
 import { commitStatus, commitTexts } from "./commitStatus.ts"
 import type { Engine } from "./Engine.ts"
 import { configurationLabel, entryLabel, termStyle } from "./labels.ts"
+import { leaderOf } from "./serverMark.ts"
 import { useWidth } from "./useWidth.ts"
 
 /** In pixels: the narrowest cell, the narrowest with room for a word, and all that a row has beside its cells. */
 const CELL = 24
 const WIDE_CELL = 34
 const MARGINS = 122
-
-/** The leader whose view is shown: the selected server if it leads, else the live leader of the highest term. */
-const leaderOf = (m: RaftMoment, selected: string): Server | undefined => {
-  const leaders = [...m.servers.values()].filter((s) => s.role === "leader" && !m.down.has(s.id))
-  return leaders.find((s) => s.id === selected) ?? leaders.sort((a, b) => b.currentTerm - a.currentTerm)[0]
-}
 
 interface RowProps {
   readonly engine: Engine

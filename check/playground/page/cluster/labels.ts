@@ -1,6 +1,6 @@
 /** The words and colours for messages and log entries. */
 import type { AppendEntriesRequest, Message } from "../../../../src/raft/Message.ts"
-import type { Configuration, Entry, Term } from "../../../../src/raft/Server.ts"
+import type { Configuration, Entry, Server, Term } from "../../../../src/raft/Server.ts"
 import type { Engine } from "./Engine.ts"
 
 /** Sets `--term` for an element and its children. */
@@ -66,6 +66,10 @@ export const messageLabel = (m: Message): MessageLabel => {
 export const configurationLabel = ({ learners, voters }: Configuration): string =>
   voters.map((ids) => `{${ids.join(" ")}}`).join(" and ")
   + (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)
+
+/** The keys and values that a server has applied. */
+export const storeLabel = (engine: Engine, s: Server): string =>
+  engine.tableEntries(engine.mapOf(s).data).map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
 
 /** `short` fits a cell of the log; `long` is its tooltip. */
 export const entryLabel = (engine: Engine, entry: Entry): { readonly short: string; readonly long: string } => {

@@ -12,6 +12,12 @@ export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
   return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
 }
 
+/** The leader whose view is shown: the selected server if it leads, else the live leader of the highest term. */
+export const leaderOf = (m: RaftMoment, selected: string): Server | undefined => {
+  const leaders = [...m.servers.values()].filter((s) => s.role === "leader" && !m.down.has(s.id))
+  return leaders.find((s) => s.id === selected) ?? leaders.sort((a, b) => b.currentTerm - a.currentTerm)[0]
+}
+
 /** The attributes that make a server a button, for the mouse and the keyboard. */
 export const selectable = (isSelected: boolean, press: () => void): SVGAttributes<SVGGElement> => ({
   role: "button",

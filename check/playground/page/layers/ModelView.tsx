@@ -2,6 +2,7 @@
 import type { JSX } from "preact"
 import { useErrorBoundary } from "preact/hooks"
 import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { Shown } from "../lessons/shown.ts"
 import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"
 import { ModelSettings } from "./ModelSettings.tsx"
@@ -40,7 +41,8 @@ const Guarded = ({ children }: { readonly children: JSX.Element }): JSX.Element 
   return error === undefined ? children : <p class="muted">This state cannot be drawn: {error.message}</p>
 }
 
-export const ModelView = (): JSX.Element | null => {
+/** With `shown`, which the simple view gives, the steps appear only as its `actions`. */
+export const ModelView = ({ shown }: { readonly shown?: Shown }): JSX.Element | null => {
   const { moment } = useSession().node
   if (moment.kind !== "model") return null
   const [title, picture] = pictureOf(moment)
@@ -49,11 +51,11 @@ export const ModelView = (): JSX.Element | null => {
       <section class="panel model-state" aria-label={title}>
         <header>
           <h2>{title}</h2>
-          <ModelSettings spec={moment.spec} explains={picture.type === StateLines} />
+          {shown === undefined && <ModelSettings spec={moment.spec} explains={picture.type === StateLines} />}
         </header>
         <Guarded key={moment}>{picture}</Guarded>
       </section>
-      <StepList moment={moment} />
+      {(shown?.has("actions") ?? true) && <StepList moment={moment} />}
     </div>
   )
 }

@@ -1,6 +1,6 @@
 /** What a line `# @show NAME …` of a lesson can put into the simple view. */
 
-/** The parts of the stage, which always has the servers and their messages. */
+/** The parts of the stage, which always has the servers and their messages. `model` is the picture of a model run. */
 export const marks = [
   "client",
   "value",
@@ -10,22 +10,29 @@ export const marks = [
   "votes",
   "replies",
   "log",
-  "indexes"
+  "indexes",
+  "model"
 ] as const
 
-/** The panels of the full view. */
-export const panels = ["logs", "messages", "actions", "figure2", "invariants", "timeline", "code"] as const
+/** The table with a row for each server, its further columns and pointers, and the count of each majority. */
+const state = ["rows", "disk", "commit", "applied", "store", "nextIndex", "matchIndex", "majorities"] as const
 
-export type Shown = ReadonlySet<typeof marks[number] | typeof panels[number]>
+/** The panels of the full view. */
+export const panels = ["logs", "messages", "actions", "clients", "figure2", "invariants", "timeline", "code"] as const
+
+/** The buttons that `actions` can have in addition to those for timers, writes and crashes. */
+const buttons = ["isolate", "snapshot", "members", "read"] as const
+
+const known = [...marks, ...state, ...panels, ...buttons]
+
+export type Shown = ReadonlySet<typeof known[number]>
 
 /** The names of a `@show` line. Throws if one is unknown. */
-export const parseShown = (names: string, file: string): Shown => {
-  const known = [...marks, ...panels]
-  return new Set(
+export const parseShown = (names: string, file: string): Shown =>
+  new Set(
     names.split(/\s+/).map((word) => {
       const name = known.find((other) => other === word)
       if (name === undefined) throw new Error(`${file}: "# @show" has no name "${word}"; use ${known.join(", ")}`)
       return name
     })
   )
-}

@@ -1,7 +1,9 @@
 /** The simple view: the stage, and those panels of the full view that the lesson's paragraph names. */
 import type { JSX } from "preact"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
-import { BasicActions } from "../cluster/Actions.tsx"
+import { invariantTexts } from "../../../models/table/invariantTexts.ts"
+import { Actions } from "../cluster/Actions.tsx"
+import { ClientHistory, Clients } from "../cluster/Clients.tsx"
 import { Logs } from "../cluster/Logs.tsx"
 import { Messages } from "../cluster/Messages.tsx"
 import { usePlayback } from "../cluster/usePlayback.ts"
@@ -9,12 +11,15 @@ import { useWidth } from "../cluster/useWidth.ts"
 import { Figure2Panel } from "../figure2/index.ts"
 import { Area } from "../frame/Area.tsx"
 import { Timeline } from "../frame/Timeline.tsx"
+import { ModelView } from "../layers/ModelView.tsx"
 import type { Scene } from "../lessons/scene.ts"
 import { useSession } from "../session/session.ts"
 import { Invariants } from "../why/Invariants.tsx"
 import { WhyPanel } from "../why/WhyPanel.tsx"
 import type { Drawing } from "./Drawing.ts"
+import { Majorities, Regions } from "./Groups.tsx"
 import { layoutOf } from "./layout.ts"
+import { Rows } from "./Rows.tsx"
 import { StageClient } from "./StageClient.tsx"
 import { StageServer } from "./StageServer.tsx"
 import { Links, Traffic } from "./Traffic.tsx"
@@ -29,12 +34,14 @@ const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene:
   const { runs, time } = usePlayback(moment, 1)
   const [element, width] = useWidth()
   const m = useArrival(moment, !runs)
-  const layout = layoutOf(m.ids, scene.shown.has("client"), width < UPRIGHT_WIDTH)
+  const shape = scene.shown.has("rows") ? "compact" : width < UPRIGHT_WIDTH ? "upright" : "wide"
+  const layout = layoutOf(m.ids, scene.shown.has("client"), shape)
   const following = node.next?.moment.kind === "raft" ? node.next.moment : undefined
   const drawing: Drawing = { engine, scene, layout, m, coming: moment, following, time: runs ? time : undefined }
   return (
     <section class="stage" ref={element} data-runs={runs} aria-label="Cluster">
       <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group" aria-label="Servers">
+        <Regions {...drawing} />
         <Links {...drawing} />
         {scene.shown.has("client") && <StageClient {...drawing} />}
         {m.ids.map((id) => <StageServer key={id} {...drawing} s={m.servers.get(id)!} isSelected={id === selected} />)}
@@ -44,23 +51,45 @@ const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene:
   )
 }
 
-export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element | null => {
-  const { node: { moment: m }, root } = useSession()
-  if (m.kind !== "raft") return null
-  const { shown } = scene
+/** The rows change when the stage does: after the message has arrived. */
+const State = ({ moment, scene: { shown } }: { readonly moment: RaftMoment; readonly scene: Scene }): JSX.Element => {
+  const m = useArrival(moment, !useSession().playing)
   return (
     <>
+      <Rows m={m} shown={shown} />
+      {shown.has("majorities") && <Majorities m={m} />}
+    </>
+  )
+}
+
+/** A violation is in view without the panel of the invariants. */
+const Violations = ({ names }: { readonly names: ReadonlyArray<string> }): JSX.Element => (
+  <p class="stage-violations" role="status">
+    ✕ Violated: {names.map((name, n) => <b key={name} title={invariantTexts[name]}>{n > 0 && ", "}{name}</b>)}
+  </p>
+)
+
+export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element => {
+  const { node: { moment: m }, root } = useSession()
+  const { shown } = scene
+  const isRaft = m.kind === "raft"
+  const hasRequests = isRaft && shown.has("clients") && shown.has("actions") && m.clients.size > 0
+  return (
+    <>
+      <Area name="violations">{m.violated.length > 0 && <Violations names={m.violated} />}</Area>
       <Area name="stage">
-        <Stage key={root} moment={m} scene={scene} />
+        {isRaft ? <Stage key={root} moment={m} scene={scene} /> : shown.has("model") && <ModelView shown={shown} />}
       </Area>
+      <Area name="state">{isRaft && shown.has("rows") && <State key={root} moment={m} scene={scene} />}</Area>
       <Area name="below">
-        {shown.has("actions") && <BasicActions m={m} />}
+        {isRaft && shown.has("actions") && <Actions m={m} shown={shown} />}
         {shown.has("timeline") && <Timeline />}
         {shown.has("code") && <WhyPanel />}
       </Area>
       <Area name="beside">
-        {shown.has("logs") && <Logs key={root} m={m} />}
-        {shown.has("messages") && <Messages m={m} />}
+        {isRaft && shown.has("logs") && <Logs key={root} m={m} />}
+        {isRaft && shown.has("messages") && <Messages m={m} />}
+        {isRaft && shown.has("clients") && (hasRequests ? <Clients m={m} /> : <ClientHistory m={m} />)}
         {shown.has("figure2") && <Figure2Panel />}
         {shown.has("invariants") && <Invariants />}
       </Area>

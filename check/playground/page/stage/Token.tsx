@@ -17,7 +17,7 @@ interface Props {
 export const Token = ({ at, from, heading, kind, style = "", text, title }: Props): JSX.Element => {
   const half = Math.max(19, text.length * 5.2 + 12)
   const radians = heading * Math.PI / 180
-  const tip = `translate(${Math.cos(radians) * (half - 19)} 0) rotate(${heading})`
+  const tip = `translate(${Math.max(-1, Math.min(1, 3 * Math.cos(radians))) * (half - 19)} 0) rotate(${heading})`
   return (
     <g
       class="stage-token"

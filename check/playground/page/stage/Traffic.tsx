@@ -4,8 +4,9 @@ import type { Message } from "../../../../src/raft/Message.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
+import type { Engine } from "../cluster/Engine.ts"
 import { between, degrees } from "../cluster/geometry.ts"
-import { messageLabel, termStyle } from "../cluster/labels.ts"
+import { entryLabel, messageLabel, termStyle } from "../cluster/labels.ts"
 import { canReach, progress, scheduleOf } from "../cluster/schedule.ts"
 import type { Drawing } from "./Drawing.ts"
 import { valueStyle, valuesAt } from "./values.ts"
@@ -15,11 +16,13 @@ import { momentsSince } from "./useArrival.ts"
 /** The most messages that are drawn on one link, in one direction. */
 const PER_LINK = 3
 
-const wordFor = (message: Message, showsNoOps: boolean): string => {
+const wordFor = (engine: Engine, message: Message, showsNoOps: boolean): string => {
   if (message.type === "RequestVoteRequest") return "vote?"
-  if (message.type === "RequestVoteResponse") return message.voteGranted ? "yes" : "no"
+  if (message.type === "PreVoteRequest") return "pre-vote?"
+  if (message.type === "InstallSnapshotRequest") return "snapshot"
+  if ("voteGranted" in message) return message.voteGranted ? "yes" : "no"
   if (message.type !== "AppendEntriesRequest") return messageLabel(message).token
-  const values = message.entries.flatMap(({ type, value }) => type === "command" ? [value] : [])
+  const values = message.entries.filter(({ type }) => type !== "noop").map((entry) => entryLabel(engine, entry).short)
   return values.join(" ") || (showsNoOps && message.entries.length > 0 ? "no-op" : "♥")
 }
 
@@ -69,7 +72,7 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
     return (
       <Token
         key={flight.id}
-        text={isLost ? "✕ lost" : wordFor(message, shown.has("indexes"))}
+        text={isLost ? "✕ lost" : wordFor(engine, message, shown.has("indexes") || shown.has("rows"))}
         kind={isLost ? "lost" : isReply ? "reply" : "request"}
         from={between(from, to, r, 0, aside)}
         at={between(from, to, r, share, aside)}

@@ -22,25 +22,29 @@ const spread = (values: ReadonlyArray<number>, from: number, to: number): Readon
 /** The height of what stands below a server: its role, and its log or its vote. */
 const BELOW = 84
 
+/** The compact stage leaves room for the rows of the servers, beside it or below it. */
+export type Shape = "wide" | "upright" | "compact"
+
 /** The servers stand clockwise on an ellipse. s1 is nearest to the client: on the left, or at the top if upright. */
-export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, isUpright: boolean): Layout => {
+export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, shape: Shape): Layout => {
+  const [isUpright, isCompact] = [shape === "upright", shape === "compact"]
   const isAlone = ids.length === 1
-  const [width, height] = isUpright ? [480, 700] : [hasClient ? 1240 : 1000, 580]
+  const [width, height] = isUpright ? [480, 700] : isCompact ? [660, 520] : [hasClient ? 1240 : 1000, 580]
   const r = isAlone
     ? (isUpright ? 112 : 132)
     : ids.length <= 3
-    ? (isUpright ? 72 : 80)
+    ? (shape === "wide" ? 80 : 72)
     : ids.length <= 5
-    ? (isUpright ? 50 : 62)
+    ? (shape === "wide" ? 62 : 50)
     : 38
   const start = isUpright || !hasClient ? -Math.PI / 2 : Math.PI
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length + (ids.length === 4 ? -Math.PI / 4 : 0))
-  const side = isUpright ? r + 26 : ids.length <= 4 ? 280 : 220
+  const side = shape !== "wide" ? r + 26 : ids.length <= 4 ? 280 : 220
   const hasLogsBeside = hasClient && !isUpright
   const [left, right] = hasLogsBeside ? [isAlone ? 680 : ids.length <= 3 ? 520 : 400, 1000] : [side, width - side]
   const top = hasClient && isUpright ? (isAlone ? 380 : ids.length <= 3 ? 250 : 190) : r + (isUpright ? 60 : 24)
   const xs = spread(angles.map(Math.cos), left, right)
-  const ys = spread(angles.map(Math.sin), top, height - r - (hasLogsBeside ? 34 : BELOW))
+  const ys = spread(angles.map(Math.sin), top, height - r - (hasLogsBeside ? 34 : isCompact ? 50 : BELOW))
   const places = new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
   const client = isUpright
     ? { x: isAlone ? width / 2 : width - 90, y: isAlone ? 130 : 94 }

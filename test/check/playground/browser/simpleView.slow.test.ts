@@ -1,9 +1,18 @@
 import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
+import { linkRules } from "../../../../check/playground/page/engine/Rules.ts"
 import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
+import { parseLesson } from "../../../../check/playground/page/lessons/parseLesson.ts"
+import { routesOf } from "../../../../check/playground/page/lessons/routes.ts"
+import { playgroundData } from "../../../support/Playground.ts"
 import type { Visit } from "../../../support/Playground.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
+import { userOf } from "./user.ts"
 
+const data = await playgroundData()
+const parts = Object.entries(data.lessons).map(([id, text]) => parseLesson(id, text))
+
+const controls = ":is(a, button, select, input, summary, [role=button]):visible"
 const phone = { width: 390, height: 844 }
 
 const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
@@ -37,8 +46,7 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
 
   it("opens with four controls and a stage that takes most of the window, one click from the full view", async () => {
     const page = await open()
-    const controls = page.locator(":is(button, select, input, summary, [role=button]):visible")
-    expect(await controls.count()).toBe(4)
+    expect(await page.locator(`${controls}:not(a)`).count()).toBe(4)
     const { height, width } = (await page.locator(".stage").boundingBox())!
     expect(width * height / (1366 * 768)).toBeGreaterThan(0.7)
     await page.getByRole("button", { name: "Full view" }).click()
@@ -78,7 +86,31 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     await choose(page, "02c-the-panels")
     expect(await alongChapter(page, panels))
       .toEqual(["cluster-logs", "cluster-messages", "figure2", "why", "timeline", "invariants"])
-    expect(await page.locator(".stage, .view-button").count()).toBe(0)
+    expect(await alongChapter(page, panels)).toEqual(["", "", "", "", "", "why", ""])
+  })
+
+  it("starts each chapter with few controls, and switches each part to the full view and back", async () => {
+    const page = await open()
+    for (const { challenge, id } of parts) {
+      await choose(page, id)
+      const simple = await page.locator(controls).count()
+      expect.soft(simple, id).toBeLessThanOrEqual(challenge !== undefined ? 40 : id === "02c-the-panels" ? 8 : 5)
+      await page.keyboard.press("v")
+      expect(await page.evaluate(panels), id).toMatch(/invariants.*timeline.*why/)
+      await page.keyboard.press("v")
+      expect(await page.locator(controls).count(), id).toBe(simple)
+    }
+  })
+
+  it.each([
+    ["03a-crash-and-restart", 4, ".rows", /^Disk.* Memory term vote .* s1 2 s2 no-op term 1 x term 1 0 s2/],
+    ["07a-snapshots", 4, ".rows", /s1 snapshot: a b c to index 4, term 1 d .* s3 no-op term 1 1 chunk 0$/],
+    ["09a-joint-consensus", 2, ".majorities", /^Old group s1s2s3 .* 1 of 3: no majority New .* 3 of 3: a majority$/],
+    ["09a-joint-consensus", 3, ".majorities", /^Old group s1s2s3 .* 2 of 3: a majority New/],
+    ["13c-truncation", 2, ".area-violations", /Violated: CommittedIsDurable/]
+  ])("draws what %s teaches in paragraph %i", async (lesson, paragraph, selector, text) => {
+    const texts = await alongChapter<string>(await open({ lesson }), `document.querySelector("${selector}").innerText`)
+    expect(texts[paragraph]!.replaceAll(/\s+/g, " ").trim()).toMatch(text)
   })
 
   it("has the controls that solve a challenge", async () => {
@@ -89,6 +121,19 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
       for (let term = 1; term <= 3; term++) await page.getByRole("button", { name: "Time out" }).click()
     }
     expect(await page.innerText(".lesson-text")).toContain("Solved")
+  })
+
+  it("has a control for each step of the solution of each challenge", async () => {
+    const page = await open()
+    const user = await userOf(page)
+    for (const part of parts.filter(({ challenge }) => challenge !== undefined)) {
+      const routes = routesOf(part, linkRules(data, part.mutant === undefined ? {} : { mutant: part.mutant }).engine)
+      await choose(page, part.id)
+      for (const command of routes.at(-1)!.slice(routes[0]!.length)) {
+        expect.soft(await user.give(command), `${part.id}: ${command}`).toBe(true)
+      }
+      expect.soft(await page.innerText(`[data-view="simple"] .lesson-text`), part.id).toContain("Solved")
+    }
   })
 
   it("gives way to the full view for a link that leaves its chapter", async () => {

@@ -53,6 +53,32 @@ const createUser = () => {
       return error()
     },
 
+    /** Gives a command by the visible controls, and returns whether they have it. */
+    give: async (command: string) => {
+      if (command.startsWith("drop to ")) {
+        const drop = `[data-command^="drop "][data-command*="->${command.slice(-2)}"]`
+        const isOffered = one(drop)?.checkVisibility() === true
+        while (one(drop)) await click(one(drop)!)
+        return isOffered
+      }
+      // The page chooses the value of a write, the round of a heartbeat, and the order of a partition's sides.
+      const plain = (line = "") =>
+        line.replace(/^(propose \S+|heartbeat \S+).*/, "$1").replace("partition ", "").split(" | ").sort().join()
+      const choices = [`.stage [data-server=${/s\d/.exec(command)?.[0]}]`, `[title="Client ${command.split(" ")[1]}"]`]
+      for (const choice of all(choices.join())) await click(choice)
+      if (command.startsWith("change ")) {
+        await press("Members…")
+        for (const row of all(".cluster-dialog > div")) {
+          const stays = command.split(" to ")[1]!.includes(row.textContent.slice(0, 2))
+          await click([...row.querySelectorAll("input")].at(stays ? 0 : -1)!)
+        }
+      }
+      const button = all("[data-command], .model-step")
+        .find((at) => plain(at.dataset.command ?? at.dataset.line) === plain(command) && at.checkVisibility())
+      if (button !== undefined) await click(button)
+      return button !== undefined
+    },
+
     /** Spares the browser layout and painting. The page builds the same elements. */
     lookAway: () => void (document.body.style.display = "none"),
 
