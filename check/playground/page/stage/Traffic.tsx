@@ -18,7 +18,7 @@ const PER_LINK = 3
 
 const wordFor = (engine: Engine, message: Message, showsNoOps: boolean): string => {
   if (message.type === "RequestVoteRequest") return "vote?"
-  if (message.type === "PreVoteRequest") return "pre-vote?"
+  if (message.type === "PreVoteRequest") return "pre?"
   if (message.type === "InstallSnapshotRequest") return "snapshot"
   if ("voteGranted" in message) return message.voteGranted ? "yes" : "no"
   if (message.type !== "AppendEntriesRequest") return messageLabel(message).token
@@ -63,7 +63,9 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
     if (isReply && !shown.has("replies")) return null
     const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
     const arrives = !coming.inFlight.some(({ id }) => id === flight.id) && !losses.includes(flight)
-    const aside = links.has(message.dest + message.source) ? 22 : 0
+    // Tokens are wider than high, so the two lanes of a steep link are further apart.
+    const steepness = Math.abs(to.y - from.y) / Math.hypot(to.x - from.x, to.y - from.y)
+    const aside = links.has(message.dest + message.source) ? 22 + 16 * steepness : 0
     const span = time === undefined ? undefined : scheduleOf(engine, m).flights.get(flight.id)
     const share = arrives ? 1.08 : span === undefined ? (isReply ? 0.45 : 0.6) - 0.27 * place : progress(span, time!)
     const style = !shown.has("terms") && message.type === "AppendEntriesRequest"
@@ -91,7 +93,9 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
     <g aria-hidden="true">
       {[
         ...lost.map((flight) => token(flight, 0, true)),
-        ...[...links.values()].flatMap((all) => all.slice(-PER_LINK).map((flight, n) => token(flight, n, false)))
+        ...[...links.values()].flatMap((all) =>
+          all.slice(-PER_LINK).map((flight, n, { length }) => token(flight, n - (length - 1) / 3, false))
+        )
       ]}
     </g>
   )

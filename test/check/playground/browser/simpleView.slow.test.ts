@@ -86,7 +86,8 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     await choose(page, "02c-the-panels")
     expect(await alongChapter(page, panels))
       .toEqual(["cluster-logs", "cluster-messages", "figure2", "why", "timeline", "invariants"])
-    expect(await alongChapter(page, panels)).toEqual(["", "", "", "", "", "why", ""])
+    await choose(page, "06a-figure-8")
+    expect(await alongChapter(page, panels)).toEqual(Array.from({ length: 15 }, (_, n) => n === 5 ? "why" : ""))
   })
 
   it("starts each chapter with few controls, and switches each part to the full view and back", async () => {
