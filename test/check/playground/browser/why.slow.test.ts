@@ -44,7 +44,7 @@ describe.skipIf(chromium === undefined)("the explanation of a step", () => {
     expect(await showingBranch.count()).toBe(0)
     await page.getByRole("button", { name: "Unfold extensions" }).click()
     expect(await showingBranch.count()).toBe(2)
-    expect(await text(page, ".why-tla header")).toContain("copied from the TypeScript")
+    expect(await text(page, ".why-tla header")).toContain("follow from the TypeScript")
 
     await page.locator(".why-tla .why-line:has(.why-decides) .why-notation", { hasText: "\\/" }).hover()
     expect(await text(page, "#why-explanation")).toContain(tlaSymbols["\\/"])
