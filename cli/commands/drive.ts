@@ -1,13 +1,13 @@
 /** `lockstep drive`: searches for bugs in any Raft implementation, which an adapter process runs step by step. */
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
-import { isLab } from "../../check/tools/driver/lab/Lab.ts"
 import { printable } from "../../check/tools/pages/text.ts"
 import { badInput } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
 import { flags, isGrading, replayDirectory, usageProblem } from "../drive/flags.ts"
 import type { Flags } from "../drive/flags.ts"
 import { gradeAll } from "../drive/gradeAll.ts"
+import { isLab } from "../drive/isLab.ts"
 import { withLabAdapter } from "../drive/lab.ts"
 import { replayAll } from "../drive/replayAll.ts"
 import { runCampaign, runCheck } from "../drive/run.ts"
@@ -24,5 +24,5 @@ export const drive = Command.make("drive", flags, (given) => {
   if (problem !== undefined) return Effect.fail(badInput(printable(problem)))
   if (given.starter) return writeStarter(given.words[0]!, given.json)
   if (isGrading(given)) return gradeAll(given)
-  return isLab(given.words[0]!) ? Effect.scoped(Effect.flatMap(withLabAdapter(given), run)) : run(given)
+  return isLab(given.words) ? Effect.scoped(Effect.flatMap(withLabAdapter(given), run)) : run(given)
 })

@@ -1,5 +1,5 @@
 /** Finds the adapter's command among the arguments of `drive`, because wrappers such as `npx rust-just` drop `--`. */
-import { isLab } from "../../check/tools/driver/lab/Lab.ts"
+import { isLab } from "./isLab.ts"
 import { isStarter } from "./isStarter.ts"
 
 /** The flags that take no value. */
@@ -13,5 +13,5 @@ export const withSeparator = (args: ReadonlyArray<string>): ReadonlyArray<string
   const isWord = (word: string, n: number): boolean => !word.startsWith("-") && !takesValue(args[n - 1] ?? "")
   const start = args.findIndex(isWord)
   if (start < 0 || args.slice(0, start).includes("--starter") || isStarter(args.filter(isWord))) return args
-  return isLab(args[start]!) ? args : [...args.slice(0, start), "--", ...args.slice(start)]
+  return isLab(args.filter(isWord)) ? args : [...args.slice(0, start), "--", ...args.slice(start)]
 }

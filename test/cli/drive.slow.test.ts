@@ -133,6 +133,22 @@ test("without --, the words from the adapter's command on belong to the adapter"
   expect(JSON.parse(stdout)).toMatchObject({ verdict: "violated", seed: 2 })
 })
 
+test("a directory that is neither a lab nor a starter is refused with the cause", () => {
+  mkdirSync(join(cwd, "course"))
+  for (const args of [["course"], ["./course", "--runs", "1"], ["--check", "--", "course"]]) {
+    expect(lockstep("drive", ...args)).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/^.*course: the directory has neither .*\n$/)
+    })
+  }
+})
+
+test("a directory does not hide a program of the same name", () => {
+  mkdirSync(join(cwd, "env"))
+  writeFileSync(join(cwd, "env/main.go"), "package main")
+  expect(lockstep("drive", "--runs", "5", "env", ...forgetful.slice(1)).stdout).toContain("VIOLATED")
+})
+
 test("a starter has no type error, is never overwritten, and is graded up to its first failure", async () => {
   const solve = (stages: number): void => writeFileSync(join(cwd, "my raft/raft.ts"), starterFiles(stages)["raft.ts"]!)
   const graded = () => lockstep("drive", "my raft", "--runs", "12", "--json")

@@ -50,6 +50,9 @@ const yearOf = (code: string, labrpc: string): string => {
 export const readLab = (path: string): Lab => {
   const directory = realpathSync(path)
   const sources = sourcesIn(directory)
+  if (sources.size === 0) {
+    throw new LabError(`${path}: the directory has neither a lab's Go files nor a starter's raft.ts and main.ts`)
+  }
   const code = codeOf(joined(sources))
   const prefix = /^\s*(?:import\s+)?(?:\w+\s+)?"((?:[^"\n]*\/)?)labrpc"/m.exec(joined(sources))?.[1]
   if (prefix === undefined || !/^func Make\(/m.test(code)) {
@@ -58,13 +61,4 @@ export const readLab = (path: string): Lab => {
   const labrpc = sourcesIn(join(directory, "../labrpc"))
   if (labrpc.size === 0) throw new LabError(`${path}: the package labrpc is not beside this directory`)
   return { directory, sources, code, prefix, labrpc, year: yearOf(code, joined(labrpc)) }
-}
-
-export const isLab = (path: string): boolean => {
-  try {
-    return goFiles(path).length > 0
-  } catch {
-    // Starting the path as a command reports the reason.
-    return false
-  }
 }
