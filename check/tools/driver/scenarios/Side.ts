@@ -2,7 +2,7 @@
 import type { ServerId } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
 import { exchange, loseWhere, play } from "../moves/play.ts"
-import type { Run } from "../run/Run.ts"
+import type { Message, Run } from "../run/Run.ts"
 
 /** A would-be leader and the servers that it can reach. Each method returns whether it has reached its goal. */
 export class Side {
@@ -74,6 +74,10 @@ export const rolesIn = (run: Run): Roles => {
 
 export const tickEach = async (run: Run, servers: ReadonlyArray<ServerId>, ms: number): Promise<void> => {
   for (const server of servers) await play(run, { move: "tick", server, ms })
+}
+
+export const deliverAll = async (run: Run, messages: ReadonlyArray<Message>, keep = false): Promise<void> => {
+  for (const message of messages) if (!run.violation) await run.deliver(message, keep)
 }
 
 /** Elects the side's leader by all servers, and commits one write on all of them. */

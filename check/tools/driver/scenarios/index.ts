@@ -12,6 +12,7 @@ import type { Rule } from "../run/Violation.ts"
 import { duplicatedReplies, shortCandidate, staleCandidate } from "./badCandidates.ts"
 import { erasedVote, forgottenVote } from "./doubleVotes.ts"
 import { figure8 } from "./figure8.ts"
+import { lateSnapshot } from "./lateSnapshot.ts"
 import { oldReplies } from "./oldReplies.ts"
 import { repeatedRead } from "./repeatedRead.ts"
 import { stalePrefix } from "./stalePrefix.ts"
@@ -52,7 +53,8 @@ export const scenarios: ReadonlyArray<Scenario> = [
   // The backlog exceeds a common limit of 64 entries a message.
   script("long-figure-8", (run) => figure8(run, 70)),
   script("old-replies", oldReplies, 5),
-  script("repeated-read", repeatedRead)
+  script("repeated-read", repeatedRead),
+  script("late-snapshot", lateSnapshot)
 ]
 
 interface Attempt {

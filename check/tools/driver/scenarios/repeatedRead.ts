@@ -2,7 +2,7 @@
 import type { ServerId } from "../adapter/protocol.ts"
 import { play } from "../moves/play.ts"
 import type { Message, Run } from "../run/Run.ts"
-import { establish, rolesIn, tickEach } from "./Side.ts"
+import { deliverAll, establish, rolesIn, tickEach } from "./Side.ts"
 
 /** Runs an action, and returns the new messages in flight. Some libraries send only at their next tick. */
 const sentBy = async (run: Run, server: ServerId, action: () => Promise<unknown>): Promise<ReadonlyArray<Message>> => {
@@ -11,10 +11,6 @@ const sentBy = async (run: Run, server: ServerId, action: () => Promise<unknown>
   if (!run.violation) await action()
   if (sent().length === 0) await tickEach(run, [server], run.traits.heartbeatMs)
   return sent()
-}
-
-const deliverAll = async (run: Run, messages: ReadonlyArray<Message>, keep = false): Promise<void> => {
-  for (const message of messages) if (!run.violation) await run.deliver(message, keep)
 }
 
 export const repeatedRead = async (run: Run): Promise<boolean> => {

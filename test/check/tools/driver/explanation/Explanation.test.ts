@@ -35,6 +35,7 @@ test.each<[keyof typeof mistakes, RegExp, string]>([
   ["a conflicting tail after a snapshot", /Fig13.IS7: .* installs a snapshot .* fails to discard/, "snapshots"],
   ["a snapshot that is compared by its index alone", /Fig13.IS7: .* commits its own entries/, "snapshots"],
   ["a snapshot that always empties the log", /Fig13.IS6: .* discards later entries/, "snapshots"],
+  ["a snapshot that replaces a newer one", /Fig13.IS5: .* in place of its newer one/, "snapshots"],
   ["a snapshot that the state machine never gets", /Fig13.IS8: .* installs a snapshot/, "snapshots"],
   ["a snapshot with the current term", /Compaction: .* but that entry has term/, "snapshots"],
   ["a compaction of one entry too many", /Compaction: .* changes the rest of its log/, "snapshots"],

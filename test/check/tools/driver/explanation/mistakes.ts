@@ -85,6 +85,12 @@ export const mistakes = {
       return install.call(this, snapshot, sum)
     }
   }),
+  "a snapshot that replaces a newer one": example({
+    install(snapshot, sum) {
+      if (snapshot[0] < this.snapshot[0]) this.commit = 0
+      return install.call(this, snapshot, sum)
+    }
+  }),
   "a snapshot that the state machine never gets": example({
     install(snapshot) {
       return install.call(this, snapshot, this.sum)

@@ -7,10 +7,12 @@ import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
 import { forgottenVote } from "../../../../../check/tools/driver/scenarios/doubleVotes.ts"
 import { continueToLoss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { lateSnapshot } from "../../../../../check/tools/driver/scenarios/lateSnapshot.ts"
 import { oldReplies } from "../../../../../check/tools/driver/scenarios/oldReplies.ts"
 import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
+import { mistakes } from "../explanation/mistakes.ts"
 import { lenientRun, playScenario, stepsToLoss } from "./playing.ts"
 
 const injected = [["unsaved-vote", "forgotten-vote"], ["figure-8", "figure-8"], ["stale-tail", "stale-tail"]] as const
@@ -18,6 +20,16 @@ const injected = [["unsaved-vote", "forgotten-vote"], ["figure-8", "figure-8"], 
 describe.each([3, 5])("%i servers", (servers) => {
   test.each(injected)("the bug %s is a visible loss within 300 steps of %s", async (bug, name) => {
     expect(await stepsToLoss(name, createAdapter(bug), servers)).toBeLessThan(300)
+  })
+
+  test("late-snapshot finds a snapshot that replaces a newer one", async () => {
+    const run = await Run.begin(mistakes["a snapshot that replaces a newer one"], { servers, seed: 1 })
+    expect((await playScenario("late-snapshot", run)).violation).toMatchObject({ server: 2 })
+  })
+
+  test.each(transports)("late-snapshot reaches its point only if %s can be reordered", async (transport) => {
+    const run = await Run.begin(exampleWith({ traits: { transport } }), { servers, seed: 1 })
+    expect(await lateSnapshot(run)).toBe(transport !== "connections")
   })
 
   const names = scenarios.filter((scenario) => scenario.servers <= servers).map(({ name }) => name)
