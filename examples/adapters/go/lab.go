@@ -65,6 +65,7 @@ type labService struct {
 	commands  []any
 	covered   int      // The number of commands in the latest snapshot.
 	installed int      // The index of the latest snapshot from applyCh.
+	setBack   bool     // Whether that snapshot was older than the applied commands.
 	proposed  sync.Map // The values that this server accepted as the leader.
 }
 
@@ -179,6 +180,8 @@ func (service *labService) apply(index int, value any) {
 		cause := ""
 		if index <= service.installed {
 			cause = fmt.Sprintf(": the snapshot of index %d has overtaken the entry", service.installed)
+		} else if service.setBack && next == service.installed+1 {
+			cause = fmt.Sprintf(": the late snapshot of index %d has set the service back", service.installed)
 		}
 		fail("applyCh delivers index %d, but the service expects index %d%s", index, next, cause)
 	}
@@ -199,6 +202,7 @@ func (service *labService) install(term, index int, snapshot []byte) {
 			return
 		}
 	}
+	service.setBack = index < len(service.commands)
 	service.restore(snapshot)
 	service.installed = index
 	if service.covered != index {

@@ -20,6 +20,7 @@ const (
 type measurement struct {
 	ElectionTimeoutMs int    `json:"electionTimeoutMs"`
 	HeartbeatMs       int    `json:"heartbeatMs"`
+	StickyMs          int    `json:"stickyMs"`
 	Restart           bool   `json:"restart"`
 	Compact           bool   `json:"compact"`
 	Timed             bool   `json:"timed"`              // False if a timeout is only a default.
@@ -75,6 +76,10 @@ func timeUntil(attempt func() bool) int {
 	return 0
 }
 
+func (c *trial) untilSent(server int) int {
+	return timeUntil(func() bool { return c.tick(server) })
+}
+
 // elect returns a cluster that has had time to elect a leader. The seed also varies the phases of the timers.
 func (lab Lab) elect(t *testing.T, seed int) *trial {
 	c := &trial{run: &run{t: t, dir: ".", start: func(life *Life) Server { return lab.start(life, 0) }}}
@@ -93,6 +98,7 @@ func (lab Lab) elect(t *testing.T, seed int) *trial {
 func (lab Lab) measure(t *testing.T) {
 	found := measurement{Restart: !lab.NoRestarts, Compact: true}
 	var election, heartbeat int
+	shortest := trialWaitMs
 	save := func() {
 		// The longest of the samples is below the longest timeout, so a tenth is added.
 		electionMs, heartbeatMs := cmp.Or(lab.ElectionTimeoutMs, (election*11/10+99)/100*100), cmp.Or(lab.HeartbeatMs, heartbeat)
@@ -110,17 +116,34 @@ func (lab Lab) measure(t *testing.T) {
 		if leader < 0 {
 			continue
 		}
-		untilSent := func(server int) int { return timeUntil(func() bool { return c.tick(server) }) }
-		untilSent(leader)
+		c.untilSent(leader)
 		c.deliver()
-		heartbeat = max(heartbeat, untilSent(leader))
+		heartbeat = max(heartbeat, c.untilSent(leader))
 		c.deliver()
-		election = max(election, untilSent(leader%3+1), untilSent((leader+1)%3+1))
+		one, other := c.untilSent(leader%3+1), c.untilSent((leader+1)%3+1)
+		election, shortest = max(election, one, other), min(shortest, one, other)
 		save()
 	}
 	lab.elect(t, 0).tryFeatures(&found)
 	save()
+	// Such a follower votes again after the shortest election timeout (section 6 of the paper).
+	if lab.elect(t, 0).refusesVotes() {
+		found.StickyMs = shortest
+		save()
+	}
 	os.Exit(0)
+}
+
+// refusesVotes reports whether a follower that has just heard the leader refuses its vote.
+func (c *trial) refusesVotes() bool {
+	leader := c.leader()
+	if leader < 0 {
+		return false
+	}
+	candidate, voter := leader%3+1, (leader+1)%3+1
+	c.untilSent(candidate)
+	c.deliver()
+	return c.states[voter].Vote != candidate
 }
 
 // tryFeatures commits values and takes a snapshot. A feature is missing only if it has no effect at all.

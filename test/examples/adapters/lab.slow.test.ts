@@ -44,6 +44,26 @@ const of2025: ReadonlyArray<Edit> = [
   inRaft("applyCh chan ApplyMsg) *Raft {", "applyCh chan ApplyMsg) interface{ Start(any) (int, int, bool) } {")
 ]
 
+/** The tester of 2026 is another process, so each of these functions fails without it. */
+const annotator = `package tester
+func Annotate(_, _, _ string) { panic("no tester") }
+func AnnotatePointColor(
+  _, _, _, _ string,
+) { panic("no tester") }
+func GetAnnotatorTimestamp() int64 { panic("no tester") }
+func PostAnnotatorInfoInterval(_ int64, _, _ string) { panic("no tester") }`
+
+const annotating = [
+  inRaft('\t"math/rand"', '\t"math/rand"\n\t"sample/tester1"'),
+  inRaft(
+    "go rf.ticker()",
+    `tester.Annotate("", "", "")
+tester.AnnotatePointColor("", "", "", "")
+tester.PostAnnotatorInfoInterval(tester.GetAnnotatorTimestamp(), "", "")
+go rf.ticker()`
+  )
+]
+
 /** A leader appends a no-op, which the service neither sees nor counts. */
 const hiddenNoOps = [
   inRaft(
@@ -114,7 +134,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     rmSync(join(directory, "go.mod"))
     const built = await build(raft)
     expect(readLab(raft).year).toBe("2020 or earlier")
-    expect(built.measurement).toMatchObject({ restart: false, compact: false, timed: true })
+    expect(built.measurement).toMatchObject({ restart: false, compact: false, stickyMs: 0, timed: true })
     expect(await drive(start(built), { runs: 4 })).toMatchObject({ verdict: "passed" })
   })
 
@@ -163,6 +183,46 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     const { summary, verdict } = await drive(adapter, { runs: 8 })
     expect(verdict).toBe("passed")
     expect(Math.min(summary.acked, summary.restarts, summary.snapshotsInstalled)).toBeGreaterThan(0)
+  })
+
+  it("passes with the annotations of 2026", async () => {
+    const raft = copySampleLab(directory, annotating)
+    mkdirSync(join(directory, "tester1"))
+    writeFileSync(join(directory, "tester1/annotator.go"), annotator)
+    expect(await drive(start(await build(raft)), { runs: 2 })).toMatchObject({ verdict: "passed" })
+  })
+
+  it("is led through Figure 8 if its followers refuse votes after a heartbeat", async () => {
+    const adapter = await adapterWith([
+      inRaft("type Raft struct {", "type Raft struct {\nheard time.Time"),
+      ["raft/handlers.go", "package raft", 'package raft\nimport "time"'],
+      ["raft/handlers.go", "if term == rf.currentTerm {", "if term == rf.currentTerm {\nrf.heard = time.Now()"],
+      [
+        "raft/handlers.go",
+        "rf.adopt(args.Term)",
+        "if time.Since(rf.heard) < time.Second { return }\nrf.adopt(args.Term)"
+      ],
+      inRaft("300+rand", "1000+rand")
+    ])
+    expect(await drive(adapter, { scenario: "figure-8", runs: 2 })).toMatchObject({ verdict: "passed" })
+  })
+
+  it("is rejected if a late snapshot sets its service back", async () => {
+    const adapter = await adapterWith([
+      ["raft/handlers.go", "args.LastIndex > rf.commitIndex", "args.LastIndex > rf.snapshotIndex"],
+      inRaft("type Raft struct {", "type Raft struct {\napplyCh chan ApplyMsg"),
+      inRaft("go rf.ticker()", "rf.applyCh = applyCh\ngo rf.ticker()"),
+      [
+        "raft/handlers.go",
+        "rf.commit(args.LastIndex)",
+        `if args.LastIndex < rf.commitIndex {
+  rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: args.LastIndex}
+}
+rf.commit(args.LastIndex)`
+      ]
+    ])
+    expect(await drive(adapter, { scenario: "late-snapshot", runs: 8 }))
+      .toMatchObject({ finding: { violation: { reason: expect.stringContaining("has set the service back") } } })
   })
 
   it("passes with no-ops that CommandIndex does not count", async () => {

@@ -20,7 +20,9 @@ export class BadDraft extends LabError {
 }
 
 /** examples/adapters/go/measure.go writes it. */
-export interface Measurement extends Pick<Traits, "electionTimeoutMs" | "heartbeatMs" | "restart" | "compact"> {
+export interface Measurement
+  extends Pick<Traits, "electionTimeoutMs" | "heartbeatMs" | "stickyMs" | "restart" | "compact">
+{
   readonly timed: boolean
   readonly mismatch?: string
 }

@@ -20,7 +20,7 @@ const redirectCalls = (text: string): string =>
 
 /** Since 2026, an annotation is a call to the tester's process, which does not exist here. */
 const skipAnnotations = (text: string): string =>
-  text.replaceAll(/^func Annotate\w*\([^()]*\) \{/gm, "$& return;")
+  text.replaceAll(/^func (?:Annotate|PostAnnotator)\w*\([^()]*\) \{/gm, "$& return;")
     .replaceAll(/^func GetAnnotat\w+Timestamp\(\) int64 \{/gm, "$& return 0;")
 
 /** The slow service needs to see every mutex that a sender on applyCh may hold. */
