@@ -3,7 +3,6 @@ import type { ComponentChildren, JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Shown } from "../lessons/shown.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
@@ -112,7 +111,7 @@ const ActionButtons = ({ actions, m }: { m: RaftMoment; actions: ReadonlyArray<A
 interface Props {
   readonly m: RaftMoment
   /** What the simple view has. The full view has every action. */
-  readonly shown?: Shown
+  readonly shown?: ReadonlySet<string>
   /** The controls at the two ends of the bar. */
   readonly first?: ComponentChildren
   readonly last?: ComponentChildren
