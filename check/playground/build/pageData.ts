@@ -38,6 +38,9 @@ const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): Readonl
     .filter(({ expected, id }) => expected.length > 0 || inFigure2.has(id))
 }
 
+/** The page shows no comments but those that name a rule of Figure 2. The lines keep their numbers. */
+const withEmptyComments = (tla: string): string => tla.replaceAll(/(?<=\\\*)(?!.*Fig2\.).*/g, "")
+
 export const pageData = async (): Promise<Data> => {
   const modules = engineModules()
   const models = allModels()
@@ -51,7 +54,7 @@ export const pageData = async (): Promise<Data> => {
     table.has(name) || offered.some(({ expected }) => expected.some(({ model }) => model === name))
   return {
     texts,
-    proofTexts: Object.fromEntries(Object.values(proofParts).map(({ file }) => [file, read(file)])),
+    proofTexts: Object.fromEntries(Object.values(proofParts).map(({ file }) => [file, withEmptyComments(read(file))])),
     models: Object.fromEntries(models.filter(isNeeded).map((spec) => [spec.name, withoutPins(spec)])),
     mutants: offered,
     lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),
