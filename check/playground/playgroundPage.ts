@@ -41,10 +41,16 @@ const built = async (): Promise<string> => {
   return file
 }
 
-/** The page, which starts with this run. Without one, it starts with the first lesson. */
-export const playgroundPage = async (opened: Opened = {}): Promise<string> =>
+/**
+ * The page, which starts with this run, or else with the first lesson. Only a page that stays on this machine links to
+ * the manual, because the link has the path of the installation.
+ */
+export const playgroundPage = async (opened: Opened = {}, isLocal = false): Promise<string> =>
   readFileSync(existsSync(prebuilt) ? prebuilt : await built(), "utf8")
-    .replace(jsonElement("opened", {}), () => jsonElement("opened", opened) + jsonElement("manual", { url: manual }))
+    .replace(
+      jsonElement("opened", {}),
+      () => jsonElement("opened", opened) + (isLocal ? jsonElement("manual", { url: manual }) : "")
+    )
 
 /** The data of the page. With `linkRules`, it gives the page's engine without a browser. */
 export const playgroundData = async (): Promise<Data> => {

@@ -95,7 +95,7 @@ export const playground = Command.make(
         ...Option.isSome(flags.lesson) && { lesson: yield* findLesson(flags.lesson.value) }
       }
       const file = Option.isSome(flags.html) ? flags.html.value : yield* temporaryFile
-      yield* writePlayground(Option.some(file), () => opened)
+      yield* writePlayground(Option.some(file), () => opened, Option.isNone(flags.html))
       const isOpen = Option.isNone(flags.html) && (yield* Effect.promise(() => openInBrowser(file)))
       const line = isOpen ? `The playground is open in your browser: ${file}` : `Open this file in a browser: ${file}`
       yield* result(flags.json, { file: resolve(file), opened: isOpen }, line)

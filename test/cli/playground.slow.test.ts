@@ -39,6 +39,7 @@ describe("lockstep playground", () => {
     expect(status).toBe(0)
     const path = /^Open this file in a browser: (.+)\n$/.exec(stdout)?.[1] ?? ""
     expect(readFileSync(path, "utf8")).toContain("<title>Lockstep Playground</title>")
+    expect(readFileSync(path, "utf8")).toContain('<script id="manual"')
   })
 
   it("writes a scenario into the file of --html, and starts no browser", () => {

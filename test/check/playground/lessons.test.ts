@@ -38,7 +38,8 @@ describe("the lessons", () => {
   })
 
   it("each link to a chapter of the manual that exists", async () => {
-    const { url } = JSON.parse(/<script id="manual"[^>]*>([^<]*)/.exec(await playgroundPage())![1]!)
+    const { url } = JSON.parse(/<script id="manual"[^>]*>([^<]*)/.exec(await playgroundPage({}, true))![1]!)
+    expect(await playgroundPage()).not.toContain(url)
     expect(Object.keys(data.lessons).filter((id) => !existsSync(new URL(url + manualPageOf(id))))).toEqual([])
   })
 
