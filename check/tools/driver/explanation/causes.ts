@@ -109,15 +109,24 @@ const restarting = (change: Change): Cause | undefined => {
   return { rule: "log", action: `restarts with other entries than it had before the crash` }
 }
 
+/** A lab's service reports what it must not receive as an error. The words are those of examples/adapters/go/lab.go. */
+const delivering = (action: string): Cause | undefined => {
+  if (!/^fails: (applyCh delivers|the service receives a snapshot) /.test(action)) return undefined
+  const rule = action.includes("delivers index") ? "ApplyOrder" : "MachineDiffers"
+  return { rule, action, ...action.includes("snapshot") && { lesson: "snapshots" } }
+}
+
 /** `undefined` if the violation's own words are the best that the step allows. */
 export const causeOf = (violation: Violation, transcript: ReadonlyArray<Exchange>): Cause | undefined => {
   const { against = Infinity, reason, rule, server, step } = violation
+  const symptom = reason.replace(`${nameOf(server)} `, "")
+  if (rule === "Error") return delivering(symptom)
   if (![...logRules, ...commitRules, ...machineRules].includes(rule)) return undefined
   const stateAfter = (position: number, of: number): State | undefined =>
     transcript.findLast((it, n) => n <= position && it.step.server === of && it.outcome.state)?.outcome.state
   const [a, b] = [stateAfter(step - 1, server), stateAfter(step, server)]
   if (a === undefined || b === undefined) return undefined
-  const change = { a, b, rule, symptom: reason.replace(`${nameOf(server)} `, "") }
+  const change = { a, b, rule, symptom }
   const { message, step: { op } } = transcript[step]!
   if (op === "start") {
     // A compaction sends nothing, so its damage may be judged only at the next restart.

@@ -93,6 +93,17 @@ test.each<[string, string, Partial<State>, Partial<State>, string]>([
   expect(explanationOf({ rule: "Fig2.AE3", server: 2, reason: "", step: 2 }, transcript).rule).toBe(rule)
 })
 
+test.each([
+  ["applyCh delivers index 2, but the service expects index 1", "ApplyOrder", "replication"],
+  ["applyCh delivers index 2, but …: the snapshot of index 3 has overtaken the entry", "ApplyOrder", "snapshots"],
+  ["applyCh delivers the snapshot of index 1 with SnapshotIndex 2", "MachineDiffers", "snapshots"],
+  ["the service receives a snapshot of 0 bytes that it has not written", "MachineDiffers", "snapshots"],
+  ["panic: applyCh delivers no snapshot", "Error", "how-raft-agrees"]
+])("a lab's error has its rule: %s", (error, rule, lesson) => {
+  const reason = `s1 fails: ${error}`
+  expect(explanationOf({ rule: "Error", server: 1, reason, step: 0 }, [])).toMatchObject({ rule, reason, lesson })
+})
+
 test("conform cites Figure 13 for a line that keeps a conflicting tail", async () => {
   const report = await drive(mistakes["a conflicting tail after a snapshot"])
   if (report.verdict !== "violated") throw new Error("the bug was not found")
