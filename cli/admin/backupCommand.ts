@@ -42,7 +42,7 @@ const file = Argument.String("file").pipe(
 )
 
 /** A description of how much of the cluster's history the backup covers. */
-export const aboutText = ({ groups, index }: BackupMetadata): string =>
+const aboutText = ({ groups, index }: BackupMetadata): string =>
   `up to index ${
     groups === undefined
       ? grouped(index)

@@ -9,6 +9,7 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import { page } from "../../check/tools/pages/Page.ts"
+import { noOperations } from "../../check/tools/pages/noOperations.ts"
 import type { CourseBar, Picture } from "../../check/tools/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
@@ -147,18 +148,7 @@ const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, wri
     title: "shards move while a client writes",
     about: `${grouped(writes.length)} writes to ${shards} shards, ${changes.length} changes`,
     texts: [],
-    operations: {
-      clients: [],
-      labels: [],
-      names: [],
-      values: [],
-      outputs: [],
-      calls: [],
-      returns: [],
-      outcomes: [],
-      reads: [],
-      lines: []
-    },
+    operations: noOperations,
     annotations: changes.map(({ from, label, to }) => ({
       group: "migration",
       label,

@@ -13,6 +13,16 @@ import { until } from "../../check/tools/support/until.ts"
 import { hasJava } from "../support/hasJava.ts"
 
 const oldest = /\d+\.\d+/.exec(packageJson.engines.node)![0]
+const tscOptions = [
+  "--ignoreConfig",
+  "--noEmit",
+  "--strict",
+  "--target",
+  "esnext",
+  "--module",
+  "nodenext",
+  "--allowImportingTsExtensions"
+]
 const nodeTypes = ["--types", "node", "--typeRoots", join(import.meta.dirname, "../../node_modules/@types")]
 const here = folder()
 /** The project that the tests use. */
@@ -262,17 +272,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
     "docs/check/scenarios.md"
   ].flatMap(blocksOf).filter(({ language }) => language === "ts")
   written.push(...libraries.map(({ text }, n) => write(`libraries-${n}.ts`, text)))
-  const options = [
-    "--ignoreConfig",
-    "--noEmit",
-    "--strict",
-    "--target",
-    "esnext",
-    "--module",
-    "nodenext",
-    "--allowImportingTsExtensions"
-  ]
-  expect(run(user, "node_modules/.bin/tsc", ...options, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
+  expect(run(user, "node_modules/.bin/tsc", ...tscOptions, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
   // Without a limit, as the examples are quick only on a quick machine.
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
@@ -286,17 +286,7 @@ test.skipIf(!hasJava)("your-protocol.md prints what it shows, and its files are 
   )
   expect(shown.map(({ status }) => status)).toEqual([0, 0, 1, 0, 1])
   expect(actual).toEqual(shown)
-  const options = [
-    "--ignoreConfig",
-    "--noEmit",
-    "--strict",
-    "--target",
-    "esnext",
-    "--module",
-    "nodenext",
-    "--allowImportingTsExtensions"
-  ]
-  expect(run(user, "node_modules/.bin/tsc", ...options, ...nodeTypes, "twin.ts", "driver.ts")).toEqual({
+  expect(run(user, "node_modules/.bin/tsc", ...tscOptions, ...nodeTypes, "twin.ts", "driver.ts")).toEqual({
     status: 0,
     stdout: "",
     stderr: ""

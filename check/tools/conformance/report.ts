@@ -1,6 +1,7 @@
 /** The output of `lockstep conform`, as text and as a picture. */
 import { basename } from "node:path"
 import { nameOf } from "../linearizability/files/blocks.ts"
+import { noOperations } from "../pages/noOperations.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
@@ -125,18 +126,7 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
     title,
     about: `${status} · ${amount(servers.length, "server")} · ${amount(lines, "line")}`,
     texts: [],
-    operations: {
-      clients: [],
-      labels: [],
-      names: [],
-      values: [],
-      outputs: [],
-      calls: [],
-      returns: [],
-      outcomes: [],
-      reads: [],
-      lines: []
-    },
+    operations: noOperations,
     annotations: [],
     sheets: [{
       kind: "story",

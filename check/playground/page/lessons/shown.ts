@@ -18,7 +18,7 @@ export const marks = [
 const state = ["rows", "disk", "commit", "applied", "store", "nextIndex", "matchIndex", "majorities"] as const
 
 /** The panels of the full view. */
-export const panels = ["logs", "messages", "actions", "clients", "figure2", "invariants", "timeline", "code"] as const
+const panels = ["logs", "messages", "actions", "clients", "figure2", "invariants", "timeline", "code"] as const
 
 /** The buttons that `actions` can have in addition to those for timers, writes and crashes. */
 const buttons = ["isolate", "snapshot", "members", "read"] as const

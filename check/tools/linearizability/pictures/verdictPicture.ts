@@ -1,4 +1,5 @@
 /** The page of a check that has no order to draw: the verdict and its reasons. */
+import { noOperations } from "../../pages/noOperations.ts"
 import type { Picture } from "../../pages/Picture.ts"
 import type { HistoryReport } from "../files/verify.ts"
 
@@ -8,18 +9,7 @@ export const verdictPicture = ({ bad, file, model, nothing, promise, verdict }: 
   title: file,
   about: [`${promise} ${verdictWords[verdict]}`, `model ${model}`, bad[0]?.reason, nothing].filter(Boolean).join(" · "),
   texts: [],
-  operations: {
-    clients: [],
-    labels: [],
-    names: [],
-    values: [],
-    outputs: [],
-    calls: [],
-    returns: [],
-    outcomes: [],
-    reads: [],
-    lines: []
-  },
+  operations: noOperations,
   annotations: [],
   sheets: []
 })

@@ -29,7 +29,7 @@ export interface Shape {
   readonly plant?: string | undefined
 }
 
-export const usual: Shape = {
+const usual: Shape = {
   workload: "append",
   transactions: 10_000,
   clients: 10,

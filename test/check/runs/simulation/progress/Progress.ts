@@ -17,7 +17,7 @@ import { loads } from "./Loads.ts"
 import type { Load, SteadyClient } from "./Loads.ts"
 import { flushProbes, isResult, libraryProbes, probes, unprobed } from "./Probes.ts"
 
-export const boundMs = commandTimeoutMs
+const boundMs = commandTimeoutMs
 
 /** After this time, the keys of a load have begun to expire. */
 const warmUpMs = 250
