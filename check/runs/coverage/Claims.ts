@@ -73,12 +73,19 @@ export const claimsOfModel = async (spec: RaftSpec): Promise<ReadonlyArray<Claim
   return claims
 }
 
+/** A leader ignores a rejection for several reasons, of which a sample would miss the rare ones. */
+const rejectionOf = (s: Server, m: Message | undefined): ReadonlyArray<unknown> =>
+  m?.type === "AppendEntriesResponse" && !m.success && s.role === "leader" && m.term === s.currentTerm
+    ? [m.rejectedIndex > s.matchIndex[m.source]!, Math.sign(m.rejectedIndex + 1 - s.nextIndex[m.source]!)]
+    : []
+
 /** What a step comes to. */
 const effectOf = ({ action, after, before, consumed, sends }: Claim): string => {
   const fields = Object.keys(before).sort() as Array<keyof Server>
   const changed = after === undefined ? ["-"] : fields.filter((name) => before[name] !== after[name])
   const said = Object.entries(consumed?.message ?? {}).filter(([, value]) => typeof value === "boolean").sort()
-  return [action, before.role, before.leaderContact, said, changed, after?.role, sends.map(({ type }) => type)].join()
+  const rejection = rejectionOf(before, consumed?.message)
+  return [action, before.role, before.leaderContact, said, rejection, changed, after?.role, sends.map(({ type }) => type)].join()
 }
 
 /**

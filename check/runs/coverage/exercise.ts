@@ -9,7 +9,7 @@ import { runScenario } from "../../models/scenario/Scenario.ts"
 import { decode, encode, readSessions, sessionsText, toPieces } from "../../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../../src/kv/expiringKeys.ts"
 import { epochFrom, epochKey, epochOf, restoredEntry } from "../../../src/kv/Epochs.ts"
-import { isToken, Keep, TakeFor } from "../../../src/kv/Locks.ts"
+import { countOf, isCount, isToken, Keep, TakeFor } from "../../../src/kv/Locks.ts"
 import { Anchored, Carried, MayStamp, Pulses, ReadingAt, Reset } from "../../../src/kv/LogTime.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
@@ -44,9 +44,10 @@ const models = loadModels().filter(({ edges, layer, pinned, scope }) =>
   edges && scope === "check" && ["raft", "kv", "locks", "epochs", "reads"].includes(layer) && (pinned?.distinct ?? 0) <= most
 )
 for (const spec of models) await explore(modelOf(spec))
-// Only leases need clocks.
+// Only two larger models have the clocks of leases, and ephemeral locks.
 const lease = loadModels().find(({ name }) => name === "lease-new-leader")!
 await explore(modelOf(lease))
+await explore(modelOf(loadModels().find(({ name }) => name === "locks-ephemeral")!))
 // All others write ASCII; a snapshot's pieces must not cut a character in two.
 toPieces({ ...InitKV, data: Table.tableOf([["😀", "x"]]) }, 1)
 // Nor long values, which aren't copied out of their entries.
@@ -152,6 +153,9 @@ Vouches(leader, 1)
 BeginRound({ ...leader, commitIndex: 0 }, 1)
 for (const term of [1, 2]) Ticket({ ...leader, answered: { s2: 1 } }, "s1", term)
 for (const greatest of [null, "1"]) isToken(greatest)
+isCount(`${countOf(1)}`)
+// Only a served leader begins the first epoch.
+mapMachine.firstEpoch!.isDue(init)
 // Models read the epoch without an entry, and find nothing else under its key.
 const restored = apply(state, 20, { type: "command", term: 1, value: restoredEntry(100) }).state
 apply(restored, 21, { type: "command", term: 1, value: encodeRequest(command(19, { op: "get", key: epochKey("lock") }), 0, restored) })
@@ -166,6 +170,7 @@ Keep("lock", "client", "1", 1)
 // Groups ask what has changed in a shard; those of models have too few keys to differ in a part.
 const before = Table.tableOf([1, 2, 3].map((key) => [key, "x"]))
 for (const _ of Table.changes(before, Table.remove(Table.set(before, 4, "y"), 1)));
+for (const _ of Table.changes(before, Table.set(before, 2, "y")));
 // No reachable leader lacks the indexes of a member.
 Meet({ ...placed, nextIndex: {} })
 throws(() => Replicate({ ...placed, nextIndex: {} }, "s2"), RangeError)
