@@ -55,3 +55,17 @@ export const mapOperations = (history: Transactions, deadline: Deadline): Readon
   }
   return operations.map((x) => ({ ...x, key: String(groupOf(accessesOf(x)[0]![1])) }))
 }
+
+/** Some operations, and the writes of all that may be their sources. If the whole has an order, this part has one. */
+export const withTheirWriters = (
+  some: ReadonlyArray<Operation>,
+  all: ReadonlyArray<Operation>
+): ReadonlyArray<Operation> => {
+  const reads = some.flatMap(accessesOf).filter(([kind]) => kind === READ)
+  const seen = new Set(reads.flatMap(([, key, text]) => text.split(",").map((value) => `${key} ${value},`)))
+  return all.flatMap((x) => {
+    if (some.includes(x)) return x
+    const writes = accessesOf(x).filter(([kind]) => kind !== READ)
+    return writes.some(([, key, text]) => seen.has(`${key} ${text}`)) ? { ...x, value: writes } : []
+  })
+}

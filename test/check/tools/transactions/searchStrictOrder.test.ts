@@ -4,6 +4,7 @@ import { randomTransactions } from "../../../../check/runs/histories/transaction
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { levels, verifyTransactions } from "../../../../check/tools/transactions/index.ts"
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
+import { auditExplanation } from "./explain/auditExplanation.ts"
 import { fromNotation } from "./historyNotation.ts"
 
 const right = fromNotation("w x 1, w y 1\n> w x 2, w y 2\n> w x 1, w y 1\n> r x 1, r y 1")
@@ -54,7 +55,10 @@ test.each([["register", null], ["register", 0], ["append", null]] as const)(
       const history = randomTransactions(random, workload, undefined, { init, repeats: true })
       for (const level of ["strict-serializable", random.of(levels)] as const) {
         const { anomalies, reason, verdict } = verifyTransactions(history, level, undefined, undefined, init)
-        if (anomalies[0]?.name === "no-strict-order") refuted++
+        if (anomalies[0]?.name === "no-strict-order") {
+          refuted++
+          expect(auditExplanation(history, anomalies[0], init)).toBeUndefined()
+        }
         if (verdict !== "unknown") expect(verdict === "ok").toBe(holds(level, history, init))
         else if (level === "strict-serializable") expect(reason).not.toMatch(/whose it was/)
       }
