@@ -1,11 +1,11 @@
 import { expect, test } from "vitest"
-import { holds } from "../../../../check/runs/histories/transactions/bruteForce.ts"
-import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
-import { Random } from "../../../../check/tools/support/Random.ts"
-import { levels, verifyTransactions } from "../../../../check/tools/transactions/index.ts"
-import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
-import { auditExplanation } from "./explain/auditExplanation.ts"
-import { fromNotation } from "./historyNotation.ts"
+import { holds } from "../../../../../check/runs/histories/transactions/bruteForce.ts"
+import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { levels, verifyTransactions } from "../../../../../check/tools/transactions/index.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
+import { auditExplanation } from "./auditExplanation.ts"
+import { fromNotation } from "../historyNotation.ts"
 
 const right = fromNotation("w x 1, w y 1\n> w x 2, w y 2\n> w x 1, w y 1\n> r x 1, r y 1")
 const torn = fromNotation("w x 1, w y 1\n> w x 2, w y 2\n> r x 1, r y 2\n> w x 1, w y 1")
