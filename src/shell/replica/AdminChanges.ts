@@ -142,14 +142,6 @@ export class Changes {
     }
   }
 
-  /** Replies `unknown` to every pending request, because the server stops. */
-  end(): void {
-    const callers = [...this.#pendingChange?.callers ?? [], ...this.#transfer?.callers ?? []]
-    callers.push(...this.#probing.splice(0).map(({ caller }) => caller))
-    this.#pendingChange = this.#transfer = undefined
-    this.#reply(callers, { type: "unknown", reason: `${this.#options.steps.server.id} ends` })
-  }
-
   /** Advances the pending requests as far as the server's in-memory state allows. */
   proceed(): void {
     if (this.#probing.length > 0) { for (const proposal of this.#probing.splice(0)) this.#attempt(proposal) }

@@ -111,6 +111,8 @@ export class Group {
   onTurnEnd: (() => void) | undefined
 
   readonly #runFork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>
+  /** Completes once the group has failed or stopped, and no further reply leaves it. */
+  readonly #ended: Deferred.Deferred<void> = Deferred.makeUnsafe()
   readonly #startedAt: number
   readonly #inputs: Array<Input> = []
   #inputBytes = 0
@@ -329,6 +331,11 @@ export class Group {
     for (const caller of requests.patience.waiting()) requests.tell(caller, redirect)()
   }
 
+  /** The result of an admin request, or that of `otherwise` if the group ends first. */
+  unlessEnded<A>(request: Effect.Effect<A>, otherwise: () => A): Effect.Effect<A> {
+    return Effect.raceFirst(request, Effect.map(Deferred.await(this.#ended), otherwise))
+  }
+
   /** Starts work whose failure stops the group. */
   fork<A>(work: Effect.Effect<A, StorageError>): Fiber.Fiber<A, StorageError> {
     const fiber = this.#runFork(work)
@@ -347,7 +354,7 @@ export class Group {
     this.phase = "failed"
     this.#holdInBudget(0)
     this.#dismissAll(this.toOther)
-    for (const reply of this.snapshots.tell(this.held.saved.state.log.lastIncludedIndex)) reply()
+    Deferred.doneUnsafe(this.#ended, Effect.void)
     Deferred.doneUnsafe(this.failure, Effect.failCause(cause))
   }
 
@@ -359,14 +366,12 @@ export class Group {
 
   /** The orderly end: the group accepts no more requests, and saves, sends and answers what it has accepted. */
   readonly stop: Effect.Effect<unknown> = Effect.callback<void>((resume) => {
-    const { changes, held, reads, requests, snapshots, steps } = this
+    const { held, reads, requests, steps } = this
     if (this.phase === "running") this.phase = "stopping"
     this.onTurnEnd = () => {
       if (this.phase === "stopping" && !steps.isRestoring && !this.#owesReplies) {
         this.phase = "stopped"
-        changes.end()
-        const snapshotIndex = steps.server.log.lastIncludedIndex
-        steps.aside(...reads.end(), ...requests.dismiss(steps.leader), ...snapshots.tell(snapshotIndex))
+        steps.aside(...reads.end(), ...requests.dismiss(steps.leader))
       }
       if (this.phase === "stopped" && held.isSettled) resume(Effect.void)
     }
@@ -380,6 +385,7 @@ export class Group {
       this.#holdInBudget(0)
       this.loop.groups.delete(this)
       this.#dismissAll(this.toLeader)
+      Deferred.doneUnsafe(this.#ended, Effect.void)
     }))
   )
 }

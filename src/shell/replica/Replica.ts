@@ -141,11 +141,16 @@ const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
     call((answer) => steps.whenRestored(() => steps.aside(tell(answer, view()))))
 
   const asLeader = (begin: (answer: Deferred.Deferred<ChangeResult>) => void): Effect.Effect<ChangeResult> =>
-    call((answer) => {
-      if (group.disk.isStalled) tell(answer, group.toOther)()
-      else if (group.phase !== "running" || steps.server.role !== "leader") tell(answer, group.toLeader)()
-      else begin(answer)
-    })
+    group.unlessEnded(
+      call((answer) => {
+        if (group.disk.isStalled) tell(answer, group.toOther)()
+        else if (group.phase !== "running" || steps.server.role !== "leader") tell(answer, group.toLeader)()
+        else begin(answer)
+      }),
+      () => ({ type: "unknown", reason: `${steps.server.id} ends` })
+    )
+
+  const savedSnapshotIndex = (): Index => held.saved.state.log.lastIncludedIndex
 
   return {
     id: steps.server.id,
@@ -168,11 +173,14 @@ const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
     applied: readDurable(() => appliedOf(steps)),
     kept: readDurable(() => kept(group.machine, steps.server, appliedOf(steps))),
     status: Effect.sync(() => statusOf(group)),
-    snapshot: call<Index>((answer) => {
-      if (group.phase !== "running") tell(answer, held.saved.state.log.lastIncludedIndex)()
-      else if (snapshots.begin(steps.server, steps.state)) snapshots.want(answer)
-      else steps.aside(tell(answer, steps.server.log.lastIncludedIndex))
-    }),
+    snapshot: group.unlessEnded(
+      call<Index>((answer) => {
+        if (group.phase !== "running") tell(answer, savedSnapshotIndex())()
+        else if (snapshots.begin(steps.server, steps.state)) snapshots.want(answer)
+        else steps.aside(tell(answer, steps.server.log.lastIncludedIndex))
+      }),
+      savedSnapshotIndex
+    ),
     reconfigure: (membership) =>
       asLeader((answer) => {
         const outdated = older().filter((j) => steps.server.members.includes(j))
