@@ -71,7 +71,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX7",
     rule: "Txn.Unknown",
-    title: "a transaction is reported as aborted when the home shard no longer knows its outcome",
+    title: "a transaction is reported as aborted when the primary shard no longer knows its outcome",
     edits: coordinator(`"abort" : "done", "unknown")`, `"abort" : "done", type === "unknown" ? "aborted" : "unknown")`),
     spec: specCoordinator(`ELSE "done", "unknown")`, `ELSE "done", IF type = "unknown" THEN "aborted" ELSE "unknown")`),
     expected: [{ model: "transactions-faults", name: "TellsTruth" }]
@@ -138,7 +138,7 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX14",
     rule: "Txn.Fence",
-    title: "a recovery waits for other transactions in the home shard",
+    title: "a recovery waits for other transactions in the primary shard",
     edits: intents(
       "  const vote = voteIn(store, slotOf(id))",
       `  if (store.ledger.intents.size > 0) return { store, reply: { id, timeoutMs: 0 } }

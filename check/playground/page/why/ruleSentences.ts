@@ -177,12 +177,13 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
   Coordinator: {
     Enter: "The coordinator enters a phase and lists the shards to ask. Its first outcome is final.",
     Begin: "A transaction begins by asking its participants to prepare.",
-    RecoverIntent: "A server that finds an abandoned intent asks the transaction's home shard for the decision.",
+    RecoverIntent: "A server that finds an abandoned intent asks the transaction's primary shard for the decision.",
     RecoverRecord: "A server that finds an abandoned commit record tells every participant to commit.",
     Wanted: "The coordinator prepares one shard at a time, in ascending order, so transactions cannot deadlock. In "
       + "later phases it asks all remaining shards at once.",
-    Step: "The coordinator asks the home shard to decide once every participant has voted yes, and otherwise aborts. "
-      + "From that request on, only the home shard chooses between commit and abort."
+    Step:
+      "The coordinator asks the primary shard to decide once every participant has voted yes, and otherwise aborts. "
+      + "From that request on, only the primary shard chooses between commit and abort."
   },
   Group: {
     InitGroup: "A new group has no shards.",
@@ -209,9 +210,9 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     Cast: "A shard stores its vote in the session, and never votes differently on the same request.",
     swapped: "A swap writes its keys only if all its comparisons hold.",
     Prepare: "A participant compares its keys. If they match, it locks them with an intent and votes yes.",
-    Decide: "The home shard compares and writes its own keys, and records the commit. This one entry commits the "
+    Decide: "The primary shard compares and writes its own keys, and records the commit. This one entry commits the "
       + "whole transaction.",
-    Settle: "The home shard reports its decision. If it has none yet, it aborts the transaction permanently.",
+    Settle: "The primary shard reports its decision. If it has none yet, it aborts the transaction permanently.",
     Abort: "A participant drops the transaction's intent, which unlocks the keys.",
     Commit: "A participant writes the values of the transaction's intent, and unlocks the keys. It cannot refuse.",
     Transact: "A shard advances to the entry's time, and applies one step of two-phase commit.",
