@@ -1,4 +1,4 @@
-// Goal: a replica that fails answers every pending admin request, wherever that request waits.
+// Goal: a replica that fails or stops answers every pending admin request, wherever that request waits.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
@@ -26,6 +26,19 @@ test.for([
     return yield* Fiber.join(pending).pipe(Effect.timeout(1000))
   })
   expect(answer).toEqual(expected)
+})
+
+test("an orderly stop ends a membership change", () => {
+  const answer = onVirtualCluster(counter, {}, function*({ leader, members }) {
+    const { id, replica, stop } = yield* leader()
+    for (const member of members) member.delay = () => Infinity
+    const pending = yield* Effect.forkChild(replica.reconfigure({ voters: [id], learners: [] }))
+    yield* Effect.sleep(10)
+    expect(pending.pollUnsafe()).toBeUndefined()
+    yield* stop
+    return yield* Fiber.join(pending).pipe(Effect.timeout(1000))
+  })
+  expect(answer).toEqual(unknown)
 })
 
 test("a request after the failure is redirected, because it has had no effect", () => {

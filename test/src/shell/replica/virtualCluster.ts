@@ -1,9 +1,11 @@
 /** Three replicas on virtual time, with disks that can hang and links that can be slow. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
+import * as Scope from "effect/Scope"
 import { Port } from "../../../../check/runs/simulation/replicas/Port.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
@@ -23,6 +25,8 @@ import type { Letter, Parcel } from "../../../../src/shell/Transport.ts"
 export interface Member<State> {
   readonly id: string
   readonly replica: RunningReplica<State, number, number>
+  /** The orderly stop of the replica. */
+  readonly stop: Effect.Effect<void>
   /** While it is closed, no write completes. */
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
@@ -99,7 +103,9 @@ export const onVirtualCluster = <State, A>(
       after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
     }
     const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
+    const scope = yield* Scope.fork(yield* Effect.scope)
     const replica = yield* replicate(machine, id, own).pipe(
+      Scope.provide(scope),
       Effect.provideService(Storage, {
         ...storage,
         save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
@@ -119,7 +125,7 @@ export const onVirtualCluster = <State, A>(
         new Set([Logger.make(({ message }) => void member.lines.push(String(message)))])
       )
     )
-    members.push(Object.assign(member, { replica }))
+    members.push(Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) }))
   })
 
   const leader = Effect.fnUntraced(function*(among: ReadonlyArray<Member<State>> = members) {
