@@ -76,6 +76,11 @@ export class Changes {
     return this.#transfer !== undefined
   }
 
+  /** Whether the transfer has sent TimeoutNow, whose receiver is about to win its election. */
+  get awaitsSuccessor(): boolean {
+    return this.#transfer?.sent !== undefined
+  }
+
   #reply(callers: ReadonlyArray<Caller>, result: ChangeResult): void {
     this.#options.steps.aside(...callers.map((caller) => tell(caller, result)))
   }
@@ -182,8 +187,7 @@ export class Changes {
     const isTimedOut = now() >= deadline
     if (server.role !== "leader" || server.currentTerm !== term) {
       const { leader } = steps
-      // The receiver of TimeoutNow is about to win its election. If none was sent, clients need not wait here.
-      if (leader === null && !isTimedOut && transfer.sent !== undefined) return
+      if (leader === null && !isTimedOut && this.awaitsSuccessor) return
       const hasSucceeded = leader !== null && leader !== server.id && (to ?? leader) === leader
       end(
         hasSucceeded

@@ -300,9 +300,9 @@ export class Group {
 
   // Refusals, failure and shutdown.
 
-  /** Whether clients must retry at another server. During a transfer they wait until the next leader is known. */
+  /** Whether clients must retry at another server. After TimeoutNow they wait until the next leader is known. */
   get redirects(): boolean {
-    return this.steps.server.role !== "leader" && !this.changes.holds
+    return this.steps.server.role !== "leader" && !this.changes.awaitsSuccessor
   }
 
   /** A redirect to the leader, as far as the server knows. */
