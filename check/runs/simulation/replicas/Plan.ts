@@ -109,11 +109,31 @@ const withSavingFirst = (plan: Plan, chance: Chance): Plan => ({
 /** One cluster in four has disks so slow that its leader gathers batches. */
 const withSlowDisks = (plan: Plan, chance: Chance): Plan => ({ ...plan, syncDelayMs: chance.percent(25) ? 5 : 0 })
 
+/**
+ * Two runs in three cut the leader off with a minority, for longer than an election takes, and a leadership transfer
+ * follows in half of those. The minority's entries are then truncated, which the faults of most weathers rarely cause.
+ */
+const withDeposedLeader = (plan: Plan, chance: Chance): Plan => {
+  if (chance.percent(33)) return plan
+  const at = chance.between(0.2 * plan.duration, 0.6 * plan.duration)
+  const lasts = chance.between(400, 700)
+  const order = chance.shuffled(Array.from({ length: plan.servers }, (_, n) => n))
+  const partition: Fault = { type: "divide", at, lasts, kind: "minority", order, leaderFirst: true, outward: false }
+  const transfer = chance.percent(50) ? [faultOf("transfer", at + lasts, plan.servers, chance)] : []
+  return { ...plan, faults: [...plan.faults, partition, ...transfer].toSorted((a, b) => a.at - b.at) }
+}
+
+/** One run in five has sessions so short that they can expire during a failover. */
+const withShortSessions = (plan: Plan, chance: Chance): Plan =>
+  chance.percent(20) ? { ...plan, sessionTimeout: 300 } : plan
+
+const variations = [withLeases, withSavingFirst, withSlowDisks, withDeposedLeader, withShortSessions]
+
 /** Plans for runs of so many servers, each of so many milliseconds; `weather`: the only one, by its name. */
 export const plans = (servers: number, duration: number, weather?: string): Plans => {
   const all = weathers.filter(({ name }) => weather === undefined || name === weather)
   const make = (chance: Chance): Plan =>
-    withSlowDisks(withSavingFirst(withLeases(planOf(servers, duration, chance, all), chance), chance), chance)
+    variations.reduce((plan, vary) => vary(plan, chance), planOf(servers, duration, chance, all))
   return new Plans(make, ["tape", "faults", "tape"])
 }
 

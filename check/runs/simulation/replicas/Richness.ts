@@ -60,7 +60,6 @@ export const gates: Readonly<Record<string, number>> = {
   overlapping: 8.6,
   retries: 26,
   sessionsOpened: 2.4,
-  // Five servers average 0.17, so this gate relies on further rounds.
   sessionsExpired: 0.12,
   clientsGone: 0.45,
   requestsTogether: 0.12,
