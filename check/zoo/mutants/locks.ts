@@ -100,5 +100,13 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: rules, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
     spec: [{ file: spec, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
     expected: [{ model: ephemeral, name: "OneHolder" }]
+  },
+  {
+    id: "LK9",
+    rule: "Lock.Owner",
+    title: "a retry is not recognized, so a holder whose reply was lost is refused its own lock",
+    edits: [{ file: rules, from: "`${greatest} ${owner}`", to: "owner" }],
+    spec: [{ file: spec, from: "<<greatest, owner>>", to: "<<owner>>" }],
+    expected: [{ model: "locks-asked", name: "AskedAgainIsTheSame" }]
   }
 ]

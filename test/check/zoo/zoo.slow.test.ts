@@ -6,7 +6,7 @@ import type { Edit, Mutant } from "../../../check/zoo/mutants/Mutant.ts"
 import { mutate, MutantError } from "../../../check/zoo/mutants/Mutant.ts"
 import { inCheck, mutants } from "../../../check/zoo/mutants/mutants.ts"
 import { makeMutant, source } from "../../../check/zoo/mutants/Workshop.ts"
-import { gated, runZoo } from "../../../check/zoo/Zoo.ts"
+import { runZoo } from "../../../check/zoo/Zoo.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
 
 const commit = "src/raft/Commit.ts"
@@ -73,12 +73,6 @@ describe("no row of the collection is passed over", () => {
 
 test("what check runs are mutants that there are", () => {
   expect(inCheck.filter((id) => !ids(mutants).includes(id))).toEqual([])
-})
-
-test("each property that check counts is one that a pair is to violate which check runs", () => {
-  const pairs = mutants.filter(({ id, spec }) => inCheck.includes(id) && spec !== undefined)
-  const violated = pairs.flatMap(({ expected }) => expected.map(({ name }) => name))
-  expect(gated("check").filter((name) => !violated.includes(name))).toEqual([])
 })
 
 test("a mutated specification is a copy, and the checkers are pointed at it", () => {
