@@ -124,7 +124,7 @@ export const byFuzz = async (
   for (let seed = 1; seed <= batches; seed++) {
     for (const servers of [3, 5]) {
       const { failure } = await fuzz({ servers, runs: 40, seed, events: 1000, shrink: false, signal, onRun })
-      if (signal.aborted) return { notices: [], failed: "interrupted" }
+      signal.throwIfAborted()
       if (failure === undefined) continue
       if (!isUnnamed(failure)) {
         return { notices: [{ name: failure.property, where: `${servers} servers, seed ${seed}, path ${failure.path}` }] }
@@ -141,7 +141,7 @@ export const byRuntime = async (batches: number, signal: AbortSignal): Promise<D
   for (let seed = 1; seed <= batches; seed++) {
     for (const servers of [3, 5]) {
       const { failure } = await fuzzRuntime({ servers, runs: 25, seed, shrink: false, signal })
-      if (signal.aborted) return { notices: [], failed: "interrupted" }
+      signal.throwIfAborted()
       if (failure === undefined) continue
       if (!isUnnamed(failure)) {
         return { notices: [{ name: failure.property, where: `${servers} servers, seed ${seed}, path ${failure.path}` }] }
@@ -197,7 +197,7 @@ const firstDifferentEdge = async (
         : outcomeText(layer, outcome as Outcome<unknown, unknown> | undefined)
     return { name: label, where: `${original.name}: from ${before}${by}: expected ${text(expected)}; found ${text(found)}` }
   }
-  if (signal.aborted) return { notices: [], failed: "interrupted" }
+  signal.throwIfAborted()
   /** Numbers of the actors with their mailboxes that were seen with the same budgets. */
   const seenWith = new Map<number, Set<number>>()
   for (let index = 0; index < graph.size; index++) {
@@ -260,8 +260,8 @@ export const byDisk = async (signal: AbortSignal): Promise<Detection> => {
   }
   const found = await refine(seeds(), {})
   if (found !== undefined) return { notices: [{ name: found.property, where: `seed ${found.seed}: ${found.detail}` }] }
-  const { interrupted, violation } = await crashPoints(crashSpec, crashEvents, { signal })
-  if (interrupted) return { notices: [], failed: "interrupted" }
+  const { violation } = await crashPoints(crashSpec, crashEvents, { signal })
+  signal.throwIfAborted()
   return { notices: violation === undefined ? [] : [{ name: violation.property, where: violation.detail }] }
 }
 

@@ -450,7 +450,7 @@ class Zoo {
     const violators = (name: string, column: Column) =>
       rows.filter(({ cells: { [column]: cell } }) => cell.status === "killed" && cell.names.includes(name))
         .map(({ id }) => id)
-    const violated = complete && this.#options.mutants === undefined
+    const violated = complete && !interrupted && this.#options.mutants === undefined
       ? gated(this.#options.scope).map((name) => ({
         name,
         violatedBy: violators(name, "explorer"),

@@ -56,10 +56,13 @@ const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>): Prom
 
 const report = (finding: Finding): void => void process.stdout.write(`${JSON.stringify(finding)}\n`)
 
+const failureOf = (error: unknown): Omit<Detection, "notices"> =>
+  signal.aborted ? { failed: "interrupted", undecided: true } : { failed: String(error), undecided: isTheMachines(error) }
+
 const timed = async (column: LocalColumn | "pair", detect: () => Promise<Detection> | Detection): Promise<void> => {
   const began = performance.now()
   const detection = await Promise.resolve().then(detect)
-    .catch((error): Detection => ({ notices: [], failed: String(error), undecided: isTheMachines(error) }))
+    .catch((error): Detection => ({ notices: [], ...failureOf(error) }))
   report({ column, ...detection, seconds: (performance.now() - began) / 1000 })
 }
 
