@@ -5,9 +5,10 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { nameOf, verdicts } from "../../check/suite/rows/Row.ts"
 import { suiteOf, tlcAvailable } from "../../check/suite/Suite.ts"
-import { layerLine, summary, width } from "../../check/suite/Summary.ts"
+import { layerLine, summary } from "../../check/suite/Summary.ts"
 import { honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
+import { progressReporter } from "../common/progressReporter.ts"
 import { json, result } from "../common/results.ts"
 
 const toggle = (name: string, description: string): Flag.Flag<boolean> =>
@@ -27,19 +28,6 @@ const parameters = {
   list: toggle("list", "list every row, or the named ones, and run nothing"),
   seed: Flag.Int("seed").pipe(Flag.withDescription("seed of the random executions (default 1)"), Flag.withDefault(1)),
   json
-}
-
-const logIntervalMs = 30_000
-
-/** Shows progress in one line of a terminal. A log file gets a new line at intervals. */
-const progressReporter = (): (line: string) => void => {
-  let logged = performance.now()
-  return (line) => {
-    const cut = line.length < width ? line : `${line.slice(0, width - 2)}…`
-    if (process.stderr.isTTY || performance.now() - logged < logIntervalMs) return progress(cut)
-    logged = performance.now()
-    process.stderr.write(`${cut}\n`)
-  }
 }
 
 export const check = Command.make(

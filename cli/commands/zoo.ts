@@ -10,6 +10,7 @@ import { proveMutants } from "../../check/zoo/proveMutants.ts"
 import { runZoo, zooAvailable, zooIds } from "../../check/zoo/Zoo.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
+import { progressReporter } from "../common/progressReporter.ts"
 import { json, result } from "../common/results.ts"
 import { withZ3 } from "../common/withZ3.ts"
 
@@ -46,6 +47,7 @@ export const zoo = Command.make("zoo", { only, proof, json }, (flags) =>
     const unknown = flags.only.find((id) => !zooIds.includes(id))
     if (unknown !== undefined) return yield* badInput(`no mutant ${unknown} (there are ${zooIds.join(", ")})`)
     if (flags.proof) return yield* proofAlone(flags.only, flags.json)
+    const report = progressReporter()
     const { value: matrix, wasInterrupted } = yield* honouringInterrupts((signal) =>
       Effect.promise(() =>
         runZoo({
@@ -54,7 +56,7 @@ export const zoo = Command.make("zoo", { only, proof, json }, (flags) =>
           withProof: true,
           only: flags.only.length === 0 ? undefined : flags.only,
           signal,
-          onProgress: ({ done, id, of }) => progress(`${done} of ${of}: ${id}`)
+          onProgress: ({ done, id, of }) => report(`${done} of ${of}: ${id}`)
         })
       )
     )
