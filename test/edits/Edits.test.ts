@@ -3,45 +3,26 @@ import { globSync } from "node:fs"
 import { join } from "node:path"
 import { runInThisContext } from "node:vm"
 import { expect, test } from "vitest"
-import { mutate } from "../../check/zoo/mutants/Mutant.ts"
-import type { Edit, Variant } from "../../check/zoo/mutants/Mutant.ts"
-import { mutants } from "../../check/zoo/mutants/mutants.ts"
 import { source } from "../../check/zoo/mutants/Workshop.ts"
-import { vacuous, watchers } from "../../check/zoo/watchers.ts"
+import { zooIds } from "../../check/zoo/Zoo.ts"
 import { refactored } from "../check/models/proof/code/refactored.ts"
 import { servedBugs } from "../check/models/proof/obligations/servedBugs.ts"
 import { voteLines } from "../check/playground/edits.ts"
 import { labBugs } from "../check/runs/driver/sampleLab.ts"
-import { controls } from "../check/zoo/labs/controls.ts"
-import { replicaMistakes } from "../check/zoo/simulation/replicaMutants.ts"
-import { mistakes as shardMistakes } from "../check/zoo/simulation/shardMutants.ts"
-import { mistakes as systemMistakes } from "../check/zoo/simulation/systemMutants.ts"
-
-interface Bug {
-  readonly edits: ReadonlyArray<Edit>
-  readonly spec?: ReadonlyArray<Edit>
-  readonly given?: Partial<Variant>
-}
-
-const expectApplies = (id: string, { edits, given, spec = [] }: Bug): void => {
-  const texts = mutate(id, [...given?.code ?? [], ...given?.spec ?? [], ...edits, ...spec], source)
-  expect(texts.size, id).toBeGreaterThan(0)
-  for (const [file, text] of texts) expect(text, id).not.toBe(source(file))
-}
+import { bugs, mutatedFiles } from "./bugs.ts"
 
 const expectQuoted = (id: string, file: string, from: string): void =>
   expect.soft(source(file).split(from).length - 1, `${id}: occurrences of "${from}" in ${file}`).toBe(1)
 
-test("the zoo's mutants apply, and their ids differ", () => {
-  const all = [...mutants, ...watchers, vacuous.code, vacuous.spec]
-  for (const mutant of all) expectApplies(mutant.id, mutant)
-  expect(new Set(all.map(({ id }) => id)).size).toBe(all.length)
+test("the zoo's ids differ", () => {
+  expect(new Set(zooIds).size).toBe(zooIds.length)
 })
 
-test("the bugs of the labs and the simulations apply", () => {
-  for (const control of controls) expectApplies(control.id, control)
-  for (const bugs of [replicaMistakes, shardMistakes, systemMistakes]) {
-    for (const [id, bug] of Object.entries(bugs)) expectApplies(id, bug)
+test("the bugs of the zoo, the labs and the simulations apply", () => {
+  for (const bug of bugs) {
+    const texts = mutatedFiles(bug)
+    expect(texts.size, bug.id).toBeGreaterThan(0)
+    for (const [file, text] of texts) expect(text, bug.id).not.toBe(source(file))
   }
   for (const [id, edits] of Object.entries(labBugs)) {
     for (const [file, from] of edits) expectQuoted(id, `examples/adapters/lab/sample/${file}`, from)

@@ -31,7 +31,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     id: "K01",
     rule: "KV.SameSeq",
     title: "a retried command is executed again",
-    edits: [{ ...known, to: "if (false) {" }],
+    edits: [{ ...known, to: "if (known !== undefined && seq < 0) {" }],
     spec: [{ ...specKnown, to: "IF FALSE" }],
     expected: [{ model: "kv-retry", name: "RefinesKV" }]
   },
@@ -61,7 +61,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     rule: "KV.SameSeq",
     title: "duplicates are detected when a command is proposed instead of when it is applied",
     edits: [
-      { ...known, to: "if (false) {" },
+      { ...known, to: "if (known !== undefined && seq < 0) {" },
       {
         file: world,
         from: `m.type !== "Request" || m.dest !== i ? []`,
@@ -94,7 +94,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     id: "K04",
     rule: "KV.OldSeq",
     title: "a late duplicate of an acknowledged command is executed",
-    edits: [{ file: sessions, from: "if (seq < s.first) return", to: "if (false) return" }],
+    edits: [{ file: sessions, from: "if (seq < s.first) return", to: "if (seq < 0) return" }],
     spec: [{ file: specSessions, from: "IF seq < s.first THEN", to: "IF FALSE THEN" }],
     expected: [{ model: "kv-window", name: "RefinesKV" }]
   },
@@ -112,7 +112,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     title: "a retry gets a recomputed reply instead of the cached one",
     edits: [{
       ...cached,
-      to: "response: executeAt(kv.time, kv.ends ?? Table.empty, kv.data, operation).response }"
+      to: "response: machine(kv, operation).response }"
     }],
     spec: [{ ...specCached, to: "ok(done.response)" }],
     expected: [{ model: "kv-failover", name: "RefinesKV" }]
@@ -189,7 +189,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
       {
         ...decided,
         to: `const { request: asked } = m
-  const now = (key) => Table.get(w.servers[i]!.kv.data, key) ?? null
+  const now = (key: string) => Table.get(w.servers[i]!.kv.data, key) ?? null
   const entry: Stamped = {
     time,
     request: asked.type === "open" || asked.operation.op !== "cas" ? asked : {
@@ -200,7 +200,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
       },
       {
         ...proposed,
-        to: `const now = (key) => Table.get(this.#machines.get(server)!.state.data, key) ?? null
+        to: `const now = (key: string) => Table.get(this.#machines.get(server)!.state.data, key) ?? null
     const value = encode({
       time,
       request: request.type === "open" || request.operation.op !== "cas" ? request : {

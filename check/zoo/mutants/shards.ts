@@ -50,7 +50,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     const n = g.leaving.findIndex(({ shard }) => shard === entry.shard)
     const l = g.leaving[n]
     if (l === undefined) return Done(g, [{ status: "WRONG_GROUP" }])
-    const late = apply(l.content.kv, 1, entry)
+    const late = applyAdvanced(storeMachine, Advance(l.content.kv, entry.time), 1, entry)
     return Done({ ...g, leaving: g.leaving.with(n, { ...l, content: { ...l.content, kv: late.kv } }) }, [late.reply])
   }`
     }],
@@ -555,7 +555,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "H06",
     rule: "SC.Latest",
     title: "an admin request is decided on the server's cached configuration",
-    edits: [{ file: controller, from: "if (event.response !== null) return", to: "if (false) return" }],
+    edits: [{ file: controller, from: "if (event.response !== null)", to: "if (known.num < 0)" }],
     spec: [{ file: specController, from: "ELSE IF event.response # Nil THEN", to: "ELSE IF FALSE THEN" }],
     expected: [{ model: "shards-controller", name: "OutcomesAreFresh" }]
   },

@@ -51,7 +51,7 @@ export const replicaMistakes: Readonly<Record<string, ReplicaMistake>> = {
       file: "src/client/Clerk.ts",
       from: "leader.ask(() => commandOf(s.client, seq), deadline)",
       to: `leader.ask(() => {
-        s.client = Invoke(without(s.client, seq), operation)
+        s.client = Invoke(without(s.client, seq), operation)!
         return commandOf(s.client, seq = s.client.seq)
       }, deadline)`
     }]

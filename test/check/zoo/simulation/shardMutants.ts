@@ -15,8 +15,7 @@ export const mistakes: Readonly<
     edits: [{
       file: handover,
       from: "incoming.proposed(piece)",
-      to:
-        `if (piece.done) return Effect.andThen(sendReply(source, from, { shard, num }, { type: "arrived" }), proposeChunk(piece))
+      to: `if (piece.done) sendReply(source, from, { shard, num }, { type: "arrived" })
     incoming.proposed(piece)`
     }],
     properties: ["DeletedAfterArrival"]

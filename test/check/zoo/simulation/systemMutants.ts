@@ -95,7 +95,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "LOCKSTEP.LOCK ignores EPHEMERAL",
     profile: "contention",
     properties: ["NothingIsLeft"],
-    edits: [edit("src/shell/resp/LockCommands.ts", "option !== undefined && greatest === null", "false")]
+    edits: [edit("src/shell/resp/LockCommands.ts", "option !== undefined && greatest === null", "ttlMs < 0")]
   },
   "lock-no-count": {
     title: "an ephemeral lock does not advance its counter",
@@ -118,7 +118,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       edit(
         intents,
         "return swapped(Abort(store, id)",
-        `const isKept = ([key]) => new Map(intent.lives).get(key) !== null || valueOf(store.kv.data, key) !== null
+        `const isKept = ([key]: readonly [string, unknown]) =>
+          new Map(intent.lives).get(key) !== null || valueOf(store.kv.data, key) !== null
         const lives = intent.lives.filter(isKept)
         return swapped(Abort(store, id)`
       )
@@ -218,7 +219,11 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "unsharded",
     properties: wrongReply,
     edits: [
-      edit(survivor, "let { state } = applied", "return applied\n  let { state } = applied")
+      edit(
+        survivor,
+        "state, index: lastIndex(log), lastTerm: termAt(log, lastIndex(log))",
+        "lastTerm: termAt(log, applied.index)"
+      )
     ]
   },
   "quota-locks": {
@@ -399,7 +404,10 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "a salvage ranks the logs by their current terms",
     profile: "salvage",
     properties: [...wrongReply, "NeverAgain"],
-    edits: [edit(salvage, "log.lastTerm - best.lastTerm", "log.term - best.term")]
+    edits: [
+      edit(salvage, "readonly lastTerm: Term", "readonly term: Term"),
+      edit(salvage, "log.lastTerm - best.lastTerm", "log.term - best.term")
+    ]
   },
   "directory-term": {
     title: "a data directory reports its current term as that of its last entry",
@@ -507,7 +515,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "unnoted-expiry": ofWatch(
     "a server does not note the expiries of an entry",
     ["NoEventIsMissed"],
-    edit("src/shell/watch/Hub.ts", "ends.least < time", "false")
+    edit("src/shell/watch/Hub.ts", "ends.least < time", "time < 0")
   ),
   "silent-gap": ofWatch(
     "a subscriber's connection stays open when its watch ends",
