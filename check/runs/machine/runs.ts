@@ -1,9 +1,11 @@
 /** The two ways to run a plan: on a cluster under faults, and on the model alone. Both throw what they find. */
 import * as Effect from "effect/Effect"
+import type { ServerId } from "../../../src/raft/Server.ts"
 import { carryOut } from "../simulation/replicas/Faults.ts"
 import type { Fault } from "../simulation/replicas/Faults.ts"
 import { Choices } from "../simulation/replicas/Choices.ts"
 import { configurationOf, mend, recoveryLimit } from "../simulation/replicas/Run.ts"
+import { electionTimeout } from "../simulation/replicas/SimulatedClocks.ts"
 import { Chance } from "../simulation/rules/Chance.ts"
 import type { Audit } from "./Audit.ts"
 import { Ledger } from "./Ledger.ts"
@@ -11,8 +13,14 @@ import { MachineWorld } from "./MachineWorld.ts"
 import type { Model, Subject } from "./Model.ts"
 import type { MachinePlan, Step } from "./plans.ts"
 
+/** Milliseconds in which the group can commit a command, or move to the new version. */
+const settling = 300
+
+/** Milliseconds in which the group usually elects a leader. */
+const election = 2 * electionTimeout.max
+
 const durationOf = ({ oldSteps, steps }: MachinePlan): number =>
-  [...oldSteps, ...steps].reduce((sum, { pause }) => sum + pause, 0)
+  [...oldSteps, ...steps].reduce((sum, { pause }) => sum + pause, oldSteps.length > 0 ? election + settling : 0)
 
 /** The faults that begin while commands are submitted. */
 export const faultsOf = (plan: MachinePlan): ReadonlyArray<Fault> => {
@@ -20,14 +28,18 @@ export const faultsOf = (plan: MachinePlan): ReadonlyArray<Fault> => {
   return plan.cluster.faults.filter(({ at }) => at <= duration)
 }
 
-/** Milliseconds in which the group can commit a command, or move to the new version. */
-const settling = 300
-
 /** Virtual milliseconds for the start, the end of the faults, and the last calls. */
 const slack = 6 * recoveryLimit
 
 const snapshotEverywhere = Effect.fnUntraced(function*(world: MachineWorld) {
   for (const id of world.ids) yield* Effect.forkChild(world.program(id)?.snapshot ?? Effect.void)
+})
+
+const rejoinAsFollower = Effect.fnUntraced(function*(world: MachineWorld, id: ServerId) {
+  world.crash(id, "kill")
+  yield* Effect.sleep(election)
+  world.start(id)
+  yield* Effect.sleep(settling)
 })
 
 const takeSteps = Effect.fnUntraced(function*(world: MachineWorld, subject: Subject, plan: MachinePlan) {
@@ -52,6 +64,8 @@ const takeSteps = Effect.fnUntraced(function*(world: MachineWorld, subject: Subj
   for (const [n, step] of steps.entries()) {
     // The first new commands meet a group that still has an old server.
     if (subject.previous !== undefined && n === Math.floor(steps.length / 4)) {
+      // The restarts favour the last old server as the leader. A new leader must meet an old follower too.
+      yield* rejoinAsFollower(world, third!)
       world.upgrade(third!)
       yield* Effect.sleep(settling)
     }

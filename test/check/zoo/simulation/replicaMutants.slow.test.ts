@@ -1,5 +1,5 @@
 // Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and stories for
-// what those do not draw. `node test/check/zoo/simulation/findMutants.ts` searches for all bugs of the first kind.
+// what those do not draw.
 import { describe, expect, it } from "vitest"
 import { searchFor } from "./findMutants.ts"
 import { replicaMistakes } from "./replicaMutants.ts"
@@ -9,8 +9,7 @@ import { stories } from "./replicaStories.ts"
 const slow = { timeout: 600_000 }
 
 describe("A bug for simulate", () => {
-  const names = ["early-command", "rewritten-past", "stale-preview", "early-schema", "renumbered-retry", "hasty-read"]
-  it.each(names)("is found, and replays: %s", slow, (name) => {
+  it.each(Object.keys(replicaMistakes))("is found, and replays: %s", slow, (name) => {
     const { failure } = searchFor(name)
     expect(replicaMistakes[name]!.properties).toContain(failure?.property)
     expect(failure?.isReproducible).toBe(true)

@@ -18,7 +18,7 @@ export const replicaMistakes: Readonly<Record<string, ReplicaMistake>> = {
   "ignored-member": {
     title: "the survey of versions leaves out a member",
     upgrades: true,
-    properties: ["Upgrade"],
+    properties: ["CommandFits", "Upgrade"],
     edits: [{ file: withVersions, from: "=> Members(configuration))", to: "=> Members(configuration).slice(1))" }]
   },
   "rewritten-past": {
