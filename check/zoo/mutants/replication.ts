@@ -24,17 +24,18 @@ export const emptyHeartbeats: Variant = {
   code: [{
     file: replication,
     from: "sends: Peers(l).map((j) => Probe(l, j))",
-    to: `sends: Peers(l).map((j) => {
+    // The probe follows as a second message: nothing else retransmits its entries.
+    to: `sends: [...Peers(l).map((j) => {
     const m = Probe(l, j)
     return m.type === "AppendEntriesRequest" ? { ...m, entries: [] } : m
-  })`
+  }), ...Peers(l).map((j) => Probe(l, j))]`
   }],
   spec: [{
     file: specReplication,
     from: "{Probe(l, j) : j \\in Peers(l)}",
     to: `{LET m == Probe(l, j)
                                                         IN IF m.type = "AppendEntriesRequest" THEN [m EXCEPT !.entries = <<>>]
-                                                           ELSE m : j \\in Peers(l)}`
+                                                           ELSE m : j \\in Peers(l)} \\cup {Probe(l, j) : j \\in Peers(l)}`
   }]
 }
 
