@@ -1,6 +1,5 @@
 // Goal: cross-shard transactions stay whole when clients vanish, keys expire and the quota is reached, with intents and
 // with the lock protocol. Method: three processes, on new data and on the data of dcf1bf7.
-import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -73,10 +72,11 @@ describe.each([["a new cluster", true], ["an unconverted cluster", false]])("%s"
 
   test("DBSIZE does not count expired keys", async () => {
     const before = await ask(["DBSIZE"])
-    for (const key of pair("brief")) expect(await ask(["SET", key, "v", "PX", "50"])).toBe(ok)
-    // A follower counts a TTL from when it applies the write, which this read forces.
-    await ask(["DBSIZE"])
-    await sleep(100)
+    // Log time may lag behind any clock, so a younger key in each group's other shard shows that the TTL has passed.
+    // A read of the keys themselves would remove them.
+    const younger = [keyInShard(2, shards, "brief"), keyInShard(3, shards, "brief")]
+    for (const key of [...pair("brief"), ...younger]) expect(await ask(["SET", key, "v", "PX", "50"])).toBe(ok)
+    await until("the younger keys to expire", async () => await ask(["EXISTS", ...younger]) === ":0\r\n", 1)
     expect(await ask(["DBSIZE"])).toBe(before)
   })
 
