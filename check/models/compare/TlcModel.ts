@@ -2,27 +2,18 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { fileURLToPath } from "node:url"
-import { findProgram } from "../../tools/support/findProgram.ts"
 import { settled } from "../../tools/explorer/Naive.ts"
-import { packageRoot } from "../../tools/tlc/cache.ts"
-import { findJar, isUsualJar, NoJava } from "../../tools/tlc/Jar.ts"
 import { runTlc } from "../../tools/tlc/Tlc.ts"
 import type { TlcRun } from "../../tools/tlc/Tlc.ts"
 import { specDirectory } from "../table/load.ts"
 import { layerOf } from "./Layer.ts"
+import { hasOwnJar, projectJar } from "./projectJar.ts"
 import type { Module } from "../table/Module.ts"
 import { raftModel } from "../families/RaftModel.ts"
 import { livenessModule } from "../families/RaftModule.ts"
 import type { ModelSpec, RaftSpec } from "../table/Table.ts"
 
-/** The jar that `findJar` finds. Without Java nobody needs it, so that is what they are told first. */
-export const projectJar = Effect.gen(function*() {
-  if (findProgram(["java"]) === undefined) return yield* new NoJava()
-  return yield* findJar(packageRoot)
-})
-
-/** Whether TLC is that of a user's own jar: it runs without Memo.java, and nothing is pinned with it. */
-export const hasOwnJar = Effect.map(Effect.flatMap(projectJar, isUsualJar), (isUsual) => !isUsual)
+export { hasOwnJar, projectJar }
 
 /** Writes a module and its configuration into a temporary folder of the scope, beside nothing else. */
 export const writeModule = Effect.fnUntraced(function*(module: Module) {

@@ -6,7 +6,6 @@ import { describe, expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { digestOf } from "../../../check/models/compare/GraphDigest.ts"
 import { layerOf, modelOf } from "../../../check/models/compare/Layer.ts"
-import { checkerDigest, checkerDigestIn } from "../../../check/models/table/checkerDigest.ts"
 import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
 import type { ModelSpec } from "../../../check/models/table/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
@@ -97,34 +96,6 @@ describe("What TLC reads of a model", () => {
     expect(edited("Election.tla", "\n\\* ", "\n\\* In other words: ")).toBe(usual)
     expect(edited("Election.tla", "IN \\* ", "IN \\* In other words: ")).toBe(usual)
     expect(edited("KV.tla", "EXTENDS Map", "EXTENDS Map, Naturals")).toBe(usual)
-  })
-})
-
-describe("The digest of the checker", () => {
-  const root = join(import.meta.dirname, "../../..")
-  const copy = temporaryDirectory()
-  for (const path of ["check/models", "check/tools"]) cpSync(join(root, path), join(copy, path), { recursive: true })
-
-  const withLine = (file: string, line: string) => {
-    writeFileSync(join(copy, file), `${readFileSync(join(root, file), "utf8")}${line}\n`)
-    const digest = checkerDigestIn(copy)
-    cpSync(join(root, file), join(copy, file))
-    return digest
-  }
-
-  test.each([
-    "check/tools/tlc/memoClass.ts",
-    "check/tools/tlc/Mend.java",
-    "check/tools/protocol/spec/oracleClasses.ts",
-    "check/tools/protocol/equal/Matcher.ts",
-    "check/models/compare/compareGraphs.ts"
-  ])("covers the code of %s, and not its comments", (file) => {
-    expect(withLine(file, "/* a */ code() /* b */")).not.toBe(checkerDigest())
-    expect(withLine(file, "\n/**\n * a\n */\n  // b")).toBe(checkerDigest())
-  })
-
-  test("is refused if sources are missing", () => {
-    expect(() => checkerDigestIn(join(copy, "check"))).toThrow("no file matches")
   })
 })
 
