@@ -116,7 +116,11 @@ export interface Command {
   /** Which word says how many keys there are, instead of the last one. */
   readonly keysCounted?: number
   readonly writes?: true
+  /** The lowest role that may send the command, with any subcommand. */
+  readonly role: Exclude<Role, "none">
   readonly summary: string
+  /** The arguments of one use that succeeds if each key has the value 1. Tests derive their requests from it. */
+  readonly example: ReadonlyArray<Bytes>
   /** `words`: as many as `arity` says, none too long. */
   readonly run: (words: ReadonlyArray<Bytes>, client: Client, server: Surroundings) => RespValue | Later
   /** What it answers by what it sees of the map, and makes of that: such commands can be part of a transaction. */

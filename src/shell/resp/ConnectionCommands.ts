@@ -156,7 +156,9 @@ const info = ([, ...names]: ReadonlyArray<Bytes>, _: Client, server: Surrounding
 export const connectionCommands: Readonly<Record<string, Command>> = {
   PING: {
     arity: -1,
+    role: "read-only",
     summary: "PONG, or the word given.",
+    example: [],
     run: ([, word, ...others], self) => {
       if (others.length > 0) return wrongNumber("ping")
       if (isInSubscribedMode(self)) return array([bulk("pong"), bulk(word ?? "")])
@@ -165,27 +167,37 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
   },
   ECHO: {
     arity: 2,
+    role: "read-only",
     summary: "The word given.",
+    example: ["hello"],
     run: ([, word]) => bulk(word!)
   },
   HELLO: {
     arity: -1,
+    role: "read-only",
     summary: "HELLO [2 | 3 [SETNAME name]]: chooses the protocol; says who is speaking.",
+    example: [],
     run: hello
   },
   CLIENT: {
     arity: -2,
+    role: "read-only",
     summary: "CLIENT ID | GETNAME | SETNAME name | SETINFO LIB-NAME|LIB-VER word | INFO | LIST: about connections.",
+    example: ["ID"],
     run: client
   },
   INFO: {
     arity: -1,
+    role: "read-only",
     summary: "INFO [section ...]: what this server knows of itself and its cluster.",
+    example: [],
     run: info
   },
   TIME: {
     arity: 1,
+    role: "read-only",
     summary: "This server's clock: seconds since 1970, and microseconds.",
+    example: [],
     run: () => {
       const now = Date.now()
       return array([bulk(`${Math.floor(now / 1000)}`), bulk(`${now % 1000 * 1000}`)])
@@ -193,7 +205,9 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
   },
   SELECT: {
     arity: 2,
+    role: "read-only",
     summary: "SELECT 0. There is one database; after another number, commands on keys are refused until SELECT 0.",
+    example: ["0"],
     run: ([, word], self) => {
       const database = readInteger(word!)
       self.astray = database !== 0
@@ -203,7 +217,9 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
   },
   RESET: {
     arity: 1,
+    role: "read-only",
     summary: "Makes the connection as it was at first.",
+    example: [],
     run: (_, self) => {
       self.pushes.endSources()
       Object.assign(self, atFirst)
@@ -212,7 +228,9 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
   },
   QUIT: {
     arity: -1,
+    role: "read-only",
     summary: "Closes the connection.",
+    example: [],
     run: (_, self) => {
       self.leaving = true
       return ok

@@ -39,7 +39,7 @@ const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined =>
     : undefined
 }
 
-const expire = (name: string, unit: Unit, summary: string): Command => {
+const expire = (name: string, unit: Unit, exampleTime: string, summary: string): Command => {
   /** Parses the TTL and the conditions, or returns an error reply. */
   const read = (
     [, , word, ...options]: ReadonlyArray<Bytes>
@@ -62,7 +62,9 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
     ...singleKey,
     arity: -3,
     writes: true,
+    role: "read-write",
     summary,
+    example: ["k", exampleTime],
     does,
     run: (words, _, server) => {
       const asked = read(words)
@@ -85,7 +87,9 @@ const telling = (summary: string, tell: (milliseconds: number) => number): Comma
     ...singleKey,
     arity: 2,
     readsExpiryTimes: true,
+    role: "read-only",
     summary,
+    example: ["k"],
     does: ([, key], view) => {
       const left = view.left(key!)
       return integer(view.get(key!) === null ? -2 : left === null ? -1 : tell(left))
@@ -98,11 +102,12 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
   EXPIRE: expire(
     "expire",
     units.EX,
+    "1",
     "EXPIRE key seconds [NX | XX | GT | LT]: a key lasts so long from now on; 1, or 0 when it is absent or has another end."
   ),
-  PEXPIRE: expire("pexpire", units.PX, "The same in milliseconds."),
-  EXPIREAT: expire("expireat", units.EXAT, "The same until a moment, in seconds since 1970."),
-  PEXPIREAT: expire("pexpireat", units.PXAT, "The same in milliseconds."),
+  PEXPIRE: expire("pexpire", units.PX, "1", "The same in milliseconds."),
+  EXPIREAT: expire("expireat", units.EXAT, "4102444800", "The same until a moment, in seconds since 1970."),
+  PEXPIREAT: expire("pexpireat", units.PXAT, "4102444800000", "The same in milliseconds."),
 
   TTL: telling("How many seconds a key has left; -1: it lasts for ever, -2: it is absent.", inSeconds),
   PTTL: telling("The same in milliseconds.", (left) => left),
@@ -116,7 +121,9 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
     ...singleKey,
     arity: 2,
     writes: true,
+    role: "read-write",
     summary: "A key lasts for ever; 1, or 0 when it did or is absent.",
+    example: ["k"],
     does: ([, key], view) => {
       const left = view.left(key!)
       const value = view.get(key!)
@@ -129,7 +136,9 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
     ...singleKey,
     arity: 4,
     writes: true,
+    role: "read-write",
     summary: "SETEX key seconds value: gives a value that lasts so long.",
+    example: ["k", "7", "1"],
     does: ([, key, word, value], view) => setFor(units.EX, "setex", view, key!, word!, value!)
   }),
 
@@ -137,7 +146,9 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
     ...singleKey,
     arity: 4,
     writes: true,
+    role: "read-write",
     summary: "PSETEX key milliseconds value: the same.",
+    example: ["k", "7", "1"],
     does: ([, key, word, value], view) => setFor(units.PX, "psetex", view, key!, word!, value!)
   }),
 
@@ -145,8 +156,10 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
     ...singleKey,
     arity: -2,
     writes: true,
+    role: "read-write",
     summary:
       "GETEX key [EX seconds | PX milliseconds | EXAT moment | PXAT moment | PERSIST]: the value, which lasts so long from now on.",
+    example: ["k", "PX", "100"],
     does: ([, key, option, word, ...more], view) => {
       const value = view.get(key!)
       if (option !== undefined) {

@@ -147,7 +147,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
   GET: onKeys({
     ...one,
     arity: 2,
+    role: "read-only",
     summary: "The value of a key, or null.",
+    example: ["k"],
     does: ([, key], view) => valueOrNil(view.get(key!)),
     run: ([, key], client, server) => seen([key!], client, server, ([value]) => valueOrNil(value!))
   }),
@@ -156,7 +158,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: -3,
     writes: true,
+    role: "read-write",
     summary: "SET key value [NX | XX | IFEQ old | IFNE old] [GET] [EX seconds | PX milliseconds | EXAT moment | PXAT moment | KEEPTTL]: gives a value.",
+    example: ["k", "1"],
     does: set,
     run: (words, _, server) => {
       const [, key, value, ...options] = words
@@ -179,7 +183,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: 3,
     writes: true,
+    role: "read-write",
     summary: "Adds to the end of a value; the new length in bytes.",
+    example: ["k", "1"],
     does: ([, key, tail], view, limits) => {
       const value = (view.get(key!) ?? "") + tail!
       if (value.length > limits.value) return error(exceeded.grownValue(limits))
@@ -191,18 +197,22 @@ export const keyCommands: Readonly<Record<string, Command>> = {
   STRLEN: onKeys({
     ...one,
     arity: 2,
+    role: "read-only",
     summary: "The length of a value in bytes; 0 when the key is absent.",
+    example: ["k"],
     does: ([, key], view) => integer((view.get(key!) ?? "").length)
   }),
 
-  GETRANGE: onKeys({ ...one, arity: 4, summary: "Bytes of a value, from one to another; negative: from the end.", does: part }),
-  SUBSTR: onKeys({ ...one, arity: 4, summary: "The same as GETRANGE.", does: part }),
+  GETRANGE: onKeys({ ...one, arity: 4, role: "read-only", summary: "Bytes of a value, from one to another; negative: from the end.", example: ["k", "7", "1"], does: part }),
+  SUBSTR: onKeys({ ...one, arity: 4, role: "read-only", summary: "The same as GETRANGE.", example: ["k", "7", "1"], does: part }),
 
   SETRANGE: onKeys({
     ...one,
     arity: 4,
     writes: true,
+    role: "read-write",
     summary: "Replaces bytes of a value, from one on; the new length.",
+    example: ["k", "7", "1"],
     does: ([, key, offset, bytes], view, limits) => {
       const from = parseOffset(offset!)
       if (from === undefined) return error("ERR value is not an integer or out of range")
@@ -220,7 +230,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: 3,
     writes: true,
+    role: "read-write",
     summary: "Gives a value if there is none; 1, or 0.",
+    example: ["k", "1"],
     does: ([, key, value], view) => {
       const isFree = view.get(key!) === null
       if (isFree) view.set(key!, value!)
@@ -233,7 +245,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: 3,
     writes: true,
+    role: "read-write",
     summary: "Gives a value; tells the old.",
+    example: ["k", "1"],
     does: ([, key, value], view) => {
       const before = view.get(key!)
       view.set(key!, value!)
@@ -245,7 +259,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: 2,
     writes: true,
+    role: "read-write",
     summary: "Deletes a key; tells its value.",
+    example: ["k"],
     does: ([, key], view) => {
       const before = view.get(key!)
       removed(view, key!)
@@ -256,7 +272,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
   MGET: onKeys({
     ...all,
     arity: -2,
+    role: "read-only",
     summary: "The values of keys at one moment.",
+    example: ["a", "b", "c"],
     does: ([, ...keys], view) => array(keys.map((key) => valueOrNil(view.get(key))))
   }),
 
@@ -264,7 +282,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     keys: [1, -1, 2],
     arity: -3,
     writes: true,
+    role: "read-write",
     summary: "MSET key value ...: gives keys their values at one moment.",
+    example: ["a", "1", "b", "2", "c", "3"],
     does: (words, view) => {
       const pairs = pairsOf(words)
       for (const [key, value] of pairs ?? []) view.set(key, value)
@@ -276,7 +296,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     keys: [1, -1, 2],
     arity: -3,
     writes: true,
+    role: "read-write",
     summary: "The same if none of the keys is there; 1, or 0.",
+    example: ["a", "1", "b", "2", "c", "3"],
     does: (words, view) => {
       const pairs = pairsOf(words)
       if (pairs === undefined) return wrongNumber("msetnx")
@@ -290,18 +312,22 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...all,
     arity: -2,
     writes: true,
+    role: "read-write",
     summary: "Deletes keys, each at a moment of its own unless in a transaction; how many there were.",
+    example: ["a", "b", "c"],
     does: removeAll,
     run: remove
   }),
 
-  UNLINK: onKeys({ ...all, arity: -2, writes: true, summary: "The same as DEL.", does: removeAll, run: remove }),
+  UNLINK: onKeys({ ...all, arity: -2, writes: true, role: "read-write", summary: "The same as DEL.", example: ["a", "b", "c"], does: removeAll, run: remove }),
 
   DELEX: onKeys({
     ...one,
     arity: -2,
     writes: true,
+    role: "read-write",
     summary: "DELEX key [IFEQ value]: deletes the key, if it has the value; 1, or 0.",
+    example: ["k"],
     does: (words, view) => {
       const wrong = wrongCondition(words)
       const [, key, , value] = words
@@ -318,24 +344,30 @@ export const keyCommands: Readonly<Record<string, Command>> = {
   EXISTS: onKeys({
     ...all,
     arity: -2,
+    role: "read-only",
     summary: "How many of the keys are there, each looked at at a moment of its own unless in a transaction.",
+    example: ["a", "b", "c"],
     does: present,
     run: countPresent
   }),
 
-  TOUCH: onKeys({ ...all, arity: -2, summary: "The same as EXISTS.", does: present, run: countPresent }),
+  TOUCH: onKeys({ ...all, arity: -2, role: "read-only", summary: "The same as EXISTS.", example: ["a", "b", "c"], does: present, run: countPresent }),
 
   TYPE: onKeys({
     ...one,
     arity: 2,
+    role: "read-only",
     summary: "string, or none when the key is absent.",
+    example: ["k"],
     does: ([, key], view) => simple(view.get(key!) === null ? "none" : "string")
   }),
 
   OBJECT: onKeys({
     keys: [2, 2, 1],
     arity: -2,
+    role: "read-only",
     summary: "OBJECT ENCODING | REFCOUNT key: int, embstr or raw; 1.",
+    example: ["ENCODING", "k"],
     does: ([, subcommand, key, ...more], view) => {
       const name = subcommand!.toUpperCase()
       if (name !== "ENCODING" && name !== "REFCOUNT") return error(`ERR OBJECT ${name} is not supported`)
@@ -350,7 +382,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     keys: [1, 2, 1],
     arity: 3,
     writes: true,
+    role: "read-write",
     summary: "Gives a key's value to another one, and deletes it.",
+    example: ["a", "b"],
     does: ([, from, to], view) => {
       if (from === to ? view.get(from!) === null : !copied(view, from!, to!)) return noSuchKey
       if (from !== to) view.set(from!, null)
@@ -362,7 +396,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     keys: [1, 2, 1],
     arity: 3,
     writes: true,
+    role: "read-write",
     summary: "The same if the other one is absent; 1, or 0.",
+    example: ["a", "b"],
     does: ([, from, to], view) => {
       const isFree = view.get(to!) === null
       if (view.get(from!) === null) return noSuchKey
@@ -378,7 +414,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     keys: [1, 2, 1],
     arity: -3,
     writes: true,
+    role: "read-write",
     summary: "COPY from to [REPLACE]: gives a key's value to another one, if that is absent; 1, or 0.",
+    example: ["a", "b", "REPLACE"],
     does: ([, from, to, ...options], view) => {
       if (options.length > 1 || (options.length === 1 && options[0]!.toUpperCase() !== "REPLACE")) return syntaxError
       if (from === to) return error("ERR source and destination objects are the same")

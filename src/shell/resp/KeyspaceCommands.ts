@@ -124,7 +124,9 @@ const flush = (summary: string): Command => ({
   // No argument is a key, but the command acts on the keys of this database.
   keys: [1, 0, 1],
   writes: true,
+  role: "administrator",
   summary,
+  example: [],
   run: ([, mode = "SYNC", ...more], _, server) => {
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
     // When one batch fails, earlier batches may already be deleted.
@@ -143,7 +145,9 @@ const flush = (summary: string): Command => ({
 export const keyspaceCommands: Readonly<Record<string, Command>> = {
   DBSIZE: {
     arity: 1,
+    role: "read-only",
     summary: "How many keys there are.",
+    example: [],
     run: (_, __, server) =>
       onKeyspace(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
   },
@@ -153,7 +157,9 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
 
   KEYS: {
     arity: 2,
+    role: "read-only",
     summary: "The keys that fit a pattern.",
+    example: ["*"],
     run: ([, pattern], _, server) =>
       onKeyspace(server, ({ data }) => matchingKeys(data, pattern!), () => {
         const isWanted = fits(pattern!)
@@ -166,8 +172,10 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
 
   SCAN: {
     arity: -2,
+    role: "read-only",
     summary:
       "SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]: some of the keys, and the cursor for the next ones, 0 at the end.",
+    example: ["0", "COUNT", "1000"],
     run: ([, word, ...words], _, server) => {
       const cursor = readInteger(word!)
       // The cursor is the position of the next key. A position depends on the key alone, so a scan returns every key
@@ -189,7 +197,9 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
 
   RANDOMKEY: {
     arity: 1,
+    role: "read-only",
     summary: "Some key, or null.",
+    example: [],
     run: (_, __, server) =>
       onKeyspace(server, ({ data }) =>
         Effect.map(Random.nextIntBetween(0, 2 ** 32, { halfOpen: true }), (place) => {

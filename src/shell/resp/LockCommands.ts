@@ -54,8 +54,10 @@ export const lockCommands: Readonly<Record<string, Command>> = {
     keys: [1, 1, 1],
     arity: -4,
     writes: true,
+    role: "read-write",
     summary:
       "LOCKSTEP.LOCK key owner milliseconds [EPHEMERAL]: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
+    example: ["lock", "owner", "10"],
     does: ([, key, owner, word, option, ...more], view, limits) => {
       if (more.length > 0) return wrongNumber("lockstep.lock")
       if (option !== undefined && option.toUpperCase() !== "EPHEMERAL") return syntaxError

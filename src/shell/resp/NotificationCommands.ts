@@ -101,27 +101,37 @@ const config: Command["run"] = ([, subcommand, ...words]) => {
 export const notificationCommands: Readonly<Record<string, Command>> = {
   SUBSCRIBE: {
     arity: -2,
+    role: "read-only",
     summary: "SUBSCRIBE channel [channel ...]: subscribes to channels of keyspace notifications.",
+    example: ["__keyspace@0__:k"],
     run: subscribe("channel")
   },
   PSUBSCRIBE: {
     arity: -2,
+    role: "read-only",
     summary: "PSUBSCRIBE pattern [pattern ...]: subscribes to the keyspace notifications whose channels match.",
+    example: ["__keyspace@0__:k*"],
     run: subscribe("pattern")
   },
   UNSUBSCRIBE: {
     arity: -1,
+    role: "read-only",
     summary: "UNSUBSCRIBE [channel ...]: ends the subscriptions to these channels, or to all channels.",
+    example: ["__keyspace@0__:k"],
     run: unsubscribe("channel")
   },
   PUNSUBSCRIBE: {
     arity: -1,
+    role: "read-only",
     summary: "PUNSUBSCRIBE [pattern ...]: ends the subscriptions to these patterns, or to all patterns.",
+    example: ["__keyspace@0__:k*"],
     run: unsubscribe("pattern")
   },
   CONFIG: {
     arity: -2,
+    role: "read-only",
     summary: `CONFIG GET | SET ${parameter} [classes]: notifications are always on, so SET changes nothing.`,
+    example: ["GET", parameter],
     run: config
   }
 }

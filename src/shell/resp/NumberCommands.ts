@@ -33,7 +33,9 @@ const incrementCommand = (arity: 2 | 3, summary: string, byOf: (word: Bytes | un
     keys: [1, 1, 1],
     writes: true,
     arity,
+    role: "read-write",
     summary,
+    example: arity === 2 ? ["k"] : ["k", "1"],
     does: ([, key, word], view) => add(view, key!, byOf(word)),
     run: ([, key, word], _, { gateway, turns }) => {
       const by = byOf(word)
@@ -60,7 +62,9 @@ export const numberCommands: Readonly<Record<string, Command>> = {
   INCRBYFLOAT: onKeys({
     ...singleKeyWrite,
     arity: 3,
+    role: "read-write",
     summary: "Adds a number with a fraction; the new one.",
+    example: ["k", "1"],
     does: ([, key, by], view, limits) => {
       const [before, more] = [LongDouble.parse(view.get(key!) ?? "0"), LongDouble.parse(by!)]
       if (before === undefined || more === undefined) return error("ERR value is not a valid float")

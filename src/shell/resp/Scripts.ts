@@ -160,14 +160,18 @@ const runScript = (
   return alone(Effect.map(known.run(keys, token!, server, milliseconds), integer))
 }
 
+const exampleScript = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
+
 export const scriptCommands: Readonly<Record<string, Command>> = {
   EVAL: {
     arity: -3,
     keys: [3, 3, 1],
     keysCounted: 2,
     writes: true,
+    role: "read-write",
     summary:
       "EVAL script keys key ... argument ...: only scripts of libraries for locks and for limits of rates are understood.",
+    example: [exampleScript, "1", "k", "1"],
     run: ([, script, ...words], _, server) => {
       const known = recognise(script!, server)
       return known === undefined ? notSupported : runScript(known, words, server)
@@ -179,7 +183,9 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
     keys: [3, 3, 1],
     keysCounted: 2,
     writes: true,
+    role: "read-write",
     summary: "EVALSHA digest keys key ... argument ...: as EVAL, with a script that this server has seen.",
+    example: [digestOf(exampleScript), "1", "k", "1"],
     run: ([, digest, ...words], _, server) => {
       const known = acts.get(server.scripts.get(digest!.toLowerCase()) ?? "")
       return known === undefined
@@ -190,7 +196,9 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
 
   SCRIPT: {
     arity: -2,
+    role: "read-write",
     summary: "SCRIPT LOAD script | EXISTS digest ...: for EVALSHA.",
+    example: ["LOAD", exampleScript],
     run: ([, subcommand, ...words], _, server) => {
       const name = subcommand!.toUpperCase()
       if (name === "EXISTS") {

@@ -176,7 +176,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.OPEN": {
     arity: -2,
     writes: true,
+    role: "read-write",
     summary: "LOCKSTEP.OPEN timeout [shard]: opens a session that lives as many milliseconds without being used.",
+    example: ["60000"],
     run: ([, word, shard, ...more], _, server) => {
       if (more.length > 0) return wrongNumber("lockstep.open")
       const timeout = positive(word!)
@@ -189,7 +191,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     arity: -6,
     keys: [5, 5, 1],
     writes: true,
+    role: "read-write",
     summary: "LOCKSTEP.DO session seq first operation: a command of a session: takes effect once, however often asked.",
+    example: ["2", "1", "1", "put", "k", "1"],
     run: ([, ...words], client, server) => {
       const [session, seq, first] = words.slice(0, 3).map(positive)
       if (session === undefined || seq === undefined || first === undefined) {
@@ -211,7 +215,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.READ": {
     arity: -2,
     keys: [2, -1, 1],
+    role: "read-only",
     summary: `LOCKSTEP.READ ${readModes.join("|")} [key ...]: the values at one moment, without an entry of the log; or how GET and the like read from now on.`,
+    example: ["follower", "k"],
     run: ([, word, ...keys], client, server) => {
       const mode = word!.toLowerCase()
       if (mode === "ends" && keys.length > 0) return read(keys, mode, client, server)
@@ -228,7 +234,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.TXN": {
     arity: -3,
     writes: true,
+    role: "read-write",
     summary: "LOCKSTEP.TXN shard request: a step of a cross-shard transaction, as the client library sends it.",
+    example: ["1", "abort", "1:1:1"],
     run: ([, word, ...words], client, server) => {
       const { shards, transact } = server.front
       if (shards === undefined || transact === undefined) return error("ERR there are no shards here")
@@ -247,7 +255,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
 
   "LOCKSTEP.SERVERS": {
     arity: 1,
+    role: "read-only",
     summary: "LOCKSTEP.SERVERS: the index of the latest configuration that this server knows, then each server with its address.",
+    example: [],
     run: (_, client, { addresses }) => {
       libraries.add(client)
       return array([integer(addresses.index ?? 0), ...[...addresses].map(([id, at]) => bulk(`${id} ${at}`))])

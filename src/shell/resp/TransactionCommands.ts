@@ -125,7 +125,9 @@ const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings)
 export const transactionCommands: Readonly<Record<string, Command>> = {
   MULTI: {
     arity: 1,
+    role: "read-only",
     summary: "Begins a transaction: the commands up to EXEC take effect at one moment.",
+    example: [],
     run: (_, client) => {
       if (client.transaction !== undefined) return error("ERR MULTI calls can not be nested")
       client.transaction = { commands: [], bytes: 0, words: 0, isBroken: false }
@@ -134,12 +136,17 @@ export const transactionCommands: Readonly<Record<string, Command>> = {
   },
   EXEC: {
     arity: 1,
+    // The role of each command in a transaction is checked when the command is queued.
+    role: "read-only",
     summary: "Carries a transaction out, unless a watched key has changed; the answers of its commands.",
+    example: [],
     run: (_, client, server) => exec(client, server)
   },
   DISCARD: {
     arity: 1,
+    role: "read-only",
     summary: "Ends a transaction, of which nothing is done.",
+    example: [],
     run: (_, client) => {
       if (client.transaction === undefined) return error("ERR DISCARD without MULTI")
       resetTransaction(client)
@@ -149,12 +156,16 @@ export const transactionCommands: Readonly<Record<string, Command>> = {
   WATCH: {
     arity: -2,
     keys: [1, -1, 1],
+    role: "read-only",
     summary: "The next transaction is carried out only if these keys have the values then that they have now.",
+    example: ["a", "b", "c"],
     run: ([, ...keys], client, server) => watch(keys, client, server)
   },
   UNWATCH: {
     arity: 1,
+    role: "read-only",
     summary: "No key is watched any more.",
+    example: [],
     run: (_, client) => {
       client.watched = undefined
       return ok

@@ -49,12 +49,16 @@ export const watchCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.WATCH": {
     arity: -3,
     keys: [2, 2, 1],
+    role: "read-only",
     summary: "LOCKSTEP.WATCH id prefix [shard] [ONCE|NOLIST]: pushes the keys under a prefix, and then their changes.",
+    example: ["1", "k"],
     run: watch
   },
   "LOCKSTEP.UNWATCH": {
     arity: 2,
+    role: "read-only",
     summary: "LOCKSTEP.UNWATCH id: ends a watch of this connection.",
+    example: ["1"],
     run: ([, word], client) => {
       const id = readInteger(word!)
       return id === undefined ? badId : integer(watchesOf.get(client)?.close(id) === true ? 1 : 0)

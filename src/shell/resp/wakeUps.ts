@@ -10,7 +10,9 @@ const latestIds = new WeakMap<Client, number>()
 
 export const wakeUpsCommand: Command = {
   arity: 1,
+  role: "read-only",
   summary: "LOCKSTEP.WAKEUPS: a push tells this connection when to retry a request that waits for its keys.",
+  example: [],
   run: (_, client) => {
     if (latestIds.has(client)) return ok
     latestIds.set(client, 0)

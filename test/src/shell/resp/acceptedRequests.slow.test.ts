@@ -14,6 +14,7 @@ import { InitShard, joined } from "../../../../src/shards/Group.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
 import { partsOf } from "../../../../src/shards/ShardDiff.ts"
 import { checkBackup, framesOfState, piecesOf, storedPieces } from "../../../../src/shell/backup/BackupFile.ts"
+import type { Command } from "../../../../src/shell/resp/Command.ts"
 import { table } from "../../../../src/shell/resp/Commands.ts"
 import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { bulk } from "../../../../src/wire/Resp.ts"
@@ -159,8 +160,8 @@ const run = Effect.fnUntraced(function*(topology: Topology, batches: ReadonlyArr
 /** These reply with an error outside a transaction, or always. */
 const neverAccepted = new Set(["EXEC", "DISCARD"])
 
-test.each([...table])("%s", (name, command) => {
-  const use = usesOf(name, command)
+/** Runs uses from one source on each topology. Returns how many batches were accepted. */
+const runUses = (name: string, command: Command, use: fc.Arbitrary<Words>): number => {
   const batch = command.does === undefined ? fc.tuple(use) : fc.oneof(fc.tuple(use), fc.tuple(use), fc.tuple(use, use))
   const length = name.startsWith("LOCKSTEP.") || name === "EVALSHA" ? 40 : command.writes === true ? 10 : 5
   let accepted = 0
@@ -173,7 +174,15 @@ test.each([...table])("%s", (name, command) => {
       endOnFailure: true
     })
   }
-  expect(accepted > 0, "some use is accepted; otherwise the command needs a grammar in edgeCommands.ts").toBe(
+  return accepted
+}
+
+test.each([...table])("%s", (name, command) => {
+  const accepted = usesOf(name, command).map((use) => runUses(name, command, use))
+  expect(
+    accepted.some((count) => count > 0),
+    "some use is accepted; otherwise the command needs a grammar in edgeCommands.ts"
+  ).toBe(
     !neverAccepted.has(name)
   )
 })

@@ -3,7 +3,6 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { isDoubted } from "../../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
-import { roleForCommand } from "../../../../src/wire/Authorization.ts"
 import type { Role } from "../../../../src/wire/Authorization.ts"
 import { MemoryGateway, memoryReplica, slowRead, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 
@@ -26,7 +25,6 @@ test("each role is denied exactly the commands above it", async () => {
   expect(new Set(await deniedTo("read-only"))).toEqual(new Set([...writes, "script", "lockstep.open", "lockstep.txn"]))
   expect(await deniedTo("read-write")).toEqual(["flushdb", "flushall"])
   expect(await deniedTo("administrator")).toEqual([])
-  expect(roleForCommand("A.NEW.COMMAND")).toBe("administrator")
 })
 
 test("a read-only client writes neither in a transaction nor after RESET", async () => {
