@@ -1,6 +1,7 @@
 /** Runs checks in worker threads, so that the main thread stays free for all other checks. */
 import * as Effect from "effect/Effect"
 import { Worker } from "node:worker_threads"
+import type { Trace } from "../runs/trace/Format.ts"
 import { checkOf } from "./rows/cpuBoundChecks.ts"
 import type { Computed } from "./rows/cpuBoundChecks.ts"
 import type { SuiteOptions } from "./rows/Options.ts"
@@ -14,8 +15,13 @@ export interface Job extends Pick<SuiteOptions, "deep" | "requireTlc" | "seed"> 
 /** What a thread is told: to do a check, or to end the one that it is at. */
 export type Order = Job | "stop"
 
+interface Finished {
+  readonly row: Row
+  readonly traces: ReadonlyArray<Trace>
+}
+
 /** What a thread says: what it does now, and in the end what came of it. */
-export type News = { readonly line: string } | { readonly row: Row }
+export type News = { readonly line: string } | Finished
 
 /** Beside this module, as TypeScript or as what it was built to. */
 const worker = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
@@ -24,21 +30,27 @@ const worker = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./work
 export class Threads {
   readonly #idle: Array<Worker> = []
 
-  check(task: Computed, options: SuiteOptions): Check<never> {
-    const { check, section } = checkOf(task, options)
+  /** The check adds the traces that it records to `traces`. */
+  check(task: Computed, options: SuiteOptions, traces: Array<Trace> = []): Check<never> {
+    const { check, section } = checkOf(task, options, traces)
     const { deep, requireTlc, seed } = options
-    return row(section, check, Effect.promise(() => this.#rowOf({ task, deep, requireTlc, seed }, options)))
+    const run = async (): Promise<Row> => {
+      const finished = await this.#run({ task, deep, requireTlc, seed }, options)
+      traces.push(...finished.traces)
+      return finished.row
+    }
+    return row(section, check, Effect.promise(run))
   }
 
   /** Ends them; none may be at work. */
   readonly end = Effect.promise(() => Promise.all(this.#idle.splice(0).map((thread) => thread.terminate())))
 
-  #rowOf(job: Job, { onProgress, signal }: SuiteOptions): Promise<Row> {
+  #run(job: Job, { onProgress, signal }: SuiteOptions): Promise<Finished> {
     const thread = this.#idle.pop() ?? new Worker(worker)
     const tell = (order: Order) => thread.postMessage(order)
     const stop = () => tell("stop")
-    return new Promise<Row>((resolve, reject) => {
-      thread.on("message", (news: News) => "line" in news ? onProgress(news.line) : resolve(news.row))
+    return new Promise<Finished>((resolve, reject) => {
+      thread.on("message", (news: News) => "line" in news ? onProgress(news.line) : resolve(news))
       thread.on("error", reject)
       thread.on("exit", (code) => reject(new Error(`the thread ended with exit code ${code}`)))
       tell(job)

@@ -1,6 +1,7 @@
 /** A worker thread that runs one check at a time; see `Thread.ts`. */
 import * as Effect from "effect/Effect"
 import { parentPort } from "node:worker_threads"
+import type { Trace } from "../runs/trace/Format.ts"
 import { checkOf } from "./rows/cpuBoundChecks.ts"
 import type { Job, News, Order } from "./Thread.ts"
 
@@ -10,8 +11,10 @@ let controller = new AbortController()
 
 const work = async ({ task, ...options }: Job): Promise<void> => {
   controller = new AbortController()
-  const { run } = checkOf(task, { ...options, signal: controller.signal, onProgress: (line) => tell({ line }) })
-  tell({ row: await Effect.runPromise(run) })
+  const traces: Array<Trace> = []
+  const onProgress = (line: string): void => tell({ line })
+  const { run } = checkOf(task, { ...options, signal: controller.signal, onProgress }, traces)
+  tell({ row: await Effect.runPromise(run), traces })
 }
 
 port.on("message", (order: Order) => order === "stop" ? controller.abort() : void work(order))

@@ -35,7 +35,7 @@ const limit = Flag.Int("limit").pipe(
   Flag.withDefault(defaultLimit)
 )
 const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("number of threads that run Z3 (default: the available cores, at most 4)"),
+  Flag.withDescription("number of threads that run Z3 (default: by the cores and the memory, at most 4)"),
   Flag.optional
 )
 const save = Flag.String("save").pipe(

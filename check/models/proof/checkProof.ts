@@ -1,6 +1,6 @@
 /** The whole check behind `lockstep prove`: the tests of the trusted functions, the proof, and counterexamples. */
-import { availableParallelism } from "node:os"
 import { amount } from "../../tools/pages/text.ts"
+import { lanesOf, solversOf, thisMachine } from "../../tools/support/lanes.ts"
 import { helpers, trustedFunctions } from "./code/index.ts"
 import { checkTwins } from "./concrete/index.ts"
 import { explain, explainRules } from "./counterexample/index.ts"
@@ -24,8 +24,6 @@ export interface CheckOptions extends Pick<ProofOptions, "only" | "wanted" | "se
   readonly onProgress?: (line: string) => void
 }
 
-/** One thread translates for all solvers, and cannot keep more of them busy. */
-const usefulWorkers = 4
 /** A search for a counterexample takes seconds, so only the first failures get one. */
 const mostSearches = 3
 
@@ -73,7 +71,7 @@ const counterexamplesOf = async (
 /** Rejects with `SolverMissing` if Z3 isn't installed. An interrupted check returns what it has found. */
 export const checkProof = async (options: CheckOptions): Promise<ProofReport> => {
   const { from = ["spec", "code"], limit = defaultLimit, onProgress, seed = 0, signal } = options
-  const { sources = projectSources, workers = Math.min(availableParallelism(), usefulWorkers) } = options
+  const { sources = projectSources, workers = solversOf(lanesOf(thisMachine())) } = options
   const began = performance.now()
   let version = "Z3"
   let twins: ProofReport["trusted"] | Untranslatable = []

@@ -16,6 +16,7 @@ import type { Check, Outcome } from "./Row.ts"
 export const proofRow = (
   of: "code" | "both",
   options: SuiteOptions,
+  solvers: number,
   pin: ProofPin | undefined = loadPin(),
   run = checkProof
 ): Check<never> =>
@@ -26,7 +27,7 @@ export const proofRow = (
       const { onProgress, signal } = options
       const from = of === "code" ? [of] : undefined
       const report = yield* Effect.promise(() =>
-        run({ from, workers: 1, signal, onProgress: (line) => onProgress(`proof: ${line}`) }).catch(
+        run({ from, workers: solvers, signal, onProgress: (line) => onProgress(`proof: ${line}`) }).catch(
           (error: unknown) => {
             if (error instanceof SolverMissing) return error
             throw error

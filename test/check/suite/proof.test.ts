@@ -33,7 +33,7 @@ const open: ProofReport = {
 const outcome = (pin: ProofPin, report: ProofReport | Error, requireTlc = false) => {
   const options = { deep: false, requireTlc, seed: 1, signal: new AbortController().signal, onProgress: () => {} }
   const run = () => report instanceof Error ? Promise.reject(report) : Promise.resolve(report)
-  return Effect.runPromise(proofRow("both", options, pin, run).run)
+  return Effect.runPromise(proofRow("both", options, 1, pin, run).run)
 }
 
 test.each([current, stale])("the proof runs with the pin $inputs", async (pin) => {

@@ -9,7 +9,7 @@ import { select } from "../../../check/suite/select.ts"
 import { Threads } from "../../../check/suite/Thread.ts"
 
 const options = { deep: false, requireTlc: false, seed: 1, signal: AbortSignal.abort(), onProgress: () => {} }
-const rows = planOf(options, new Threads(), undefined).flatMap(({ parallel, serial }) => [...serial, ...parallel])
+const rows = planOf(options, new Threads(), undefined, 2).flat()
 const named = (...names) => [...Result.getOrThrow(select(rows, names)).values()].map(nameOf).sort()
 const executions = [3, 4, 5, 7].map((n) => `random executions: ${n} servers`)
 
