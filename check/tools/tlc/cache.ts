@@ -1,8 +1,9 @@
 /** Where the pinned jar and the class archives are kept. This file loads without Effect. */
 import { createHash } from "node:crypto"
 import { existsSync, realpathSync, statSync } from "node:fs"
-import { delimiter, join } from "node:path"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { findProgram } from "../support/findProgram.ts"
 import { cacheDirectories } from "../support/userCache.ts"
 import type { Environment } from "../support/userCache.ts"
 
@@ -19,7 +20,7 @@ export const cachedJar = (root: string, env: Environment = process.env): string 
 
 /** The file name of the class archive for this Java and this jar; undefined without Java. */
 export const archiveName = (jar: string): string | undefined => {
-  const java = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "java")).find(existsSync)
+  const java = findProgram(["java"])
   if (java === undefined) return undefined
   const files = [realpathSync(java), realpathSync(jar)]
     .map((file) => [file, statSync(file).size, statSync(file).mtimeMs])
