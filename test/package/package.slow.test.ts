@@ -277,6 +277,20 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
 
+const oldestVitest = `${/\d+/.exec(packageJson.peerDependencies.vitest)![0]}.0.0`
+
+test.for([oldestVitest, "4", packageJson.devDependencies.vitest])(
+  "the package installs beside vitest %s, where the matchers work and are well typed",
+  (version) => {
+    const tarball = join(here, `lockstep-${packageJson.version}.tgz`)
+    const beside = project(join(here, `vitest-${version}`), `vitest@${version}`, tarball)
+    cpSync(join(import.meta.dirname, "matchers.ts"), join(beside, "matchers.test.ts"))
+    expect(output(beside, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Tests +2 passed \(2\)/)
+    const tsc = join(user, "node_modules/.bin/tsc")
+    expect(output(beside, tsc, ...tscOptions, "--skipLibCheck", "matchers.test.ts")).toBe("")
+  }
+)
+
 test.skipIf(!hasJava)("your-protocol.md prints what it shows, and its files are well typed (needs Java)", () => {
   output(user, "bash", "-c", blocksOf("docs/check/your-protocol.md").find(({ text }) => text.startsWith("cp "))!.text)
   const { actual, shown } = session(

@@ -7,9 +7,13 @@ import { textOf } from "./finding/index.ts"
 import type { Finding } from "./finding/index.ts"
 
 declare module "vitest" {
-  interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
+  // The type parameters are left out, because they differ between vitest 3, 4 and 5.
+  interface Assertion {
     /** The finding's verdict is "holds"; with `.not`, it is "violated". An undecided finding fails both. */
-    toHold: () => R
+    toHold: () => ReturnType<this["toBeNull"]>
+  }
+  interface AsymmetricMatchersContaining {
+    toHold: () => unknown
   }
 }
 

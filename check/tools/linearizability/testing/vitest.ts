@@ -9,12 +9,16 @@ import { judge } from "./judge.ts"
 import type { Model } from "../history/Model.ts"
 
 declare module "vitest" {
-  interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
+  // The type parameters are left out, because they differ between vitest 3, 4 and 5.
+  interface Assertion {
     /**
      * A `History`, or a list of operations, is linearizable for `model`. What is undecided within the budget fails, and with
      * `.not` as well; so does a history in which no operation returned, as there is nothing to check.
      */
-    toBeLinearizable: (model: Model, options?: CheckOptions) => R
+    toBeLinearizable: (model: Model, options?: CheckOptions) => ReturnType<this["toBeNull"]>
+  }
+  interface AsymmetricMatchersContaining {
+    toBeLinearizable: (model: Model, options?: CheckOptions) => unknown
   }
 }
 
