@@ -1,5 +1,7 @@
+path_separator := if os_family() == "windows" { ";" } else { ":" }
+
 # Node 24 comes with the dependencies (.ci/node); it and the tools are first on the path of every recipe.
-export PATH := justfile_directory() / "node_modules/.bin" + ":" + env("PATH")
+export PATH := justfile_directory() / "node_modules/.bin" + path_separator + env("PATH")
 # Checks and tests start hundreds of processes: what Node has compiled for one, the next ones read.
 export NODE_COMPILE_CACHE := justfile_directory() / ".cache/node"
 export DPRINT_CACHE_DIR := justfile_directory() / ".cache/dprint"
@@ -24,22 +26,30 @@ setup:
 check *ARGS: setup
     @node cli/main.ts check "$@"
 
-# The static checks and the quick tests. With --all, every tier; with a path, every tier there; --smoke runs only that tier.
+# The static checks and the quick tests. With --all, every tier; --smoke runs only that tier. With a path, only the tests there.
 test *ARGS: setup
     #!/bin/sh
     status=0
-    if [ "${1-}" != --smoke ]; then
-      for project in . tsconfig.build.json check/tools/pages/browser check/playground/page; do tsc --noEmit -p $project || status=1; done
-      oxlint --ignore-path=.oxlintignore || status=1
-      dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npx --yes rust-just format"' >&2; status=1; }
-    fi
+    case "$*" in "" | --all) {{ quote(just_executable()) }} lint || status=1;; esac
+    # A whole tier needs the bundled program. Single tests build it if they start it.
+    case "$*" in "" | --all | --smoke) node test/support/Program.ts || status=1;; esac
     case "${1-}" in
       "") set -- --project 'quick*';;
       --smoke) shift; set -- --project 'smoke*' "$@";;
       --all) shift;;
     esac
-    node test/support/Program.ts || status=1
     vitest run "$@" || status=1
+    exit $status
+
+# The static checks: the type checker, the linter and the formatter.
+[no-exit-message]
+lint: setup
+    #!/bin/sh
+    status=0
+    tsc --declaration --stripInternal -p . || status=1
+    for project in check/tools/pages/browser check/playground/page; do tsc -p $project || status=1; done
+    oxlint --ignore-path=.oxlintignore || status=1
+    dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npm run just format"' >&2; status=1; }
     exit $status
 
 # Format the code. The files in .oxlintignore stay as they are.
