@@ -1,4 +1,5 @@
-# Runs the gate for main and for pull requests. Each night, and on request, both halves of `.ci/run full` run instead.
+# Runs the gate for main and for pull requests. Each night, and on request, both halves of `.ci/run full` run instead,
+# and the dependencies are audited.
 name: CI
 
 on:
@@ -46,3 +47,16 @@ jobs:
           go-version-file: examples/adapters/etcd/go.mod
           cache: false
       - run: .ci/run ${{ matrix.part }}
+
+  audit:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    container:
+      image: node:24-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Look for known vulnerabilities in the locked dependencies
+        run: npm audit --package-lock-only
