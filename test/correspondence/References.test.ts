@@ -28,8 +28,8 @@ test("a reference to what isn't there is noticed, with its line", () => {
     "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts",
     "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
     "```",
-    "npx --yes rust-just test",
-    "npx --yes rust-just wrong",
+    "npm run just -- test",
+    "npm run just wrong",
     "```"
   ]
   writeFileSync(join(folder, "a.md"), page.join("\n"))
@@ -43,7 +43,7 @@ test("a reference to what isn't there is noticed, with its line", () => {
     "5: c.ts",
     "6: `lockstep explore --wrong",
     "6: `lockstep wrong",
-    "9: rust-just wrong",
+    "9: run just wrong",
     "1: docs/a.md#another"
   ])
 })

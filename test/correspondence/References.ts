@@ -39,8 +39,8 @@ const paths =
 const names =
   /(?<![\w./*-])(?!(?:bench|check|cli|docs|examples|spec|src|test|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
 const links = /\]\((?!https?:)([^)\s]+)\)/g
-const commands = /(?:^|`|rust-just )lockstep ((?:admin )?[a-z]+)([^`]*)/g
-const recipes = /(?:`just|rust-just) ([a-z-]+)/g
+const commands = /(?:^|`|run just (?:-- )?)lockstep ((?:admin )?[a-z]+)([^`]*)/g
+const recipes = /(?:`just|run just(?: --)?) ([a-z][a-z-]*)/g
 
 /** A comment's text in a line of code; what is no comment is held by the compiler. */
 const comment = /(?:^\s*(?:\/\*)?\*|\/\/|\\\*|^#)(.*)$/

@@ -2,8 +2,8 @@
  * A page of documentation as a user reads it: its fenced blocks, type-checked and run.
  *
  * A block `ts` is a module of its own. Where it has comments `// => text`, it prints these lines, one for each comment. A block
- * `sh` is one command a line, run one after the other; `# exits 1` at the end of a line says so where it isn't 0. What has
- * more behind `sh` isn't run: a block `sh long` takes minutes or starts processes, one `sh broken` is for a rule that is.
+ * `sh` has one command a line, and the commands run in order. Each must exit with 0, unless the header lists the exit codes:
+ * `sh exits=0,1`. A block `sh long` is not run, because it takes minutes or starts servers. chapters.ts describes `sh broken`.
  * A block `sh saved` needs files that the reader saves; tutorials.slow.test.ts runs it.
  */
 import { spawn } from "node:child_process"
@@ -25,10 +25,14 @@ export interface Block {
   /** Where the block's text begins. */
   readonly line: number
   readonly language: string
-  /** What follows the language: `long`. */
+  /** What follows the language, without the lists: `long`. */
   readonly info: string
+  /** The lists in the header, by name: `exits=0,1`. */
+  readonly lists: Readonly<Record<string, ReadonlyArray<string> | undefined>>
   readonly text: string
 }
+
+const list = /(\w+)=(\S+)/g
 
 export const blocksIn = (page: string, text: string): ReadonlyArray<Block> =>
   Array.from(
@@ -37,7 +41,8 @@ export const blocksIn = (page: string, text: string): ReadonlyArray<Block> =>
       page,
       line: text.slice(0, index).split("\n").length + 1,
       language,
-      info,
+      info: info.replace(list, "").trim(),
+      lists: Object.fromEntries(Array.from(info.matchAll(list), ([, name, items]) => [name!, items!.split(",")])),
       text: code
     })
   )
@@ -110,13 +115,12 @@ export interface CommandLine {
 }
 
 /** The command lines of a block `sh`. */
-export const commandLines = (block: Block): ReadonlyArray<CommandLine> =>
-  block.text.split("\n").flatMap((line) => {
-    const [, command = "", comment = ""] = /^(.*?)(?:\s+#\s*(.*))?$/.exec(line)!
-    return command.trim() === "" || command.startsWith("#")
-      ? []
-      : [{ command, status: Number(/^exits (\d+)/.exec(comment)?.[1] ?? 0) }]
-  })
+export const commandLines = ({ line, lists, page, text }: Block): ReadonlyArray<CommandLine> => {
+  const commands = text.split("\n").filter((command) => command.trim() !== "")
+  const exits = lists["exits"] ?? commands.map(() => "0")
+  if (exits.length !== commands.length) throw new Error(`${page}:${line}: "exits" needs one code for each command`)
+  return commands.map((command, n) => ({ command, status: Number(exits[n]) }))
+}
 
 /**
  * Runs a command line as if `lockstep` were installed; in the project's folder, unless told. Files that it has in /tmp go

@@ -4,7 +4,7 @@
  * - A block `typescript PATH#NAME` or `tla PATH#NAME` holds that definition without its comments.
  *   `node test/docs/chapters.ts` fills these blocks. With `PATH` alone, a block is an excerpt that its author copies.
  * - A block `diff PATH` breaks a rule: its `+` lines replace its `-` lines, which may be part of a source line. The next
- *   block is `sh broken`, with lines such as `lockstep explore election # exits 1: violates VoteOnce`.
+ *   block is `sh broken violates=VoteOnce`, and its header names the property that each of its commands reports.
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -46,11 +46,12 @@ export const breakagesOf = (page: string): ReadonlyArray<Breakage> =>
     const without = (sign: string): string =>
       text.trimEnd().split("\n").filter((row) => !row.startsWith(sign)).map((row) => row.slice(1)).join("\n")
     const edit = { file: info, from: without("+"), to: without("-") }
-    return (blocks[index + 1]?.text ?? "").trimEnd().split("\n").map((row) => {
-      const said = /^lockstep (.+?) +# exits 1: violates (\w+)$/.exec(row)
-      if (said === null)
-        throw new Error(`${page}:${line}: expected "lockstep … # exits 1: violates NAME" after the edit`)
-      return { page, edit, command: said[1]!, violated: said[2]! }
+    const next = blocks[index + 1]
+    return (next?.text ?? "").trimEnd().split("\n").map((row, n) => {
+      const [command, violated] = [/^lockstep (.+)$/.exec(row)?.[1], next?.lists["violates"]?.[n]]
+      if (command === undefined || violated === undefined)
+        throw new Error(`${page}:${line}: expected a block "sh broken violates=NAME" after the edit`)
+      return { page, edit, command, violated }
     })
   })
 

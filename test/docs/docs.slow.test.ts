@@ -68,7 +68,7 @@ test("an example that prints something else than the page says is noticed", asyn
 test("commands run as if lockstep were installed", async () => {
   const [block] = blocksIn(
     "docs/x.md",
-    "```sh\n# Models.\nlockstep models --json | grep -c election\nlockstep explore nothing # exits 2: no such model\n```\n"
+    "```sh exits=0,2\nlockstep models --json | grep -c election\nlockstep explore nothing\n```\n"
   )
   const lines = commandLines(block!)
   expect(lines).toEqual([{ command: "lockstep models --json | grep -c election", status: 0 }, {

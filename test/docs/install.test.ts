@@ -22,6 +22,6 @@ test("the launcher of a clone without dependencies names the step that installs 
   using clone = folder()
   cpSync(join(root, "bin"), join(clone.path, "bin"), { recursive: true })
   const { status, stderr } = spawnSync(join(clone.path, "bin/lockstep"), ["models"], { encoding: "utf8" })
-  expect(stderr).toBe(`lockstep: the dependencies are missing: run "npx --yes rust-just setup" in ${clone.path}\n`)
+  expect(stderr).toBe(`lockstep: the dependencies are missing: run "npm run just setup" in ${clone.path}\n`)
   expect(status).toBe(4)
 })
