@@ -26,9 +26,13 @@ export type News = { readonly line: string } | Finished
 /** Beside this module, as TypeScript or as what it was built to. */
 const worker = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
 
+/** A thread that is idle for so long ends: its lane has turned to other rows, which need the memory. */
+const idleMs = 100
+
 /** A pool of worker threads. Threads are reused, because their modules are already loaded and JIT-compiled. */
 export class Threads {
-  readonly #idle: Array<Worker> = []
+  /** The idle threads, each with the timer that ends it. */
+  readonly #idle = new Map<Worker, NodeJS.Timeout>()
 
   /** The check adds the traces that it records to `traces`. */
   check(task: Computed, options: SuiteOptions, traces: Array<Trace> = []): Check<never> {
@@ -43,10 +47,17 @@ export class Threads {
   }
 
   /** Ends them; none may be at work. */
-  readonly end = Effect.promise(() => Promise.all(this.#idle.splice(0).map((thread) => thread.terminate())))
+  readonly end = Effect.promise(() => Promise.all([...this.#idle.keys()].map((idle) => this.#take(idle).terminate())))
+
+  #take(thread: Worker): Worker {
+    clearTimeout(this.#idle.get(thread))
+    this.#idle.delete(thread)
+    return thread
+  }
 
   #run(job: Job, { onProgress, signal }: SuiteOptions): Promise<Finished> {
-    const thread = this.#idle.pop() ?? new Worker(worker)
+    const [idle] = this.#idle.keys()
+    const thread = idle === undefined ? new Worker(worker) : this.#take(idle)
     const tell = (order: Order) => thread.postMessage(order)
     const stop = () => tell("stop")
     return new Promise<Finished>((resolve, reject) => {
@@ -59,7 +70,7 @@ export class Threads {
     }).then((found) => {
       // (Not those of all events: by some of them a thread knows whether it is listened to.)
       for (const event of ["message", "error", "exit"]) thread.removeAllListeners(event)
-      this.#idle.push(thread)
+      this.#idle.set(thread, setTimeout(() => void this.#take(thread).terminate(), idleMs))
       return found
     }).finally(() => signal.removeEventListener("abort", stop))
   }
