@@ -9,6 +9,7 @@ import { exitCodeOf } from "./common/exitCodeOf.ts"
 import { progress } from "./common/progress.ts"
 import { protectServerProcess } from "./common/serverProcess.ts"
 import { handleSignals } from "./common/signals.ts"
+import { forStudents, learningHeading } from "./helpForStudents.ts"
 import { helpNotes } from "./helpNotes.ts"
 
 /** Shells complete all commands, and the wizard asks for one. */
@@ -37,7 +38,7 @@ const subcommands = await Promise.all([
       (await import("./commands/check.ts")).check)
   ),
   group(
-    "LEARNING RAFT",
+    learningHeading,
     command("playground", "Run Raft in a browser: step through it, inject faults, model-check it", async () =>
       (await import("./commands/playground.ts")).playground)
   ),
@@ -138,7 +139,9 @@ const presenter = CliOutput.layerPresenter({
         `${event.commandPath.join(" ")}: ${event.errors.map((e) => usageError(e.message)).join("; ")} (see ${event.commandPath.join(" ")} --help)`
       )
       : Effect.andThen(
-        CliOutput.defaultPresenter.present(event),
+        CliOutput.defaultPresenter.present(
+          event._tag === "Help" ? { ...event, helpDoc: forStudents(event.commandPath, event.helpDoc) } : event
+        ),
         event._tag === "Version" ? showBuild : event._tag === "Help" ? showNotes(event.commandPath) : Effect.void
       )
 })

@@ -44,7 +44,7 @@ const twin = Argument.String("twin").pipe(
 )
 
 const model = modelOr("your TLA+ module").pipe(Argument.optional)
-const parameters = { model, twin, bounds, edges, pin, stale, liveness, noProperties, ...moduleFlags, ...findingFlags }
+const parameters = { model, twin, edges, pin, stale, liveness, noProperties, ...moduleFlags, ...findingFlags, bounds }
 
 const requireDefaultJar = Effect.flatMap(hasOwnJar, (isOwn) =>
   isOwn ? Effect.fail(badInput("--pin: pins need the default jar; unset TLA2TOOLS_JAR")) : Effect.void)

@@ -45,7 +45,12 @@ const audit = Flag.Literals("audit", audits).pipe(
 
 const model = modelOr("a .ts or .js file whose default export is your protocol")
 
-export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, fingerprints, audit, ...walkFlags, ...findingFlags }, (flags) =>
+const { html, json, memory, ...fileFlags } = findingFlags
+
+/** In the order of the help: the common flags, those for a user's protocol, and the custom bounds. */
+const parameters = { model, html, json, liveness, workers, memory, deadlock, fingerprints, audit, ...walkFlags, ...fileFlags, bounds }
+
+export const explore = Command.make("explore", parameters, (flags) =>
   Effect.gen(function*() {
     const threads = Option.getOrElse(flags.workers, () => 1)
     if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)

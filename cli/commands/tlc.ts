@@ -111,7 +111,7 @@ const model = modelOr("your TLA+ module").pipe(Argument.optional)
 
 export const tlc = Command.make(
   "tlc",
-  { model, bounds, workers, save, distributed, listen, join: joined, ...walkFlags, ...moduleFlags, ...findingFlags },
+  { model, workers, save, distributed, listen, join: joined, ...walkFlags, ...moduleFlags, ...findingFlags, bounds },
   (flags) =>
     Effect.gen(function*() {
       const threads = Option.getOrUndefined(flags.workers)
