@@ -44,7 +44,7 @@ InitServer(id, configuration) ==
   LET members == Members(configuration) IN
   [id           |-> id,
    members      |-> members,              \* everyone in the configuration that this server goes by (InForce)
-   \* Persistent: on disk before a step's messages leave.
+   \* Persistent: on disk before a step's messages leave, except for a leader's new entries (Unsaved.tla).
    currentTerm  |-> 0,
    votedFor     |-> Nil,
    log          |-> [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, entries |-> <<>>],

@@ -120,7 +120,7 @@ export interface Server {
   readonly members: ReadonlyArray<ServerId>
   readonly settings: Settings
 
-  // Persistent: on disk before a step's messages leave.
+  // Persistent: on disk before a step's messages leave, except for a leader's new entries (Unsaved.ts).
   readonly currentTerm: Term
   readonly votedFor: ServerId | null
   readonly log: Log
