@@ -1,7 +1,7 @@
 ------------------------------- MODULE LogTime -------------------------------
 (* Expiry in real time, with clocks that drift. The rules are those of      *)
 (* src/kv/LogTime.ts, by the same names; the model's TypeScript side is     *)
-(* check/models/kv/LogTime.ts. docs/learn/8-transactions.md explains both.                       *)
+(* check/models/kv/LogTime.ts. docs/reference/store.md explains both.       *)
 EXTENDS Integers, Sequences
 
 (* The rules. An anchor is a log time, and what the server's monotonic      *)

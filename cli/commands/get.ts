@@ -7,7 +7,7 @@ import { askAndTell, flags } from "../common/askingCommand.ts"
 
 const key = Argument.String("key").pipe(Argument.withDescription("key to read"))
 const read = Flag.Literals("read", readModes).pipe(
-  Flag.withDescription("read mode; docs/learn/6-clients.md has the guarantees of each (default: linearizable)"),
+  Flag.withDescription("read mode; docs/reference/store.md has the guarantees of each (default: linearizable)"),
   Flag.optional
 )
 const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))

@@ -1,6 +1,6 @@
 /**
  * Log time: how a server turns its monotonic clock into the time stamps of entries, and when a leader writes an entry
- * only to let time pass. The TLA+ counterpart is spec/LogTime.tla; docs/learn/8-transactions.md explains the rules T1 to
+ * only to let time pass. The TLA+ counterpart is spec/LogTime.tla; docs/reference/store.md explains the rules T1 to
  * T5.
  */
 import type { Entry, Term } from "../raft/Server.ts"

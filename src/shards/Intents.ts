@@ -1,6 +1,6 @@
 /**
  * One shard's side of two-phase commit. Twin of spec/Intents.tla. Coordinator.ts decides which request is sent next,
- * and docs/learn/8-transactions.md explains the protocol.
+ * and docs/learn/9-transactions.md explains the protocol.
  */
 import { withEnds } from "../kv/expiringKeys.ts"
 import { executeAt, keysOf, livesOf, valueOf } from "../kv/Map.ts"

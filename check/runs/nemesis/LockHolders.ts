@@ -1,5 +1,5 @@
 /**
- * Clients that write under the client library's locks (docs/learn/8-transactions.md). Some clients pause beyond the lock's TTL without
+ * Clients that write under the client library's locks (docs/learn/10-locks.md). Some clients pause beyond the lock's TTL without
  * noticing, like a stopped process. Other clients reuse an earlier fencing token without checking that it is still the
  * greatest. Such writes must be rejected if another client has held the lock since.
  */

@@ -1,4 +1,4 @@
-/** Wrong ways to keep log time (docs/learn/8-transactions.md). Several of them look like the obvious fix for another. */
+/** Wrong ways to keep log time (docs/reference/store.md). Several of them look like the obvious fix for another. */
 import type { Mutant } from "./Mutant.ts"
 
 const rules = "src/kv/LogTime.ts"

@@ -11,7 +11,7 @@ export type Control = Pick<Mutant, "id" | "title" | "edits"> & { readonly given?
 
 /**
  * PreVote as in etcd: the question says nothing of its sender's term, so only an answer can teach a term. Ours carries the
- * sender's own term (docs/learn/1-elections.md#prevote): two servers that both go on asking can't wait for each other for ever.
+ * sender's own term (docs/reference/raft.md#prevote): two servers that both go on asking can't wait for each other for ever.
  */
 const preVoteTeachesNothing = [{
   file: election,
