@@ -6,6 +6,7 @@ import { specOf, typescriptOf } from "../../check/playground/figure2/Figure2.ts"
 import type { Bug, FieldGroup, Place, Rule, RuleGroup } from "../../check/playground/figure2/Figure2.ts"
 import { proofParts, proofPartsOf } from "../../check/playground/figure2/proofParts.ts"
 import { ruleGroups } from "../../check/playground/figure2/rules.ts"
+import { wrapped } from "./wrapped.ts"
 
 const root = join(import.meta.dirname, "../..")
 export const file: string = join(root, "docs/learn/figure-2.md")
@@ -35,19 +36,14 @@ These modules are in \`src/raft\` and \`spec\`, where a comment such as \`Fig2.A
 | Topic | Modules | Section of Ongaro's dissertation |
 |---|---|---|
 | [PreVote, CheckQuorum](1-elections.md) | Election, Replication | 9.6, 6.2 |
-| [Sending while saving](3-crashes.md) | Unsaved | 10.2.1 |
+| [Sending while saving](../reference/raft.md#sending-while-saving) | Unsaved | 10.2.1 |
 | [Snapshots](4-snapshots.md) | Snapshot | 5 |
 | [Membership, leadership transfer](5-membership.md) | Membership, Transfer | 4, 3.10 |
-| [Reads](6-clients.md) | Read, Vouch, ReadRound | 6.4 |
-| [Recovery of one of two servers](../run/backup.md) | Alone | none |
-`
+| [Reads](7-reads.md) | Read, Vouch, ReadRound | 6.4 |
+| [Recovery of one of two servers](../run/members.md#replace-a-disk) | Alone | none |
 
-/** Wraps at 120 columns. A name in backticks and a link's text may break at a space. */
-const wrapped = (text: string, indent = ""): string =>
-  text.split(" ").reduce((lines, word) => {
-    const width = lines.length - lines.lastIndexOf("\n") + word.length
-    return `${lines}${width > 120 ? `\n${indent}` : " "}${word}`
-  })
+[The store's rules](store-rules.md) continue this page for \`src/kv\` and \`src/shards\`.
+`
 
 const linesOf = (path: string): ReadonlyArray<string> => readFileSync(join(root, path), "utf8").split("\n")
 
