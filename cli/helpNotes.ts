@@ -1,4 +1,5 @@
 /** The notes and exit codes that end a command's `--help`. Flags describe themselves where they are defined. */
+import { lessonList } from "./lessonList.ts"
 
 const modelCheck = `
 A violation in one of Lockstep's models comes with a shortest counterexample: a table, a space-time
@@ -66,10 +67,16 @@ The worst row decides the result of its layer, and the exit code:
 Without Z3, the proof is skipped. It is undecided instead if its pin is stale, and with
 --require-tlc or --deep.`,
 
-  playground: `
-The playground is one HTML file that needs no server and no network. The environment variable
-BROWSER selects the browser. Without a browser or a display, the command prints the file's path.
---html writes the file and opens nothing.`,
+  get playground(): string {
+    return `
+The playground and the course need no server and no network. The environment variable BROWSER
+selects the browser. Without a browser or a display, the command prints the path of a file to open.
+--html writes the playground alone, as one file. --site writes it with the whole manual, and
+replaces only the unchanged files of an earlier --site. Both open nothing.
+
+The names for --lesson, by chapter of the course:
+${lessonList()}`
+  },
 
   models: `
 The sizes are those of the pins. A model's details also give the commands that lead to its initial

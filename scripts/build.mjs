@@ -43,14 +43,16 @@ execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], {
 run(node, "scripts/prune.mjs")
 mkdirSync("dist/check/playground", { recursive: true })
 run(node, "check/playground/build/main.ts", "dist/check/playground/playground.html")
+run(node, "check/playground/build/manual/main.ts", "dist/check/playground/manual.json.br", "--package")
 
 const scoped = readdirSync("node_modules/@effect").sort().map((name) => `@effect/${name}`)
 const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws", "acorn"]
   .map((name) => `node_modules/${name}/LICENSE`)
   .concat("node_modules/@sveltejs/acorn-typescript/LICENSE.md")
+  .concat(["LICENSE", "THIRD_PARTY_NOTICES"].map((name) => `node_modules/@mermaid-js/tiny/${name}`))
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
-for (const path of ["spec", "check/models/scenarios", "examples/adapters/go"]) copy(path)
+for (const path of ["spec", "check/models/scenarios", "check/playground/lessons", "examples/adapters/go"]) copy(path)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
 // It also reads which rules the rest of src imports.
 for (const path of ["src", "check/models/proof", "check/models/raft/MessageFields.ts"]) {

@@ -14,11 +14,14 @@ const chapters: Readonly<Record<string, RegExp>> = {
   "3-crashes": /^03/,
   "4-snapshots": /^(07|13[gh])/,
   "5-membership": /^09/,
-  "6-clients": /^(04|10|11)/,
-  "7-sharding": /^12[ac]/,
-  "8-transactions": /^12b/
+  "6-clients": /^(11|14)/,
+  "7-reads": /^(04|10)/,
+  "8-sharding": /^12[ac]/,
+  "9-transactions": /^12b/,
+  "10-locks": /^15/
 }
 
-/** The lesson's chapter of the manual, as a path below `docs`. */
-export const manualPageOf = (id: string): string =>
-  `learn/${Object.keys(chapters).find((name) => chapters[name]!.test(id))}.md`
+export const chapterNames: ReadonlyArray<string> = Object.keys(chapters)
+
+/** The lesson's chapter of the manual: the name of a page of docs/learn. */
+export const chapterOf = (id: string): string | undefined => chapterNames.find((name) => chapters[name]!.test(id))

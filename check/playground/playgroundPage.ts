@@ -3,7 +3,6 @@ import { execFile } from "node:child_process"
 import { createHash } from "node:crypto"
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { pathToFileURL } from "node:url"
 import { promisify } from "node:util"
 import { gunzipSync } from "node:zlib"
 import type { Data, Opened } from "./Data.ts"
@@ -11,8 +10,6 @@ import { jsonElement } from "./jsonElement.ts"
 
 const root = join(import.meta.dirname, "../..")
 const prebuilt = join(import.meta.dirname, "playground.html")
-/** In the package, `root` is the directory `dist`, and the manual is beside it. */
-const manual = pathToFileURL(join(root, existsSync(prebuilt) ? "../docs/" : "docs/")).href
 const hour = 60 * 60 * 1000
 
 const sourcesDigest = (): string => {
@@ -42,14 +39,14 @@ const built = async (): Promise<string> => {
 }
 
 /**
- * The page, which starts with this run, or else with the first lesson. Only a page that stays on this machine links to
- * the manual, because the link has the path of the installation.
+ * The page, which starts with this run, or else with the first lesson. Only a page at the top of the site (site.ts)
+ * links to the manual.
  */
-export const playgroundPage = async (opened: Opened = {}, isLocal = false): Promise<string> =>
+export const playgroundPage = async (opened: Opened = {}, isInSite = false): Promise<string> =>
   readFileSync(existsSync(prebuilt) ? prebuilt : await built(), "utf8")
     .replace(
       jsonElement("opened", {}),
-      () => jsonElement("opened", opened) + (isLocal ? jsonElement("manual", { url: manual }) : "")
+      () => jsonElement("opened", opened) + (isInSite ? jsonElement("manual", { url: "./" }) : "")
     )
 
 /** The data of the page. With `linkRules`, it gives the page's engine without a browser. */

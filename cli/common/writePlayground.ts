@@ -7,13 +7,8 @@ import type { Ending } from "./Ending.ts"
 import { replaceFile } from "./replaceFile.ts"
 
 /** Writes the page, if one is asked for. */
-export const writePlayground = (
-  file: Option.Option<string>,
-  opened: () => Opened,
-  isLocal = false
-): Effect.Effect<void, Ending> =>
+export const writePlayground = (file: Option.Option<string>, opened: () => Opened): Effect.Effect<void, Ending> =>
   Option.match(file, {
     onNone: () => Effect.void,
-    onSome: (path) =>
-      Effect.flatMap(Effect.promise(() => playgroundPage(opened(), isLocal)), (page) => replaceFile(path, page))
+    onSome: (path) => Effect.flatMap(Effect.promise(() => playgroundPage(opened())), (page) => replaceFile(path, page))
   })

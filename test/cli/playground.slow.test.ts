@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import type { Opened } from "../../check/playground/Data.ts"
+import { lessonIds } from "../../check/playground/lessonIds.ts"
+import { lessonName } from "../../check/playground/lessonNames.ts"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
@@ -40,6 +42,23 @@ describe("lockstep playground", () => {
     const path = /^Open this file in a browser: (.+)\n$/.exec(stdout)?.[1] ?? ""
     expect(readFileSync(path, "utf8")).toContain("<title>Lockstep Playground</title>")
     expect(readFileSync(path, "utf8")).toContain('<script id="manual"')
+    expect(existsSync(join(dirname(path), "learn/1-elections.html"))).toBe(true)
+  })
+
+  it("writes a site that keeps other files, and starts no browser", () => {
+    const browser = file("unused.sh", "#!/bin/sh\n: > started\n")
+    const { status, stdout } = lockstep(["playground", "--site", "class/raft", "--json"], browser)
+    expect(status).toBe(0)
+    expect(readFileSync(JSON.parse(stdout).file, "utf8")).toContain('href="learn/1-elections.html"')
+    expect(existsSync(join(directory, "started"))).toBe(false)
+    file("class/raft/CNAME", "raft.example")
+    expect(lockstep(["playground", "--site", "class/raft"]).status).toBe(0)
+    expect(readFileSync(join(directory, "class/raft/CNAME"), "utf8")).toBe("raft.example")
+  })
+
+  it("lists the name of each lesson in its help", () => {
+    const words = lockstep(["playground", "--help"]).stdout.split("The names for --lesson")[1]?.split(/[\s,]+/)
+    expect(words).toEqual(expect.arrayContaining(["snapshots", ...lessonIds().map(lessonName)]))
   })
 
   it("writes a scenario into the file of --html, and starts no browser", () => {
@@ -58,6 +77,10 @@ describe("lockstep playground", () => {
   it.each([
     ["an unknown lesson", ["--lesson", "snap"], /^--lesson: "snap" is not one of .* snapshots, .*\n$/],
     ["a lesson with a scenario", ["own.txt", "--lesson", "snapshots"], /^.*not both\n$/],
+    ["a site with a lesson", ["--site", "site", "--lesson", "snapshots"], /^--site takes no .*\n$/],
+    ["a site without a name", ["--site", ""], /^.*--site.*\n$/],
+    ["a site in place of a file", ["--site", file("plain", "")], /^.*plain: cannot be written: .*\n$/],
+    ["a site over a user's page", ["--site", dirname(file("index.html", "mine"))], /^.* its file index\.html .*\n$/],
     ["a missing scenario", ["missing.txt"], /^missing\.txt: cannot be read: .*\n$/],
     ["an unknown command", [file("bad.txt", "servers 3\n\nexplode s1\n")], /^.*bad\.txt:3: .*explode.*\n$/],
     ["a file that cannot be written", ["--html", "missing/page.html"], /^missing\/page\.html: cannot be written: .*\n$/]

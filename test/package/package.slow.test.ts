@@ -179,6 +179,17 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     expect(written("explore", "lease")).toMatch(/<script id="opened".*model lease/)
   })
 
+  test("the site is prebuilt, with chapters, diagrams and sources", () => {
+    expect(lockstep("playground", "--site", "site")).toMatchObject({ status: 0, stderr: "" })
+    const text = (name: string): string => readFileSync(join(user, "site", name), "utf8")
+    expect(text("playground.html")).toContain('<script id="manual"')
+    expect(text("learn/1-elections.html")).toContain('href="../playground.html#election"')
+    expect(text("source/src/raft/Election.ts.html")).toContain('id="L1"')
+    expect(text("assets/mermaid.js")).toContain("sequenceDiagram")
+    expect(lockstep("playground", "--help").stdout).toContain("split-vote")
+    expect(files(user).get("dist/check/playground/manual.json.br")?.length).toBeLessThan(2_000_000)
+  })
+
   test("check checks, and has a partial result when it is interrupted", async () => {
     const check = start(user, node(), main(), "check", "--json")
     await check.says("  holds  ")

@@ -9,5 +9,5 @@ const unpacked = new Response(new Blob([bytes]).stream().pipeThrough(new Decompr
 
 export const data: Data = { ...await unpacked.json(), opened: JSON.parse(textOf("opened")) }
 
-/** The `file:` URL of the directory `docs` of the installation that wrote this page. */
+/** The relative URL of the manual's pages, if this page is part of a site. */
 export const manualUrl: string | undefined = JSON.parse(textOf("manual") || "{}").url

@@ -1,14 +1,33 @@
 import type { JSX } from "preact"
-import { manualPageOf } from "../../lessonNames.ts"
+import { chapterOf } from "../../lessonNames.ts"
 import { manualUrl } from "../engine/data.ts"
+import { useSession } from "../session/session.ts"
+import type { Session } from "../session/session.ts"
+import { positionOf } from "./position.ts"
 
-/** A link to the lesson's chapter. A page on a web server cannot open local files, so it only names the chapter. */
-export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element => {
-  const page = manualPageOf(lesson)
-  const number = /\d+/.exec(page)?.[0]
+/** Whether the stored progress leads back to the screen. It has no steps of the student's own, and no changed rules. */
+const isResumable = (session: Session): boolean => {
+  const position = positionOf(session)
+  return position !== undefined && (position.part.challenge === undefined ? position.index >= 0 : position.index === 0)
+}
+
+/** Without a lesson's name in the address, the browser's Back button resumes at the stored paragraph. */
+const forgetAddress = (): void => history.replaceState(null, "", location.href.split("#")[0])
+
+/** A link to the lesson's chapter. A page that is not part of a site only names the chapter. */
+export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element | null => {
+  const session = useSession()
+  const chapter = chapterOf(lesson)
+  if (chapter === undefined) return null
+  const number = /\d+/.exec(chapter)?.[0]
   const label = number === undefined ? "Introduction" : `Chapter ${number}`
-  const title = `In the manual: docs/${page}`
-  return manualUrl !== undefined && location.protocol === "file:"
-    ? <a class="lesson-manual" href={manualUrl + page} target="_blank" title={title}>{label}</a>
-    : <span class="lesson-manual" title={title}>{label}</span>
+  if (manualUrl === undefined) {
+    return <span class="lesson-manual" title={`In the manual: docs/learn/${chapter}.md`}>{label}</span>
+  }
+  const opening = isResumable(session) ? { onClick: forgetAddress } : { target: "_blank" }
+  return (
+    <a class="lesson-manual" href={`${manualUrl}learn/${chapter}.html`} title="Read it in the course" {...opening}>
+      {label}
+    </a>
+  )
 }
