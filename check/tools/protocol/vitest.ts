@@ -2,6 +2,8 @@
 //
 //     expect(await equal(spec, twin)).toHold()
 import "../../../src/node.ts"
+// The declaration file keeps this import. Without it, the types of vitest 3 and 4 lose the matcher.
+import "vitest"
 import { expect } from "vitest"
 import { textOf } from "./finding/index.ts"
 import type { Finding } from "./finding/index.ts"

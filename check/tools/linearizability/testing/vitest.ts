@@ -2,6 +2,8 @@
 //
 //     expect(recorder.history()).toBeLinearizable(kv)
 import "../../../../src/node.ts"
+// The declaration file keeps this import. Without it, the types of vitest 3 and 4 lose the matcher.
+import "vitest"
 import { expect } from "vitest"
 import type { CheckOptions } from "../check/check.ts"
 import type { History, Operation } from "../history/History.ts"
