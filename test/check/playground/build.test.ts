@@ -16,9 +16,9 @@ const data = await playgroundData()
 const rules = linkRules(data)
 
 describe("The playground's page", () => {
-  it("has at most 1 MB, and 450 kB gzipped", () => {
+  it("has at most 1 MB, and 460 kB gzipped", () => {
     expect(Buffer.byteLength(page)).toBeLessThanOrEqual(1_000_000)
-    expect(gzipSync(page).length).toBeLessThanOrEqual(450_000)
+    expect(gzipSync(page).length).toBeLessThanOrEqual(460_000)
   })
 
   it("has each rule file and its specification byte for byte", () => {

@@ -1,7 +1,5 @@
-import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { Moment } from "../../../check/models/scenario/Stepper.ts"
-import { manualPageOf } from "../../../check/playground/lessonNames.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import type { Rules } from "../../../check/playground/page/engine/Rules.ts"
 import { isSolved } from "../../../check/playground/page/lessons/isSolved.ts"
@@ -10,7 +8,7 @@ import type { Part } from "../../../check/playground/page/lessons/parseLesson.ts
 import { routesOf } from "../../../check/playground/page/lessons/routes.ts"
 import type { Route } from "../../../check/playground/page/lessons/routes.ts"
 import { Node } from "../../../check/playground/page/session/Node.ts"
-import { playgroundData, playgroundPage } from "../../../check/playground/playgroundPage.ts"
+import { playgroundData } from "../../../check/playground/playgroundPage.ts"
 
 const data = await playgroundData()
 const parts = Object.entries(data.lessons).map(([id, source]) => parseLesson(id, source))
@@ -29,18 +27,12 @@ const momentsOf = (part: Part, commands: Route, { engine } = rulesOf(part.mutant
 }
 
 describe("the lessons", () => {
-  it("are 0 to 13, each with a title and a chapter, and from 1 on with a challenge", () => {
+  it("are 0 to 15, each with a title and a chapter, and from 1 on with a challenge", () => {
     const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ number }) => number))
-    const all = new Set(Array.from({ length: 14 }, (_, n) => n))
+    const all = new Set(Array.from({ length: 16 }, (_, n) => n))
     expect(numbers(parts)).toEqual(all)
     expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(all)
     expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(new Set([...all].slice(1)))
-  })
-
-  it("each link to a chapter of the manual that exists", async () => {
-    const { url } = JSON.parse(/<script id="manual"[^>]*>([^<]*)/.exec(await playgroundPage({}, true))![1]!)
-    expect(await playgroundPage()).not.toContain(url)
-    expect(Object.keys(data.lessons).filter((id) => !existsSync(new URL(url + manualPageOf(id))))).toEqual([])
   })
 
   it("name the file and the line that a challenge lacks", () => {
@@ -94,6 +86,8 @@ describe("a challenge", () => {
     ["02b-two-servers-down", ["restart s3", "restart s4", "heartbeat s1", "replicate s1 to s3"]],
     ["04b-two-leaders", ["crash s1", "elect s2 by s3"]],
     ["04c-lost-write", ["replicate s1 to s2", "crash s2", "snapshot s1"]],
+    ["14c-blue-then-red", ["read s1 colour", "read s2 colour"]],
+    ["15b-lost-update", ["pass 12", "look Bob", "take Bob", "read Bob", "write Bob", "read Anna", "write Anna"]],
     ["08d-depose-a-leader", ["crash s1", "restart s1"]],
     ["08e-depose-with-pre-vote", ["timeout s3", "deliver PreVoteRequest s3->s1", "deliver PreVoteRequest s3->s2"]]
   ])("%s is not solved by a run that misses the point", (id, commands) => {

@@ -138,6 +138,6 @@ describe("the cluster's panels", () => {
     const put = { client: 1, op: "put", key: "k", value: "x", call: 1, return: 2, output: null }
     const get = { client: 2, op: "get", key: "k", value: null, call: 3, return: 4 }
     expect(judge([put, { ...get, output: "x" }]).verdict).toBe("ok")
-    expect(judge([put, { ...get, output: null }])).toEqual({ verdict: "illegal", core: [0, 1] })
+    expect(judge([put, { ...get, output: null }])).toEqual({ verdict: "illegal", core: [0, 1], orders: [] })
   })
 })

@@ -9,12 +9,16 @@ import { CommandButton } from "./CommandButton.tsx"
 import type { Engine } from "./Engine.ts"
 import { freshValue } from "./freshValue.ts"
 import { storeLabel } from "./labels.ts"
-import { judge } from "./verdict.ts"
+import { judge, verdictLabels } from "./verdict.ts"
 
 /** The most operations listed; the verdict is about all of them. */
 const LISTED = 30
 
-const verdicts = { ok: "✓ linearizable", illegal: "✕ not linearizable", unknown: "? undecided" }
+/** The buttons act on the key of the run's first operation in a session, or else on `k`. */
+const keyOf = (engine: Engine, m: RaftMoment): string => {
+  const key = engine.historyOf(m).find(({ client }) => client < engine.firstAnonymousProcess)?.key
+  return key !== undefined && /^\w+$/.test(key) ? key : "k"
+}
 
 /** The bar's Write and Read have no key and no session. A session has ten processes in the history. */
 const callText = (engine: Engine, { client, key, op, value }: Operation): string => {
@@ -39,7 +43,7 @@ const History = ({ m }: { m: RaftMoment }): JSX.Element => {
   return (
     <>
       <h3>
-        History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdicts[verdict]}</span>
+        History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdictLabels[verdict]}</span>
       </h3>
       <div class="cluster-history" tabindex={0} aria-label="History, newest first">
         {core.length > 0 && <p>A single copy of the data could not have given the replies marked ✕.</p>}
@@ -81,15 +85,15 @@ const Requests = ({ at, client, m }: { m: RaftMoment; client: number; at: Server
       </>
     )
   }
-  const value = freshValue(m)
+  const [key, value] = [keyOf(engine, m), freshValue(m)]
   const waiting = engine.outstanding(state)
   return (
     <>
       <p class="muted">Session {state.session}{waiting.length > 0 && `, waits for request ${waiting.join(", ")}`}</p>
       <div>
-        {ask("Put", `put k "${value}"`, `Set the key k to ${value}`)}
-        {ask("Append", `append k "${value}"`, `Append ${value} to the key k`)}
-        {ask("Get", "get k", "Read the key k through the log")}
+        {ask("Put", `put ${key} "${value}"`, `Set the key ${key} to ${value}`)}
+        {ask("Append", `append ${key} "${value}"`, `Append ${value} to the key ${key}`)}
+        {ask("Get", `get ${key}`, `Read the key ${key} through the log`)}
         {waiting.length > 0
           ? ask("Retry", "again 1", `Send request ${waiting[0]} again`)
           : ask("Repeat", "echo 1", "A late copy of the last request arrives")}
@@ -98,10 +102,11 @@ const Requests = ({ at, client, m }: { m: RaftMoment; client: number; at: Server
   )
 }
 
-export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
+export const Clients = ({ hasHistory = true, m }: { m: RaftMoment; hasHistory?: boolean }): JSX.Element => {
   const { engine, selected } = useSession()
   const [client, setClient] = useState(1)
   const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
+  const key = keyOf(engine, m)
   const numbers = [...new Set([1, 2, 3, ...m.clients.keys()])].sort((a, b) => a - b)
   const store = m.down.has(s.id) ? "crashed" : m.clients.size === 0 ? "empty" : storeLabel(engine, s)
   const waits = m.reads.some(({ answeredAt, leader, term }) =>
@@ -130,8 +135,11 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
           <p title={store}>
             <span class="muted">{s.id}’s store:</span> {store}
           </p>
-          <CommandButton command={`read ${s.id} k`} about={`Read the key k at ${s.id} without the log (ReadIndex)`}>
-            Read k
+          <CommandButton
+            command={`read ${s.id} ${key}`}
+            about={`Read the key ${key} at ${s.id} without the log (ReadIndex)`}
+          >
+            Read {key}
           </CommandButton>
           {m.applyAlone && (
             <CommandButton command={`apply ${s.id} unheard`} about={`${s.id} applies an entry, and its reply is lost`}>
@@ -141,7 +149,7 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
         </div>
       )}
       {waits && <p class="muted">A read awaits a heartbeat round.</p>}
-      <History m={m} />
+      {hasHistory && <History m={m} />}
     </section>
   )
 }

@@ -1,4 +1,5 @@
 /** The words and colours for messages and log entries. */
+import type { Response } from "../../../../src/kv/Map.ts"
 import type { AppendEntriesRequest, Message } from "../../../../src/raft/Message.ts"
 import type { Configuration, Entry, Server, Term } from "../../../../src/raft/Server.ts"
 import type { Engine } from "./Engine.ts"
@@ -70,6 +71,12 @@ export const configurationLabel = ({ learners, voters }: Configuration): string 
 /** The keys and values that a server has applied. */
 export const storeLabel = (engine: Engine, s: Server): string =>
   engine.tableEntries(engine.mapOf(s).data).map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
+
+export const responseLabel = (response: Response): string => response === null ? "OK" : String(response)
+
+/** The replies that a session has saved, by sequence number: `#1 → OK`. */
+export const savedRepliesLabel = (replies: ReadonlyArray<readonly [number, Response]>): string =>
+  replies.map(([seq, response]) => `#${seq} → ${responseLabel(response)}`).join(", ")
 
 /** `short` fits a cell of the log; `long` is its tooltip. */
 export const entryLabel = (engine: Engine, entry: Entry): { readonly short: string; readonly long: string } => {

@@ -8,6 +8,14 @@ export interface Judgement {
   readonly verdict: Verdict
   /** The rows of the history that contradict each other. */
   readonly core: ReadonlyArray<number>
+  /** For each key of a linearizable history, its rows in an order that explains the replies. */
+  readonly orders: ReadonlyArray<ReadonlyArray<number>>
+}
+
+export const verdictLabels: Readonly<Record<Verdict, string>> = {
+  ok: "✓ linearizable",
+  illegal: "✕ not linearizable",
+  unknown: "? undecided"
 }
 
 /** The check runs between two frames, so it must end soon; the verdict is then `unknown`. */
@@ -16,5 +24,6 @@ const TIMEOUT_MS = 500
 export const judge = (history: ReadonlyArray<Operation>): Judgement => {
   const { keys, verdict } = checkLinearizable(history, kv, { timeoutMs: TIMEOUT_MS })
   const explanation = keys.find((key) => key.verdict === "illegal")?.explanation
-  return { verdict, core: explanation?.core ?? [] }
+  const orders = verdict === "ok" ? keys.map((key) => key.verdict === "ok" ? [...key.witness] : []) : []
+  return { verdict, core: explanation?.core ?? [], orders }
 }

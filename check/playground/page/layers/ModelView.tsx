@@ -5,6 +5,7 @@ import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import type { Shown } from "../lessons/shown.ts"
 import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"
+import { LockPicture } from "./LockPicture.tsx"
 import { ModelSettings } from "./ModelSettings.tsx"
 import { ShardsPicture } from "./ShardsPicture.tsx"
 import { StepList } from "./StepList.tsx"
@@ -30,9 +31,11 @@ const pictureOf = (moment: ModelMoment): readonly [title: string, JSX.Element] =
       return ["Shard migration", <ShardsPicture moment={moment} />]
     case "transactions":
       return ["Two-phase commit", <TransactionPicture moment={moment} spec={spec} />]
-    default:
-      return ["State", <StateLines moment={moment} />]
+    case "locks":
+      // The picture has neither the owner's key nor the shared counter, which the other models of locks use.
+      if (spec.asking === undefined && spec.ephemeral !== true) return ["A lock", <LockPicture moment={moment} />]
   }
+  return ["State", <StateLines moment={moment} />]
 }
 
 /** A scenario's settings or an edited rule may produce a state that the picture cannot draw. */

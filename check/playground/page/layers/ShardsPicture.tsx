@@ -5,7 +5,9 @@ import type { Config } from "../../../../src/shards/Configs.ts"
 import type { Content, Group } from "../../../../src/shards/Group.ts"
 import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import type { Mail, ShardedWorld } from "../../../models/shards/ShardedKV.ts"
+import { savedRepliesLabel } from "../cluster/labels.ts"
 import { useSession } from "../session/session.ts"
+import { PersonIcon } from "../widgets/Person.tsx"
 
 interface ShardProps {
   readonly shard: number
@@ -30,9 +32,8 @@ const Shard = ({ content, kind, shard, status }: ShardProps): JSX.Element => {
         </div>
       )}
       {sessions.map(([id, { replies }]) => (
-        <div class="muted shard-session">
-          session {id}: {replies.size === 0 ? "unused" : "applied request "}
-          {tableEntries(replies).map(([seq]) => seq).join(", ")}
+        <div class="shard-session">
+          session {id}, {replies.size === 0 ? "no saved reply" : `saved: ${savedRepliesLabel(tableEntries(replies))}`}
         </div>
       ))}
     </div>
@@ -76,7 +77,7 @@ const configText = ({ holder }: Pick<Config, "holder">): string =>
   holder.map((group, n) => `shard ${n + 1} → ${group === null ? "no group" : `g${group}`}`).join(", ")
 
 export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
-  const { replyName, requestName, tableEntries } = useSession().engine
+  const { describeChoice, replyName, requestName, tableEntries } = useSession().engine
   const world = moment.world.actors[0] as ShardedWorld
   const { spec, step } = moment
   const touched = [
@@ -107,19 +108,26 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
   ]
 
   const client = (id: string, sessions: ReadonlyArray<Client>): JSX.Element => {
-    const waits = sessions.some(({ waiting }) => waiting.size > 0)
+    const awaited = sessions.flatMap(({ waiting }) => tableEntries(waiting).map(([seq]) => `#${seq}`))
+    const isAwaited = ({ reply, shard }: Extract<Mail, { type: "Reply" }>): boolean =>
+      reply.status === "OK" && tableEntries(sessions[shard - 1]!.waiting).some(([seq]) => seq === reply.seq)
     const mail = world.messages.flatMap((m) =>
       m.type === "Request" && m.source === id
         ? [chip(m, <>↑ {requestName(m)}</>)]
         : m.type === "Reply" && m.dest === id
-        ? [chip(m, <>↓ {replyName(m)}</>)]
+        ? [chip(m, <>↓ {replyName(m)}{isAwaited(m) && ", not yet received"}</>)]
         : []
     )
+    // The model sends no message for a refusal, so the step that delivered the request has to say it.
+    const delivered = (step?.alone as ShardedWorld | undefined)?.messages[0]
+    const isUnserved = step?.ignored === true && delivered?.type === "Request" && delivered.source === id
     return (
       <div class={step?.actor === id ? "shard-client changed" : "shard-client"}>
+        <PersonIcon />
         <b>Client {id}</b>
-        <span class="muted">{waits ? "waits" : "idle"}</span>
+        <span class="muted">{awaited.length > 0 ? `waits for ${awaited.join(", ")}` : "idle"}</span>
         {mail.toReversed()}
+        {isUnserved && <div class="shard-message changed">{describeChoice(spec, step)}</div>}
       </div>
     )
   }

@@ -6,6 +6,7 @@ import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import type { TransactionsWorld } from "../../../models/shards/Transactions.ts"
 import type { TransactionsSpec } from "../../../models/table/Table.ts"
 import { useSession } from "../session/session.ts"
+import { PersonIcon } from "../widgets/Person.tsx"
 
 interface Props {
   readonly moment: ModelMoment
@@ -43,7 +44,11 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
     return (
       <div class={moment.step?.actor === name ? "txn-box changed" : "txn-box"} style={colour(name)}>
         <h3>
-          {name === "recovery" ? "Recovery" : `Client ${name}`}
+          {name === "recovery" ? "Recovery" : (
+            <span class="txn-client">
+              <PersonIcon /> Client {name}
+            </span>
+          )}
           {call && machine && machine.outcome !== "pending" && <span class="txn-tag">{machine.outcome}</span>}
         </h3>
         <div class={call || machine ? undefined : "muted"}>{task}</div>

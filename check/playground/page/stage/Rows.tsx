@@ -27,7 +27,7 @@ const memoryFields = (engine: Engine, shown: Shown): ReadonlyArray<Field> => {
   return all.filter((field) => field !== false)
 }
 
-const Entry = ({ k, m, s }: { m: RaftMoment; s: Server; k: Index }): JSX.Element | null => {
+const Entry = ({ k, m, s, shown }: { m: RaftMoment; s: Server; k: Index; shown: Shown }): JSX.Element | null => {
   const { engine } = useSession()
   const last = engine.lastIndex(s.log)
   if (k > last) {
@@ -41,6 +41,7 @@ const Entry = ({ k, m, s }: { m: RaftMoment; s: Server; k: Index }): JSX.Element
   const entry = engine.entryAt(s.log, k)
   const { long, short } = entryLabel(engine, entry)
   const status = commitStatus(m, s, k, entry)
+  const request = shown.has("sessions") ? engine.requestIn(entry)?.request : undefined
   return (
     <div
       key={entry.term}
@@ -49,7 +50,8 @@ const Entry = ({ k, m, s }: { m: RaftMoment; s: Server; k: Index }): JSX.Element
       data-commit={status}
       title={`${long}: ${commitTexts[status]}`}
     >
-      {entry.type === "noop" ? <span>{short}</span> : <b>{short}</b>} <small>term {entry.term}</small>
+      {entry.type === "noop" ? <span>{short}</span> : <b>{short}</b>}{" "}
+      <small>{request?.type === "command" ? `#${request.seq}` : `term ${entry.term}`}</small>
     </div>
   )
 }
@@ -90,7 +92,7 @@ export const Rows = ({ m, shown }: { readonly m: RaftMoment; readonly shown: Sho
         )}
         {indexes.slice(compacted).map((k) => (
           <td key={k}>
-            <Entry {...{ k, m, s }} />
+            <Entry {...{ k, m, s, shown }} />
             {k === pointed && <i>▲ {pointer}</i>}
           </td>
         ))}

@@ -16,12 +16,15 @@ import type { Scene } from "../lessons/scene.ts"
 import { useSession } from "../session/session.ts"
 import { Invariants } from "../why/Invariants.tsx"
 import { WhyPanel } from "../why/WhyPanel.tsx"
+import { ClientTimeline } from "./ClientTimeline.tsx"
 import type { Drawing } from "./Drawing.ts"
 import { Majorities, Regions } from "./Groups.tsx"
-import { layoutOf } from "./layout.ts"
+import { layoutOf, layoutWithRequests } from "./layout.ts"
 import { Rows } from "./Rows.tsx"
 import { StageClient } from "./StageClient.tsx"
+import { StageRequests } from "./StageRequests.tsx"
 import { StageServer } from "./StageServer.tsx"
+import { StageSessions } from "./StageSessions.tsx"
 import { Links, Traffic } from "./Traffic.tsx"
 import { useArrival } from "./useArrival.ts"
 
@@ -35,7 +38,10 @@ const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene:
   const [element, width] = useWidth()
   const m = useArrival(moment, !runs)
   const shape = scene.shown.has("rows") ? "compact" : width < UPRIGHT_WIDTH ? "upright" : "wide"
-  const layout = layoutOf(m.ids, scene.shown.has("client"), shape)
+  const [hasRequests, hasSessions] = [scene.shown.has("requests"), scene.shown.has("sessions")]
+  const layout = hasRequests
+    ? layoutWithRequests(m.ids, hasSessions, shape)
+    : layoutOf(m.ids, scene.shown.has("client"), shape)
   const following = node.next?.moment.kind === "raft" ? node.next.moment : undefined
   const drawing: Drawing = { engine, scene, layout, m, coming: moment, following, time: runs ? time : undefined }
   return (
@@ -44,7 +50,10 @@ const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene:
         <Regions {...drawing} />
         <Links {...drawing} />
         {scene.shown.has("client") && <StageClient {...drawing} />}
+        {hasRequests && <StageRequests {...drawing} />}
         {m.ids.map((id) => <StageServer key={id} {...drawing} s={m.servers.get(id)!} isSelected={id === selected} />)}
+        {hasSessions
+          && m.ids.map((id) => !m.down.has(id) && <StageSessions key={id} {...drawing} s={m.servers.get(id)!} />)}
         <Traffic {...drawing} />
       </svg>
     </section>
@@ -82,6 +91,7 @@ export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element =>
       </Area>
       <Area name="state">{isRaft && shown.has("rows") && <State key={root} moment={m} scene={scene} />}</Area>
       <Area name="below">
+        {isRaft && shown.has("history") && <ClientTimeline key={root} moment={m} hasStars={shown.has("stars")} />}
         {isRaft && shown.has("actions") && <Actions m={m} shown={shown} />}
         {shown.has("timeline") && <Timeline />}
         {shown.has("code") && <WhyPanel />}
@@ -89,7 +99,8 @@ export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element =>
       <Area name="beside">
         {isRaft && shown.has("logs") && <Logs key={root} m={m} />}
         {isRaft && shown.has("messages") && <Messages m={m} />}
-        {isRaft && shown.has("clients") && (hasRequests ? <Clients m={m} /> : <ClientHistory m={m} />)}
+        {isRaft && shown.has("clients")
+          && (hasRequests ? <Clients m={m} hasHistory={!shown.has("history")} /> : <ClientHistory m={m} />)}
         {shown.has("figure2") && <Figure2Panel />}
         {shown.has("invariants") && <Invariants />}
       </Area>

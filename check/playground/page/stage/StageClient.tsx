@@ -3,9 +3,10 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { between, degrees } from "../cluster/geometry.ts"
 import type { Point } from "../cluster/geometry.ts"
+import { Person } from "../widgets/Person.tsx"
 import type { Drawing } from "./Drawing.ts"
+import { momentsSince } from "./momentsSince.ts"
 import { Token } from "./Token.tsx"
-import { momentsSince } from "./useArrival.ts"
 
 const RADIUS = 44
 
@@ -40,8 +41,7 @@ export const StageClient = ({ coming, engine, layout: { client, places, r }, m, 
         d={`M${near!.x} ${near!.y}L${far!.x} ${far!.y}`}
       />
       <g transform={`translate(${client.x} ${client.y})`}>
-        <circle class="stage-person" cy={-16} r={17} />
-        <path class="stage-person" d="M-31 36a31 31 0 0 1 62 0z" />
+        <Person />
         <text class="stage-note" y={54}>client</text>
         {speech !== undefined && (
           <g key={speech} class="stage-speech" data-tone={isAnswered ? "good" : m.down.has(id) ? "bad" : "plain"}>

@@ -7,7 +7,7 @@ import { selectable, statusOf } from "../cluster/serverMark.ts"
 import { select } from "../session/session.ts"
 import type { Drawing } from "./Drawing.ts"
 import { StageLog } from "./StageLog.tsx"
-import { valueStyle, valuesAt } from "./values.ts"
+import { colourStyle, storedAt, valueStyle, valuesAt } from "./values.ts"
 
 /** The share of a server's timer that is left. In a recorded run, the timer that fires next is the shortest. */
 const ringOf = ({ coming, engine, following, m, time }: Drawing, id: ServerId): number => {
@@ -29,7 +29,8 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
   const status = statusOf(engine, m, s)
   const isDown = status === "crashed"
   // Before the log is explained, a server shows the newest value that it has stored; afterwards, the last applied.
-  const values = valuesAt(engine, s, shown.has("log") ? s.lastApplied : Infinity)
+  const hasStore = m.clients.size > 0
+  const values = hasStore ? storedAt(engine, s) : valuesAt(engine, s, shown.has("log") ? s.lastApplied : Infinity)
   const value = shown.has("value") && !isDown ? values.at(-1) ?? "empty" : undefined
   const role = isDown || shown.has("roles") ? status : undefined
   const term = shown.has("terms") && !isDown ? `term ${s.currentTerm}` : undefined
@@ -44,7 +45,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
       class="stage-server"
       data-server={s.id}
       data-status={role}
-      style={shown.has("terms") ? termStyle(s.currentTerm) : valueStyle(values)}
+      style={shown.has("terms") ? termStyle(s.currentTerm) : hasStore ? colourStyle(value) : valueStyle(values)}
       transform={`translate(${x} ${y})`}
       {...shown.has("actions") ? selectable(isSelected, () => select(s.id)) : { role: "img" }}
       aria-label={label}

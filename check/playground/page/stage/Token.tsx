@@ -8,7 +8,7 @@ interface Props {
   readonly at: Point
   /** The direction of its tip, in degrees. */
   readonly heading: number
-  readonly kind: "request" | "reply" | "lost" | "client" | "answer"
+  readonly kind: "request" | "reply" | "lost" | "ignored" | "client" | "answer"
   readonly style?: string
   readonly title?: string
 }

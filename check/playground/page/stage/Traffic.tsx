@@ -9,9 +9,11 @@ import { between, degrees } from "../cluster/geometry.ts"
 import { entryLabel, messageLabel, termStyle } from "../cluster/labels.ts"
 import { canReach, progress, scheduleOf } from "../cluster/schedule.ts"
 import type { Drawing } from "./Drawing.ts"
+import { momentsSince } from "./momentsSince.ts"
+import { networkMarksOf } from "./networkMarks.ts"
+import type { NetworkMark } from "./networkMarks.ts"
 import { valueStyle, valuesAt } from "./values.ts"
 import { Token } from "./Token.tsx"
-import { momentsSince } from "./useArrival.ts"
 
 /** The most messages that are drawn on one link, in one direction. */
 const PER_LINK = 3
@@ -57,44 +59,41 @@ export const Traffic = ({ coming, engine, layout: { places, r }, m, scene, time 
   const { shown, since } = scene
   const losses = lossesOf(coming, Math.min(since, m.depth))
   const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
-  const token = (flight: Flight, place: number, isLost: boolean): JSX.Element | null => {
+  const token = (flight: Flight, place: number, mark?: NetworkMark["kind"]): JSX.Element | null => {
     const message = m.sent[flight.position]!
     const { isReply, name } = messageLabel(message)
     if (isReply && !shown.has("replies")) return null
     const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
-    const arrives = !coming.inFlight.some(({ id }) => id === flight.id) && !losses.includes(flight)
+    const arrives = mark === undefined && !coming.inFlight.some(({ id }) => id === flight.id)
+      && !losses.includes(flight)
     // Tokens are wider than high, so the two lanes of a steep link are further apart.
     const steepness = Math.abs(to.y - from.y) / Math.hypot(to.x - from.x, to.y - from.y)
     const aside = links.has(message.dest + message.source) ? 22 + 16 * steepness : 0
     const span = time === undefined ? undefined : scheduleOf(engine, m).flights.get(flight.id)
     const share = arrives ? 1.08 : span === undefined ? (isReply ? 0.45 : 0.6) - 0.27 * place : progress(span, time!)
-    const style = !shown.has("terms") && message.type === "AppendEntriesRequest"
+    const word = wordFor(engine, message, shown.has("indexes") || shown.has("rows"))
+    const style = !shown.has("terms") && m.clients.size === 0 && message.type === "AppendEntriesRequest"
       ? valueStyle(valuesAt(engine, m.servers.get(message.source)!, message.prevLogIndex + message.entries.length))
       : termStyle(shown.has("terms") ? message.term : 0)
     return (
       <Token
         key={flight.id}
-        text={isLost ? "✕ lost" : wordFor(engine, message, shown.has("indexes") || shown.has("rows"))}
-        kind={isLost ? "lost" : isReply ? "reply" : "request"}
+        text={mark === "lost" ? "✕ lost" : mark ?? word}
+        kind={mark ?? (isReply ? "reply" : "request")}
         from={between(from, to, r, 0, aside)}
         at={between(from, to, r, share, aside)}
         heading={degrees(from, to)}
-        style={isLost ? "" : style}
+        style={mark === undefined ? style : ""}
         title={`${name} from ${message.source} to ${message.dest}`}
       />
     )
   }
-  // A loss needs no mark if its receiver has crashed, and has no room where a later message stands.
-  const lost = lossesOf(m, since).filter(({ position }) => {
-    const { dest, source } = m.sent[position]!
-    return !m.down.has(dest) && !links.has(source + dest)
-  })
   return (
     <g aria-hidden="true">
       {[
-        ...lost.map((flight) => token(flight, 0, true)),
+        ...networkMarksOf(m, since).map(({ flight, kind }) => token(flight, 0, kind)),
         ...[...links.values()].flatMap((all) =>
-          all.slice(-PER_LINK).map((flight, n, { length }) => token(flight, n - (length - 1) / 3, false))
+          all.slice(-PER_LINK).map((flight, n, { length }) => token(flight, n - (length - 1) / 3))
         )
       ]}
     </g>

@@ -10,6 +10,8 @@ export interface Layout {
   /** Whether the logs stand beside the servers, except that of s1. Otherwise they stand below. */
   readonly hasLogsBeside: boolean
   readonly client: Point
+  /** The places of the clients on a stage that shows their requests. */
+  readonly corners: ReadonlyArray<Point>
   readonly places: ReadonlyMap<ServerId, Point>
 }
 
@@ -49,5 +51,20 @@ export const layoutOf = (ids: ReadonlyArray<ServerId>, hasClient: boolean, shape
   const client = isUpright
     ? { x: isAlone ? width / 2 : width - 90, y: isAlone ? 130 : 94 }
     : { x: isAlone ? 350 : 110, y: ys[0]! }
-  return { width, height, r, hasLogsBeside, client, places }
+  return { width, height, r, hasLogsBeside, client, corners: [], places }
+}
+
+/** The height of a box with sessions, which stands above s1 and below the other servers. */
+const SESSIONS = 70
+
+/** A stage for three servers, with s1 at the top and a client on each side of it. */
+export const layoutWithRequests = (ids: ReadonlyArray<ServerId>, hasSessions: boolean, shape: Shape): Layout => {
+  const [width, height, r, side] = [shape === "wide" ? 940 : 660, hasSessions ? 600 : 500, 66, 106]
+  const margin = hasSessions ? SESSIONS : 0
+  const angles = ids.map((_, n) => 2 * Math.PI * n / ids.length - Math.PI / 2)
+  const xs = spread(angles.map(Math.cos), side, width - side)
+  const ys = spread(angles.map(Math.sin), 146, height - r - 22 - margin)
+  const places = new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
+  const corners = [side, width - side].map((x) => ({ x, y: 146 }))
+  return { width, height, r, hasLogsBeside: false, client: corners[0]!, corners, places }
 }

@@ -1,16 +1,10 @@
 import { useLayoutEffect, useState } from "preact/hooks"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
+import { momentsSince } from "./momentsSince.ts"
 
 /** The time that a message takes to reach its server. stage.css has the same duration. */
 const ARRIVAL_MILLIS = 550
-
-/** The moments after the depth `since`, up to `m`. */
-export const momentsSince = (m: RaftMoment, since: number): ReadonlyArray<RaftMoment> => {
-  const moments: Array<RaftMoment> = []
-  for (let at = m; at.depth > since && at.parent !== undefined; at = at.parent) moments.unshift(at)
-  return moments
-}
 
 /** The moment to draw. After a step forward it stays the earlier one, until the cause of the step has arrived. */
 export const useArrival = (m: RaftMoment, isOn: boolean): RaftMoment => {
