@@ -11,7 +11,7 @@ import { root } from "./Page.ts"
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
 
-const rows = read("docs/learn/raft-from-the-start.md").split("\n")
+const rows = read("docs/learn/2-replication.md").split("\n")
   .filter((line) => /^\| s\d /.test(line))
   .map((line) => line.replaceAll("*", "").split("|").map((cell) => cell.trim()).filter((cell) => cell !== ""))
 
