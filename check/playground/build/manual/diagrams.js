@@ -22,6 +22,7 @@ const drawDiagrams = async () => {
       noteBkgColor: note,
       noteTextColor: text
     },
+    flowchart: { minNodeWidth: 60 },
     sequence: { mirrorActors: false, width: 100, height: 40, actorMargin: 40, diagramMarginX: 8 }
   })
   // `render` measures outside the block, so a diagram in a folded answer gets its size too.
@@ -30,7 +31,9 @@ const drawDiagrams = async () => {
       block.innerHTML = (await mermaid.render(`diagram-${n}`, block.textContent)).svg
       // On a narrow screen, a diagram scrolls before its text becomes too small to read.
       const svg = block.firstElementChild
-      svg.style.minWidth = `${0.65 * svg.viewBox.baseVal.width}px`
+      const { width } = svg.viewBox.baseVal
+      svg.style.minWidth = `${0.65 * width}px`
+      if (width > block.clientWidth) block.style.maxWidth = `${width}px`
     } catch (error) {
       console.error(error)
     }

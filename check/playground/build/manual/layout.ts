@@ -1,5 +1,5 @@
-/** A whole page: the top bar, the table of contents, an article, and the ways onward. */
-import { chapterNames, chapterOf, lessonName } from "../../lessonNames.ts"
+/** A whole page: the top bar, the table of contents, an article, and its lessons. */
+import { chapterOf, lessonName } from "../../lessonNames.ts"
 import type { Article } from "./Article.ts"
 import type { Section } from "./contents.ts"
 import { escaped, link } from "./html.ts"
@@ -31,27 +31,12 @@ const sidebar = (file: string, manual: Manual, links: Links): string => {
   return `<nav class="sidebar" aria-label="Contents">${sections.join("")}</nav>`
 }
 
-const chapterFile = (name: string | undefined): string => `docs/learn/${name}.md`
-
 /** The lessons that link to this page. */
 const lessons = (file: string, manual: Manual, links: Links): string => {
-  const items = [...manual.lessons].filter(([id]) => chapterFile(chapterOf(id)) === file)
+  const items = [...manual.lessons].filter(([id]) => `docs/learn/${chapterOf(id)}.md` === file)
     .map(([id, title]) => link(links.toLesson(lessonName(id))?.url, escaped(title)))
   if (items.length === 0) return ""
   return `<nav class="lessons" aria-label="Lessons"><strong>This chapter in the playground</strong>${list(items)}</nav>`
-}
-
-/** The links to the previous and the next chapter of the course. */
-const neighbours = (file: string, manual: Manual, links: Links): string => {
-  const course = chapterNames.map(chapterFile).filter((chapter) => manual.articles.has(chapter))
-  const index = course.indexOf(file)
-  if (index < 0) return ""
-  const to = (other: string | undefined, rel: string, label: string): string =>
-    other === undefined
-      ? ""
-      : link(links.toFile(other), `<small>${label}</small>${titleOf(other, manual)}`, `rel="${rel}"`)
-  const both = to(course[index - 1], "prev", "Previous") + to(course[index + 1], "next", "Next")
-  return `<nav class="neighbours" aria-label="Course">${both}</nav>`
 }
 
 export const pageOf = (file: string, manual: Manual): string => {
@@ -71,7 +56,7 @@ ${link(links.toSitePath("playground.html"), "Playground", 'class="button"')}
 </header>
 <div class="${kind}">
 <main>
-${html}${lessons(file, manual, links)}${neighbours(file, manual, links)}
+${html}${lessons(file, manual, links)}
 </main>
 ${kind === "prose" ? sidebar(file, manual, links) : ""}
 </div>
