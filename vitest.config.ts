@@ -12,7 +12,7 @@ const tiers = [
 
 /** These tests load sources anew or replace them, which only Vite's module runner can do. */
 const reloading: Record<string, Array<string>> = {
-  quick: ["test/check/models/proof/logic/terms.test.ts", "test/check/models/scenario/Scenario.test.ts"],
+  quick: ["test/check/models/proof/logic/terms.test.ts", "test/check/models/scenarios/runner/Scenario.test.ts"],
   slow: ["test/check/models/proof/symbolic/faithful.slow.test.ts"]
 }
 

@@ -2,7 +2,7 @@
 import { failMeanings, keyPlaces, nilMeanings } from "../check/tools/linearizability/files/formats/Format.ts"
 import { consistencies } from "../check/tools/linearizability/weaker/promises.ts"
 import { formatNames } from "../check/tools/linearizability/files/read.ts"
-import { levels } from "../check/tools/transactions/levels.ts"
+import { levels } from "../check/tools/transactions/history/levels.ts"
 import { exitCodes, ourMistake } from "./common/exitCodes.ts"
 import { onInterrupt } from "./common/signals.ts"
 import { boundIn, defaults, verifyHistories } from "./common/verifying.ts"

@@ -52,7 +52,9 @@ const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws", "acorn"]
   .concat(["LICENSE", "THIRD_PARTY_NOTICES"].map((name) => `node_modules/@mermaid-js/tiny/${name}`))
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
-for (const path of ["spec", "check/models/scenarios", "check/playground/lessons", "examples/adapters/go"]) copy(path)
+for (const path of ["spec", "check/playground/lessons", "examples/adapters/go"]) copy(path)
+for (const name of readdirSync("check/models/scenarios"))
+  if (name.endsWith(".txt")) copy(`check/models/scenarios/${name}`)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
 // It also reads which rules the rest of src imports.
 for (const path of ["src", "check/models/proof", "check/models/raft/MessageFields.ts"]) {

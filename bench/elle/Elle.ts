@@ -3,11 +3,11 @@ import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import type { Json } from "../../check/tools/linearizability/index.ts"
-import { mainLevels } from "../../check/tools/transactions/levels.ts"
-import type { Level } from "../../check/tools/transactions/levels.ts"
-import { eventsOf } from "../../check/tools/transactions/Transaction.ts"
-import type { Transaction } from "../../check/tools/transactions/Transaction.ts"
-import type { Workload } from "../../check/tools/transactions/Transactions.ts"
+import { mainLevels } from "../../check/tools/transactions/history/levels.ts"
+import type { Level } from "../../check/tools/transactions/history/levels.ts"
+import { eventsOf } from "../../check/tools/transactions/input/Transaction.ts"
+import type { Transaction } from "../../check/tools/transactions/input/Transaction.ts"
+import type { Workload } from "../../check/tools/transactions/history/Transactions.ts"
 
 export interface Opinion {
   /** `none`: Elle has thrown an exception, and `anomalies` says which. */

@@ -21,8 +21,8 @@ import type { ModelSpec, RaftSpec } from "../models/table/Table.ts"
 import { livenessNames } from "../models/raft/Liveness.ts"
 import { execute } from "../models/shards/Executions.ts"
 import { fuzzRuntime } from "../runs/simulation/replicas/Fuzz.ts"
-import { ScenarioError } from "../models/story/Parse.ts"
-import { runScenario } from "../models/scenario/Scenario.ts"
+import { ScenarioError } from "../models/scenarios/story/Parse.ts"
+import { runScenario } from "../models/scenarios/runner/Scenario.ts"
 import { allModels, modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
 import { amount } from "../tools/pages/text.ts"
@@ -271,7 +271,7 @@ const scenarios = new URL("../models/scenarios/", import.meta.url)
 export const byScenarios = (): Detection => {
   const notices: Array<Notice> = []
   let failed: string | undefined
-  for (const file of readdirSync(scenarios).sort()) {
+  for (const file of readdirSync(scenarios).filter((name) => name.endsWith(".txt")).sort()) {
     try {
       const { differences: [first], violations: [violated] } = runScenario(readFileSync(new URL(file, scenarios), "utf8"), file)
       if (first === undefined) continue

@@ -10,7 +10,7 @@ import { controllerIn, groupsAmong, takeCut } from "../../src/shell/backup/Backu
 import type { Cut, CutServers } from "../../src/shell/backup/BackupCoordinator.ts"
 import type { Taken } from "../../src/shell/backup/ConsistentCut.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
-import type { CutRequest } from "../../src/shell/operating/BackupHttp.ts"
+import type { CutRequest } from "../../src/shell/admin/BackupHttp.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { StorageError } from "../../src/shell/Storage.ts"

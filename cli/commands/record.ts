@@ -9,8 +9,8 @@ import { PostgresTable, promises } from "../../check/tools/record/postgres.ts"
 import type { SqlIsolation } from "../../check/tools/record/postgres.ts"
 import { urlProblem } from "../../check/tools/record/postgresUrl.ts"
 import { workloads } from "../../check/tools/record/workloads.ts"
-import { definitionOf, levelOf, levels } from "../../check/tools/transactions/levels.ts"
-import type { Level } from "../../check/tools/transactions/levels.ts"
+import { definitionOf, levelOf, levels } from "../../check/tools/transactions/history/levels.ts"
+import type { Level } from "../../check/tools/transactions/history/levels.ts"
 import packageJson from "../../package.json" with { type: "json" }
 import { badInput, Ending, honouringInterrupts, missingTool, undecided, violated } from "../common/Ending.ts"
 import {

@@ -10,7 +10,7 @@ import { formatNames, models, workloads } from "../../check/tools/linearizabilit
 import { consistencies } from "../../check/tools/linearizability/weaker/promises.ts"
 import { historyPicture } from "../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { verdictPicture } from "../../check/tools/linearizability/pictures/verdictPicture.ts"
-import { levels } from "../../check/tools/transactions/levels.ts"
+import { levels } from "../../check/tools/transactions/history/levels.ts"
 import { transactionsPicture } from "../../check/tools/transactions/picture.ts"
 import { Ending, honouringInterrupts } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"

@@ -12,12 +12,12 @@ import { readStoreFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { portConflict } from "../../src/shell/clusterFileChecks.ts"
 import { Standing } from "../../src/shell/identity/IdentityService.ts"
-import { reloadCertificates } from "../../src/shell/operating/CertificateReload.ts"
-import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
-import { presentId } from "../../src/shell/operating/Identity.ts"
-import { logStart } from "../../src/shell/operating/Ports.ts"
-import { layerServer } from "../../src/shell/operating/Server.ts"
-import type { ShardedServerOptions } from "../../src/shell/operating/ShardedServer.ts"
+import { reloadCertificates } from "../../src/shell/startup/CertificateReload.ts"
+import { closingMs, OnClosing } from "../../src/shell/startup/GracefulShutdown.ts"
+import { presentId } from "../../src/shell/startup/Identity.ts"
+import { logStart } from "../../src/shell/startup/Ports.ts"
+import { layerServer } from "../../src/shell/startup/Server.ts"
+import type { ShardedServerOptions } from "../../src/shell/startup/ShardedServer.ts"
 import { Replica } from "../../src/shell/replica/Replica.ts"
 import { RenewableCertificates } from "../../src/shell/transport/RenewableCertificates.ts"
 import { textOf } from "../../src/wire/Address.ts"
@@ -68,7 +68,7 @@ const layerTrace = (file: string, servers: ReadonlyArray<ServerId>, settings: Se
 /** So it is with groups. */
 const layerShared = <E>(options: ShardedServerOptions<E>) =>
   Layer.unwrap(
-    Effect.promise(async () => (await import("../../src/shell/operating/ShardedServer.ts")).layerShardedServer(options))
+    Effect.promise(async () => (await import("../../src/shell/startup/ShardedServer.ts")).layerShardedServer(options))
   )
 
 /** The file, and where the server is in it. */

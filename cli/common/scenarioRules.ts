@@ -1,6 +1,6 @@
 /** The stepper that a scenario runs on: with the rules of `src`, or with those of a mutant. */
 import * as Effect from "effect/Effect"
-import * as stepper from "../../check/models/scenario/Stepper.ts"
+import * as stepper from "../../check/models/scenarios/runner/Stepper.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
 

@@ -2,7 +2,7 @@
 import { dirname, sep } from "node:path"
 import type { HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import { amount, grouped } from "../../check/tools/pages/text.ts"
-import { smallestFirst } from "../../check/tools/transactions/anomalyText.ts"
+import { smallestFirst } from "../../check/tools/transactions/explain/anomalyText.ts"
 import type { TransactionsReport } from "../../check/tools/transactions/verify.ts"
 
 export const runLine = (report: HistoryReport): string => {

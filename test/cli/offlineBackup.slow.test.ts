@@ -10,7 +10,7 @@ import { verifyBackup } from "../../cli/admin/verifyBackup.ts"
 import { mapMachine } from "../../src/kv/Machine.ts"
 import { valueOf } from "../../src/kv/Map.ts"
 import { checkBackup, storedPieces } from "../../src/shell/backup/BackupFile.ts"
-import { openFolder } from "../../src/shell/operating/GroupData.ts"
+import { openFolder } from "../../src/shell/startup/GroupData.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import { claim } from "../../src/shell/storage/Claim.ts"
 import { fingerprints } from "../src/shell/storage/fingerprints.ts"
@@ -81,7 +81,7 @@ describe.each(["file", "sqlite"] as const)("storage %s", (storage) => {
   })
 
   test("a sharded backup needs every group, unless the operator gives one up", async () => {
-    const root = unpacked(`operating/dcf1bf7/${storage}.tgz`)
+    const root = unpacked(`wholeServer/dcf1bf7/${storage}.tgz`)
     const { cluster } = JSON.parse(fs.readFileSync(join(root, "s1/groups/1/identity"), "utf8")) as { cluster: string }
     const before = fingerprints(root)
     await Effect.runPromise(backUp(root, all, cluster, sharing))
@@ -94,7 +94,7 @@ describe.each(["file", "sqlite"] as const)("storage %s", (storage) => {
   })
 
   test("another server's sharded directory is rejected before anything is created in it", async () => {
-    const root = unpacked(`operating/dcf1bf7/${storage}.tgz`)
+    const root = unpacked(`wholeServer/dcf1bf7/${storage}.tgz`)
     const before = fingerprints(root)
     const opened = openFolder({ file: { cluster: "other", sharing, storage }, folder: join(root, "s1"), id: "s2" })
     expect(await refusal(Effect.scoped(Effect.flatMap(opened, ({ open }) => open("3"))))).toMatch(/the data of group/)

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest"
 import type { Found } from "../../cli/admin/discovery.ts"
 import { replacementBlocker, quorumLossAdvice } from "../../cli/admin/replacementQuorum.ts"
-import { blank } from "../../src/shell/operating/AwaitingAdmission.ts"
+import { blank } from "../../src/shell/admin/AwaitingAdmission.ts"
 
 type Health = "well" | "lost" | "away"
 

@@ -1,8 +1,8 @@
 // Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
 import { expect, test } from "vitest"
 import { sharedStatusOf } from "../../cli/admin/shardedStatus.ts"
-import { replicaProblems } from "../../src/shell/operating/Health.ts"
-import type { GroupStatus, ShardedStatus } from "../../src/shell/operating/ShardedHttp.ts"
+import { replicaProblems } from "../../src/shell/monitoring/Health.ts"
+import type { GroupStatus, ShardedStatus } from "../../src/shell/admin/ShardedHttp.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import { status } from "../src/shell/resp/fakes.ts"
 

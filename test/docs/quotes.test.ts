@@ -1,6 +1,6 @@
 // Goal: the code, the scenarios and the numbers of states that the tutorials quote are current.
 import { expect, test } from "vitest"
-import { runScenario } from "../../check/models/scenario/Scenario.ts"
+import { runScenario } from "../../check/models/scenarios/runner/Scenario.ts"
 import { loadModels } from "../../check/models/table/load.ts"
 import { source } from "../../check/zoo/mutants/Workshop.ts"
 import { breakagesOf, uncommented, withRules } from "./chapters.ts"

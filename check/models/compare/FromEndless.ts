@@ -1,10 +1,10 @@
 /** From a behaviour that never comes to what must come, to a scenario and a story that show it as far as it repeats. */
 import type { Endless } from "../families/exploreLiveness.ts"
 import type { RaftSpec } from "../table/Table.ts"
-import { eventOf, fromBehaviour } from "../scenario/FromBehaviour.ts"
-import type { Told } from "../scenario/FromBehaviour.ts"
-import { runScenario } from "../scenario/Scenario.ts"
-import { commandOf } from "../story/Script.ts"
+import { eventOf, fromBehaviour } from "../scenarios/runner/FromBehaviour.ts"
+import type { Told } from "../scenarios/runner/FromBehaviour.ts"
+import { runScenario } from "../scenarios/runner/Scenario.ts"
+import { commandOf } from "../scenarios/story/Script.ts"
 
 /** The behaviour told as `fromBehaviour` does: the chaos, the calm, and what repeats in it, once. */
 export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: Endless): Told => {

@@ -2,7 +2,7 @@
 import type { LocalStep, Model, Predicate, World } from "../../tools/explorer/Model.ts"
 import { successors } from "../../tools/explorer/Naive.ts"
 import { behaviourText } from "../kv/Notation.ts"
-import { textOf } from "../scenario/FromBehaviour.ts"
+import { textOf } from "../scenarios/runner/FromBehaviour.ts"
 import type { Layer } from "./LayerTypes.ts"
 import type { Module } from "../table/Module.ts"
 import { reduced } from "../table/singleCheck.ts"

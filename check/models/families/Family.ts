@@ -5,7 +5,7 @@
 import { silent } from "../../tools/explorer/Model.ts"
 import type { Model, Predicate } from "../../tools/explorer/Model.ts"
 import type { Value } from "../../tools/tlc/Value.ts"
-import type { Wording } from "../steps/Wording.ts"
+import type { Wording } from "../scenarios/steps/Wording.ts"
 import { checked, edgeLabel, nextOf } from "../table/Module.ts"
 import type { Module } from "../table/Module.ts"
 import { mustReach } from "../table/mustReach.ts"

@@ -4,7 +4,7 @@
  */
 import { silent } from "../../tools/explorer/Model.ts"
 import type { Model, World } from "../../tools/explorer/Model.ts"
-import { serverIds } from "../cluster/Cluster.ts"
+import { serverIds } from "../scenarios/cluster/Cluster.ts"
 import { properties } from "../kv/Properties.ts"
 import { Actions, InitWorld } from "../kv/ReplicatedKV.ts"
 import type { Bounds, KVWorld } from "../kv/ReplicatedKV.ts"

@@ -1,7 +1,7 @@
 /** The parts that the families share whose specifications add variables to those of spec/World.tla. */
 import type { Message } from "../../../src/raft/Message.ts"
 import { settled } from "../../tools/explorer/Naive.ts"
-import { contents } from "../story/Notation.ts"
+import { contents } from "../scenarios/story/Notation.ts"
 import { checked, numbered } from "../table/Module.ts"
 import type { Module } from "../table/Module.ts"
 import type { WorldSpec } from "../table/Table.ts"

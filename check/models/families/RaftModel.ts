@@ -1,9 +1,9 @@
 /** A model of Raft, for the explorer, from its line in the table. */
 import type { Model, World } from "../../tools/explorer/Model.ts"
-import { Cluster, serverIds } from "../cluster/Cluster.ts"
-import type { Taken } from "../cluster/Cluster.ts"
-import { boxes, contents, progressLines, stateLine } from "../story/Notation.ts"
-import { runCommand } from "../story/Script.ts"
+import { Cluster, serverIds } from "../scenarios/cluster/Cluster.ts"
+import type { Taken } from "../scenarios/cluster/Cluster.ts"
+import { boxes, contents, progressLines, stateLine } from "../scenarios/story/Notation.ts"
+import { runCommand } from "../scenarios/story/Script.ts"
 import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import { remembered } from "../raft/Ghost.ts"
 import { sometimes } from "../raft/Sometimes.ts"

@@ -2,7 +2,7 @@
 import { mail } from "../raft/Clocks.ts"
 import { ReadsActions, ReadsInit, readsProperties, readsSometimes } from "../raft/ServedReads.ts"
 import type { ReadsWorld } from "../raft/ServedReads.ts"
-import { stateLine } from "../story/Notation.ts"
+import { stateLine } from "../scenarios/story/Notation.ts"
 import { stringSet } from "../table/Module.ts"
 import type { Module } from "../table/Module.ts"
 import type { ReadsSpec } from "../table/Table.ts"

@@ -2,7 +2,7 @@
 import { mail } from "../raft/Clocks.ts"
 import { SavingActions, SavingInit, savingProperties, savingSometimes } from "../raft/Saving.ts"
 import type { SavingWorld } from "../raft/Saving.ts"
-import { stateLine } from "../story/Notation.ts"
+import { stateLine } from "../scenarios/story/Notation.ts"
 import { toTla } from "../table/Encode.ts"
 import { edgeLabel } from "../table/Module.ts"
 import type { Module } from "../table/Module.ts"

@@ -1,7 +1,7 @@
 /** Finds the step of a model's opening, the commands under `root`, that changed rules make impossible. */
 import { rootOf } from "./RaftModel.ts"
-import { actionSentences } from "../steps/sentences.ts"
-import { commandOf, eventsOf, ScriptError } from "../story/Script.ts"
+import { actionSentences } from "../scenarios/steps/sentences.ts"
+import { commandOf, eventsOf, ScriptError } from "../scenarios/story/Script.ts"
 import type { ModelSpec, WorldSpec } from "../table/Table.ts"
 
 export interface BrokenOpening {

@@ -17,11 +17,11 @@ const setUp: ReadonlyArray<string> = [
 /** These files refuse bad input or an allocation, or produce the text of a failure, a note or a report. */
 const wording: ReadonlyArray<string> = [
   "check/models/kv/Notation.ts",
-  "check/models/scenario/FromBehaviour.ts",
+  "check/models/scenarios/runner/FromBehaviour.ts",
   "check/models/shards/StateText.ts",
-  "check/models/story/Notation.ts",
-  "check/models/story/SpaceTime.ts",
-  "check/models/story/Table.ts",
+  "check/models/scenarios/story/Notation.ts",
+  "check/models/scenarios/story/SpaceTime.ts",
+  "check/models/scenarios/story/Table.ts",
   "check/tools/explorer/Trace.ts",
   "check/tools/pages/text.ts",
   "check/tools/protocol/equal/explain.ts",

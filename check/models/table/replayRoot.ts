@@ -1,5 +1,5 @@
 /** The first state of a single-actor model: the result of the steps that its row of the table lists. */
-import { Impossible } from "../story/Script.ts"
+import { Impossible } from "../scenarios/story/Script.ts"
 
 /** An action by the label of its edges: the worlds that one may become by it. */
 interface Labelled<W> {

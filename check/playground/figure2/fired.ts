@@ -1,7 +1,7 @@
 /** Which rules of Figure 2 fire in a step. The answer comes from the arguments and results of the step's real calls. */
 import type { AppendEntriesRequest, Message, RequestVoteRequest, Step } from "../../../src/raft/Message.ts"
 import type { Index, Log, Server, ServerId } from "../../../src/raft/Server.ts"
-import type { Moment } from "../../models/scenario/Stepper.ts"
+import type { Moment } from "../../models/scenarios/runner/Stepper.ts"
 import type { Call, Engine } from "../page/engine/link.ts"
 
 /** What each rule that fired has done, as one sentence, by the rule's id. */

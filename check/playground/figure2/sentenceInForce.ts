@@ -1,6 +1,6 @@
 /** Extensions change some rules of Figure 2. A run shows each rule as its own servers follow it. */
 import type { Server } from "../../../src/raft/Server.ts"
-import type { Moment } from "../../models/scenario/Stepper.ts"
+import type { Moment } from "../../models/scenarios/runner/Stepper.ts"
 import type { Rule } from "./Figure2.ts"
 
 type Uses = (s: Server, all: ReadonlyArray<Server>) => boolean

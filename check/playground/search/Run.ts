@@ -1,5 +1,5 @@
 /** Runs as plain lines, which can pass between threads and between versions of the rules. */
-import type { Moment } from "../../models/scenario/Stepper.ts"
+import type { Moment } from "../../models/scenarios/runner/Stepper.ts"
 import type { Run } from "./Search.ts"
 
 /** The run that ends at `moment`. */

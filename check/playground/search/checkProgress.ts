@@ -2,7 +2,7 @@
 import { exploreLiveness, livenessViolations, promisesProgress } from "../../models/families/exploreLiveness.ts"
 import type { Endless } from "../../models/families/exploreLiveness.ts"
 import { fromEndless } from "../../models/compare/FromEndless.ts"
-import { ScenarioError } from "../../models/scenario/Stepper.ts"
+import { ScenarioError } from "../../models/scenarios/runner/Stepper.ts"
 import type { ModelSpec, RaftSpec } from "../../models/table/Table.ts"
 import type { Exploration } from "./Search.ts"
 

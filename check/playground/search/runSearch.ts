@@ -3,9 +3,9 @@
  * a goal get every check of `lockstep explore`, and then that of `--liveness`.
  */
 import type { Server } from "../../../src/raft/Server.ts"
-import { modelOfRun } from "../../models/scenario/ModelRun.ts"
-import { begin } from "../../models/scenario/Stepper.ts"
-import type { Moment } from "../../models/scenario/Stepper.ts"
+import { modelOfRun } from "../../models/scenarios/runner/ModelRun.ts"
+import { begin } from "../../models/scenarios/runner/Stepper.ts"
+import type { Moment } from "../../models/scenarios/runner/Stepper.ts"
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import type { Options, Result } from "../../tools/explorer/Result.ts"

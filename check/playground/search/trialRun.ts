@@ -1,6 +1,6 @@
 /** Exercises edited rules before the page runs them. */
-import { modelOfRun } from "../../models/scenario/ModelRun.ts"
-import { begin } from "../../models/scenario/Stepper.ts"
+import { modelOfRun } from "../../models/scenarios/runner/ModelRun.ts"
+import { begin } from "../../models/scenarios/runner/Stepper.ts"
 import type { ModelSpec } from "../../models/table/Table.ts"
 import { successors } from "../../tools/explorer/Naive.ts"
 import { Random } from "../../tools/support/Random.ts"

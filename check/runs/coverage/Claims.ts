@@ -1,6 +1,6 @@
 /** What the code says of single steps of single servers: each is one, or is none. */
 import fc from "fast-check"
-import type { Taken } from "../../models/cluster/Cluster.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import { explore } from "../../tools/explorer/index.ts"
 import { runSchedule } from "../fuzz/Execution.ts"
 import { realParts } from "../fuzz/Run.ts"

@@ -1,5 +1,5 @@
 /** One step, with where the log changed: what the incremental checks look at. */
-import type { Taken } from "../../models/cluster/Cluster.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Index } from "../../../src/raft/Server.ts"
 
 export interface Change {

@@ -1,6 +1,6 @@
 /** A schedule, carried out. */
-import type { Taken } from "../../models/cluster/Cluster.ts"
-import type { Act } from "../../models/story/Act.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
+import type { Act } from "../../models/scenarios/story/Act.ts"
 import { Chooser } from "./Chooser.ts"
 import { Planner } from "./Plan.ts"
 import type { Planned } from "./Plan.ts"

@@ -1,7 +1,7 @@
 /** Random executions: `fuzz` runs many, shrinks the first that fails, and says how to see it again. */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../../src/raft/Server.ts"
-import type { Taken } from "../../models/cluster/Cluster.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Operation } from "../../tools/linearizability/history/History.ts"
 import { planOf, runSchedule } from "./Execution.ts"
 import { firstFailure } from "./firstFailure.ts"

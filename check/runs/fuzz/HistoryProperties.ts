@@ -14,7 +14,7 @@ import { entryAt, lastIndex, lastTerm, termAt } from "../../../src/raft/Server.t
 import type { Entry, Index, Log, Server, ServerId, Term } from "../../../src/raft/Server.ts"
 import { areMajority } from "../../models/raft/MembershipProperties.ts"
 import { entryOf, firstDifference } from "../../models/raft/Log.ts"
-import type { Known } from "../../models/cluster/Cluster.ts"
+import type { Known } from "../../models/scenarios/cluster/Cluster.ts"
 import { sameEntry } from "../../models/raft/Entry.ts"
 import type { Change } from "./Change.ts"
 

@@ -3,7 +3,7 @@
  * server that has heard from a leader stays silent for an election timeout on its own clock. Steps that contradict
  * these rules never occur, even when other steps are removed.
  */
-import type { Cluster, Event, Taken } from "../../models/cluster/Cluster.ts"
+import type { Cluster, Event, Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import { HoldsLease } from "../../../src/raft/Read.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 

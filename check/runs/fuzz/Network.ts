@@ -4,7 +4,7 @@
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
-import type { Cluster } from "../../models/cluster/Cluster.ts"
+import type { Cluster } from "../../models/scenarios/cluster/Cluster.ts"
 
 /** Kinds of partition; each leaves some directed links open and closes the others. */
 export const partitionKinds = ["majority", "minority", "bridge", "ring", "oneWay"] as const

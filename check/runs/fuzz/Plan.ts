@@ -3,8 +3,8 @@
  * by what it says, or else by how many others went the same way since.
  */
 import type { Message } from "../../../src/raft/Message.ts"
-import type { Cluster } from "../../models/cluster/Cluster.ts"
-import type { Act } from "../../models/story/Act.ts"
+import type { Cluster } from "../../models/scenarios/cluster/Cluster.ts"
+import type { Act } from "../../models/scenarios/story/Act.ts"
 import { sameEntry } from "../../models/raft/Entry.ts"
 
 export type Planned =

@@ -12,9 +12,9 @@
  *     client 1 put k0 "v1" at s1
  */
 import { figure2 } from "../../../src/raft/Server.ts"
-import { ScriptError } from "../../models/story/Script.ts"
-import { settingCommands, withSetting } from "../../models/story/Setup.ts"
-import { actsOf, textOf } from "../../models/story/Act.ts"
+import { ScriptError } from "../../models/scenarios/story/Script.ts"
+import { settingCommands, withSetting } from "../../models/scenarios/story/Setup.ts"
+import { actsOf, textOf } from "../../models/scenarios/story/Act.ts"
 import { runSchedule } from "./Execution.ts"
 import { realParts, Run } from "./Run.ts"
 import type { Parts, Setup, Violation } from "./Run.ts"

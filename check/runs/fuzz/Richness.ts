@@ -2,7 +2,7 @@
 import type { Message } from "../../../src/raft/Message.ts"
 import { lastIndex } from "../../../src/raft/Server.ts"
 import type { Settings } from "../../../src/raft/Server.ts"
-import type { Cluster, Event } from "../../models/cluster/Cluster.ts"
+import type { Cluster, Event } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Change } from "./Change.ts"
 import { missedRates } from "./batch.ts"
 import { becomesLeader } from "./StateProperties.ts"

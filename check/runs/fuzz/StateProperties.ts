@@ -8,7 +8,7 @@ import { lastIndex, lastTerm, termAt } from "../../../src/raft/Server.ts"
 import type { Index, Server, ServerId, Term } from "../../../src/raft/Server.ts"
 import { areMajority } from "../../models/raft/MembershipProperties.ts"
 import { entryOf } from "../../models/raft/Log.ts"
-import type { Known } from "../../models/cluster/Cluster.ts"
+import type { Known } from "../../models/scenarios/cluster/Cluster.ts"
 import {
   contactIsOfTerm,
   fitsItsRole,

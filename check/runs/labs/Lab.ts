@@ -2,8 +2,8 @@
 import { figure2 } from "../../../src/raft/Server.ts"
 import type { Settings } from "../../../src/raft/Server.ts"
 import type { Configuration } from "../../../src/shell/Configuration.ts"
-import { serverIds } from "../../models/cluster/Cluster.ts"
-import type { Cluster, Taken } from "../../models/cluster/Cluster.ts"
+import { serverIds } from "../../models/scenarios/cluster/Cluster.ts"
+import type { Cluster, Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Process } from "../simulation/rules/Clock.ts"
 import { Harness } from "../simulation/rules/Harness.ts"
 

@@ -1,6 +1,6 @@
 /** Scenarios on virtual time leave traces, too, which TLC holds to the specification. */
 import * as Result from "effect/Result"
-import type { Cluster, Taken } from "../../models/cluster/Cluster.ts"
+import type { Cluster, Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Trace } from "../trace/Format.ts"
 import { readTrace } from "../trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../trace/TraceWriter.ts"

@@ -1,5 +1,5 @@
 /** The message of a failed simulation. */
-import { serverIds } from "../../models/cluster/Cluster.ts"
+import { serverIds } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Fault } from "../simulation/replicas/Faults.ts"
 import { calm } from "../simulation/replicas/Network.ts"
 import { show } from "./difference.ts"

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { InitConfig } from "../../../src/shards/Configs.ts"
 import type { Config, Shard, Wish } from "../../../src/shards/Configs.ts"
-import type { ShardedStatus } from "../../../src/shell/operating/ShardedHttp.ts"
+import type { ShardedStatus } from "../../../src/shell/admin/ShardedHttp.ts"
 import type { Outcome } from "../../../src/shell/shards/ControllerRequests.ts"
 import { adminRequest } from "./adminRequest.ts"
 

@@ -1,7 +1,7 @@
 /** The timeline of shard ownership: which group served which shard and when, as reported by the servers. */
 import type { CourseBar } from "../../tools/pages/Picture.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
-import type { GroupStatus, ShardedStatus } from "../../../src/shell/operating/ShardedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../../src/shell/admin/ShardedHttp.ts"
 
 /** From then on it was served by this group; `null`: on its way, or nobody's. */
 interface Change {

@@ -1,7 +1,7 @@
 /** The additional parts of a fault injection run on a sharded cluster. */
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId } from "../../../src/shards/Configs.ts"
-import type { ShardedStatus } from "../../../src/shell/operating/ShardedHttp.ts"
+import type { ShardedStatus } from "../../../src/shell/admin/ShardedHttp.ts"
 import { ShardAdmin, isSettled } from "./ShardAdmin.ts"
 import { ShardTimeline } from "./ShardTimeline.ts"
 import type { Standing } from "./Watch.ts"

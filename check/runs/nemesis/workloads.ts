@@ -1,6 +1,6 @@
 /** Transaction workloads: the keys that each transaction reads, and the writes that it derives from their values. */
 import type { Said } from "../../../src/kv/Map.ts"
-import type { MicroOperation } from "../../tools/transactions/Transaction.ts"
+import type { MicroOperation } from "../../tools/transactions/input/Transaction.ts"
 import type { Random } from "../../tools/support/Random.ts"
 
 /** What keys have at one moment. */

@@ -7,8 +7,8 @@ import { InitServer, lastIndex, replaceAfter } from "../../../src/raft/Server.ts
 import type { Index, Server, ServerId, Settings } from "../../../src/raft/Server.ts"
 import { CountSaved, Uncounted } from "../../../src/raft/Unsaved.ts"
 import { receiveAction } from "../../../src/raft/World.ts"
-import { serverIds } from "../../models/cluster/Cluster.ts"
-import type { Taken } from "../../models/cluster/Cluster.ts"
+import { serverIds } from "../../models/scenarios/cluster/Cluster.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import type { Line } from "./Format.ts"
 import { linesOf } from "./TraceWriter.ts"
 

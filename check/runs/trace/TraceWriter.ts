@@ -1,7 +1,7 @@
 /** From the steps of a cluster to a trace, as text. */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../../src/raft/Server.ts"
-import type { Taken } from "../../models/cluster/Cluster.ts"
+import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import { requested } from "../../models/raft/Actions.ts"
 import { changeOf, stateOf } from "./Difference.ts"
 import type { Header, Line } from "./Format.ts"

@@ -1,7 +1,7 @@
 /** Transactions on a PostgreSQL table that exists only for one recording. All SQL of the recorder is here. */
 import { randomBytes } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
-import type { Level } from "../transactions/levels.ts"
+import type { Level } from "../transactions/history/levels.ts"
 import { Connection } from "./Connection.ts"
 import type { Server } from "./Connection.ts"
 import { DatabaseError } from "./Database.ts"

@@ -2,10 +2,10 @@
 import { verdictPicture, verdictWords } from "../linearizability/pictures/verdictPicture.ts"
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
-import { closingLines, operationsShown, smallestFirst } from "./anomalyText.ts"
-import type { ExplainedAnomaly } from "./explain.ts"
-import { breakAll } from "./levels.ts"
-import { abbreviated } from "./abbreviated.ts"
+import { closingLines, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
+import type { ExplainedAnomaly } from "./explain/explain.ts"
+import { breakAll } from "./history/levels.ts"
+import { abbreviated } from "./explain/abbreviated.ts"
 import type { TransactionsReport } from "./verify.ts"
 
 const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {

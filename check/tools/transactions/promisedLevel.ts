@@ -1,7 +1,7 @@
 // Chooses the isolation level from the consistency models that a run of Jepsen or Maelstrom promised.
 import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
-import { includes, levels } from "./levels.ts"
-import type { Level } from "./levels.ts"
+import { includes, levels } from "./history/levels.ts"
+import type { Level } from "./history/levels.ts"
 import type { TransactionsReport } from "./verify.ts"
 
 /** These models of Elle have no checker. Each implies read committed, and follows from snapshot isolation. */

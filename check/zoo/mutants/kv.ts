@@ -8,7 +8,7 @@ const encoding = "src/kv/Encoding.ts"
 const world = "check/models/kv/ReplicatedKV.ts"
 /** The clients and machines of random executions. */
 const run = "check/runs/fuzz/Run.ts"
-const clients = "check/models/story/Clients.ts"
+const clients = "check/models/scenarios/story/Clients.ts"
 const specMap = "spec/Map.tla"
 const specSessions = "spec/Sessions.tla"
 const specClient = "spec/Client.tla"

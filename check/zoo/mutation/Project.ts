@@ -47,7 +47,8 @@ const backups = [
   "test/src/shell/backup/*.test.ts",
   "test/src/shell/replica/survivorState.test.ts",
   "test/cli/*Backup.slow.test.ts",
-  "test/src/shell/operating/{BackupHttp,backup.slow,backupCompleteness.slow,recovery.slow,shardedBackup.slow}.test.ts",
+  "test/src/shell/admin/BackupHttp.test.ts",
+  "test/src/shell/wholeServer/{backup,backupCompleteness,recovery,shardedBackup}.slow.test.ts",
   ...simulations
 ]
 const commands = ["test/src/shell/resp/*.test.ts", "test/src/shell/resp/redis/*.test.ts"]
@@ -56,7 +57,7 @@ const areas: ReadonlyArray<Area> = [
   { name: "salvage", sources: ["src/shell/backup/salvage.ts", "src/shell/replica/survivorState.ts"], tests: backups },
   {
     name: "directories",
-    sources: ["cli/admin/survivorBackup.ts", "src/shell/operating/StoppedData.ts", "src/shell/storage/readStopped.ts"],
+    sources: ["cli/admin/survivorBackup.ts", "src/shell/startup/StoppedData.ts", "src/shell/storage/readStopped.ts"],
     tests: backups
   },
   {
@@ -76,7 +77,7 @@ const areas: ReadonlyArray<Area> = [
       "test/src/client/{Re*,ServerConnection.slow,ServerSideReads}.test.ts",
       "test/src/shell/replica/{Request*,Read*}.test.ts",
       "test/src/shell/resp/{Conversation*,commandDetails,Fuzz.slow,RespServer.slow}.test.ts",
-      "test/src/shell/operating/LocalRouting.test.ts",
+      "test/src/shell/startup/LocalRouting.test.ts",
       "test/src/wire/ReplyTimeouts.test.ts",
       ...simulations
     ]
@@ -91,7 +92,7 @@ const areas: ReadonlyArray<Area> = [
     name: "reads",
     sources: [
       "src/shell/replica/{Reads,ReadRouting,ReadQuorum}.ts",
-      "src/shell/operating/UnshardedFront.ts",
+      "src/shell/startup/UnshardedFront.ts",
       "src/kv/Reads.ts",
       "src/shards/Access.ts"
     ],
@@ -100,7 +101,7 @@ const areas: ReadonlyArray<Area> = [
       "test/src/shell/shards/Rout*.test.ts",
       "test/src/shards/{Ledger,KeyListing}.test.ts",
       "test/src/client/Transactions.test.ts",
-      "test/src/shell/operating/{UnshardedFront,reads.slow}.test.ts",
+      "test/src/shell/{startup/UnshardedFront,wholeServer/reads.slow}.test.ts",
       "test/check/runs/simulation/replicas/{Fuzz.slow,World}.test.ts",
       ...simulations
     ]
@@ -116,10 +117,10 @@ const areas: ReadonlyArray<Area> = [
   },
   {
     name: "routing",
-    sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/operating/LocalRouting.ts"],
-    tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding.slow}.test.ts"]
+    sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/startup/LocalRouting.ts"],
+    tests: [...sharding, "test/src/shell/{startup/LocalRouting,wholeServer/sharding.slow}.test.ts"]
   },
-  { name: "backup", sources: ["src/shell/backup/*.ts", "src/shell/operating/BackupHttp.ts"], tests: backups },
+  { name: "backup", sources: ["src/shell/backup/*.ts", "src/shell/admin/BackupHttp.ts"], tests: backups },
   {
     name: "client",
     sources: ["src/client/*.ts", "src/shards/Transactions.ts"],

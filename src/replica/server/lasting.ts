@@ -4,7 +4,7 @@
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import type { Pending } from "../../shell/operating/AwaitingAdmission.ts"
+import type { Pending } from "../../shell/admin/AwaitingAdmission.ts"
 import type { RunningReplica } from "../../shell/replica/Replica.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"

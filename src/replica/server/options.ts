@@ -7,7 +7,7 @@ import { ClusterFileError, clusterFrom, readClusterFile } from "../../shell/Clus
 import type { ClusterOptions } from "../../shell/ClusterFile.ts"
 import { portConflict } from "../../shell/clusterFileChecks.ts"
 import { qualifiedName } from "../../shell/machineName.ts"
-import type { ServerOptions } from "../../shell/operating/Assembly.ts"
+import type { ServerOptions } from "../../shell/startup/Assembly.ts"
 import { adoptStandalone, layerNoPeers, standaloneFile, standaloneId } from "./standalone.ts"
 
 export type Cluster = string | ClusterOptions

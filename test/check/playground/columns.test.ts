@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { begin, step } from "../../../check/models/scenario/Stepper.ts"
-import type { RaftMoment } from "../../../check/models/scenario/Stepper.ts"
+import { begin, step } from "../../../check/models/scenarios/runner/Stepper.ts"
+import type { RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { columnsOf, isRoutine, windowStart } from "../../../check/playground/page/frame/columns.ts"
 
 describe("the timeline's columns", () => {

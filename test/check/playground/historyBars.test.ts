@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { RaftMoment } from "../../../check/models/scenario/Stepper.ts"
+import type { RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { historyBarsOf } from "../../../check/playground/page/stage/historyBars.ts"
 import type { Bar } from "../../../check/playground/page/stage/historyBars.ts"
 import { paragraphsOf } from "./paragraphs.ts"

@@ -1,6 +1,6 @@
 // Goal: the runs of lessons 6 and 13 show what their paragraphs say, beyond the output that the files record.
 import { describe, expect, it } from "vitest"
-import type { RaftMoment } from "../../../check/models/scenario/Stepper.ts"
+import type { RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { scheduleOf } from "../../../check/playground/page/cluster/schedule.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.ts"

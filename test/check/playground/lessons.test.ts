@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { Moment } from "../../../check/models/scenario/Stepper.ts"
+import type { Moment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import type { Rules } from "../../../check/playground/page/engine/Rules.ts"
 import { isSolved } from "../../../check/playground/page/lessons/isSolved.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { ModelMoment } from "../../../check/models/scenario/Stepper.ts"
+import type { ModelMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { lockStateOf } from "../../../check/playground/page/layers/lockState.ts"
 import type { LockState } from "../../../check/playground/page/layers/lockState.ts"
 import { paragraphsOf } from "./paragraphs.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { Moment, RaftMoment } from "../../../check/models/scenario/Stepper.ts"
+import type { Moment, RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { networkMarksOf } from "../../../check/playground/page/stage/networkMarks.ts"
 import { lessonIds, paragraphsOf } from "./paragraphs.ts"
 

@@ -1,5 +1,5 @@
 /** The paragraphs of a lesson as the page has them: each with its moment, under the lesson's rules. */
-import type { Moment } from "../../../check/models/scenario/Stepper.ts"
+import type { Moment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import type { Engine } from "../../../check/playground/page/cluster/Engine.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.ts"

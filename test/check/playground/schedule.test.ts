@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { RaftMoment } from "../../../check/models/story/Moment.ts"
+import type { RaftMoment } from "../../../check/models/scenarios/story/Moment.ts"
 import { freshValue } from "../../../check/playground/page/cluster/freshValue.ts"
 import { placesOf, radiusFor } from "../../../check/playground/page/cluster/geometry.ts"
 import { PageBuffer } from "../../../check/playground/page/cluster/nodeGlobals.ts"

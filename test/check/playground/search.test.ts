@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { begin, openScenario } from "../../../check/models/scenario/Stepper.ts"
+import { begin, openScenario } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { link } from "../../../check/playground/page/engine/link.ts"
 import type { Engine } from "../../../check/playground/page/engine/link.ts"
 import { compileRules } from "../../../check/playground/page/engine/Rules.ts"

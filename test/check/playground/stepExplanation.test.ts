@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import type { RaftMoment } from "../../../check/models/story/Moment.ts"
+import type { RaftMoment } from "../../../check/models/scenarios/story/Moment.ts"
 import { messageGroups, stateGroups } from "../../../check/playground/figure2/fields.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import type { RuleChanges } from "../../../check/playground/page/engine/Rules.ts"
@@ -99,6 +99,7 @@ describe("the rule of a step", () => {
   it("in all scenarios, every step of a server has a sentence and a rule in both languages", () => {
     const directory = new URL("../../../check/models/scenarios/", import.meta.url)
     const pending = readdirSync(directory)
+      .filter((name) => name.endsWith(".txt"))
       .flatMap((file) => rules.engine.openScenarios(readFileSync(new URL(file, directory), "utf8"), file))
       .map((tree) => ({ tree, node: new Node(rules, tree.moment) }))
     for (const { node, tree: { children, moment } } of pending) {

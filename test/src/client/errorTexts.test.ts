@@ -12,7 +12,7 @@ import {
   knowsNoMode,
   knowsNoOperation
 } from "../../../src/client/Servers.ts"
-import { withVersionGate } from "../../../src/shell/operating/VersionGate.ts"
+import { withVersionGate } from "../../../src/shell/startup/VersionGate.ts"
 import { memoryReplica, Terminal, testServer } from "../shell/resp/fakes.ts"
 
 const manual = readFileSync(new URL("../../../docs/reference/formats.md", import.meta.url), "utf8")

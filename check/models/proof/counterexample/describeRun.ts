@@ -2,8 +2,8 @@
 import type { Message } from "../../../../src/raft/Message.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Server, Settings } from "../../../../src/raft/Server.ts"
-import { actionSentences } from "../../steps/sentences.ts"
-import { contents, serverLine } from "../../story/Notation.ts"
+import { actionSentences } from "../../scenarios/steps/sentences.ts"
+import { contents, serverLine } from "../../scenarios/story/Notation.ts"
 import type { Falsehood, RunCounterexample } from "./Counterexample.ts"
 import type { Run, Taken } from "./Run.ts"
 

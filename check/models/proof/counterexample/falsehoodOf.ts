@@ -1,5 +1,5 @@
 /** Descends into a false formula on concrete values, to the innermost part that is false or has no value. */
-import { boxes } from "../../story/Notation.ts"
+import { boxes } from "../../scenarios/story/Notation.ts"
 import { WholeLog } from "../concrete/Logs.ts"
 import { asSet, EvaluationError, FunctionValue, isRecord, show } from "../concrete/values.ts"
 import type { Value } from "../concrete/values.ts"

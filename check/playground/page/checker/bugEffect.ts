@@ -1,5 +1,5 @@
 /** Finds the step at which a mutant or an edit acts, by running the same commands with the correct rules. */
-import type { Moment } from "../../../models/scenario/Stepper.ts"
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import { mutate } from "../../../zoo/mutants/Mutant.ts"
 import type { Variant } from "../../../zoo/mutants/Mutant.ts"
 import { data } from "../engine/data.ts"

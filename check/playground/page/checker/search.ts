@@ -1,5 +1,5 @@
 /** Starts the model checker on the session's rules. */
-import type { Moment } from "../../../models/scenario/Stepper.ts"
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { OfferedModel } from "../../Data.ts"
 import { runTo } from "../../search/Run.ts"
 import type { Exploration, Outcome, Request } from "../../search/Search.ts"

@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"

@@ -2,7 +2,7 @@
 import type { JSX } from "preact"
 import { useMemo, useState } from "preact/hooks"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"

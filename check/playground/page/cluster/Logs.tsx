@@ -2,7 +2,7 @@
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Index, Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { select, useSession } from "../session/session.ts"
 import { commitStatus, commitTexts } from "./commitStatus.ts"

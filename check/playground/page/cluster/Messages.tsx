@@ -1,8 +1,8 @@
 /** The list of messages in flight, each with Deliver, Drop and Duplicate. */
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Flight } from "../../../models/story/Network.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
+import type { Flight } from "../../../models/scenarios/story/Network.ts"
 import { inspectMessage } from "../session/inspected.ts"
 import { act, fail, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"

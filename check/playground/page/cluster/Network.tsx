@@ -1,8 +1,8 @@
 /** The picture of the cluster: servers with their timers, links, and the messages on them. */
 import type { JSX, SVGAttributes } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Flight } from "../../../models/story/Network.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
+import type { Flight } from "../../../models/scenarios/story/Network.ts"
 import { inspectMessage, inspectServer } from "../session/inspected.ts"
 import { select, useSession } from "../session/session.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"

@@ -1,6 +1,6 @@
 /** Whether an entry is committed, and whether the server that holds it knows so. */
 import type { Entry, Index, Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 
 export const commitTexts = {
   known: "committed, and this server knows it",

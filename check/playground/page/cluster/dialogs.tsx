@@ -2,7 +2,7 @@
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { getSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { CommandButton, obstacleTo } from "./CommandButton.tsx"

@@ -1,4 +1,4 @@
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 
 const letters = "xyzabcdefghijmnpqrtuvw"
 

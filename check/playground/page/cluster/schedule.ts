@@ -3,8 +3,8 @@
  * links and branches need no clock of their own, and the same run always goes on in the same way.
  */
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Flight } from "../../../models/story/Network.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
+import type { Flight } from "../../../models/scenarios/story/Network.ts"
 import { unlessThrown } from "./Engine.ts"
 import type { Engine } from "./Engine.ts"
 

@@ -1,7 +1,7 @@
 /** What the two pictures of the cluster have in common about a server. */
 import type { SVGAttributes } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Engine } from "./Engine.ts"
 
 /** The word under a server. A crashed server has no role. */

@@ -1,6 +1,6 @@
 /** Play: replays the recorded steps after the one on screen, or else runs the cluster on virtual time. */
 import { useEffect, useRef, useState } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { act, forward, getSession, setPlaying, useSession } from "../session/session.ts"
 import { scheduleOf } from "./schedule.ts"
 

@@ -1,7 +1,7 @@
 /** The variables of a server, or the fields of the messages. Whatever the step changes or delivers is lit. */
 import type { JSX } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { Moment } from "../../../models/scenario/Stepper.ts"
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { FieldGroup } from "../../figure2/Figure2.ts"
 import { isDeepStrictEqual } from "../engine/isDeepStrictEqual.ts"
 import { Difference, Prose } from "./Prose.tsx"

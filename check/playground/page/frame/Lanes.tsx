@@ -1,7 +1,7 @@
 /** A Raft run as a space-time diagram: a lane for each server, and a line for each delivered message. */
 import type { JSX } from "preact"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Column, Scale } from "./columns.ts"
 
 interface Props extends Scale {

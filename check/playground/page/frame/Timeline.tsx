@@ -1,7 +1,7 @@
 /** The branch on screen from its first step to its last. Only the columns that fit are drawn. */
 import type { JSX, RefObject } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { pauseAt, useSession } from "../session/session.ts"
 import type { Node, Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"

@@ -1,6 +1,6 @@
 /** The columns of the timeline: one for each step, or one for a stretch of heartbeats and lost messages. */
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 
 export interface Column<Step> {
   readonly first: Step

@@ -1,7 +1,7 @@
 /** The fields of one message or one server. The panel is not modal, so the run can go on while it is open. */
 import type { JSX } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { CommandButton } from "../cluster/CommandButton.tsx"
 import { entryLabel, messageLabel, termStyle } from "../cluster/labels.ts"
 import { whyBlocked } from "../cluster/Messages.tsx"

@@ -1,7 +1,7 @@
 /** Each server on the axis of its own clock, with its lease or its promise not to vote, and the result of a read. */
 import type { CSSProperties, JSX } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import type { ClockedWorld } from "../../../models/raft/Clocks.ts"
 import type { ClocksSpec } from "../../../models/table/Table.ts"
 import { useSession } from "../session/session.ts"

@@ -1,6 +1,6 @@
 /** The clients of a lock with what each believes, their writes, and the store with what is true. */
 import type { JSX } from "preact"
-import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 import { PersonIcon } from "../widgets/Person.tsx"
 import { lockStateOf } from "./lockState.ts"

@@ -1,7 +1,7 @@
 /** The middle row of a model run: a picture of the state, and the possible steps. */
 import type { JSX } from "preact"
 import { useErrorBoundary } from "preact/hooks"
-import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import type { Shown } from "../lessons/shown.ts"
 import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"

@@ -1,7 +1,7 @@
 /** The steps that the model allows in the state on screen, as buttons. */
 import type { JSX } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
-import type { Choice, ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { Choice, ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 
 const longestHint = 90

@@ -2,7 +2,7 @@
 import type { CSSProperties, JSX } from "preact"
 import type { Coordinator, Phase } from "../../../../src/shards/Coordinator.ts"
 import type { Store } from "../../../../src/shards/Ledger.ts"
-import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import type { TransactionsWorld } from "../../../models/shards/Transactions.ts"
 import type { TransactionsSpec } from "../../../models/table/Table.ts"
 import { useSession } from "../session/session.ts"

@@ -1,6 +1,6 @@
 /** What the picture of a lock says, read from a run of a model of locks. */
 import type { LocksWorld } from "../../../models/kv/Locks.ts"
-import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import { unlessThrown } from "../cluster/Engine.ts"
 import type { Engine } from "../cluster/Engine.ts"
 

@@ -1,5 +1,5 @@
 /** Whether a run has reached the goal of a challenge. */
-import type { Moment, RaftMoment } from "../../../models/scenario/Stepper.ts"
+import type { Moment, RaftMoment } from "../../../models/scenarios/runner/Stepper.ts"
 import { judge } from "../cluster/verdict.ts"
 import type { Rules } from "../engine/Rules.ts"
 import { goals } from "../../search/goals.ts"

@@ -1,5 +1,5 @@
 /** A run as a tree of moments: undo follows `parent`, and a command given in the past starts a branch. */
-import type { Moment } from "../../../models/scenario/Stepper.ts"
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { Rules } from "../engine/Rules.ts"
 
 export type Calls = ReturnType<Rules["record"]>["calls"]

@@ -1,7 +1,7 @@
 /** The page's one store. Components read it with `useSession()`, and change it only by the actions below. */
 import { useLayoutEffect, useReducer } from "preact/hooks"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { Tree } from "../../../models/scenario/Stepper.ts"
+import type { Tree } from "../../../models/scenarios/runner/Stepper.ts"
 import { data } from "../engine/data.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { RuleChanges, Rules } from "../engine/Rules.ts"

@@ -1,7 +1,7 @@
 /** The clients' timeline: one bar for each operation, from its request to its reply. */
 import type { JSX } from "preact"
 import { useMemo } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { verdictLabels } from "../cluster/verdict.ts"
 import { useSession } from "../session/session.ts"

@@ -1,4 +1,4 @@
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import type { Scene } from "../lessons/scene.ts"
 import type { Layout } from "./layout.ts"

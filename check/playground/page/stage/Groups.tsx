@@ -1,7 +1,7 @@
 /** Groups of servers: the sides of a partition, and the voters of a configuration with their majorities. */
 import type { JSX } from "preact"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { useSession } from "../session/session.ts"
 import type { Drawing } from "./Drawing.ts"
 

@@ -1,7 +1,7 @@
 /** The state of each server as one row, so that equal indexes stand in one column. */
 import type { JSX } from "preact"
 import type { Index, Server } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { commitStatus, commitTexts } from "../cluster/commitStatus.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { entryLabel, storeLabel, termStyle } from "../cluster/labels.ts"

@@ -1,6 +1,6 @@
 /** The simple view: the stage, and those panels of the full view that the lesson's paragraph names. */
 import type { JSX } from "preact"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { Actions } from "../cluster/Actions.tsx"
 import { ClientHistory, Clients } from "../cluster/Clients.tsx"

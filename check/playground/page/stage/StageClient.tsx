@@ -1,5 +1,5 @@
 import type { JSX } from "preact"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { between, degrees } from "../cluster/geometry.ts"
 import type { Point } from "../cluster/geometry.ts"

@@ -1,6 +1,6 @@
 /** The clients in the upper corners of the stage, each with its latest request and a line to the server that got it. */
 import type { JSX } from "preact"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { between, degrees } from "../cluster/geometry.ts"
 import type { Point } from "../cluster/geometry.ts"
 import { Person } from "../widgets/Person.tsx"

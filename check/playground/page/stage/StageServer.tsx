@@ -1,6 +1,6 @@
 import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { termStyle } from "../cluster/labels.ts"
 import { hasElectionTimer, scheduleOf, timeLeft } from "../cluster/schedule.ts"
 import { selectable, statusOf } from "../cluster/serverMark.ts"

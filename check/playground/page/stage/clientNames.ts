@@ -1,5 +1,5 @@
 /** The names of a run's clients. The commands `propose` and `read` name no client, so the page invents one for each. */
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import type { Engine } from "../cluster/Engine.ts"
 

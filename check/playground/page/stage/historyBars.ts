@@ -1,5 +1,5 @@
 /** Where the clients' timeline draws each operation. A position is a share of the timeline's width. */
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import type { Verdict } from "../../../tools/linearizability/history/Result.ts"
 import type { Engine } from "../cluster/Engine.ts"

@@ -1,6 +1,6 @@
 /** The latest request of each client, and what has become of it. */
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { responseLabel } from "../cluster/labels.ts"

@@ -1,4 +1,4 @@
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 
 /** The moments after the depth `since`, up to `m`. */
 export const momentsSince = (m: RaftMoment, since: number): ReadonlyArray<RaftMoment> => {

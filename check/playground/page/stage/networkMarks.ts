@@ -1,6 +1,6 @@
 /** The messages that the stage still marks after they have left the network: lost ones, and ignored requests. */
-import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Flight } from "../../../models/story/Network.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
+import type { Flight } from "../../../models/scenarios/story/Network.ts"
 import { messageLabel } from "../cluster/labels.ts"
 import { momentsSince } from "./momentsSince.ts"
 

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from "preact/hooks"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { prefersStill } from "../widgets/prefersStill.ts"
 import { momentsSince } from "./momentsSince.ts"
 

@@ -1,7 +1,7 @@
 /** Which extensions of Figure 2 a run uses. */
 import type { Settings } from "../../../../src/raft/Server.ts"
-import { pathTo } from "../../../models/story/Moment.ts"
-import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { pathTo } from "../../../models/scenarios/story/Moment.ts"
+import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 
 export type Extension = "PreVote" | "CheckQuorum" | "leases" | "snapshots" | "membership" | "transfer" | "flow control"
 

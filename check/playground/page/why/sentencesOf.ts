@@ -1,5 +1,5 @@
 /** The sentences that the panel shows above a rule. */
-import type { Moment } from "../../../models/scenario/Stepper.ts"
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import { sentenceInForce } from "../../figure2/sentenceInForce.ts"
 import { rulesOf } from "../../figure2/rules.ts"
 import { ruleSentences } from "./ruleSentences.ts"

@@ -1,7 +1,7 @@
 /** A step of a Raft run in words: one sentence, and the fields that changed. */
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { Log, Server } from "../../../../src/raft/Server.ts"
-import type { RaftEvent, RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftEvent, RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { previousLabel } from "../cluster/labels.ts"
 
 export interface Change {

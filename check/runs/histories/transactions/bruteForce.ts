@@ -4,8 +4,8 @@
  * from which a transaction may read.
  */
 import type { Json } from "../../../tools/linearizability/index.ts"
-import type { Level } from "../../../tools/transactions/levels.ts"
-import type { Transaction } from "../../../tools/transactions/Transaction.ts"
+import type { Level } from "../../../tools/transactions/history/levels.ts"
+import type { Transaction } from "../../../tools/transactions/input/Transaction.ts"
 
 /** By object, what it has; a list as the text of its elements. */
 type State = ReadonlyMap<string, string>

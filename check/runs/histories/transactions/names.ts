@@ -1,7 +1,7 @@
 /** What the name of an anomaly claims, in terms of the levels that brute force decides. */
 import type { Json } from "../../../tools/linearizability/index.ts"
-import type { Level } from "../../../tools/transactions/levels.ts"
-import type { Transaction } from "../../../tools/transactions/Transaction.ts"
+import type { Level } from "../../../tools/transactions/history/levels.ts"
+import type { Transaction } from "../../../tools/transactions/input/Transaction.ts"
 
 /** An isolation that forbids each name. An `internal` read may break read committed too. */
 const isolations: Readonly<Record<string, Level>> = {

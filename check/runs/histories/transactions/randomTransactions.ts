@@ -1,6 +1,6 @@
 /** Generates random histories of transactions. */
-import type { MicroOperation, Transaction } from "../../../tools/transactions/Transaction.ts"
-import type { Workload } from "../../../tools/transactions/Transactions.ts"
+import type { MicroOperation, Transaction } from "../../../tools/transactions/input/Transaction.ts"
+import type { Workload } from "../../../tools/transactions/history/Transactions.ts"
 import type { Random } from "../../../tools/support/Random.ts"
 
 /** Where transactions read from: the state before them, one earlier state, any earlier state each time, or anything. */

@@ -11,7 +11,7 @@ import type { Command, KV, Reply, Request, SessionId } from "../../../../src/kv/
 import * as Table from "../../../../src/kv/Table.ts"
 import { entryAt } from "../../../../src/raft/Server.ts"
 import type { Entry, Index, ServerId, Settings } from "../../../../src/raft/Server.ts"
-import type { Taken } from "../../../models/cluster/Cluster.ts"
+import type { Taken } from "../../../models/scenarios/cluster/Cluster.ts"
 import { sameReply } from "../../fuzz/HistoryProperties.ts"
 import { Refinement } from "../../fuzz/Refinement.ts"
 import { Observed } from "./Observed.ts"

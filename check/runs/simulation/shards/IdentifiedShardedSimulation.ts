@@ -1,6 +1,6 @@
 /**
  * A simulated sharded cluster whose servers track each other's disk identities, and may lose a disk or one group's
- * data. Each server behaves like a real process (`src/shell/operating/HostedGroups.ts`), so a replaced server rejoins
+ * data. Each server behaves like a real process (`src/shell/startup/HostedGroups.ts`), so a replaced server rejoins
  * all of its groups.
  */
 import * as Context from "effect/Context"
@@ -10,9 +10,9 @@ import * as Scope from "effect/Scope"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"
 import { own, presentIdOn } from "../../../../src/shell/identity/Owner.ts"
-import { openData } from "../../../../src/shell/operating/GroupData.ts"
-import type { ServerFolder } from "../../../../src/shell/operating/GroupData.ts"
-import { hostGroups } from "../../../../src/shell/operating/HostedGroups.ts"
+import { openData } from "../../../../src/shell/startup/GroupData.ts"
+import type { ServerFolder } from "../../../../src/shell/startup/GroupData.ts"
+import { hostGroups } from "../../../../src/shell/startup/HostedGroups.ts"
 import { Observer } from "../../../../src/shell/replica/Observer.ts"
 import { controllerName, GroupMembership } from "../../../../src/shell/GroupMembership.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/MigrationDriver.ts"

@@ -6,7 +6,7 @@ import type { Index, ServerId, Settings } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import type { GroupReply, GroupState } from "../../../../src/shards/Machine.ts"
-import type { Taken } from "../../../models/cluster/Cluster.ts"
+import type { Taken } from "../../../models/scenarios/cluster/Cluster.ts"
 import { Observed } from "../replicas/Observed.ts"
 import type { Hearing } from "../replicas/Observed.ts"
 

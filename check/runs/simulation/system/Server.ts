@@ -1,5 +1,5 @@
 /**
- * The program of one server, put together as `src/shell/operating` does it: from the RESP port down to the log files.
+ * The program of one server, put together as `src/shell/startup` does it: from the RESP port down to the log files.
  * The simulation supplies the disk and the peer transport, and leaves out the disks' identities and the admin endpoint.
  */
 import * as Context from "effect/Context"
@@ -21,12 +21,12 @@ import type { BudgetOptions } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { withSnapshotDigest } from "../../../../src/shell/digests/hash.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
-import { layerLocalRouting } from "../../../../src/shell/operating/LocalRouting.ts"
-import { serveGroup } from "../../../../src/shell/operating/GroupReplica.ts"
-import * as MapFront from "../../../../src/shell/operating/UnshardedFront.ts"
-import { hostGroups } from "../../../../src/shell/operating/HostedGroups.ts"
-import { ShardedGroups } from "../../../../src/shell/operating/ShardedGroups.ts"
-import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/operating/ShardedServer.ts"
+import { layerLocalRouting } from "../../../../src/shell/startup/LocalRouting.ts"
+import { serveGroup } from "../../../../src/shell/startup/GroupReplica.ts"
+import * as MapFront from "../../../../src/shell/startup/UnshardedFront.ts"
+import { hostGroups } from "../../../../src/shell/startup/HostedGroups.ts"
+import { ShardedGroups } from "../../../../src/shell/admin/ShardedGroups.ts"
+import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/startup/ShardedServer.ts"
 import { backupState } from "../../../../src/shell/replica/survivorState.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import type { Replicated, RunningReplica } from "../../../../src/shell/replica/Replica.ts"

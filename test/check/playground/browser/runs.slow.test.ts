@@ -2,9 +2,9 @@ import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { runScenario } from "../../../../check/models/scenario/Scenario.ts"
+import { runScenario } from "../../../../check/models/scenarios/runner/Scenario.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
-import { replayInTlc } from "../../../../check/models/scenario/TlcReplay.ts"
+import { replayInTlc } from "../../../../check/models/scenarios/runner/TlcReplay.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 import { userOf } from "./user.ts"
 import { hasJava } from "../../../support/hasJava.ts"
@@ -37,7 +37,7 @@ describe.skipIf(chromium === undefined)("runs in the playground", () => {
   it("every scenario opens to the final state of lockstep scenario", async () => {
     const user = await userOf(await open())
     await user.lookAway()
-    const names = readdirSync(directory)
+    const names = readdirSync(directory).filter((name) => name.endsWith(".txt"))
     expect(names.length).toBeGreaterThan(30)
     for (const name of names) {
       const text = readFileSync(new URL(name, directory), "utf8")

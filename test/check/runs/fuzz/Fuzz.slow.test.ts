@@ -2,7 +2,7 @@
 // short, and can be seen again. Method: few runs of each; the long ones are `lockstep fuzz`.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import { maxRounds } from "../../../../check/runs/fuzz/batch.ts"
 import { planOf, runSchedule } from "../../../../check/runs/fuzz/Execution.ts"
 import {

@@ -7,7 +7,7 @@ import type { Message, RequestVoteRequest } from "../../../../src/raft/Message.t
 import { Handle } from "../../../../src/raft/Raft.ts"
 import { Configuration, figure2, InitServer, IsQuorum, lastIndex } from "../../../../src/raft/Server.ts"
 import type { Entry, Server, ServerId } from "../../../../src/raft/Server.ts"
-import { serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import { logOf } from "../../../../check/models/raft/Log.ts"
 
 test("D-1 P-11: no majority of both groups leaves one of the old or of the new group over, for all groups of up to five", () => {

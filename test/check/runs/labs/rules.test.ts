@@ -18,7 +18,7 @@ import { entryAt, figure2, InitServer, lastIndex, termAt } from "../../../../src
 import type { Entry, Log, Server, Term } from "../../../../src/raft/Server.ts"
 import { entriesOf, logOf } from "../../../../check/models/raft/Log.ts"
 import { TakeSnapshot } from "../../../../src/raft/Snapshot.ts"
-import { serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 
 const entries = (...terms: ReadonlyArray<Term>): ReadonlyArray<Entry> =>
   terms.map((term, n) => ({ term, type: "command", value: `${term}.${n}` }))

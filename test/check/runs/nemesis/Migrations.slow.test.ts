@@ -3,7 +3,7 @@
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
 import { expect, test } from "vitest"
-import type { GroupStatus, ShardedStatus } from "../../../../src/shell/operating/ShardedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"

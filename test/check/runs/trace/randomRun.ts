@@ -1,7 +1,7 @@
 /** Random runs for the tests of traces: each number is one choice of what happens next. */
 import type { Settings } from "../../../../src/raft/Server.ts"
-import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
-import type { Event, Taken } from "../../../../check/models/cluster/Cluster.ts"
+import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
+import type { Event, Taken } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import type { Header, Line } from "../../../../check/runs/trace/Format.ts"
 import { headerOf, linesOf } from "../../../../check/runs/trace/TraceWriter.ts"
 

@@ -8,7 +8,7 @@ import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
 import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
 import type { CircleSheet, Clock } from "../../../../check/tools/pages/Picture.ts"
 import { sheetOf } from "../../../../check/tools/transactions/picture.ts"
-import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
+import { transactionsOf } from "../../../../check/tools/transactions/input/Transaction.ts"
 import { verifyTransactions } from "../../../../check/tools/transactions/verifyTransactions.ts"
 import { fromNotation } from "../transactions/historyNotation.ts"
 

@@ -1,6 +1,6 @@
 // The smallest history for each anomaly, for injection into long histories.
-import { eventsOf } from "../../../../check/tools/transactions/Transaction.ts"
-import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
+import { eventsOf } from "../../../../check/tools/transactions/input/Transaction.ts"
+import type { Workload } from "../../../../check/tools/transactions/history/Transactions.ts"
 import type { Json } from "../../../../check/tools/linearizability/index.ts"
 import { fromNotation } from "./historyNotation.ts"
 

@@ -10,7 +10,7 @@
  */
 import { writeSync } from "node:fs"
 import { parseArgs } from "node:util"
-import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
+import type { Workload } from "../../../../check/tools/transactions/history/Transactions.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { planted } from "./anomalyExamples.ts"
 

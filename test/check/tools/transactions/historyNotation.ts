@@ -1,6 +1,6 @@
 // A shorthand notation for small histories of transactions.
 import type { Json } from "../../../../check/tools/linearizability/index.ts"
-import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/Transaction.ts"
+import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/input/Transaction.ts"
 
 /**
  * One transaction a line, all at once unless `>` begins the line: then it begins after all before it have ended. What is

@@ -2,7 +2,7 @@
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
-import type { Level } from "../../../../check/tools/transactions/levels.ts"
+import type { Level } from "../../../../check/tools/transactions/history/levels.ts"
 import { transactionsPicture } from "../../../../check/tools/transactions/picture.ts"
 import { transactionsAt } from "../../../../check/tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../../../check/tools/transactions/verify.ts"

@@ -16,7 +16,7 @@ const lockProtocol = "src/client/LockProtocol.ts"
 const intents = "src/shards/Intents.ts"
 const logTime = "src/kv/LogTime.ts"
 const firstStart = "src/shell/backup/firstStart.ts"
-const firstEpoch = "src/shell/operating/firstEpoch.ts"
+const firstEpoch = "src/shell/startup/firstEpoch.ts"
 const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
@@ -413,7 +413,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "a data directory reports its current term as that of its last entry",
     profile: "salvage",
     properties: [...wrongReply, "NeverAgain"],
-    edits: [edit("src/shell/operating/StoppedData.ts", "return { index, lastTerm,", "return { index, lastTerm: term,")]
+    edits: [edit("src/shell/startup/StoppedData.ts", "return { index, lastTerm,", "return { index, lastTerm: term,")]
   },
   "survivor-term": {
     title: "a survivor reports its current term as that of its last entry",
@@ -437,7 +437,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "a group's leader gives its part of a backup without asking a quorum",
     profile: "rebuild",
     properties: ["BackupIsConfirmed"],
-    edits: [edit("src/shell/operating/HostedGroups.ts", `"linearizable"`, `"stale"`)]
+    edits: [edit("src/shell/startup/HostedGroups.ts", `"linearizable"`, `"stale"`)]
   },
   "frozen-lost": {
     title: "a salvage loses a shard that is in flight",

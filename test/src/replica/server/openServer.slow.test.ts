@@ -7,8 +7,8 @@ import { expect, test } from "vitest"
 import { openServer } from "../../../../src/replica/server/openServer.ts"
 import type { StartOptions } from "../../../../src/replica/server/options.ts"
 import { readClusterFile, readStoreFile } from "../../../../src/shell/ClusterFile.ts"
-import { layerServer } from "../../../../src/shell/operating/Server.ts"
-import { firstRelease } from "../../shell/operating/OlderRelease.ts"
+import { layerServer } from "../../../../src/shell/startup/Server.ts"
+import { firstRelease } from "../../shell/wholeServer/OlderRelease.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }

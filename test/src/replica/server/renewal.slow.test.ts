@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { openServer } from "../../../../src/replica/server/openServer.ts"
 import { renewalIntervalMs } from "../../../../src/replica/server/renewal.ts"
 import { addressOf } from "../../../../src/wire/Address.ts"
-import { HowToCertificates } from "../../shell/operating/howToCertificates.ts"
+import { HowToCertificates } from "../../shell/wholeServer/howToCertificates.ts"
 import { counter, Site } from "./Site.ts"
 
 /** The real clock, except that the wait between two reads of the files is short. */

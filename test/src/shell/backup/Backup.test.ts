@@ -12,7 +12,7 @@ import { backupOf, checkBackup, joined, piecesOf } from "../../../../src/shell/b
 import { restore } from "../../../../src/shell/backup/restore.ts"
 import { fileNameIn, readIdentity } from "../../../../src/shell/identity/IdentityFile.ts"
 import { Follows } from "../../../../src/shell/identity/DiskIdentity.ts"
-import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
+import { layerData } from "../../../../src/shell/startup/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { realDisk } from "../../../../src/shell/storage/Disk.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import type { Machine } from "../../../../src/raft/Machine.ts"
 import { DivergenceError } from "../../../../src/shell/digests/DivergenceError.ts"
 import { withSnapshotDigest } from "../../../../src/shell/digests/hash.ts"
-import { replicaProblems } from "../../../../src/shell/operating/Health.ts"
+import { replicaProblems } from "../../../../src/shell/monitoring/Health.ts"
 import { onVirtualCluster } from "../replica/virtualCluster.ts"
 import type { Member } from "../replica/virtualCluster.ts"
 

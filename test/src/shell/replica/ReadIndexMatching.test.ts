@@ -1,8 +1,8 @@
 // Goal: only a reply to the round in flight, of this incarnation and term, lets a read go on. Method: one server's
 // reads in its tenth round, and replies that differ from the right one in a single field.
 import { expect, test } from "vitest"
-import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
-import { runCommand } from "../../../../check/models/story/Script.ts"
+import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
+import { runCommand } from "../../../../check/models/scenarios/story/Script.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { serveReadIndex } from "../../../../src/shell/replica/ReadIndexMessages.ts"

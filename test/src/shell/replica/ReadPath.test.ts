@@ -11,8 +11,8 @@ import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { PreparedReply } from "../../../../src/shell/replica/Requests.ts"
 import { readIndexSender } from "../../../../src/shell/replica/ReadIndexMessages.ts"
 import type { Letter, Mail } from "../../../../src/shell/Transport.ts"
-import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
-import { runCommand } from "../../../../check/models/story/Script.ts"
+import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
+import { runCommand } from "../../../../check/models/scenarios/story/Script.ts"
 
 /** In tenths of milliseconds, as the server's clock counts. */
 const timeout = 1_000

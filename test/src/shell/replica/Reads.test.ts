@@ -19,13 +19,13 @@ import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { PendingRead, ReadIndexRequest } from "../../../../src/shell/replica/Reads.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import type { Mail } from "../../../../src/shell/Transport.ts"
-import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { calm } from "../../../../check/runs/simulation/replicas/Network.ts"
 import type { Conditions } from "../../../../check/runs/simulation/replicas/Network.ts"
 import { World } from "../../../../check/runs/simulation/replicas/World.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
-import { runCommand } from "../../../../check/models/story/Script.ts"
+import { runCommand } from "../../../../check/models/scenarios/story/Script.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

@@ -7,7 +7,7 @@ import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
 import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
-import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
+import { layerData } from "../../../../src/shell/startup/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 

@@ -10,7 +10,7 @@ import type { KV } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import { storedPieces } from "../../../../src/shell/backup/BackupFile.ts"
-import { logsIn } from "../../../../src/shell/operating/StoppedData.ts"
+import { logsIn } from "../../../../src/shell/startup/StoppedData.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const samples = join(import.meta.dirname, "endless-lease")

@@ -1,7 +1,7 @@
 // Goal: no verdict on any level is ever wrong. Method: random small histories, decided by brute force as well. These are a
 // start; `node check/runs/histories/transactions/campaign.ts` does as many as one likes.
 import { expect, test } from "vitest"
-import { checkTransactions } from "../../../../../check/tools/transactions/check.ts"
+import { checkTransactions } from "../../../../../check/tools/transactions/decide/check.ts"
 import { campaign } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import type { CampaignOptions } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import { avoidsSingle } from "../../../../../check/runs/histories/transactions/names.ts"

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
-import { serverIds } from "../../../../../check/models/cluster/Cluster.ts"
+import { serverIds } from "../../../../../check/models/scenarios/cluster/Cluster.ts"
 import { Simulation } from "../../../../../check/runs/simulation/rules/Simulation.ts"
 
 const configuration = (servers: number): Configuration => ({

@@ -11,7 +11,7 @@ import { HistoryError } from "../../../../../check/tools/linearizability/history
 import { canonical, Texts } from "../../../../../check/tools/linearizability/history/Texts.ts"
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { TransactionEvents } from "../../../../../check/tools/transactions/events.ts"
+import { TransactionEvents } from "../../../../../check/tools/transactions/input/events.ts"
 
 const words = "nil nile true 0 007 -3 1.5 2N 999999999999999 12345678901234567890 :timeout :é :Aa :BB sym \\] ##Inf"
 const compounds =

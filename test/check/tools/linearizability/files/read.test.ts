@@ -1,7 +1,7 @@
 // Goal: a reader that stops to load the checker of transactions loses no event and no position.
 import { expect, test } from "vitest"
 import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
-import { TransactionEvents } from "../../../../../check/tools/transactions/events.ts"
+import { TransactionEvents } from "../../../../../check/tools/transactions/input/events.ts"
 
 /** The line of each transaction. */
 const read = async (text: string, blockSize: number = text.length): Promise<ReadonlyArray<number>> => {

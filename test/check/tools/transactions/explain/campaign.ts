@@ -6,9 +6,9 @@
  * Prints the counts, or the first explanation that is false or incomplete (exit code 1).
  */
 import { parseArgs } from "node:util"
-import { anomalyLines } from "../../../../../check/tools/transactions/anomalyText.ts"
-import { levels } from "../../../../../check/tools/transactions/levels.ts"
-import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
+import { anomalyLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
+import { levels } from "../../../../../check/tools/transactions/history/levels.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"

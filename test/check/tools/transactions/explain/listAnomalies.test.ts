@@ -1,12 +1,12 @@
 // Goal: a report names each kind of anomaly truly, counts it, and says when there may be more. Method: small histories
 // of known anomalies, alone and side by side on separate keys.
 import { describe, expect, test } from "vitest"
-import { summaryLines } from "../../../../../check/tools/transactions/anomalyText.ts"
-import { checkTransactions } from "../../../../../check/tools/transactions/check.ts"
-import { Deadline } from "../../../../../check/tools/transactions/Deadline.ts"
-import type { Level } from "../../../../../check/tools/transactions/levels.ts"
-import { listAnomalies } from "../../../../../check/tools/transactions/listAnomalies.ts"
-import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
+import { summaryLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
+import { checkTransactions } from "../../../../../check/tools/transactions/decide/check.ts"
+import { Deadline } from "../../../../../check/tools/transactions/history/Deadline.ts"
+import type { Level } from "../../../../../check/tools/transactions/history/levels.ts"
+import { listAnomalies } from "../../../../../check/tools/transactions/explain/listAnomalies.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { auditExplanation } from "./auditExplanation.ts"
 import { fromNotation } from "../historyNotation.ts"

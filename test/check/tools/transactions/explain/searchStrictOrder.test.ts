@@ -3,7 +3,7 @@ import { holds } from "../../../../../check/runs/histories/transactions/bruteFor
 import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { levels, verifyTransactions } from "../../../../../check/tools/transactions/index.ts"
-import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
 import { auditExplanation } from "./auditExplanation.ts"
 import { fromNotation } from "../historyNotation.ts"
 

@@ -1,0 +1,112 @@
+/** The steps of the two-phase commit models, as scenario lines and as sentences. */
+import { Step } from "../../../../src/shards/Coordinator.ts"
+import type { Event } from "../../../../src/shards/Coordinator.ts"
+import { canonical } from "../../../tools/explorer/Intern.ts"
+import { Deliver, wantedBy } from "../../shards/Transactions.ts"
+import type { Bounds, Sent, TransactionsWorld } from "../../shards/Transactions.ts"
+import type { Transition, Wording } from "./Wording.ts"
+
+type Taken = Transition<TransactionsWorld>
+
+/** A request of a coordinator, and what the coordinator learns of it. */
+interface Exchange {
+  readonly sent: Sent
+  readonly event: Event["type"] | "locked"
+}
+
+const isSame = (a: unknown, b: unknown): boolean => canonical(a) === canonical(b)
+
+/** The exchange that explains a step of the actions `Hear`, `Fail` and `Late`. */
+const exchangeIn = (bounds: Bounds, { action, after, before, of }: Taken): Exchange | undefined => {
+  const delivered = (sent: Sent): ReadonlyArray<Exchange> => {
+    const { reply, world } = Deliver(bounds, before, sent)
+    return isSame([world.stores, world.net], [after.stores, after.net]) ? [{ sent, event: reply }] : []
+  }
+  if (action === "Late") {
+    const all = [...before.net, ...Object.values(before.machines).flatMap(wantedBy)]
+    return all.filter(({ shard }) => shard === Number(of)).flatMap(delivered)[0]
+  }
+  if (action !== "Hear" && action !== "Fail") return undefined
+  const machine = before.machines[of]!
+  const failed = (sent: Sent): ReadonlyArray<Exchange> => {
+    const lingers = after.net.some((one) => isSame(one, sent))
+    return (lingers ? ["timeout", "interrupt"] as const : ["refused"] as const).map((event) => ({ sent, event }))
+  }
+  return wantedBy(machine).flatMap(action === "Hear" ? delivered : failed).find(({ event, sent }) => {
+    if (event === "locked") return false
+    const next = Step(machine, { type: event, shard: sent.shard })
+    return after.machines[of] === null ? next.phase === "done" : isSame(next, after.machines[of])
+  })
+}
+
+/** The client whose transaction has this id. */
+export const clientOfTransaction = ({ calls }: TransactionsWorld, id: string): string =>
+  Object.keys(calls).sort()[Number(id.split(":")[1]) - 1] ?? id
+
+const writesOf = ({ after, of }: Taken): string =>
+  after.calls[of]!.to.map(([key, value]) => `${key}=${value}`).join(" ")
+
+const results: Readonly<Record<string, string>> = {
+  "prepare yes": "locks the keys and votes yes",
+  "prepare no": "votes no, because a comparison fails",
+  "decide yes": "applies its writes and records the commit",
+  "decide no": "refuses, because a comparison fails",
+  "settle yes": "has the commit record",
+  "settle fenced": "has no commit record, and refuses any later decide",
+  "commit yes": "applies the writes and unlocks the keys",
+  "abort yes": "discards the writes and unlocks the keys",
+  "forget yes": "deletes the commit record"
+}
+
+const failures: Readonly<Record<string, string>> = {
+  timeout: "times out, and may still arrive",
+  interrupt: "is abandoned by the caller, and may still arrive",
+  refused: "is refused without any effect"
+}
+
+const others: Readonly<Record<string, (of: string) => string>> = {
+  Recover: (of) => `Shard ${of} starts the recovery of an unfinished transaction`,
+  Pass: (of) => `Time passes in shard ${of}`,
+  EndSession: (of) => `A session expires in shard ${of}`,
+  Backup: () => "The operator takes a backup",
+  Restore: () => "The operator restores the backup",
+  StartRead: () => "A client begins to read all shards",
+  Read: (of) => `The reader reads shard ${of}`
+}
+
+export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> => ({
+  actor: (of) => /^\d+$/.test(of) ? `shard ${of}` : of,
+  line: (taken) => {
+    const { action, after, of } = taken
+    if (action === "Call") return `call ${of} ${writesOf(taken)}`
+    if (action === "Recover") {
+      return `recover ${clientOfTransaction(after, after.machines["recovery"]!.id)} at shard ${of}`
+    }
+    const exchange = exchangeIn(bounds, taken)
+    if (exchange === undefined) return undefined
+    const { id, shard, type } = exchange.sent
+    const request = `${type} ${action === "Late" ? clientOfTransaction(after, id) : of} at shard ${shard}`
+    return action === "Hear" ? request : `${action === "Late" ? "late" : exchange.event} ${request}`
+  },
+  repetition: (taken) => {
+    const exchange = exchangeIn(bounds, taken)
+    if (exchange === undefined) return undefined
+    const [{ action, before, of }, { event, sent }] = [taken, exchange]
+    return () => {
+      if (action !== "Fail") Deliver(bounds, before, sent)
+      if (action !== "Late" && event !== "locked") Step(before.machines[of]!, { type: event, shard: sent.shard })
+    }
+  },
+  sentence: (taken) => {
+    const { action, after, of } = taken
+    if (action === "Call") return `${of} begins a transaction that writes ${writesOf(taken)}`
+    const exchange = exchangeIn(bounds, taken)
+    if (exchange === undefined) return others[action]?.(of) ?? `${action} ${of}`
+    const { event, sent: { id, shard, type } } = exchange
+    if (action === "Fail") return `The ${type} from ${of} to shard ${shard} ${failures[event]}`
+    const result = results[`${type} ${event}`] ?? `replies "${event}"`
+    return action === "Hear"
+      ? `${of === "recovery" ? "The recovery" : of} sends ${type} to shard ${shard}, which ${result}`
+      : `A ${type} for ${clientOfTransaction(after, id)} reaches shard ${shard}, which ${result}; the reply is lost`
+  }
+})

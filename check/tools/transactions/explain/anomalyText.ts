@@ -1,0 +1,63 @@
+// An explained anomaly as lines of text.
+import { amount } from "../../pages/text.ts"
+import type { ExplainedAnomaly } from "./explain.ts"
+import { abbreviated } from "./abbreviated.ts"
+
+const outcomes = { committed: "", aborted: ", aborted", unknown: ", outcome unknown" } as const
+
+const ASSUMPTION = "this cycle assumes one order of the writes; every other order has a cycle, too"
+
+/** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
+export const operationsShown = (
+  { cited, operations }: ExplainedAnomaly["transactions"][number]
+): ReadonlyArray<string> => abbreviated(operations, cited)
+
+/** The examples in the order in which reports show them. */
+export const smallestFirst = (anomalies: ReadonlyArray<ExplainedAnomaly>): ReadonlyArray<ExplainedAnomaly> =>
+  anomalies.toSorted((a, b) => a.transactions.length - b.transactions.length)
+
+const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>
+  `${from} before ${to}${basis === "observed" ? "" : ` (${basis})`}: ${reason}`
+
+/** What follows the steps. */
+export const closingLines = ({ alternative, isOneOfMany, notes }: ExplainedAnomaly): ReadonlyArray<string> => [
+  ...(alternative === undefined ? [] : ["The opposite order of those two writes has a cycle, too:"]),
+  ...(alternative ?? []).map(stepLine),
+  ...[...notes, ...(isOneOfMany && alternative === undefined ? [ASSUMPTION] : [])].map((note) => `Note: ${note}`)
+]
+
+const counted = ({ count = 1, name, unit = "examples" }: ExplainedAnomaly): string =>
+  `${name} (${unit === "examples" ? "not counted" : amount(count, unit.slice(0, -1))})`
+
+/** The kinds of anomalies with their counts, and the reasons why there may be more. */
+export const summaryLines = (
+  anomalies: ReadonlyArray<ExplainedAnomaly>,
+  incomplete: ReadonlyArray<string> = []
+): ReadonlyArray<string> => [
+  ...(anomalies.length === 0 ? [] : [`anomalies: ${anomalies.map(counted).join(", ")}`]),
+  ...incomplete.map((reason) => `there may be more: ${reason}`)
+]
+
+export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> => [
+  "",
+  `${anomaly.name} (${anomaly.meaning})`,
+  ...[
+    ...anomaly.transactions.map((t) =>
+      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`
+    ),
+    ...anomaly.steps.map(stepLine),
+    ...(anomaly.reason === undefined ? [] : [anomaly.reason]),
+    ...closingLines(anomaly)
+  ].map((line) => `  ${line}`)
+]
+
+/** The examples after the first are printed while all of them fit in so many lines. */
+const EXAMPLE_LINES = 20
+
+/** The smallest examples. */
+export const exampleLines = (anomalies: ReadonlyArray<ExplainedAnomaly>): ReadonlyArray<string> => {
+  const all = smallestFirst(anomalies).map(anomalyLines)
+  const shown = all.filter((_, n) => n === 0 || all.slice(0, n + 1).flat().length <= EXAMPLE_LINES)
+  const left = all.length - shown.length
+  return [...shown.flat(), ...left === 0 ? [] : ["", `(verify --html or --json has ${amount(left, "more example")})`]]
+}

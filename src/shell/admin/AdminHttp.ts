@@ -1,0 +1,88 @@
+/**
+ * The admin endpoints of a server: `/health`, `/status` (JSON), `/metrics` (Prometheus), and `POST /snapshot`, which
+ * takes a snapshot now.
+ */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServerResponse from "effect/http/HttpServerResponse"
+import packageJson from "../../../package.json" with { type: "json" }
+import { build } from "../../wire/build.ts"
+import type { Replicated } from "../replica/Replica.ts"
+import { error, healthOf, replicaProblems } from "../monitoring/Health.ts"
+import type { Problem } from "../monitoring/Health.ts"
+import { metricsOf } from "../monitoring/Metrics.ts"
+import type { Measured } from "../monitoring/Metrics.ts"
+import { ProcessHealth, processProblems } from "../monitoring/ProcessHealth.ts"
+
+/** What a server's status means for its health. */
+export interface Diagnosis<Status> {
+  /** The problems of the server's replicas. */
+  readonly problems: (status: Status) => ReadonlyArray<Problem>
+  /** Why the server lacks a leader or its data. Only `/health` states it, because the status has fields for it. */
+  readonly outage: (status: Status) => string | undefined
+}
+
+/** `/status` and `/health`. */
+export const healthRoutes = <Status extends object>(
+  status: Effect.Effect<Status>,
+  { outage, problems }: Diagnosis<Status>
+) =>
+  Layer.unwrap(ProcessHealth.useSync((figures) => {
+    const examined = Effect.zipWith(
+      status,
+      figures,
+      (found, process) => ({ ...found, problems: [...problems(found), ...processProblems(process)] })
+    )
+    return Layer.mergeAll(
+      HttpRouter.add(
+        "GET",
+        "/status",
+        Effect.map(
+          examined,
+          (found) => HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version, build })
+        )
+      ),
+      HttpRouter.add(
+        "GET",
+        "/health",
+        Effect.map(examined, (found) => {
+          const reason = outage(found)
+          const { status, text } = healthOf([...reason === undefined ? [] : [error(reason)], ...found.problems])
+          return HttpServerResponse.text(text, { status })
+        })
+      )
+    )
+  }))
+
+export const metricsRoute = (metrics: Effect.Effect<string>) =>
+  HttpRouter.add(
+    "GET",
+    "/metrics",
+    Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" }))
+  )
+
+/** The routes of an unsharded server. `machine`: the name of a user's machine. */
+export const adminRoutes = <Gauges extends string>(
+  replica: Pick<Replicated<never, unknown, Gauges>, "snapshot" | "status">,
+  gauges: Measured<Gauges>["gauges"],
+  machine: string | undefined
+) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const measured = [{ status: replica.status, gauges }]
+    const metrics = yield* metricsOf(() => measured)
+
+    return Layer.mergeAll(
+      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine })), {
+        problems: replicaProblems,
+        outage: ({ leader }) => leader === null ? "no leader" : undefined
+      }),
+      metricsRoute(metrics),
+      HttpRouter.add(
+        "POST",
+        "/snapshot",
+        Effect.zipWith(replica.snapshot, replica.status, (index, { snapshotError }) =>
+          HttpServerResponse.jsonUnsafe({ index, snapshotError }))
+      )
+    )
+  }))

@@ -1,0 +1,175 @@
+/** One server of a sharded cluster: a replica of each of its groups, and possibly of the controller. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { Frontend } from "../../client/Frontend.ts"
+import { Gateway } from "../../client/Gateway.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import { fingerprint, shardedAgreementOf } from "../ClusterSettings.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import { Admission } from "../identity/IdentityService.ts"
+import type { Changed } from "../replica/MembershipStatus.ts"
+import { Replica } from "../replica/Replica.ts"
+import { GroupMembership } from "../GroupMembership.ts"
+import type { Sharding } from "../Sharding.ts"
+import { recoverTransactions } from "../shards/TransactionRecovery.ts"
+import type { Support } from "../shards/TenureClaims.ts"
+import { serveShards } from "../shards/Shards.ts"
+import { StorageError } from "../Storage.ts"
+import { Mail, SharedTransport } from "../Transport.ts"
+import { routeByGroup } from "../transport/GroupControl.ts"
+import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
+import { serveWatches } from "../watch/serveWatches.ts"
+import { momentRoutes } from "../admin/BackupHttp.ts"
+import { convertRoutes } from "../admin/ConvertHttp.ts"
+import { AddressBook } from "./AddressBook.ts"
+import { openData, openFolder } from "./GroupData.ts"
+import type { GroupDataOptions } from "./GroupData.ts"
+import { shutDownOnClose } from "./GracefulShutdown.ts"
+import { layerHttp } from "./Http.ts"
+import { isLacking, supportOf, withExpiryVersionGate } from "./VersionGate.ts"
+import { hostGroups } from "./HostedGroups.ts"
+import type { HostedGroupsOptions } from "./HostedGroups.ts"
+import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
+import { ShardedGroups } from "../admin/ShardedGroups.ts"
+import { shardedRoutes } from "../admin/ShardedHttp.ts"
+import { blank } from "../admin/AwaitingAdmission.ts"
+
+export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsOptions<E> {
+  readonly file: ClusterFile
+  readonly id: ServerId
+  readonly sharing: Sharding
+  /** The data directory, which is created if necessary. */
+  readonly folder: string
+}
+
+const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) =>
+  Effect.gen(function*() {
+    const { file, id, sharing } = options
+    const { configuration } = file
+    const roster = new GroupMembership(sharing)
+    roster.watch(() => addressBook.goByRoster(roster))
+    const data = yield* openData(options, roster, yield* openFolder(options))
+    const { first, standing } = data
+    const connections = yield* Layer.build(Layer.provide(
+      layerTcp({
+        ...peersOf(file, id),
+        first: first.length === 0 ? [] : configuration.servers,
+        roster,
+        configuration: `in groups ${fingerprint(configuration)}`,
+        agreement: shardedAgreementOf(configuration, sharing, id)
+      }),
+      Layer.succeed(Admission, standing)
+    ))
+    const control = routeByGroup(Context.get(connections, Mail))
+    const transport = connections.pipe(
+      Context.add(Mail, control.own),
+      Context.add(SharedTransport, {
+        of: (group) =>
+          Effect.map(
+            Context.get(connections, SharedTransport).of(group),
+            (own) => ({ ...own, mail: control.of(group) })
+          )
+      })
+    )
+    const peers = Context.get(connections, TransportCounts)
+    const converts = (): boolean => !isLacking(Effect.runSync(peers), "intents")
+    const support = (servers: ReadonlyArray<ServerId>): Support =>
+      supportOf(Effect.runSync(peers), "identity", servers.filter((j) => j !== id))
+    const shards = yield* Effect.provideContext(
+      serveShards({ sharing: roster, roster, id, converts, support }),
+      transport
+    )
+    const own = yield* hostGroups(options, { data, roster, shards, transport })
+    // A failure of a group's observer also stops the server.
+    const failed = Effect.catch(
+      own.failed,
+      (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error)
+    )
+    return Context.merge(transport, Context.make(ShardedGroups, { ...own, failed, sharing: roster, shards })).pipe(
+      Context.add(Admission, standing)
+    )
+  })
+
+const refusedAsSharded: Changed = {
+  type: "refused",
+  reason: "the cluster is sharded: each group has its own members and leader"
+}
+
+/** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
+export const layerReplica = Layer.effect(
+  Replica,
+  ShardedGroups.use(({ controller, failed, groups, id, removed }) => {
+    const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
+    const one = () => [...groups.values()][0] ?? controller()
+    return Effect.succeed(Replica.of({
+      id,
+      ask: () => Effect.succeed({ type: "refused", reason: "ERR the cluster is sharded" }),
+      status: Effect.gen(function*() {
+        const all = yield* Effect.forEach(groups.values(), ({ status }) => status)
+        return {
+          ...blank,
+          id,
+          ...yield* one()?.status ?? Effect.succeed({}),
+          keys: sum(all.map(({ keys }) => keys)),
+          sessions: sum(all.map(({ sessions }) => sessions)),
+          bytes: sum(all.map(({ bytes }) => bytes))
+        }
+      }),
+      snapshot: Effect.suspend(() => one()?.snapshot ?? Effect.succeed(0)),
+      reconfigure: () => Effect.succeed(refusedAsSharded),
+      transfer: () => Effect.succeed(refusedAsSharded),
+      removed,
+      failed
+    }))
+  })
+)
+
+export const layerFront = Layer.effect(
+  Frontend,
+  Effect.gen(function*() {
+    const { id, shards: { router }, sharing } = yield* ShardedGroups
+    return {
+      id,
+      shards: sharing.shards,
+      hashTags: sharing.hashTags === true,
+      ask: withExpiryVersionGate(
+        (request, timeoutMs, shard) => router.ask(request, timeoutMs, shard!),
+        yield* TransportCounts
+      ),
+      transact: router.transact,
+      read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback),
+      watch: yield* serveWatches(router.watchSource)
+    }
+  })
+)
+
+export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
+  const { shards } = yield* ShardedGroups
+  yield* recoverTransactions(shards.router, yield* Gateway)
+}))
+
+/** Logs a warning when peers cannot reach this server. */
+const layerConnectivity = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
+
+/** Starts the server, or fails with a one-line reason. */
+export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
+  const { file, id } = options
+  const addressBook = new AddressBook(file.addresses)
+  const ports = Layer.mergeAll(
+    layerLocks,
+    layerConnectivity(file, id),
+    layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
+  ).pipe(Layer.provideMerge(layerClients(file, id, addressBook)))
+  const shutdown = ShardedGroups.use(({ controller, groups }) =>
+    shutDownOnClose(file.configuration, () => [...groups.values(), controller()].filter((one) => one !== undefined))
+  )
+  return Layer.unwrap(Effect.as(
+    whenHostsAreKnown(file, id),
+    Layer.effectDiscard(shutdown).pipe(
+      Layer.provideMerge(ports),
+      Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
+      Layer.provideMerge(Layer.effectContext(start(options, addressBook)))
+    )
+  ))
+}

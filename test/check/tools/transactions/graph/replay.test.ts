@@ -1,0 +1,42 @@
+// Goal: running a history once more finds an order exactly where there is one, also where many write the same few objects blindly.
+// Method: random small histories, decided by brute force; and those of a database with many clients.
+import { expect, test } from "vitest"
+import { faultsIn } from "../../../../../check/tools/transactions/graph/readAnomalies.ts"
+import type { Level } from "../../../../../check/tools/transactions/history/levels.ts"
+import { Deadline } from "../../../../../check/tools/transactions/history/Deadline.ts"
+import { place } from "../../../../../check/tools/transactions/graph/Placement.ts"
+import type { Placement } from "../../../../../check/tools/transactions/graph/Placement.ts"
+import { replay } from "../../../../../check/tools/transactions/graph/replay.ts"
+import type { Transaction } from "../../../../../check/tools/transactions/input/Transaction.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { holds } from "../../../../../check/runs/histories/transactions/bruteForce.ts"
+import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
+
+const placed = (transactions: ReadonlyArray<Transaction>) =>
+  place(transactionsOf(transactions), new Deadline(Infinity)) as Placement
+
+test.each<["append" | "register", Level, (placement: Placement) => ReturnType<typeof replay>]>([
+  ["append", "strict-serializable", (placement) => replay(placement, "all")],
+  ["register", "strict-serializable", (placement) => replay(placement, "all")],
+  ["append", "serializable", (placement) => replay(placement, "none")],
+  ["register", "serializable", (placement) => replay(placement, "none")]
+])(
+  "%s, %s: an order is found exactly where there is one; else it is known who can't be put in order",
+  (workload, level, rerun) => {
+    const random = new Random(4)
+    const found = { yes: 0, no: 0 }
+    for (let n = 0; n < 1_000; n++) {
+      const transactions = randomTransactions(random, workload, 3 + random.below(4))
+      const placement = placed(transactions)
+      if (faultsIn(placement).length > 0) continue
+      const isFound = rerun(placement) === "ok"
+      if (isFound !== holds(level, transactions))
+        throw new Error(
+          `${isFound ? "found an" : "found no"} order: ${JSON.stringify(transactions)}`
+        )
+      found[isFound ? "yes" : "no"]++
+    }
+    expect(Math.min(found.yes, found.no)).toBeGreaterThan(30)
+  }
+)

@@ -1,0 +1,107 @@
+// Goal: a server knows when its certificates expire and why peers would refuse them, and a reload never makes things
+// worse. Method: real certificates, and chosen times.
+import * as Effect from "effect/Effect"
+import * as Logger from "effect/Logger"
+import * as TestClock from "effect/testing/TestClock"
+import { generateKeyPairSync } from "node:crypto"
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { expiryProblems, inspectCertificates } from "../../../../src/shell/monitoring/CertificateChecks.ts"
+import { reloadCertificates } from "../../../../src/shell/startup/CertificateReload.ts"
+import { RenewableCertificates } from "../../../../src/shell/transport/RenewableCertificates.ts"
+import type { Certificates } from "../../../../src/wire/Certificates.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
+import { Authority, install } from "../transport/Authority.ts"
+import { hasOpenssl } from "../transport/certificates.ts"
+
+const day = 24 * 60 * 60 * 1000
+const ed25519Key = (): string =>
+  String(generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }))
+
+test.each([
+  [365, 334, []],
+  [365, 335, [["warning", "the server's certificate expires within 30 days, at 1971-01-01T00:00:00Z"]]],
+  [365, 365, [["warning", "the server's certificate expires within 1 day, at 1971-01-01T00:00:00Z"]]],
+  [365, 365.1, [["error", "the server's certificate expired at 1971-01-01T00:00:00Z: new TLS connections fail"]]],
+  [365, -1, [["error", "the server's certificate is not valid before 1970-01-01T00:00:00Z: new TLS connections fail"]]],
+  [10, 7, []],
+  [10, 8, [["warning", "the server's certificate expires within 2 days, at 1970-01-11T00:00:00Z"]]]
+])("a certificate for %d days, on day %d", (days, now, expected) => {
+  const problems = expiryProblems([{ certificate: "server", from: 0, to: days * day }], now * day)
+  expect(problems.map(({ severity, text }) => [severity, text])).toEqual(expected)
+})
+
+describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, version 3)", () => {
+  const root = hasOpenssl ? new Authority("root", 1000) : undefined!
+  const other = hasOpenssl ? new Authority("other", 5) : undefined!
+  const good = root?.issue("s1", { usage: "serverAuth,clientAuth" })
+  const directory = temporaryDirectory()
+
+  const livesOf = (certificates: Certificates) => {
+    const { defects, validities } = inspectCertificates(certificates, "s1.2")
+    expect(defects).toEqual([])
+    return validities.map(({ certificate, from, to }) => [certificate, Math.round((to - from) / day)])
+  }
+
+  test("the authority that counts is the one above the server that expires first", () => {
+    expect(livesOf({ ...good, ca: other.own.cert + good.ca })).toEqual([["server", 365], ["authority", 1000]])
+    const { ca: intermediate, cert, key } = new Authority("intermediate", 100, root).issue("s1")
+    expect(livesOf({ ca: good.ca, cert: cert + intermediate, key })).toEqual([["server", 365], ["authority", 100]])
+    expect(livesOf({ ca: intermediate + good.ca, cert, key })).toEqual([["server", 365], ["authority", 100]])
+  })
+
+  /** `next`: the new files; `undefined`: they are missing. */
+  const reload = async (next: Certificates | undefined, { current = good, days = 0 } = {}) => {
+    const [held, log] = [new RenewableCertificates(current), [] as Array<string>]
+    const paths = install(join(directory, "s1"), next ?? good)
+    if (next === undefined) rmSync(paths.key)
+    await TestClock.setTime(Date.now() + days * day).pipe(
+      Effect.andThen(reloadCertificates(held, paths, "s1")),
+      Effect.provide([TestClock.layer(), Logger.layer([Logger.make(({ message }) => log.push(String(message)))])]),
+      Effect.runPromise
+    )
+    return { held: { ...held }, log }
+  }
+
+  test.each<[string, () => Certificates | undefined, string]>([
+    ["a missing file", () => undefined, "ENOENT"],
+    ["an empty certificate", () => ({ ...good, cert: "" }), "TLS files"],
+    ["a half-written certificate", () => ({ ...good, cert: good.cert.slice(0, 200) }), "TLS files"],
+    ["an empty key", () => ({ ...good, key: "" }), "the key does not match"],
+    ["a key of another algorithm", () => ({ ...good, key: ed25519Key() }), "the key does not match"],
+    ["an empty authority", () => ({ ...good, ca: "" }), "TLS files"],
+    ["another certificate's key", () => ({ ...good, key: root.own.key }), "key values mismatch"],
+    ["another server's certificate", () => root.issue("s2"), "does not name s1"],
+    [
+      "a certificate of an unknown authority",
+      () => ({ ...other.issue("s1"), ca: good.ca }),
+      "not signed by an authority"
+    ],
+    [
+      "a certificate without clientAuth",
+      () => root.issue("s1", { usage: "serverAuth" }),
+      "lacks the extended key usage clientAuth"
+    ],
+    [
+      "a certificate without serverAuth",
+      () => root.issue("s1", { usage: "clientAuth" }),
+      "lacks the extended key usage serverAuth"
+    ],
+    ["an expired certificate", () => root.issue("s1", { days: 1 }), "the server's certificate expired"],
+    ["an expired authority", () => other.issue("s1"), "the authority's certificate expired"]
+  ])("a reload refuses %s, in one line", async (_, next, cause) => {
+    expect(await reload(next(), { days: 6 })).toEqual({
+      held: good,
+      log: [expect.stringMatching(`^the old certificates stay in use.*${cause}.*$`)]
+    })
+  })
+
+  test("a reload accepts a defect that the old certificate has too", async () => {
+    const [current, next] = [root.issue("s1", { usage: "serverAuth" }), root.issue("s1", { usage: "serverAuth" })]
+    expect(await reload(next, { current })).toEqual({
+      held: next,
+      log: [expect.stringContaining("the certificates were reloaded")]
+    })
+  })
+})

@@ -1,0 +1,70 @@
+// Goal: `/health` is 503 exactly when a server cannot serve, names each problem, and the log names each once. Method:
+// chosen statuses and figures.
+import * as Effect from "effect/Effect"
+import * as Logger from "effect/Logger"
+import * as TestClock from "effect/testing/TestClock"
+import { expect, test } from "vitest"
+import { Histogram } from "../../../../src/shell/Histogram.ts"
+import { recentMaximum } from "../../../../src/shell/monitoring/EventLoopDelay.ts"
+import { healthOf, replicaProblems, warning } from "../../../../src/shell/monitoring/Health.ts"
+import type { Problem } from "../../../../src/shell/monitoring/Health.ts"
+import { logChanges, processProblems } from "../../../../src/shell/monitoring/ProcessHealth.ts"
+import { figures } from "../wholeServer/processFigures.ts"
+
+const measurements = { fsync: new Histogram().read(), leaderChanges: 1, quotaBytes: 1000 }
+const withMemory = (estimatedBytes: number) => ({
+  measurements: { ...measurements, memory: { estimatedBytes, limitBytes: 100 } }
+})
+const authority = (to: number) => ({ ...figures, validities: [{ certificate: "authority", from: -1e12, to }] as const })
+
+test.each<[string, number, ReadonlyArray<Problem>]>([
+  ["the disk is stalled", 503, replicaProblems({ stalledMs: 1500 })],
+  ["does not catch up with the leader", 503, replicaProblems({ catchingUp: true })],
+  ["responds, but does not catch up", 200, replicaProblems({ lagging: ["s2"] })],
+  ["of its quota", 200, replicaProblems({ bytes: 800, measurements })],
+  ["of its memory limit", 200, replicaProblems(withMemory(80))],
+  ["memory is nearly exhausted", 200, processProblems({ ...figures, heapBytes: 900 })],
+  ["client connections are in use", 200, processProblems({ ...figures, clients: 80 })],
+  ["new clients are refused", 200, processProblems({ ...figures, clients: 100 })],
+  ["certificate expires within", 200, processProblems(authority(1))],
+  ["certificate expired at", 503, processProblems(authority(-1))]
+])("%s: /health replies %d", (text, status, problems) => {
+  expect(problems).toHaveLength(1)
+  expect(healthOf(problems)).toEqual({
+    status,
+    text: expect.stringMatching(`^${status === 200 ? "ok\nwarning: " : ""}.*${text}.*\n$`)
+  })
+})
+
+test("a server just below every threshold replies exactly ok", () => {
+  const problems = [
+    ...replicaProblems({ bytes: 799, ...withMemory(79) }),
+    ...processProblems({ ...figures, clients: 79, heapBytes: 899 })
+  ]
+  expect(healthOf(problems)).toEqual({ status: 200, text: "ok\n" })
+})
+
+test("errors come first, and a problem names its group", () => {
+  expect(healthOf([warning("late"), ...replicaProblems({ stalledMs: 1500 }, "2")]).text)
+    .toBe("group 2: the disk is stalled: a write has been pending for 1.5 s\nwarning: late\n")
+})
+
+test("the log names a wavering problem once, and says when the last one has ended", () => {
+  const rounds = [[], ["a"], [], ["a"], ["a", "b"], ["b"], [], [], ["a"]]
+  const log: Array<string> = []
+  const step = logChanges(Effect.sync(() => rounds.shift()!.map(warning)), 2)
+  const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+  while (rounds.length > 0) Effect.runSync(Effect.provide(step, logger))
+  expect(log).toEqual(["a", "b", expect.stringContaining("have cleared"), "a"])
+})
+
+test("every scrape within a minute sees an event loop delay", () =>
+  Effect.gen(function*() {
+    const monitor = { max: 3e9, reset: () => void (monitor.max = 1e9) }
+    const delay = yield* recentMaximum(monitor)
+    expect([delay(), delay()]).toEqual([3, 3])
+    yield* TestClock.adjust("69 seconds")
+    expect(delay()).toBe(3)
+    yield* TestClock.adjust("1 second")
+    expect(delay()).toBe(1)
+  }).pipe(Effect.scoped, Effect.provide(TestClock.layer()), Effect.runPromise))

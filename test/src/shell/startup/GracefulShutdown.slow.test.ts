@@ -1,0 +1,58 @@
+// Goal: a server that is told to stop leaves no gap in who leads. Method: its rule for when it can go, and real processes.
+import { expect, test } from "vitest"
+import { canShutDown } from "../../../../src/shell/startup/GracefulShutdown.ts"
+import { ServedCluster } from "../../../support/ServedCluster.ts"
+
+test("a leader can go once a majority without it has nearly all, or as many as there are", () => {
+  const leader = (voters: ReadonlyArray<ReadonlyArray<string>>, matchIndex: Readonly<Record<string, number>>) =>
+    canShutDown({ id: "s1", role: "leader", configuration: { voters, learners: [] }, lastIndex: 9_000, matchIndex })
+  expect(leader([["s1", "s2", "s3"]], { s1: 9_000, s2: 8_999, s3: 8_500 })).toBe(true)
+  expect(leader([["s1", "s2", "s3"]], { s1: 9_000, s2: 9_000, s3: 4_000 })).toBe(false)
+  expect(leader([["s1", "s2", "s3", "s4", "s5"]], { s1: 9_000, s2: 9_000, s3: 9_000, s4: 9_000, s5: 0 })).toBe(true)
+  expect(leader([["s1", "s2"]], { s1: 9_000, s2: 9_000 })).toBe(true)
+  expect(leader([["s1"]], { s1: 9_000 })).toBe(true)
+  expect(
+    canShutDown({
+      id: "s1",
+      role: "follower",
+      configuration: { voters: [["s1", "s2", "s3"]], learners: [] },
+      lastIndex: 9_000,
+      matchIndex: {}
+    })
+  ).toBe(true)
+})
+
+test("when a leader that was told to stop has ended, another one leads already", async () => {
+  // Longer than any handover takes on a busy machine, so that no election can have done it.
+  const cluster = await ServedCluster.make({ electionTimeout: { min: 8_000, max: 9_000 } })
+  try {
+    cluster.start()
+    const leader = await cluster.leader()
+    const { term } = (await cluster.statusOf(leader))!
+    await cluster.processes.find(({ id }) => id === leader)!.end()
+    const others = await Promise.all(cluster.ids.filter((id) => id !== leader).map((id) => cluster.statusOf(id)))
+    expect(others.map((status) => status!.role)).toContain("leader")
+    expect(Math.max(...others.map((status) => status!.term))).toBe(term + 1)
+  } finally {
+    await cluster.remove()
+  }
+})
+
+test("a server that was told to stop starts again from a snapshot, if its log is much longer", async () => {
+  const cluster = await ServedCluster.make()
+  const client = cluster.client()
+  try {
+    cluster.start()
+    const leader = await cluster.leader()
+    for (let n = 0; n < 4; n++) await client.put("key", `${n}`.repeat(100_000))
+    const follower = cluster.processes.find(({ id }) => id !== leader)!
+    expect((await cluster.statusOf(follower.id))!.snapshotIndex).toBe(0)
+    await follower.end()
+    follower.start()
+    await cluster.leader()
+    expect((await cluster.statusOf(follower.id))!.snapshotIndex).toBeGreaterThan(0)
+  } finally {
+    await client.close()
+    await cluster.remove()
+  }
+})

@@ -1,0 +1,59 @@
+/** A `ServedCluster` with four shards in two groups, and Redis connections to it. */
+import * as Effect from "effect/Effect"
+import assert from "node:assert/strict"
+import { once } from "node:events"
+import * as net from "node:net"
+import type { ConversionStatus } from "../../../../src/shell/admin/ConvertHttp.ts"
+import { ShardAdmin } from "../../../../check/runs/nemesis/ShardAdmin.ts"
+import { until } from "../../../../check/tools/support/until.ts"
+import { type Ask, askBy } from "../resp/redis/Redis.ts"
+import type { ServedCluster } from "../../../support/ServedCluster.ts"
+
+export const shards = 4
+
+const all = ["s1", "s2", "s3"]
+
+/** Fields of the cluster file. No command times out on a busy machine. */
+export const layout = { shards, hashTags: true, groups: { 1: all, 2: all }, commandTimeout: 600_000 } as const
+
+/** Gives shards 1 and 2 to group 1, and the others to group 2. */
+export const joinGroups = async ({ ids, ports }: ServedCluster): Promise<void> => {
+  const administrator = new ShardAdmin(new Map(ids.map((id) => [id, ports[id]!.http])), shards)
+  await Effect.runPromise(Effect.andThen(administrator.change({ type: "join", groups: [1, 2] }), administrator.settled))
+}
+
+/** Connects to a server's client port as soon as the server is up. */
+export const dial = async (cluster: ServedCluster, id: string): Promise<net.Socket> => {
+  const [host, port] = cluster.ports[id]!.clients.split(":")
+  let socket: net.Socket
+  await until(`${id} to accept a client`, () => {
+    socket = net.connect({ host, port: Number(port), noDelay: true }).on("error", () => {})
+    return once(socket, "connect").then(() => true, () => false)
+  })
+  return socket!
+}
+
+/** A connection that ends with its server. */
+export const redisAt = async (cluster: ServedCluster, id: string): Promise<Ask> => askBy(await dial(cluster, id))
+
+/** The values in a reply to GET or MGET, none of which has a line break. Throws on an error reply. */
+export const valuesIn = (reply: string): ReadonlyArray<string | null> => {
+  if (reply.startsWith("-")) throw new Error(reply)
+  return [...reply.matchAll(/\$(?:-1|\d+\r\n(.*))\r\n/g)].map(([, value]) => value ?? null)
+}
+
+/** Waits until all servers answer, and returns the shards that some server knows to be converted to intents. */
+export const convertedShards = async (cluster: ServedCluster): Promise<ReadonlyArray<number>> => {
+  await until("all servers", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every(Boolean))
+  const replies = await Promise.all(all.map((id) => fetch(`http://${cluster.ports[id]!.http}/convert`)))
+  const statuses = await Promise.all(replies.map((reply) => reply.json() as Promise<ConversionStatus>))
+  return [...new Set(statuses.flatMap(({ converted }) => converted))].toSorted((a, b) => a - b)
+}
+
+/** Runs `lockstep admin convert`, and again while a busy machine leaves it undecided. */
+export const convert = async (cluster: ServedCluster): Promise<void> => {
+  const { code, stderr } = await cluster.admin("convert")
+  if (code === 3) return convert(cluster)
+  assert.equal(code, 0, stderr)
+  assert.deepEqual(await convertedShards(cluster), [1, 2, 3, 4])
+}
