@@ -1,4 +1,5 @@
-// Goal: one of two servers can go on alone, and lacks nothing. Method: in models of other changes, too, it may do so at any moment, once.
+// Goal: a server that continues alone, out of two, has every committed entry.
+// Method: add that step, once and at any moment, to the models of other membership changes.
 import { expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/index.ts"
 import { oneOfTwoLayer } from "../../../check/models/compare/OneOfTwoLayer.ts"
@@ -7,7 +8,7 @@ import type { OneOfTwoSpec } from "../../../check/models/table/Table.ts"
 
 // Whichever server it is, whenever it does so, and whatever the other one has.
 test.each(["first-two", "again", "leader-leaves", "learner"])(
-  "one of two that goes on alone has all that was committed: %s",
+  "a server that continues alone, out of two, has every committed entry: %s",
   async (name) => {
     const spec = raftModels().find((one) => one.name === name)!
     const { result } = await explore(oneOfTwoLayer({ ...spec, layer: "one-of-two", mustReach: [] }).model)
@@ -17,7 +18,7 @@ test.each(["first-two", "again", "leader-leaves", "learner"])(
   }
 )
 
-test("a behaviour is followed step by step, in whatever order its messages are", async () => {
+test("a counterexample replays whatever the order of the messages in its states", async () => {
   const layer = oneOfTwoLayer(loadModels().find((one): one is OneOfTwoSpec => one.layer === "one-of-two")!)
   const { result } = await explore({
     ...layer.model,

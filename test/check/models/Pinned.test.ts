@@ -1,4 +1,4 @@
-// Goal: nothing that changes hides behind a pinned result. Method: change a little of each thing that it was made for.
+// Goal: a change to any input of a pinned result changes its digests. Method: change one input at a time.
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
@@ -15,7 +15,7 @@ import { temporaryDirectory } from "../../support/temporary.ts"
 const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
 const raft = named("conflict")
 
-describe("What TLC reads of a model", () => {
+describe("TLC's inputs for a model", () => {
   const folder = temporaryDirectory()
   const { module } = layerOf(raft)
   const usual = tlcInputsDigest(module, usualJar)
@@ -29,7 +29,7 @@ describe("What TLC reads of a model", () => {
     return tlcInputsDigest(module, usualJar, new URL(`${pathToFileURL(folder).href}/`))
   }
 
-  test("are the modules that the model's own extends or instantiates, and theirs", () => {
+  test("include each module that the model extends or instantiates, directly or not", () => {
     expect([...modulesOf(module).keys()].sort()).toEqual([
       "Commit",
       "Election",
@@ -56,7 +56,7 @@ describe("What TLC reads of a model", () => {
     ])
   })
 
-  test("another rule, property, bound, or jar is something else", () => {
+  test("get another digest if a rule, a property, a bound or the jar changes", () => {
     expect(edited("Election.tla", "!.currentTerm = @ + 1", "!.currentTerm = @ + 2")).not.toBe(usual)
     expect(edited("Election.tla", "IN \\* ", "IN TRUE \\/ \\* ")).not.toBe(usual)
     expect(edited("ReplicatedLog.tla", "Len(a) <= Len(b)", "TRUE")).not.toBe(usual)
@@ -92,7 +92,7 @@ describe("What TLC reads of a model", () => {
     expect(digest).not.toBe(usual)
   })
 
-  test("a comment in other words, and a module that it doesn't read, are not", () => {
+  test("keep their digest if a comment or an unused module changes", () => {
     expect(edited("Election.tla", "\n\\* ", "\n\\* In other words: ")).toBe(usual)
     expect(edited("Election.tla", "IN \\* ", "IN \\* In other words: ")).toBe(usual)
     expect(edited("KV.tla", "EXTENDS Map", "EXTENDS Map, Naturals")).toBe(usual)
@@ -107,12 +107,12 @@ describe("The digest of a graph", () => {
     return { digest: digestOf(graph), distinct: result.distinct, generated: result.generated }
   }
 
-  test("is the same however the graph is explored", async () => {
+  test("does not depend on the order of exploration", async () => {
     const backwards = await digest((model) => ({ ...model, actions: model.actions.toReversed() }))
     expect(backwards).toEqual(await digest())
   })
 
-  test("is another with one label, or one state's field, otherwise, though the numbers are the same", async () => {
+  test("changes with a label or a field of a state, even if the counts stay the same", async () => {
     const usual = await digest()
     const label = await digest((model) => ({
       ...model,

@@ -1,5 +1,5 @@
-// Goal: what TLC says never depends on what its Java ran before. Method: runs of every kind, one after the other in both orders,
-// against the same in a fresh Java each.
+// Goal: TLC's result does not depend on what its JVM ran before.
+// Method: run modules with different outcomes in one JVM, in both orders, and compare with a fresh JVM for each.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
@@ -96,8 +96,8 @@ const told = async ({ cfg, tla }: { readonly tla: string; readonly cfg: string }
   }
 }
 
-describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
-  test("says of each module what a fresh one says, whatever it ran before", async () => {
+describe.skipIf(!hasJava)(`A reused JVM${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+  test("gives the same result for each module as a fresh JVM, whatever it ran before", async () => {
     const all = []
     for (const each of cases()) all.push({ ...each, fresh: await told(each, false) })
     expect(all.map(({ fresh }) => fresh.outcome)).toEqual(all.map(({ ends }) => ends))
@@ -107,7 +107,7 @@ describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java
     }
   })
 
-  test("ends with its process, also when that is killed while TLC runs", async () => {
+  test("exits with its parent process, even if the parent is killed while TLC runs", async () => {
     const temporary = join(dir, "temporary")
     mkdirSync(temporary)
     const endless = "---- MODULE Endless ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\n====\n"

@@ -1,5 +1,5 @@
-// Goal: bounds of one's own are those of the model, in code and specification alike. Method: each bound put to what it is;
-// others compared with TLC; what can't be is refused.
+// Goal: custom bounds apply to the code and the specification alike, and impossible bounds are refused.
+// Method: set each bound to its current value, change one at a time, and compare some custom models with TLC.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
@@ -11,15 +11,15 @@ import { hasJava } from "../../../support/hasJava.ts"
 const models = loadModels()
 const named = (name: string) => models.find((model) => model.name === name)!
 
-describe("Own bounds", () => {
-  it("put to what they are, they leave every model as it is", () => {
+describe("Custom bounds", () => {
+  it("keep a model's definition if they equal its current bounds", () => {
     for (const model of models) {
       const { pinned: _, ...rest } = model
       expect(withBounds(model, boundsOf(model))).toEqual({ ...rest, edges: false })
     }
   })
 
-  it("each is changed alone, and has a flag", () => {
+  it("each have a flag, and change no other bound", () => {
     for (const model of models.filter(({ root }) => root.length === 0)) {
       for (const [name, n] of Object.entries(boundsOf(model))) {
         expect(boundNames).toHaveProperty(name)
@@ -29,7 +29,7 @@ describe("Own bounds", () => {
     }
   })
 
-  it("what can't be is refused in a line", () => {
+  it("are refused with the reason if they are unknown or impossible", () => {
     const refused = (name: string, bounds: Record<string, number>, line: RegExp) =>
       expect(() => withBounds(named(name), bounds)).toThrow(line)
     refused("election", { clients: 2 }, /^--clients: election has no such bound \(it has servers, terms, /)

@@ -15,7 +15,7 @@ const compare = (options: Parameters<typeof compareModel>[2]) =>
   Effect.runPromise(Effect.provide(compareModel(spec, true, options), NodeServices.layer))
 
 describe.skipIf(!hasJava)("a model's edges (needs Java)", () => {
-  test("other labels are a difference although all counts agree, also between two comparisons that hold", async () => {
+  test("swapped labels are a difference although all counts agree, even between two comparisons that hold", async () => {
     expect(holds(await compare({}))).toBe(true)
     const { differences, tlc } = await compare({ library: mutatedSpec(directory, swapTwoActions) })
     expect(tlc).toMatchObject({ outcome: "ok", distinct: spec.pinned!.distinct, generated: spec.pinned!.generated })

@@ -1,4 +1,4 @@
-// Goal: two graphs pass for equal only if they are. Method: a graph is compared with an altered copy of itself.
+// Goal: the comparison reports two graphs as equal only if they are. Method: compare a graph with an altered copy.
 import { describe, expect, it } from "vitest"
 import { compareNumbers } from "../../../../check/models/compare/checkModel.ts"
 import { differenceOf } from "../../../../check/models/compare/compareGraphs.ts"
@@ -20,7 +20,7 @@ const inState = (index: number, change: (world: RaftWorld) => RaftWorld): Altera
 const otherCommitIndex = inState(4, (w) => ({ ...w, actors: w.actors.with(0, { ...w.actors[0]!, commitIndex: 7 }) }))
 
 describe("two graphs are equal only if their states and edges are", () => {
-  it("the same graph is equal, with the explorer's counts", async () => {
+  it("a graph equals itself, and the comparison reports the explorer's counts", async () => {
     const counts = { states: 101, generated: result.generated, depth: result.depth }
     expect(await compare()).toMatchObject({ verdict: "holds", counts })
   })

@@ -43,7 +43,7 @@ test("an edit of a rule or a bound makes both pins stale", () => {
   expect([hasStaleSafetyPin(larger), hasStaleLivenessPin(larger)]).toEqual([true, true])
 })
 
-test("a comment in Liveness.tla changes nothing", () => {
+test("a comment in Liveness.tla makes no pin stale", () => {
   expect(hasStaleLivenessPin(conflict, withLine("Liveness.tla", "\\* A comment."))).toBe(hasStaleLivenessPin(conflict))
 })
 

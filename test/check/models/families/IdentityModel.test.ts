@@ -1,5 +1,6 @@
-// Goal: the specification of disks that come and go says something, and code and specification say the same. Method: their
-// definitions compared; mistakes made in the code, each found by the property that is about it. (Their graphs are compared with all others.)
+// Goal: the model of disk identity matches its specification, and its properties are not vacuous.
+// Method: compare the names of the definitions, and inject bugs that a named property must detect.
+// `lockstep equal` compares the state graphs.
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { functions, operators } from "../../../correspondence/Correspondence.ts"
@@ -15,7 +16,7 @@ import type { IdentitySpec } from "../../../../check/models/table/Table.ts"
 const models = loadModels().filter((model): model is IdentitySpec => model.layer === "identity")
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8")
 
-test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.ts define the same, in the same order", () => {
+test("the server's rules and the model have the definitions of spec/Identity.tla, in the same order", () => {
   const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) =>
     operators(part).map(({ name }) => name)
   ) as [Array<string>, Array<string>]
@@ -27,7 +28,7 @@ test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.
   expect(defineIdentity(models[0]!).properties.map(({ name }) => name)).toEqual(claims)
 })
 
-describe("a mistake in the code is found", () => {
+describe("a property detects the injected bug", () => {
   const violatedIn = async (
     model: string,
     name: string,
@@ -44,13 +45,13 @@ describe("a mistake in the code is found", () => {
     servers: { ...w.servers, [s]: { ...w.servers[s]!, folder: { ...w.servers[s]!.folder, ...folder } } }
   })
 
-  test("whoever starts counts", async () => {
+  test("every server that starts is admitted at once", async () => {
     const start = (w: IdentityWorld, s: string) =>
       outcomes("StartAction")(w, s).map((next) => withFolder(next, s, { standing: "counts" }))
     expect(await violatedIn("identity", "StartAction", start)).toContain("NothingIsForgotten")
   })
 
-  test("a copy that was made while its server ran goes on as if it were the disk", async () => {
+  test("a copy of a running server's disk is accepted as the original", async () => {
     const start = (w: IdentityWorld, s: string) =>
       outcomes("StartAction")(w, s).map((next) => {
         const { folder, starts } = w.servers[s]!
@@ -59,7 +60,7 @@ describe("a mistake in the code is found", () => {
     expect(await violatedIn("identity-five", "StartAction", start)).toContain("NothingIsForgotten")
   })
 
-  test("to count again, a folder that has moved needs no more of the others than a new one", async () => {
+  test("a moved data directory is admitted on the same conditions as a new one", async () => {
     const welcome = (w: IdentityWorld, s: string) => {
       const { folder } = w.servers[s]!
       return outcomes("WelcomeAction")(folder.standing === "moved" ? withFolder(w, s, { standing: "new" }) : w, s)
@@ -67,7 +68,7 @@ describe("a mistake in the code is found", () => {
     expect(await violatedIn("identity-five", "WelcomeAction", welcome)).toContain("NothingIsForgotten")
   })
 
-  test("a server that starts again is taken for another one", async () => {
+  test("a restarted server is mistaken for one with another disk", async () => {
     const start = (w: IdentityWorld, s: string) =>
       outcomes("StartAction")(w, s).map((next) =>
         withFolder(next, s, { starts: 1, marks: String(next.servers[s]!.starts).padStart(4, "0") })

@@ -1,4 +1,4 @@
-// Goal: what the models of shards rest on holds. Method: every world and edge of small ones.
+// Goal: the assumptions behind the models of shards hold. Method: check every state and edge of the small models.
 import { describe, expect, it } from "vitest"
 import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import { decodeShardedWorld } from "../../../../check/models/families/Decode.ts"
@@ -15,7 +15,7 @@ const small = ["shards-move", "shards-expiry", "shards-gain", "shards-down", "sh
 describe.each(shardsModels().filter(({ name }) => small.includes(name)))("$name", (spec) => {
   const explored = explore({ ...shardsModel(spec), properties: [], mustReach: [] })
 
-  it("every behaviour ends, as EndsSettled supposes: no world is reached again", async () => {
+  it("the state graph has no cycle, so every behaviour ends, as EndsSettled assumes", async () => {
     const { graph } = await explored
     const next = Map.groupBy(graph.edges(), ({ from }) => from)
     const arrivals = new Map<number, number>()
@@ -33,7 +33,7 @@ describe.each(shardsModels().filter(({ name }) => small.includes(name)))("$name"
     expect(taken).toBe(graph.size)
   })
 
-  it("worlds are the same when they have been written in TLA+ and read again, and no two look the same", async () => {
+  it("each state survives encoding to TLA+ and decoding, and no two states print alike", async () => {
     const { graph } = await explored
     const texts = new Set<string>()
     for (let n = 0; n < graph.size; n++) {
@@ -45,7 +45,7 @@ describe.each(shardsModels().filter(({ name }) => small.includes(name)))("$name"
   })
 })
 
-it("all of KV happens somewhere, and every model has a call that returns", () => {
+it("some model must reach each action of KV.tla, and every model must reach a call that returns", () => {
   const models = shardsModels()
   for (const { mustReach } of models)
     expect(mustReach).toEqual(expect.arrayContaining(["Invoke", "TakeEffect", "Return"]))

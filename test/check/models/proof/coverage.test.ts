@@ -174,7 +174,7 @@ describe("a field or a request that the specification lacks", () => {
     "({ ...{ eager: false }, ...s }).eager",
     "({ eager: false, ...{ ...s.settings, chunkSize: 1 } }).eager",
     "({ eager: false, ...(s.leaderContact ? s.settings : {}) }).eager"
-  ])("is not proved only at the default before a spread: %s", (test) => {
+  ])("is refused if a spread may override its default: %s", (test) => {
     expect(() => applying(test)).toThrow(/Commit.ts:\d+: the spread object may have a field eager/)
   })
 
@@ -183,7 +183,7 @@ describe("a field or a request that the specification lacks", () => {
     expect(translate("rule SnapshotAction", edit).length).toBeGreaterThan(0)
   })
 
-  test("is not proved only at the default before the spread of a command", () => {
+  test("is refused if the spread of a command may override its default", () => {
     expect(() =>
       executing("if (known !== undefined)", "if (known !== undefined && !{ again: false, ...command }.again)")
     )

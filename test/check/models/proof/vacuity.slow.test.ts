@@ -1,4 +1,4 @@
-/** The proof says something: its assumptions are consistent, and its actions can happen. */
+/** The proof is not vacuous: its assumptions are consistent, and each abstract action can be enabled. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { findState } from "../../../../check/models/proof/counterexample/findState.ts"

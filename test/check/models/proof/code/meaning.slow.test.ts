@@ -136,7 +136,7 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
     expect((await verdicts(...row)).same).toBe("sat")
   })
 
-  it.each(mistakes)("lets the proof fail for %s", async (_, name, ...edit) => {
+  it.each(mistakes)("makes the proof fail for %s", async (_, name, ...edit) => {
     const topic = name.split(" / ")[0]
     const attempt = (sources) =>
       prove({

@@ -40,7 +40,7 @@ it("has a threshold for each trusted function", () => {
   expect(new Set(thresholds.map(([name]) => name))).toEqual(new Set(trustedFunctions.map(({ name }) => name)))
 })
 
-it.each(thresholds)("finds the threshold in %s if %s has, for %j, %j", (name, ...edit) => {
+it.each(thresholds)("finds the threshold in %s after an edit of %s from %j to %j", (name, ...edit) => {
   const [{ mismatch }] = checkTwins(edited(edit), { trusted: trustedFunctions.filter((each) => each.name === name) })
   expect(mismatch).toContain("differs from its TLA+ counterpart")
 })

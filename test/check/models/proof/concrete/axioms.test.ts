@@ -81,7 +81,7 @@ describe("a changed axiom", () => {
     expect(changed(from, to).wrong).toContain(name)
   })
 
-  it("is idle if its premise cannot be true", () => {
+  it("is reported as vacuous if its premise cannot be true", () => {
     const { idle, wrong } = changed("a \\preceq b /\\ b \\preceq a =>", "a \\prec b /\\ b \\preceq a =>")
     expect(wrong).toEqual([])
     expect(idle).toContain("Antisymmetric")

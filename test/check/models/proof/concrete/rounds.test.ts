@@ -1,4 +1,4 @@
-// Goal: real steps keep what spec/proof/Reads.tla says of the rounds of heartbeats.
+// Goal: real steps preserve the invariant of heartbeat rounds in spec/proof/Reads.tla.
 import { expect, it } from "vitest"
 import { serverValue, stepValue } from "../../../../../check/models/proof/concrete/index.ts"
 import { randomExecutions } from "./executions.ts"
@@ -29,7 +29,7 @@ it("random steps keep the invariant of the rounds", () => {
   expect(followRounds()).toBeGreaterThan(20)
 })
 
-it("a response that names a later round does not", () => {
+it("a response that names a later round violates NamesRound", () => {
   const later = (m) => m.type === "AppendEntriesResponse" ? { ...m, round: 1_000_000 } : m
   expect(() => followRounds((step) => ({ ...step, sends: step.sends.map(later) }))).toThrow("NamesRound")
 })

@@ -1,4 +1,4 @@
-/** Bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
+/** Bugs injected into Abstract.tla: each breaks a named obligation, and gets a counterexample of three servers. */
 import { describe, expect, it } from "vitest"
 import { findState } from "../../../../../check/models/proof/counterexample/findState.ts"
 import { counterexampleText, explain } from "../../../../../check/models/proof/counterexample/index.ts"

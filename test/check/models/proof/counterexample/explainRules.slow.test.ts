@@ -24,7 +24,7 @@ const unsafe = new Set([
 ])
 
 describe.each(["spec", "code"])("the rules of %s", (source) => {
-  it("have no counterexample as they are", async () => {
+  it("have no counterexample when unchanged", async () => {
     expect(await explainRules({ read }, source, undefined, process.env.LOCKSTEP_SWEEP ? undefined : 15)).toBeUndefined()
   })
 

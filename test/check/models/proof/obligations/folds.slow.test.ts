@@ -1,4 +1,4 @@
-/** The proofs about snapshots and sessions are not vacuous: the zoo's mistakes break them, and opposites fail. */
+/** The proofs about snapshots and sessions are not vacuous: the zoo's mutants break them, and opposites fail. */
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { not } from "../../../../../check/models/proof/logic/index.ts"
@@ -47,7 +47,7 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     ["fold arguments of SnapshotAction", "spec/World.tla", "At(s, s.lastApplied)", "At(s, s.commitIndex)"],
     ["fold lemma MachineIsImage", "spec/World.tla", "entryAt(s.log, k))", "entryAt(s.log, k - 1))"],
     ["fold lemma CommittedIsImage", "spec/Properties.tla", "1), committed[k].entry)", "1), committed[1].entry)"]
-  ])("%s fails with a mistake in %s", async (name, file, from, to) => {
+  ])("%s fails with a bug in %s", async (name, file, from, to) => {
     expect(await survives("spec", name, [{ file, from, to }])).toBe(false)
   })
 

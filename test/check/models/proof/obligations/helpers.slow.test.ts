@@ -80,7 +80,7 @@ describe.skipIf(!solver)(`the obligations of the helpers${withoutSolver}`, () =>
       .toEqual(provedFunctions.map(({ name }) => `helper ${name} / result`))
   })
 
-  it.each(bugs)("fail at %s if %s has, for %s, %s", async (obligation, ...edit) => {
+  it.each(bugs)("fail at %s after an edit of %s from %s to %s", async (obligation, ...edit) => {
     const { failed, refusal } = await proofOf(obligation.split(" ")[0], [edit])
     expect(refusal).toBeUndefined()
     expect(failed.map(({ name }) => name)).toEqual([`helper ${obligation}`])

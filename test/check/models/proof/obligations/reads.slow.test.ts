@@ -54,12 +54,12 @@ describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", () => {
     await expectBroken(name, "code", mutant.edits)
   })
 
-  it("fails if a server vouches for the leader of an earlier term", () =>
+  it("fails if a server confirms the leader of an earlier term", () =>
     expectBroken("VouchingChangesNothing", "spec", [
       { file: "spec/Vouch.tla", from: "== s.currentTerm = term", to: "== s.currentTerm >= term" }
     ]))
 
-  it("fails if a leader that steps down keeps the answers to its rounds", () =>
+  it("fails if a leader that steps down keeps the replies to its rounds", () =>
     expectBroken("rule CheckQuorumAction", "spec", [
       { file: "spec/Election.tla", from: "!.answered = forAll({}, 0), ", to: "" }
     ]))

@@ -64,7 +64,7 @@ it("every action of the layers without a wording of their own has a sentence", (
   expect(missing).toEqual([])
 })
 
-it("the lines of a model reach its pinned number of states, and none needs a number", () => {
+it("a model's scenario lines reach its pinned number of states, and no line needs a numeric suffix", () => {
   const first = beginModel(["model shards-move"])
   const reached = new Map([[textOf(first.world), first]])
   for (const moment of reached.values()) {
@@ -109,7 +109,7 @@ it("a delivery that changes nothing is a step, and its sentence says why", () =>
   expect(describeModelStep(run("model shards-move", "call c1", "serve g1", "serve g1"))).toContain("retry")
 })
 
-it("a request that its session has left behind is described as refused, not as applied", () => {
+it("a request that arrives after its session's next one is described as refused, not as applied", () => {
   const second = ["call c1", "serve g1", "reply c1", "call c1", "serve g1 shard 1 c1 1:2"]
   const late = run("model shards-move calls=2", ...second, "serve g1 shard 1 c1 1:1")
   expect(describeModelStep(late.parent!)).toMatch(/^g1 applies request 2/)
@@ -143,7 +143,7 @@ it.each([
   expect({ ...specOfLine(lineOfSpec(spec)), edges: false }).toEqual(spec)
 })
 
-it("the line of a model keeps a shortened opening", () => {
+it("the line of a model keeps a shortened list of root commands", () => {
   const spec = specOfLine("model lease opening=2")
   expect([spec.root, lineOfSpec(spec)]).toEqual([row("lease").root.slice(0, 2), "model lease opening=2"])
 })

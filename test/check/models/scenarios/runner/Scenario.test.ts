@@ -39,11 +39,11 @@ const reasonOf = (text: string): string => {
 }
 
 describe("A scenario", () => {
-  test("whose output is what happens has no differences", () => {
+  test("with the correct expected output has no differences", () => {
     expect(runScenario(election, "story.txt")).toMatchObject({ text: election, differences: [], violations: [] })
   })
 
-  test("with a changed line of output is noticed, with its line, and mended in the text", () => {
+  test("with a wrong line of output gets a difference at that line, and a corrected text", () => {
     const wrong = election.replace("s2 L t1 c1 [t1]", "s2 L t1 c0 [t1]")
     const { differences, text } = runScenario(wrong, "story.txt")
     expect(differences).toEqual([{
@@ -54,12 +54,12 @@ describe("A scenario", () => {
     expect(text).toBe(election)
   })
 
-  test("with a line too many or too few is noticed", () => {
+  test("with an extra or a missing line of output gets a difference", () => {
     expect(runScenario(election.replace("s3 F t1 c0 [] v=s2\n", ""), "f").differences.map((d) => d.line)).toEqual([6])
     expect(runScenario(`${election}s3 F t1 c0 [] v=s2\n`, "f").differences.map((d) => d.line)).toEqual([12])
   })
 
-  test('in the notation without "t" says the same, and is rewritten in today\'s', () => {
+  test('in the older notation without "t" passes, and is rewritten in the current notation', () => {
     const text = "servers 1\ntimeout s1\npropose s1 2\nclient 1 open at s1\n----\n"
     const { text: now } = runScenario(text, "f")
     expect(now.split("----\n")[1]).toContain("s1 L t1 c3 [t1][t1 2][t1 @0 open]\n")
@@ -70,20 +70,20 @@ describe("A scenario", () => {
     expect(runScenario(now.replace("[t1 2]", "[t12]"), "f").differences).toHaveLength(1)
   })
 
-  test("without any output gets it", () => {
+  test("without expected output gets the output filled in", () => {
     const bare = election.replaceAll(/^s\d .*\n/gm, "")
     expect(runScenario(bare, "story.txt").text).toBe(election)
     expect(runScenario(bare.replace(/\n----\n$/, "\n"), "story.txt").text).toBe(election)
   })
 
-  test("goes back to a mark as if nothing had happened since", () => {
+  test("restores the state of a mark with `back to`", () => {
     const text = "servers 3\nelect s2 by s3\nmark elected\ncrash s2\nback to elected\nreplicate s2 to s1\nshow\n----\n"
     expect(runScenario(text, "story.txt").text.split("----\n")[1]).toBe(
       "s1 F t1 c0 [t1]\ns2 L t1 c1 [t1]\ns3 F t1 c0 [] v=s2\n"
     )
   })
 
-  test("has clients, whose calls and answers a mark remembers, too", () => {
+  test("also restores the clients' calls and replies with `back to`", () => {
     const story = [
       "servers 3",
       "elect s1 by s2",
@@ -102,7 +102,7 @@ describe("A scenario", () => {
     )
   })
 
-  test("can't have a client do what it can't", () => {
+  test("refuses a client's command that is unknown or not enabled", () => {
     const told = (...commands: ReadonlyArray<string>) =>
       reasonOf(`servers 3\nelect s1 by s2\nreplicate s1 to s2\n${commands.join("\n")}\n----\n`)
     for (
@@ -117,7 +117,7 @@ describe("A scenario", () => {
     expect(told("client 1 take k at s1")).toContain("clients can get, put, append, cas, delete and swap, not take")
   })
 
-  test("doesn't answer a client whose entry was overwritten, nor one whose server has forgotten it", () => {
+  test("sends no reply to a client whose entry was overwritten, or whose server has restarted", () => {
     const begin = ["servers 3", "elect s1 by s2", "replicate s1 to s2", "client 1 open at s1"]
     const overwritten = [
       ...begin,
@@ -136,13 +136,13 @@ describe("A scenario", () => {
     )
   })
 
-  test("with pre-vote begins with a question, without it with a campaign", () => {
+  test("makes a server that times out a pre-candidate with pre-vote, and a candidate without it", () => {
     const outputOf = (setup: string) => runScenario(`servers 3\n${setup}timeout s1\n`, "f").text.split("----\n")[1]
     expect(outputOf("pre-vote\n")).toBe("s1 P t0 c0 [] votes=s1\n")
     expect(outputOf("in-flight 1\n")).toBe("s1 C t1 c0 [] votes=s1\n")
   })
 
-  test("with check-quorum has a leader step down that nobody answers; without it that can't happen", () => {
+  test("lets a leader without replies step down only with check-quorum", () => {
     const text = "servers 3\ncheck-quorum\nelect s1 by s2\ncontact\ncheck-quorum s1\ncontact s1\n"
     expect(runScenario(text, "f").text.split("----\n")[1]).toBe(
       "s1 leads, answered by nobody\ns2 hears no leader\ns3 hears no leader\ns1 hears no leader\n"
@@ -152,7 +152,7 @@ describe("A scenario", () => {
       .toBe('story.txt:4: nothing happens: check-quorum s1 (the setting "check-quorum" is off)')
   })
 
-  test("takes snapshots of what is applied, and replicates by snapshot and log", () => {
+  test("takes a snapshot of the applied entries, and updates a follower from the snapshot and the log", () => {
     const text =
       "servers 3\nchunk-size 2\nelect s1 by s2\npropose s1 x\nheartbeat s1\nreplicate s1 to s2\nsnapshot s1\n"
       + "propose s1 y\nprogress s1\nheartbeat s1\nreplicate s1 to s3\nmessages s3->s1\n"
@@ -165,7 +165,7 @@ describe("A scenario", () => {
       .toBe("story.txt:8: nothing happens: snapshot s1 (s1 has applied no entry since its last snapshot)")
   })
 
-  test("a snapshot crashes half-way like any step: before it is saved nothing has happened", () => {
+  test("loses a snapshot in a crash before it is saved, and keeps it in a crash afterwards", () => {
     const text = "servers 1\ntimeout s1\nsnapshot s1 crash after 0\nrestart s1\n"
     expect(runScenario(text, "f").text.split("----\n")[1]).toBe("s1 F t1 c0 [t1] v=s1\n")
     expect(runScenario(text.replace("after 0", "after 1"), "f").text.split("----\n")[1]).toBe(
@@ -180,18 +180,18 @@ describe("A scenario", () => {
     ],
     ["batch-bytes 4", "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x][t1 y] c1"],
     ["in-flight 1", "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x] c1"]
-  ])("with %s sends no more at once", (setting, sent) => {
+  ])("with %s limits the entries that a leader sends at once", (setting, sent) => {
     const text = `servers 3\n${setting}\nelect s1 by s2\npropose s1 x\npropose s1 y\n----\n\n`
       + "deliver AppendEntriesRequest s1->s2\ndeliver AppendEntriesResponse s2->s1\nmessages s1->s2\n"
     expect(runScenario(text, "f").text.split("----\n")[2]).toContain(`${sent}\ns1 L`)
   })
 
-  test("with uncommitted-bytes takes no more commands than that", () => {
+  test("with uncommitted-bytes refuses a proposal beyond that limit", () => {
     expect(reasonOf("servers 3\nuncommitted-bytes 3\nelect s1 by s2\npropose s1 x\npropose s1 y\n"))
       .toBe("story.txt:5: nothing happens: propose s1 y (the uncommitted entries of s1 would exceed 3 bytes)")
   })
 
-  test("applies entries as they commit, or with apply-alone when told", () => {
+  test("applies entries as they commit, or with apply-alone only on `apply`", () => {
     const text = "servers 1\napply-alone\ntimeout s1\n----\n\napply s1\n----\n"
     expect(runScenario(text, "f").text).toBe(
       "servers 1\napply-alone\ntimeout s1\n----\ns1 L t1 c1 a0 [t1]\n\napply s1\n----\ns1 L t1 c1 a1 [t1]\n"
@@ -207,7 +207,7 @@ describe("An error names file, line and reason:", () => {
     ["an unknown command", "servers 3\n\n# why\nelcet s1 by s2\n----\n", `story.txt:4: no command "elcet"`],
     ["an unknown server", "servers 3\ntimeout s4\n", "story.txt:2: no server s4 (there are s1, s2, s3)"],
     [
-      "a step that can't be taken",
+      "a step that is not enabled",
       "servers 3\nheartbeat s1\n",
       "story.txt:2: nothing happens: heartbeat s1 (s1 is a follower, not the leader)"
     ],
@@ -217,24 +217,24 @@ describe("An error names file, line and reason:", () => {
       "story.txt:4: s1 has sent s2 no RequestVoteRequest #2"
     ],
     [
-      "a vote that isn't given",
+      "a vote that is refused",
       "servers 3\ntimeout s2\nelect s1 by s2\n",
       "story.txt:3: s2 doesn't vote for s1"
     ],
     [
-      "a step that was said to do nothing",
+      "a step that has an effect despite `nothing:`",
       "servers 3\nnothing: timeout s1\n",
       "story.txt:2: something happens: timeout s1"
     ],
     ["no cluster", "# nothing\n", `story.txt:1: the first command must be "servers n"`],
     ["a command before the cluster", "timeout s1\n", `story.txt:1: the first command must be "servers n"`],
     [
-      "a setting that comes late",
+      "a setting after the first event",
       "servers 3\ntimeout s1\nbatch-bytes 1\n",
       `story.txt:3: "batch-bytes" must come right after "servers n"`
     ],
     [
-      "a switch that comes late",
+      "a switch after the first event",
       "servers 3\ntimeout s1\ncheck-quorum\n",
       `story.txt:3: "check-quorum" must come right after "servers n"`
     ],
@@ -249,12 +249,12 @@ describe("An error names file, line and reason:", () => {
       `story.txt:2: expected "in-flight n" with n from 1 to 999999999, found "in-flight 1000000000"`
     ],
     [
-      "a number that is none",
+      "a malformed number",
       "servers 3\nuncommitted-bytes 1e3\n",
       `story.txt:2: expected "uncommitted-bytes n" with n from 1 to 999999999, found "uncommitted-bytes 1e3"`
     ],
     [
-      "a number left out",
+      "a missing number",
       "servers 3\nbatch-bytes\n",
       `story.txt:2: expected "batch-bytes n" with n from 1 to 999999999, found "batch-bytes"`
     ],
@@ -273,13 +273,13 @@ describe("An error names file, line and reason:", () => {
   for (const [claim, text, message] of cases) test(claim, () => expect(reasonOf(text)).toBe(message))
 })
 
-describe("A rule that is broken shows:", () => {
+describe("A scenario reports a broken rule:", () => {
   afterEach(() => {
     vi.doUnmock("../../../../../src/raft/Raft.ts")
     vi.resetModules()
   })
 
-  test("a server that forgets its vote when it restarts violates VoteOnce, and ElectionSafety in the end", async () => {
+  test("a server that forgets its vote when it restarts violates VoteOnce, and then ElectionSafety", async () => {
     vi.resetModules()
     vi.doMock("../../../../../src/raft/Raft.ts", async (original) => {
       const raft = await original<typeof import("../../../../../src/raft/Raft.ts")>()
@@ -298,7 +298,7 @@ describe("A rule that is broken shows:", () => {
     expect(now).toContain("----\nviolates VoteOnce: restart s2\nviolates RestartKeeps: restart s2\ns1 L t1 c0 [t1]\n")
   })
 
-  test("one that throws is an error with file and line, too", async () => {
+  test("a rule that throws gives an error with the scenario's file and line", async () => {
     vi.resetModules()
     vi.doMock("../../../../../src/raft/Raft.ts", async (original) => ({
       ...await original<typeof import("../../../../../src/raft/Raft.ts")>(),
