@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { checkLinearizable, explanationText, History, register } from "../../check/tools/linearizability/index.ts"
 
-test("an explanation as text", () => {
+test("explanationText describes a read of a value that nobody wrote", () => {
   const history = History.of([
     { client: 1, op: "write", key: "x", value: 1, call: 0, return: 10, output: null },
     { client: 2, op: "read", key: "x", value: null, call: 20, return: 30, output: 2 }

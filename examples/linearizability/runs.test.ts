@@ -6,7 +6,7 @@ import type { Schedule } from "../../check/tools/linearizability/testing/concurr
 import { rightServer } from "./servers.ts"
 import type { Server } from "./servers.ts"
 
-/** Writes reach the backup some time after they are answered; at the ninth request it takes over. */
+/** The primary acknowledges a write before the backup has it. The backup takes over at the ninth request. */
 const failover = (schedule: Schedule): Server => {
   const [primary, backup] = [rightServer(schedule), rightServer(schedule)]
   let requests = 0
@@ -39,7 +39,7 @@ const commands = fc.oneof(
   }))
 )
 
-test("a mistake that needs a coincidence needs more runs than the usual 100", async () => {
+test("a bug that needs a rare interleaving may take more than the default 100 runs to find", async () => {
   const runsUntilFound: Array<number> = []
   for (let seed = 0; seed < 20; seed++) {
     const { failed, numRuns } = await fc.check(linearizable(kv, { system: failover, commands }), {

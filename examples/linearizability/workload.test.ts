@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { checkWorkload, gSet } from "../../check/tools/linearizability/index.ts"
 
-test("a set that does not converge", () => {
+test("a final read that lacks an added element violates the grow-only set", () => {
   const { keys, verdict } = checkWorkload([
     { client: 1, op: "add", key: "s", value: 7, call: 0, return: 10, output: null },
     { client: 2, op: "read", key: "s", value: null, call: 900, return: 910, output: [], final: true }

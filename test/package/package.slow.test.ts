@@ -268,7 +268,7 @@ test("strict TypeScript knows all import paths, declarations checked, as Node an
 
 test("the examples of its pages are well typed there, and those for vitest pass", () => {
   const named = /^From \[examples\/linearizability\/(.+)\]/gm
-  const page = "check/tools/linearizability/README.md"
+  const page = "docs/check/history-library.md"
   const names = Array.from(
     readFileSync(join(user, "node_modules/lockstep", page), "utf8").matchAll(named),
     ([, name]) => name!
