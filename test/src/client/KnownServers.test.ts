@@ -1,4 +1,5 @@
-// Goal: a client finds a cluster that has moved. Method: what it knows after what it has heard.
+// Goal: a client finds a cluster that has moved to other servers. Method: the known servers after each configuration or
+// redirect.
 import { expect, test } from "vitest"
 import { KnownServers } from "../../../src/client/KnownServers.ts"
 import type { Address } from "../../../src/wire/Address.ts"
@@ -24,7 +25,7 @@ const know = (names: ReadonlyArray<string>, areForGood = true) => {
   return { known, fails, connected }
 }
 
-test("who was given stays known; of others, those of the latest configuration", () => {
+test("a client keeps its initial servers, and otherwise only those of the latest configuration", () => {
   const { known } = know(["s1", "s2"])
   known.learn(5, [["s1", at(1)], ["s3", at(3)], ["s4", at(4)]])
   expect(known.names).toEqual(["s1", "s2", "s3", "s4"])
@@ -33,13 +34,13 @@ test("who was given stays known; of others, those of the latest configuration", 
   expect(known.names).toEqual(["s1", "s2", "s4", "s5"])
 })
 
-test("a server itself forgets those of its file, too", () => {
+test("a server's own client also forgets the servers of its cluster file that have left", () => {
   const { known } = know(["s1", "s2"], false)
   known.learn(5, [["s1", at(1)], ["s3", at(3)]])
   expect(known.names).toEqual(["s1", "s3"])
 })
 
-test("where only addresses were given, they are names, and certificates are still to name the servers that were learnt of", () => {
+test("a client that was given only addresses uses them as names, and checks the ids of discovered servers", () => {
   const { connected, known } = know([at(1)])
   known.learn(0, [["s1", at(1)], ["s2", at(2)]])
   expect(known.names).toEqual([at(1), at(2)])
@@ -47,7 +48,7 @@ test("where only addresses were given, they are names, and certificates are stil
   expect(known.named(["s2", at(2)])).toBe(at(2))
 })
 
-test("a server is asked where it was said to be, while it answers there; a new disk of it, too", () => {
+test("a known address is kept until it fails, also for a server with a replacement disk", () => {
   const { fails, known } = know(["s1", "s2"])
   expect(known.named(["s2", "elsewhere:2"])).toBe("s2")
   expect(known.named(["s2.2", "elsewhere:2"])).toBe("s2")
@@ -59,7 +60,7 @@ test("a server is asked where it was said to be, while it answers there; a new d
   expect(known.names).toEqual(["s1", "s2", "elsewhere:2"])
 })
 
-test("nobody can be asked without an address", () => {
+test("a redirect to an unknown server without a valid address is ignored", () => {
   const { known } = know(["s1"])
   expect([known.named(["s2"]), known.named(["s2", "nowhere"]), known.named(["s1"])]).toEqual([null, null, "s1"])
 })

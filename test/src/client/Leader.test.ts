@@ -1,5 +1,5 @@
-// Goal: a request finds its server soon, spares the others, and counts exactly the attempts that may have taken effect.
-// Method: servers that reply from a script, on virtual time.
+// Goal: a request finds the leader quickly, sends little to other servers, and counts exactly the attempts that may
+// have taken effect. Method: servers that reply from a script, on virtual time.
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import { leaders, transferTime } from "../../../src/client/Leader.ts"
@@ -77,11 +77,11 @@ describe("The attempts that may have taken effect", () => {
   test.each<[string, Answer | "silence", number]>([
     ["a leader that stepped down", notLeader("s2"), 1],
     ["a silent server", "silence", 1],
-    ["a server that says why it took nothing", { type: "notLeader", leader: null, reason: "it is stopping" }, 0],
+    ["a server that says why it refused the request", { type: "notLeader", leader: null, reason: "it is stopping" }, 0],
     ["another group", elsewhere("s2"), 0],
     ["a busy leader", { type: "busy" }, 0],
     ["a server without a connection", unsent, 0]
-  ])("after %s", (_, answer, taken) => {
+  ])("are counted correctly after %s", (_, answer, taken) => {
     expect(ask(inTurn(answer)).puts).toBe(taken + 1)
     const refused = ask(inTurn(answer, { type: "refused", reason: "too large" }))
     expect(refused).toMatchObject({ reply: undefined, puts: taken, trouble: `${refused.asked[1]}: too large` })
@@ -105,7 +105,7 @@ describe("The next server", () => {
     }
   })
 
-  test.each([notLeader(null), elsewhere(null), unsent])("in a new round is not always one that said %j", (answer) => {
+  test.each([notLeader(null), elsewhere(null), unsent])("in a new round varies if all servers replied %j", (answer) => {
     const firsts = seeds.map((seed) => ask((_, n) => n < 5 ? answer : replied, { seed }).asked[5])
     expect(new Set(firsts).size).toBeGreaterThan(1)
   })

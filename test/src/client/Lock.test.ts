@@ -1,5 +1,6 @@
-// Goal: a lock is one client's until its time is over, and what a holder writes that has lost it is refused, however late it learns of that.
-// Method: log time passes without the holder, by example and by chance, on virtual time; clients count under the lock.
+// Goal: a lock has one holder until its lease expires, and a former holder's writes are refused, however late it learns
+// of the loss. Method: log time passes while the holder pauses, in examples and random runs on virtual time; clients
+// increment a counter under the lock.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -34,7 +35,7 @@ const outcome = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A
 const lease = 5_000
 
 describe("a lock", () => {
-  test("is one client's at a time, and each has a greater token", () => {
+  test("has one holder at a time, and each holder gets a greater token", () => {
     expect(run(Effect.gen(function*() {
       const [one, other] = [yield* makeClerk(), yield* makeClerk()]
       const tokens: Array<number> = []
@@ -48,7 +49,7 @@ describe("a lock", () => {
     }))).toEqual([[1, 2, 3], null, "3"])
   })
 
-  test("lasts as long as its holder renews it, and is free in the time of a lease when that is gone", () => {
+  test("is held while its holder renews it, and is free within one lease after the renewals stop", () => {
     expect(run(Effect.gen(function*() {
       const [one, other] = [yield* makeClerk(), yield* makeClerk()]
       // Gone without a word: what a scope would release stays.
@@ -63,7 +64,7 @@ describe("a lock", () => {
     }))).toEqual(["Unavailable", 8])
   })
 
-  test("whose holder pauses goes to another; the holder's writes are refused from then on, and it hears that it lost it", () => {
+  test("passes from a paused holder to another client; the old holder is then fenced and notified", () => {
     const servers = new ScriptedServers()
     expect(run(
       Effect.gen(function*() {
@@ -89,14 +90,14 @@ describe("a lock", () => {
     )).toEqual([undefined, 2, "LockLost", "LockLost", "c"])
   })
 
-  test("guards a swap, which may be refused for its own conditions, too", () => {
+  test("guards a swap, which still fails if its own comparison fails", () => {
     expect(run(Effect.scoped(Effect.gen(function*() {
       const { swap } = yield* lock(yield* makeClerk(), "l")
       return [yield* swap([["k", null]], [["k", "a"]]), yield* swap([["k", null]], [["k", "b"]])]
     })))).toEqual([true, false])
   })
 
-  test("can't be taken where the key of its token has another value", () => {
+  test("cannot be acquired if its token key holds something other than a token", () => {
     expect(() =>
       run(Effect.scoped(Effect.gen(function*() {
         const clerk = yield* makeClerk()
@@ -106,7 +107,7 @@ describe("a lock", () => {
     ).toThrow("not done: l:token has a value that is no token")
   })
 
-  test("works where its keys are in several shards", () => {
+  test("works if its keys are in several shards", () => {
     const servers = new ShardedServers(4)
     servers.looks = true
     const key = Array.from({ length: 20 }, (_, n) => `k${n}`).find((name) =>
@@ -149,27 +150,30 @@ describe("an ephemeral lock", () => {
     expect(names.map(counterKey)).toEqual([47, 57, 57].map((n) => `lockstep:tokens:${n}`))
   })
 
-  test.each([false, true])("excludes, outgrows and fences holders of both kinds (sharded: %s)", (isSharded) => {
-    const tokens = run(
-      Effect.gen(function*() {
-        const clerk = yield* makeClerk()
-        const former: Array<Lock> = []
-        for (const ephemeral of [true, true, false, true]) {
-          yield* Effect.scoped(Effect.gen(function*() {
-            const held = yield* lock(clerk, "l", { ephemeral })
-            expect(yield* outcome(lock(clerk, "l", { ephemeral: !ephemeral, patience: 0 }))).toBe("Unavailable")
-            for (const { put } of former) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
-            yield* held.put("k", "v")
-            expect(yield* held.swap([["k", null]], [])).toBe(false)
-            former.push(held)
-          }))
-        }
-        return former.map(({ token }) => token)
-      }),
-      isSharded ? Object.assign(new ShardedServers(4), { looks: true }) : new ScriptedServers()
-    )
-    expect(tokens).toEqual([-999_999_999_999_999, -999_999_999_999_998, 1, 2])
-  })
+  test.each([false, true])(
+    "shares exclusion, rising tokens and fencing with ordinary locks (sharded: %s)",
+    (isSharded) => {
+      const tokens = run(
+        Effect.gen(function*() {
+          const clerk = yield* makeClerk()
+          const former: Array<Lock> = []
+          for (const ephemeral of [true, true, false, true]) {
+            yield* Effect.scoped(Effect.gen(function*() {
+              const held = yield* lock(clerk, "l", { ephemeral })
+              expect(yield* outcome(lock(clerk, "l", { ephemeral: !ephemeral, patience: 0 }))).toBe("Unavailable")
+              for (const { put } of former) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
+              yield* held.put("k", "v")
+              expect(yield* held.swap([["k", null]], [])).toBe(false)
+              former.push(held)
+            }))
+          }
+          return former.map(({ token }) => token)
+        }),
+        isSharded ? Object.assign(new ShardedServers(4), { looks: true }) : new ScriptedServers()
+      )
+      expect(tokens).toEqual([-999_999_999_999_999, -999_999_999_999_998, 1, 2])
+    }
+  )
 
   test("continues above the epoch after a restore, which also undoes an ordinary acquisition", () => {
     const servers = new ScriptedServers()
@@ -197,7 +201,7 @@ describe("an ephemeral lock", () => {
   })
 })
 
-test.each([false, true])("under faults, no client undoes what another has counted (ephemeral: %s)", (ephemeral) => {
+test.each([false, true])("under faults, no increment made under the lock is lost (ephemeral: %s)", (ephemeral) => {
   let [known, late] = [0, 0]
   fc.assert(
     fc.property(plans, ({ departures, script, seed }) => {

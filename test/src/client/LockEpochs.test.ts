@@ -12,34 +12,37 @@ import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 /** Two reads of keys, a read of the epoch, the swap, and another read of the epoch. */
 const requests = 5
 
-test.each([0, 1000])("a restore before any request; the epoch was %i", (earlier) => {
-  for (let at = 0; at < requests; at++) {
-    const servers = new ScriptedServers()
-    if (earlier > 0) servers.kv = BeginEpoch(servers.kv, 0, earlier)
-    const exit = onVirtualTime(
-      servers,
-      Effect.scoped(Effect.gen(function*() {
-        const clerk = yield* makeClerk()
-        yield* clerk.put("session", "opened")
-        const backup = servers.kv
-        const lost = (yield* Effect.scoped(lock(clerk, "l"))).token
-        let sent = 0
-        const counted = <A, E>(request: Effect.Effect<A, E>): Effect.Effect<A, E> =>
-          Effect.suspend(() => {
-            if (sent++ === at) servers.kv = BeginEpoch(backup, servers.decided.length, 5000)
-            return request
-          })
-        // This client reads what the backup has, as if the first lock had not been taken yet.
-        servers.kv = backup
-        const slow: Clerk = {
-          ...clerk,
-          get: (key) => counted(clerk.get(key)),
-          execute: (operation) => counted(clerk.execute(operation))
-        }
-        const held = yield* lock(slow, "l")
-        return [lost, held.token, yield* clerk.get("l")]
-      }))
-    )
-    expect(exit, `before request ${at}`).toEqual(Exit.succeed([earlier + 1, 5001, "5001"]))
+test.each([0, 1000])(
+  "a lock's token is above the new epoch, whichever request the restore precedes (earlier epoch: %i)",
+  (earlier) => {
+    for (let at = 0; at < requests; at++) {
+      const servers = new ScriptedServers()
+      if (earlier > 0) servers.kv = BeginEpoch(servers.kv, 0, earlier)
+      const exit = onVirtualTime(
+        servers,
+        Effect.scoped(Effect.gen(function*() {
+          const clerk = yield* makeClerk()
+          yield* clerk.put("session", "opened")
+          const backup = servers.kv
+          const lost = (yield* Effect.scoped(lock(clerk, "l"))).token
+          let sent = 0
+          const counted = <A, E>(request: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+            Effect.suspend(() => {
+              if (sent++ === at) servers.kv = BeginEpoch(backup, servers.decided.length, 5000)
+              return request
+            })
+          // This client reads what the backup has, as if the first lock had not been taken yet.
+          servers.kv = backup
+          const slow: Clerk = {
+            ...clerk,
+            get: (key) => counted(clerk.get(key)),
+            execute: (operation) => counted(clerk.execute(operation))
+          }
+          const held = yield* lock(slow, "l")
+          return [lost, held.token, yield* clerk.get("l")]
+        }))
+      )
+      expect(exit, `before request ${at}`).toEqual(Exit.succeed([earlier + 1, 5001, "5001"]))
+    }
   }
-})
+)

@@ -87,7 +87,7 @@ const updates = (count: number, prefix = "", statuses: Array<WatchStatus> = []) 
     Effect.map((all) => all.map(textOf))
   )
 
-test("an empty listing is an update, a keepalive is none, and a view shows only when it is complete", () => {
+test("an empty listing is an update, a keepalive is not, and a view is reported only when it is complete", () => {
   const script = [view({}), 5, view({}), 5, unfinished({ b: "1" }), 5, view({ a: "1" }), 5, view({ b: null })]
   expect(run(inTurn(script), updates(3)).result).toEqual([" -> ", "a=1,b=1 -> a,b", "b=null -> a"])
 })
@@ -159,7 +159,7 @@ test.for(
   expect(attempts.map(({ mode, shard }) => [mode, shard])).toEqual(shards.map((shard) => ["once", shard]))
 })
 
-test("a listing passes over servers that are busy or refuse, and is sorted", () => {
+test("a listing skips servers that are busy or refuse, and is sorted", () => {
   const script = inTurn([{ type: "busy" }], [{ type: "refused", reason: "older" }], [view({ b: "2", a: "1" }), done])
   const { attempts, result } = run(script, (clerk) => Effect.map(clerk.list(""), (map) => [...map]))
   expect(result).toEqual([["a", "1"], ["b", "2"]])

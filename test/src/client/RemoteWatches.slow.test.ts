@@ -135,7 +135,7 @@ describe("Servers.watch", () => {
     expect(await watch().ended()).toEqual({ type: "unreachable", reason: "ERR max number of clients reached" })
   })
 
-  test("gives up on a first part after its patience, and keeps the connection", async () => {
+  test("times out if no first part arrives, and keeps the connection", async () => {
     const { clients, port, source } = await startServer()
     const { pass, watch } = await startClient(port)
     const { ended } = watch()
@@ -146,7 +146,7 @@ describe("Servers.watch", () => {
     expect(clients()).toBe(1)
   })
 
-  test("opens a bounded number of watches at once, and starts the patience of each when it is sent", async () => {
+  test("opens a bounded number of watches at once, and starts the timeout of each when it is sent", async () => {
     const { port, source } = await startServer()
     const { pass, watch } = await startClient(port)
     const watches = Array.from({ length: maxOpening + 3 }, () => watch())
@@ -172,7 +172,7 @@ describe("Servers.watch", () => {
 
   const keepalive = ">4\r\n$4\r\nview\r\n:1\r\n:0\r\n*0\r\n"
 
-  test("lives on keepalives, and drops the connection of a silent server", async () => {
+  test("stays open while keepalives arrive, and drops the connection of a silent server", async () => {
     const { port, sockets } = await scripted(`+OK\r\n${keepalive}`)
     const { pass, watch } = await startClient(port)
     const { ended, parts } = watch()
@@ -188,7 +188,7 @@ describe("Servers.watch", () => {
     await until("a new connection", () => sockets.length === 2 && next.parts.length === 1)
   })
 
-  test("waits beyond its patience for a first part that is arriving", async () => {
+  test("waits beyond its timeout for a first part that is still arriving", async () => {
     const { port, sockets } = await scripted("+OK\r\n")
     const { pass, watch } = await startClient(port)
     const [first, second] = [watch(), watch({ mode: "once" })]

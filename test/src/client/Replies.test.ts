@@ -1,5 +1,5 @@
-// Goal: the client sends each request in the words that servers expect, and takes no malformed reply for a result.
-// Method: a server on the loopback that gives the reply the test sets.
+// Goal: the client encodes each request as servers expect, and never takes a malformed reply for a result. Method: a
+// server on the loopback that gives the reply that the test sets.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
@@ -102,7 +102,7 @@ test("a session is opened only by a number, and only a command can be stale or e
   }
 })
 
-test("a shard's vote arrives as it was cast, and any other reply leaves it open", async () => {
+test("a shard's vote is decoded unchanged, and any other reply leaves the outcome unknown", async () => {
   const { commit, received } = await setUp()
   for (const vote of votes) expect(await commit(simple(vote))).toEqual({ type: "replied", reply: vote })
   for (const wrong of [simple("OK"), bulk("yes")]) expect(await commit(wrong)).toMatchObject({ type: "unreachable" })
@@ -148,7 +148,7 @@ test("a server that the client does not know is not asked", async () => {
   expect(await Effect.runPromise(servers.ask("s9", open, timeoutMs))).toMatchObject({ type: "unsent" })
 })
 
-test("only well-formed entries of the list of servers are learnt, and not each request fetches the list", async () => {
+test("the client learns only well-formed entries of the server list, and does not fetch it for every request", async () => {
   const entries = ["s2 127.0.0.1:1", "s3", "s4 nowhere", "s5 127.0.0.1:2 more"].map(bulk)
   const lists = [array([integer(1), ...entries, integer(5)]), array([bulk("1"), ...entries]), array([]), nil]
   for (const [n, list] of lists.entries()) {

@@ -42,7 +42,7 @@ const heldServer = async () => {
 }
 
 test.each([1, 2, 3, 4, 5, 6])(
-  "replies in any portions reach their senders once, and a loss reaches the rest (seed %i)",
+  "each request gets its own reply once, however the bytes are split, or fails with the connection (seed %i)",
   async (seed) => {
     const random = new Random(seed)
     const { address, held, sockets } = await heldServer()

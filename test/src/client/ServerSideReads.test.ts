@@ -1,5 +1,5 @@
-// Goal: a server's plain clients read keys at one point in time, from the nearest server that can serve the read, and
-// through the log only if none can. Method: scripted servers, on virtual time.
+// Goal: a server reads keys for its Redis clients at one point in time, from the nearest server that can serve the
+// read, and through the log only if none can. Method: scripted servers, on virtual time.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Result from "effect/Result"
@@ -44,7 +44,7 @@ const looking = (
 const replied = (...reply: Values): Answer<Values> => ({ type: "replied", reply })
 const older: Answer<Values> = { type: "refused", reason: "its program is older" }
 
-test("their own server says it, each time", () => {
+test("the local server serves each read, without a log entry", () => {
   expect(looking({ s1: replied("a", null) }, [["k", "l"], ["k", "l"], []])).toEqual({
     told: [["a", null], ["a", null], []],
     asked: ["s1 linearizable k l", "s1 linearizable k l"],
@@ -52,7 +52,7 @@ test("their own server says it, each time", () => {
   })
 })
 
-test("in the mode that they want, whoever is asked", () => {
+test("a forwarded read keeps its read mode", () => {
   const { asked, told } = looking(
     { s2: replied("a"), s3: replied("a") },
     [["k"]],
@@ -62,7 +62,7 @@ test("in the mode that they want, whoever is asked", () => {
   expect([told, new Set(asked.map((one) => one.slice(3)))]).toEqual([[["a"]], new Set(["stale k"])])
 })
 
-test("another one does while theirs can't", () => {
+test("another server serves the reads while the local one cannot", () => {
   const cutOff: Answer<Values> = { type: "notLeader", leader: null }
   const { asked, byLog, told } = looking({ s1: cutOff, s2: replied("a"), s3: replied("a") }, [["k"], ["k"]])
   expect([told, byLog]).toEqual([[["a"], ["a"]], 0])
@@ -70,14 +70,14 @@ test("another one does while theirs can't", () => {
   expect(asked.filter((one) => one === helper)).toHaveLength(2)
 })
 
-test("older servers have the log, which says what one key has", () => {
+test("with older servers, a read of one key goes through the log, and a read of several is refused", () => {
   const { byLog, told } = looking({ s1: older, s2: older, s3: older }, [["k"], ["k", "l"]])
   expect(told).toEqual([[null], "not done: its program is older"])
   // A session, and the read.
   expect(byLog).toBe(2)
 })
 
-test("the log says whether keys have ended, and then they can be seen", () => {
+test("a read of keys that may have expired writes a log entry, and is then retried", () => {
   const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], {
     type: "refused",
     reason: isDoubted
@@ -85,6 +85,6 @@ test("the log says whether keys have ended, and then they can be seen", () => {
   expect([told, byLog, asked.length]).toEqual([[["a", null]], 2, 2])
 })
 
-test("nobody says anything: refused in time", () => {
+test("a read fails as not done if no server replies", () => {
   expect(looking({}, [["k", "l"]]).told).toEqual([expect.stringMatching(/^not done: /)])
 })

@@ -34,7 +34,7 @@ const plainlyAt = (
 
 const keys = ["k", "é", "€", "👩‍🚀", "ключ", "", "a", "b"]
 
-test("what a client with a session writes, knowing one server, a plain one reads at any, and the other way round", async () => {
+test("the library, given one server, and Redis clients at any server read each other's writes", async () => {
   expect(new Set(keys.map((key) => shardOf(key, 4))).size).toBe(4)
   const client = connect({ servers: [address("s5")] })
   for (const key of keys) await client.put(key, `${key}!`)
@@ -48,7 +48,7 @@ test("what a client with a session writes, knowing one server, a plain one reads
   await client.close()
 })
 
-test("commands with several keys do what they do of one group", async () => {
+test("commands with several keys reply as in an unsharded cluster", async () => {
   await plainly("s1", ...keys.map((key) => ["SET", key, "v"]))
   expect(
     await plainly("s3", ["EXISTS", "none", ...keys], ["DEL", "k", "none", "ключ"], ["EXISTS", ...keys], [
@@ -64,7 +64,7 @@ test("commands with several keys do what they do of one group", async () => {
   ])
 })
 
-test("a shard that moves, also more than once, is asked for where it is", async () => {
+test("clients follow a shard through several migrations, and each write takes effect once", async () => {
   const client = connect({ servers: [address("s1")] })
   for (const group of [1, 0, 1]) {
     await Promise.all([

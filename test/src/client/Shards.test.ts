@@ -44,7 +44,7 @@ const opened = (servers: ShardedServers) =>
   )
 
 describe("a clerk", () => {
-  test("learns of shards by its first request, and has one session with each that it needs", () => {
+  test("discovers sharding with its first request, and opens one session for each shard that it uses", () => {
     const servers = new ShardedServers()
     const told = run(
       servers,
@@ -59,7 +59,7 @@ describe("a clerk", () => {
     expect(servers.attempts.filter(({ shard }) => shard === undefined)).toHaveLength(1)
   })
 
-  test("that knows one server is led to the others", () => {
+  test("that knows one server is redirected to the others", () => {
     const servers = new ShardedServers()
     servers.ids = ["s2"]
     expect(
@@ -71,7 +71,7 @@ describe("a clerk", () => {
     expect(servers.attempts.map(({ server }) => server)).toEqual(["s2", "s2", "s6", "s4", "s4", "s4"])
   })
 
-  test("asks again after a move with the same command, which takes effect once", () => {
+  test("retries the same command after a migration, and the command takes effect once", () => {
     const servers = new ShardedServers()
     const told = run(
       servers,
@@ -97,7 +97,7 @@ describe("a clerk", () => {
     expect(opened(servers)).toEqual([])
   })
 
-  test("finds a shard soon after it arrives, three moves in a row, also if servers elsewhere say nothing", () => {
+  test("finds a shard soon after each of three migrations, even if some servers are down", () => {
     const servers = new ShardedServers()
     const told = run(
       servers,
@@ -118,7 +118,7 @@ describe("a clerk", () => {
     expect(told.waits.filter((wait) => wait < 380 || wait > 440)).toEqual([])
   })
 
-  test("doesn't believe for ever that a shard will arrive", () => {
+  test("stops waiting at a partitioned server that still expects the shard", () => {
     const servers = new ShardedServers()
     const told = run(
       servers,
@@ -139,7 +139,7 @@ describe("a clerk", () => {
     expect(told.took).toBeLessThan(1_100)
   })
 
-  test("says that nothing was done when the shard never arrives", () => {
+  test("fails with Unavailable if the shard never arrives", () => {
     const servers = new ShardedServers()
     servers.groups[1]!.splice(1)
     const told = run(
@@ -161,7 +161,7 @@ describe("a clerk", () => {
     })
   })
 
-  test.each([2, 300])("says so when no group has the shard yet, and answers take %i ms", (latency) => {
+  test.each([2, 300])("reports that no group has the shard yet, with a latency of %i ms", (latency) => {
     const servers = new ShardedServers()
     servers.holder.fill(-1)
     servers.latency = () => latency
@@ -172,7 +172,7 @@ describe("a clerk", () => {
       })
   })
 
-  test("of whose two groups one is dead has commands done by the other at once", () => {
+  test("gets replies from one group without delay while the other group is down", () => {
     const servers = new ShardedServers()
     const told = run(
       servers,
@@ -199,7 +199,7 @@ describe("the clerks of a server", () => {
     return run(servers, Gateway.use(work).pipe(Effect.provide(layerClerks("s1"))))
   }
 
-  test("have their own session in each shard, and a dead group's commands take no places from the others", () => {
+  test("have separate sessions for each shard, so commands for a dead group delay no others", () => {
     const servers = new ShardedServers()
     const told = pooled(servers, (pool) =>
       Effect.gen(function*() {
@@ -230,7 +230,7 @@ const events = fc.array(
   { maxLength: 12 }
 )
 
-test("each command takes effect once if it was answered, never if not done, and at most once if unknown", () => {
+test("a command takes effect once if acknowledged, never if refused, and at most once if its outcome is unknown", () => {
   const outcomes = new Set<string>()
   fc.assert(
     fc.property(events, fc.nat(100), (events, seed) => {

@@ -1,5 +1,5 @@
-// Goal: what a client changes in several shards takes effect at one moment or never, whoever is in the way, and whoever is gone in the
-// middle of it. Method: accounts in four shards, transfers between them, and clients that end at any time, on virtual time.
+// Goal: a write to several shards is atomic, despite conflicts and clients that crash. Method: transfers between
+// accounts in four shards, by clients that stop at any moment, on virtual time.
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -85,7 +85,7 @@ describe("a swap of keys in several shards", () => {
 })
 
 test.each(protocols)(
-  "Keys of several shards end when a swap says so, and no later for being locked (%s)",
+  "Keys in several shards expire as a swap sets their TTLs, and locking does not extend them (%s)",
   (protocol) => {
     const servers = clusterWith(protocol)
     const [a, b, c] = accounts as [string, string, string]
@@ -125,7 +125,7 @@ test.each(protocols)(
 )
 
 test.each(protocols)(
-  "What keys of several shards have left is seen at one moment, and a swap can ask for it (%s)",
+  "The expiry times of keys in several shards are read atomically, and a swap can compare them (%s)",
   (protocol) => {
     const servers = clusterWith(protocol)
     const [a, b] = accounts as [string, string]
@@ -176,7 +176,7 @@ const deposit = (pool: Gateway["Service"], account: string) =>
 const time = (most: number) => fc.integer({ min: 1, max: most })
 
 test.each(protocols)(
-  "Transfers by many clients, some of which vanish, neither make nor lose anything, and leave no locks (%s)",
+  "Transfers by many clients, some of which crash, preserve the total and leave no locks (%s)",
   (protocol) => {
     let [done, gone] = [0, 0]
     fc.assert(

@@ -87,11 +87,11 @@ test.each<[Script, boolean | string, string]>([
     "prepare 2, decide 10, settle 10, abort 2"
   ],
   [{ commit: ["lost"] }, true, "prepare 2, decide 10, commit 2"]
-])("%j", (script, told, sent) => {
+])("the script %j gives the expected result and requests", (script, told, sent) => {
   expect(run(script, (transact) => transact)).toMatchObject({ told, sent })
 })
 
-test("a caller that is interrupted during `decide` leaves the home to say what happened", () => {
+test("a caller that is interrupted during `decide` asks the primary shard for the outcome", () => {
   const interrupted = (transact: Effect.Effect<unknown>) =>
     Effect.flatMap(Effect.forkChild(transact), (fiber) => Effect.delay(Fiber.interrupt(fiber), 15))
   expect(run({}, interrupted).sent).toBe("prepare 2, decide 10, settle 10, commit 2, forget 10")
@@ -118,14 +118,17 @@ describe("Sessions", () => {
     expect(slots).toEqual(["10:1:1 2:1", "10:3:1 4:1"])
   })
 
-  test.each(["prepare", "decide"] as const)("that `%s` finds gone are replaced, with the idle ones", (type) => {
-    const script: Script = { [type]: ["yes", "yes", "unknown"] as Array<Fate> }
-    const { slots, told } = run(
-      script,
-      (transact) => Effect.andThen(Effect.all([transact, transact], { concurrency: 2 }), transact)
-    )
-    expect([told, slots.slice(2)]).toEqual([true, ["10:3:2 4:2", type === "prepare" ? "10:3:3 5:1" : "10:5:1 4:3"]])
-  })
+  test.each(["prepare", "decide"] as const)(
+    "that `%s` finds expired are replaced, and so are the idle ones",
+    (type) => {
+      const script: Script = { [type]: ["yes", "yes", "unknown"] as Array<Fate> }
+      const { slots, told } = run(
+        script,
+        (transact) => Effect.andThen(Effect.all([transact, transact], { concurrency: 2 }), transact)
+      )
+      expect([told, slots.slice(2)]).toEqual([true, ["10:3:2 4:2", type === "prepare" ? "10:3:3 5:1" : "10:5:1 4:3"]])
+    }
+  )
 })
 
 const whole: Swap = {
@@ -170,7 +173,7 @@ describe("On the wire", () => {
     "decide id 1 toString k",
     "decide id 1 last k -1",
     "decide id 1 until k soon"
-  ])("%j is no request", (text) => {
+  ])("%j is refused as a request", (text) => {
     expect(transactionIn(text.split(" "))).toBeUndefined()
   })
 })

@@ -1,5 +1,5 @@
-// Goal: the bounded paths take the steps that make them correct, also beside older servers and when a step fails.
-// Method: commands on a map in memory, and a server's client with scripted servers on virtual time.
+// Goal: the fallbacks that bound the retries of a read or write stay correct, also with older servers and when a step
+// fails. Method: commands on a store in memory, and a server's client with scripted servers on virtual time.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import { describe, expect, test } from "vitest"
@@ -58,7 +58,7 @@ describe("A listing of a shard", () => {
       shards: 1
     })
 
-  test("reads the undecided keys afterwards", () => {
+  test("reads the keys of pending transactions after the page", () => {
     const undecided = [lockOf("created"), lockOf("deleted")]
     const replies: Record<string, Values> = {
       [openPartName(1, 0, 0)]: [null, "1", ...undecided],
@@ -137,7 +137,7 @@ describe("The client inside a server", () => {
     expect(run(reservedPut, (step) => step === "use" ? older : undefined).steps).toEqual(["write", "use", "put", "end"])
   })
 
-  test("reads keys that are always locked by the log, or under a reservation", () => {
+  test("reads one key that stays locked through the log, and several under a reservation", () => {
     const look = (_: string, steps: ReadonlyArray<string>): Answer<Values> =>
       steps.at(-1) === "read" ? { type: "replied", reply: ["a", "b"] } : { type: "busy", locked: true }
     expect(run((gateway) => gateway.read(["k"]), undefined, look)).toEqual({ result: [null], steps: ["get"] })

@@ -28,7 +28,7 @@ test.each([
   ["ERR syntax error", knowsNoOperation],
   ["ERR unknown command", knowsNoCommand],
   ["ERR max number of clients reached", hasNoRoom]
-])("text %# stays, and the manual has it", (released, text) => {
+])("error text %# is unchanged, and the manual lists it", (released, text) => {
   expect(text).toBe(released)
   expect(manual).toContain(`\`${released}\``)
 })

@@ -1,5 +1,5 @@
-// Goal: clients that run transactions notice when these aren't what they should be, and find nothing wrong where they are. Method: the
-// workloads of the nemesis on virtual time, also with clients that lock nothing, or whose writes don't say the token of their lock.
+// Goal: the transaction workloads detect broken isolation, and pass correct transactions. Method: the workloads of the
+// nemesis on virtual time, also with clients that take no locks or omit the fencing token.
 import * as Clock from "effect/Clock"
 import { Effect, Exit, Fiber } from "effect"
 import { readFileSync } from "node:fs"
@@ -72,7 +72,7 @@ const withoutLocks = ({ execute, get }: Clerk) =>
   })
 
 describe.each(["append", "bank"] as const)("%s", (name) => {
-  test("holds where transactions are what they should be", () => {
+  test("passes with correct transactions", () => {
     const { answered, judged, ...found } = run(name, byClerk)
     expect([judged.verdict, judged.anomalies, found]).toEqual(["ok", [], {
       isRead: true,
@@ -82,7 +82,7 @@ describe.each(["append", "bank"] as const)("%s", (name) => {
     expect(answered).toBeGreaterThan(40)
   })
 
-  test("is broken by clients that lock nothing", () => {
+  test("finds anomalies with clients that take no locks", () => {
     const { complaints, judged } = run(name, withoutLocks)
     expect([judged.verdict, judged.anomalies.length > 0]).toEqual(["illegal", true])
     if (name === "bank")
@@ -91,7 +91,7 @@ describe.each(["append", "bank"] as const)("%s", (name) => {
 })
 
 test.each(["append", "bank", "lock"] as const)(
-  "%s: somebody with patience is first, and tells how long an answer takes",
+  "%s: a first transaction with a long timeout measures the latency, which sets the clients' timeout",
   async (name) => {
     let time = 0
     const told: Array<number> = []
@@ -124,13 +124,13 @@ describe("lock", () => {
     return { holders, ...run("lock", holders.kinds.clerk) }
   }
 
-  test("holders that stand still for too long are refused, and nothing is wrong", () => {
+  test("holders that pause beyond their lease are fenced, and the history is valid", () => {
     const { answered, complaints, holders, isRead, judged, linearizable } = holdersWith(true)
     expect([judged.verdict, linearizable, isRead, complaints]).toEqual(["ok", "ok", true, []])
     expect([answered > 40, holders.refused > 0]).toEqual([true, true])
   })
 
-  test("writes that don't say the token undo those of newer holders", () => {
+  test("writes without a fencing token overwrite those of newer holders, and the check detects it", () => {
     const { complaints, judged, linearizable } = holdersWith(false, 20)
     expect([judged.verdict, linearizable]).toEqual(["illegal", "illegal"])
     expect(complaints[0]).toMatch(

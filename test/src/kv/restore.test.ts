@@ -1,5 +1,5 @@
-// Goal: every state that entries can reach comes out of its snapshot and through a migration, and a large snapshot is
-// decoded in slices. Method: random logs with numbers at the edges; counts of slices.
+// Goal: every reachable state survives a snapshot and a migration, and a large snapshot is decoded in slices. Method:
+// random logs with extreme numbers; counts of slices.
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { decode } from "../../../src/kv/Encoding.ts"
@@ -29,7 +29,7 @@ const stateAfter = <State, R>(machine: Machine<State, R, unknown>, requests: Rea
     machine.init
   )
 
-describe("numbers at the edges", () => {
+describe("with extreme numbers", () => {
   const edge = fc.constantFrom(
     1,
     2,
@@ -66,7 +66,7 @@ describe("numbers at the edges", () => {
     .map((requests) => stateAfter(group, [start, served(open), served(open), ...requests]))
   const pieceSize = fc.integer({ min: 1, max: 40 })
 
-  test("a map's snapshot gives the same state", () => {
+  test("the store's snapshot gives the same state", () => {
     fc.assert(fc.property(fc.array(request), pieceSize, (requests, size) => {
       const state = stateAfter(mapMachine, [open, open, ...requests])
       expect(mapMachine.fromPieces([...mapMachine.piecesOf(state, size)])).toEqual(state)
@@ -104,7 +104,7 @@ describe("numbers at the edges", () => {
     )
   })
 
-  test("an entry with an unsafe number is still no request, as on earlier versions", () => {
+  test("an entry with an unsafe integer is not decoded as a request, as in earlier versions", () => {
     expect(decode("*1 swap 1 1 1 0 0 1 1:k 9007199254740991 ")).toBeDefined()
     for (const life of ["9007199254740992", "1e+21", "Infinity"])
       expect(decode(`*1 swap 1 1 1 0 0 1 1:k ${life} `)).toBeUndefined()
@@ -144,7 +144,7 @@ describe("a large snapshot", () => {
     expect(step.value).toEqual(state)
   }
 
-  test("of a map is read in slices", () => expectSlices(mapMachine, [open, fill]))
+  test("of the store is read in slices", () => expectSlices(mapMachine, [open, fill]))
   test("of a group is read in slices", () => expectSlices(group, [start, served(open), served(fill)]))
 })
 
@@ -154,7 +154,7 @@ describe("tables", () => {
   const measure = (value: number): number => value
   const weight = (name: string, value: number): number => name.length + value
 
-  test("a builder makes the table that `set` makes, of entries in any order", () => {
+  test("a builder gives the same table as `set`, for entries in any order", () => {
     fc.assert(fc.property(entries, (all) => {
       const table = Table.tableOf(all, measure)
       for (const order of [all, Table.walk(table)]) {

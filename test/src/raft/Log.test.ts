@@ -1,4 +1,5 @@
-// Goal: where two logs differ is found, whatever pages they share. Method: a log of some pages, changed in every place.
+// Goal: `firstDifference` finds where two logs differ, whether or not they share pages. Method: a log of several pages,
+// changed at every index.
 import { expect, test } from "vitest"
 import { lastIndex, replaceAfter } from "../../../src/raft/Server.ts"
 import type { Entry, Log } from "../../../src/raft/Server.ts"
@@ -8,7 +9,7 @@ const entries = (count: number, term = 1): ReadonlyArray<Entry> =>
   Array.from({ length: count }, () => ({ term, type: "command", value: "v" }))
 const copy = (log: Log): Log => logOf(log.lastIncludedIndex, log.lastIncludedTerm, entriesOf(log))
 
-test("logs differ where the first entry is another, or where one ends, also when the other was made of it", () => {
+test("two logs differ at the first unequal entry or where one ends, whether or not they share pages", () => {
   const log = logOf(7, 1, entries(300))
   expect([lastIndex(log), firstDifference(log, log), firstDifference(log, copy(log))]).toEqual([
     307,
@@ -28,7 +29,7 @@ test("logs differ where the first entry is another, or where one ends, also when
   }
 })
 
-test("what a snapshot has replaced isn't compared, and no snapshot goes back", () => {
+test("compacted entries are not compared, and a log with an earlier snapshot differs from index 1", () => {
   const [early, late] = [logOf(0, 0, entries(300)), logOf(200, 1, entries(100))]
   expect([firstDifference(early, late), firstDifference(late, early)]).toEqual([Infinity, 1])
   expect(firstDifference(early, logOf(200, 1, entries(100, 2)))).toBe(201)

@@ -1,5 +1,5 @@
-// Goal: what the explorer can't see of members, transfers and reads: what is kept beside the log, places, and the forms in which
-// servers of earlier versions know all of it.
+// Goal: the parts of membership, leadership transfer and reads that the explorer does not check: the cached index of
+// the configuration, server addresses, and message formats that earlier versions understand.
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { Campaign, UpdateTerm } from "../../../src/raft/Election.ts"
@@ -58,7 +58,7 @@ describe("The configuration in force", () => {
   )
   const change = fc.record({ entries: fc.array(entry, { maxLength: 4 }), keep: fc.nat(20), snapshots: fc.boolean() })
 
-  test("is the last one up to any index, however the log came to be", () => {
+  test("at each index is the latest one up to that index, after any appends, truncations and snapshots", () => {
     fc.assert(fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
       let s = alone
       for (const { entries, keep, snapshots } of changes) {
@@ -80,7 +80,7 @@ describe("The configuration in force", () => {
     }))
   })
 
-  test("takes a majority of both groups", () => {
+  test("needs a majority of both the old and the new voters, if it is joint", () => {
     const ids = ["s1", "s2", "s3", "s4", "s5"]
     const group = fc.subarray(ids, { minLength: 1 })
     fc.assert(fc.property(group, group, fc.subarray(ids), (old, next, voting) => {
@@ -91,8 +91,8 @@ describe("The configuration in force", () => {
   })
 })
 
-describe("A change", () => {
-  test("keeps the places of those who stay, also in snapshots and what is sent of them", () => {
+describe("A membership change", () => {
+  test("keeps the addresses of the remaining members, also in snapshots and InstallSnapshot messages", () => {
     const places = { s1: "one", s2: "two" }
     const joint = answered(ChangeMembers(alone, ["s2", "s1"], [], { ...places, s9: "nobody's" }))
     expect(InForce(joint)).toEqual(Configuration([["s1"], ["s1", "s2"]], [], places))
@@ -105,13 +105,13 @@ describe("A change", () => {
     expect(InForce(after(Restart(taken)))).toEqual(InForce(back))
   })
 
-  test("that would leave nobody, or changes nothing, isn't begun", () => {
+  test("is refused if it leaves no voter or changes nothing", () => {
     expect([ChangeMembers(alone, [], ["s1"]), ChangeMembers(alone, ["s1"], [])]).toEqual([undefined, undefined])
   })
 })
 
 describe("Servers of earlier versions", () => {
-  test("get the messages that they know, as long as nothing new is in use", () => {
+  test("get messages without new fields while no new feature is in use", () => {
     const leader = after(HeartbeatTimeout(alone))
     expect(Object.keys(Accept(leader, "s2", 1))).not.toContain("round")
     expect(Object.keys(InstallSnapshot(leader, "s1"))).toEqual([
@@ -129,7 +129,7 @@ describe("Servers of earlier versions", () => {
   })
 })
 
-describe("A leader that two others answer", () => {
+describe("A leader with two responsive followers", () => {
   const ids = ["s1", "s2", "s3"]
   const elected = Handle(after(Campaign(InitServer("s1", ids, settings))), {
     type: "RequestVoteResponse",
@@ -140,7 +140,7 @@ describe("A leader that two others answer", () => {
   })
   const leader = answered(elected)
 
-  test("answers a read once a later round is answered, and without asking for as long as its lease", () => {
+  test("confirms a read once a later round is acknowledged, and holds its lease until expiry or a transfer", () => {
     const read = ReadIndex(leader)!
     expect([read.index, Confirmed(leader, read), HoldsLease(leader, 0)]).toEqual([1, false, false])
     const heard = answered(HeartbeatTimeout(leader, 100))
@@ -151,7 +151,7 @@ describe("A leader that two others answer", () => {
     expect(HoldsLease(after(TransferLeadership(heard, "s2")), 101)).toBe(false)
   })
 
-  test("can count on their silence, also when they learn of a later term", () => {
+  test("can rely on its lease, because a follower keeps its leader contact when it learns of a later term", () => {
     const hears = { ...InitServer("s2", ids, settings), leaderContact: true }
     expect(UpdateTerm(hears, 5).leaderContact).toBe(true)
     expect(UpdateTerm({ ...hears, settings: figure2 }, 5).leaderContact).toBe(false)

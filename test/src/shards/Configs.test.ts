@@ -1,5 +1,5 @@
-// Goal: what administrators ask for makes an even configuration with as few moves as can be, and whoever computes it gets the
-// same. Method: all even assignments where they can be listed; beyond, properties of random changes.
+// Goal: an admin request gives a balanced configuration with the fewest moves, and the result is deterministic. Method:
+// all assignments of a few shards; properties of random changes for more.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { change, holderOf, InitConfig, Join, Leave, Move, Rebalance, shardsOf } from "../../../src/shards/Configs.ts"
@@ -27,7 +27,7 @@ const fewestMoves = (holder: Holder, groups: ReadonlyArray<GroupId>): number => 
 }
 
 describe("Rebalance", () => {
-  it("SC.Minimal: no even assignment takes fewer moves: 5 shards, 3 groups and whoever had the shards before", () => {
+  it("SC.Minimal: no balanced assignment needs fewer moves, from any assignment of 5 shards to 3 groups", () => {
     let cases = 0
     for (const groups of subsets([1, 2, 3]).filter(({ length }) => length > 0)) {
       const even = assignments(5, groups).filter((holder) => IsEven(holder, groups))
@@ -43,14 +43,14 @@ describe("Rebalance", () => {
     expect(cases).toBe(7 * 4 ** 5)
   })
 
-  it("SC.LastHolder: without groups nothing moves, and the next group to join gets every shard from where it was", () => {
+  it("SC.LastHolder: no shard moves when the last groups leave, and the next group to join gets them all", () => {
     const two = Join(InitConfig(3), [1, 2])!
     const none = Leave(two, [1, 2])!
     expect(none).toEqual({ num: 2, groups: [], holder: two.holder })
     expect(Join(none, [3])).toEqual({ num: 3, groups: [3], holder: [3, 3, 3] })
   })
 
-  it("is even, with the fewest moves, for 100 shards and 20 groups that come and go", () => {
+  it("is balanced, with the fewest moves, for 100 shards and 20 groups that join and leave", () => {
     const group = fc.integer({ min: 1, max: 20 })
     const wish = fc.oneof(
       {
@@ -92,7 +92,7 @@ describe("Rebalance", () => {
   })
 })
 
-describe("what an administrator asks for", () => {
+describe("an admin request", () => {
   const config = Join(InitConfig(4), [2, 1])!
 
   it("makes the next configuration, whatever the order of the groups", () => {
@@ -103,7 +103,7 @@ describe("what an administrator asks for", () => {
     expect(holderOf(config, 4)).toBe(2)
   })
 
-  it("makes none when it can't be had, or is so already", () => {
+  it("makes no configuration if it is invalid or changes nothing", () => {
     for (const groups of [[], [2], [3, 2]]) expect(Join(config, groups)).toBeUndefined()
     for (const groups of [[], [3], [1, 3]]) expect(Leave(config, groups)).toBeUndefined()
     for (const [s, g] of [[1, 1], [1, 3], [0, 2], [5, 2]] as const) expect(Move(config, s, g)).toBeUndefined()

@@ -1,4 +1,5 @@
-// Goal: what goes into a group's log and into its snapshots comes out again. Method: random requests, with any text; random groups.
+// Goal: a group's log entries and snapshots are decoded to what was encoded. Method: random requests with arbitrary
+// strings; random groups.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import * as Table from "../../../src/kv/Table.ts"
@@ -43,13 +44,13 @@ const request: fc.Arbitrary<StampedRequest> = fc.record({
 const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value)) as A
 
 describe("entries of a group's log", () => {
-  it("decode gives what encode was given", () => {
+  it("are decoded to the request that was encoded", () => {
     fc.assert(fc.property(request, (entry) => {
       expect(plain(decodeRequest(encodeRequest(entry)))).toEqual(plain(entry))
     }))
   })
 
-  it("are the texts that servers have stored", () => {
+  it("keep the encoding that servers have stored", () => {
     const change = {
       opened: 1,
       time: 5,
@@ -71,7 +72,7 @@ describe("entries of a group's log", () => {
     }
   })
 
-  it("any other text is no request", () => {
+  it("are not decoded as requests if they are malformed", () => {
     for (
       const value of [
         "",
@@ -94,7 +95,7 @@ describe("entries of a group's log", () => {
     ) expect(decodeRequest(value), value).toBeUndefined()
   })
 
-  it("a piece is the same after its way to another group; any other text is none", () => {
+  it("carry a migration chunk unchanged, and a malformed chunk is refused", () => {
     fc.assert(fc.property(piece, (one) => {
       expect(plain(pieceIn(pieceText(one)))).toEqual(plain(one))
     }))
@@ -103,7 +104,7 @@ describe("entries of a group's log", () => {
   })
 })
 
-it("a snapshot has all of a group: what it serves, what comes and what leaves, and the shards' own times", () => {
+it("a snapshot keeps a group's served, incoming and outgoing shards, and each shard's log time", () => {
   const group: fc.Arbitrary<Kept> = fc.record({
     config,
     time: fc.nat(),

@@ -19,7 +19,7 @@ const after = (state: GroupState, entry: string | GroupRequest): GroupState => {
 
 const numbersOf = ({ kv, ledger, opened }: Content) => ({ opened, epoch: epochOf(kv), barrier: ledger?.barrier })
 
-test("shards that are served, arrive and leave", () => {
+test("a restore sets the epoch of served, incoming and outgoing shards", () => {
   const content: Content = { ...InitShard, opened: 5, ledger: EmptyLedger }
   const { arriving, leaving, shards } = after({
     ...machine.init,
@@ -32,7 +32,7 @@ test("shards that are served, arrive and leave", () => {
     .toEqual(Array.from({ length: 3 }, () => ({ opened: 1000, epoch: 1000, barrier: 1000 })))
 })
 
-test("a group that was backed up before its first configuration", () => {
+test("a group that was backed up before its first configuration gives the restored epoch to its new shards", () => {
   const join: GroupRequest = { type: "reconfigure", config: { num: 1, groups: [1], holder: [1, 1, 1] } }
   const opened = after(after(after(machine.init, restoredEntry(1000)), join), {
     type: "serve",
@@ -44,7 +44,7 @@ test("a group that was backed up before its first configuration", () => {
   expect([...machine.piecesOf(after(machine.init, join), 1000)].join("")).not.toContain("restored")
 })
 
-test("a clock that is behind does not lower the ids", () => {
+test("a restore with a clock that is behind does not lower the session ids", () => {
   const shards = Table.tableOf([[1, { ...InitShard, opened: 5000 }]])
   expect(Table.get(after({ ...machine.init, shards }, restoredEntry(1000)).shards, 1)!.opened).toBe(5000)
 })

@@ -1,9 +1,9 @@
-// Goal: clients see one map, whatever becomes of groups, their servers and what is under way. Method: random executions, which must
-// be rich; that they notice mistakes the zoo shows.
+// Goal: clients see one key-value store, whatever happens to groups, servers and messages. Method: random executions,
+// which must contain enough migrations and replies. The zoo shows that they detect bugs.
 import { expect, it } from "vitest"
 import { execute, noRichness } from "../../../check/models/shards/Executions.ts"
 
-it("groups answer as a single map does, and shards arrive as they were", () => {
+it("sharded groups reply as a single store does, and shards migrate unchanged", () => {
   const rich = noRichness()
   expect(execute(Array.from({ length: 100 }, (_, n) => n), rich)).toBeUndefined()
   expect(rich.moves).toBeGreaterThan(100)

@@ -1,5 +1,5 @@
-// Goal: a group serves what it has, hands on what is another's, and loses nothing on the way. Method: two groups and a shard
-// that moves from one to the other, entry by entry, in the order of the rules.
+// Goal: a group serves its own shards, migrates the others, and loses no data. Method: one shard migrates between two
+// groups, entry by entry.
 import { describe, expect, it } from "vitest"
 import type { Operation } from "../../../src/kv/Map.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
@@ -52,17 +52,17 @@ const pieces: readonly [Piece, Piece] = [
 ]
 
 describe("a request", () => {
-  it("SKV.AtApply: is refused once the entry before it has given the shard away", () => {
+  it("SKV.AtApply: is refused once an earlier entry has assigned its shard to another group", () => {
     expect(Serve(before, 1, { shard: 2, time: 0, request: append }).says).toMatchObject([{ status: "OK" }])
     expect(Serve(source, 1, { shard: 2, time: 0, request: append }).says).toEqual([{ status: "WRONG_GROUP" }])
   })
 
-  it("SKV.WrongGroup: leaves no trace where the shard isn't", () => {
+  it("SKV.WrongGroup: changes nothing in a group that does not serve its shard", () => {
     for (const [g, i] of [[source, 1], [target, 2]] as const)
       expect(Serve(g, i, { shard: 2, time: 9, request: append }).group).toBe(g)
   })
 
-  it("Txn.Locked: leaves no trace while somebody has locked its key, unless it names the lock", () => {
+  it("Txn.Locked: changes nothing while its key is locked, unless it names the lock", () => {
     const key = "k"
     const serve = (g: Group, operation: Operation) =>
       Serve(g, 1, {
@@ -80,20 +80,20 @@ describe("a request", () => {
   })
 })
 
-describe("a read that is no entry", () => {
-  it("SKV.Look: sees what the group serves, and nothing of what it hands on or awaits", () => {
+describe("a read that bypasses the log", () => {
+  it("SKV.Look: sees served shards, and no outgoing or incoming shard", () => {
     expect(Look(before, 1, 2)).toBe(Table.get(before.shards, 2)!.kv)
     for (const [g, i] of [[before, 2], [source, 1], [target, 2]] as const) expect(Look(g, i, 2)).toBeUndefined()
   })
 })
 
 describe("the next configuration", () => {
-  it("SKV.Freeze: takes away what is another's, and keeps it as it was", () => {
+  it("SKV.Freeze: stops serving a reassigned shard, and keeps an unchanged copy", () => {
     expect(Table.keys(source.shards)).toEqual([1])
     expect(source.leaving).toEqual([{ shard: 2, num: 2, dest: 2, content: Table.get(before.shards, 2) }])
   })
 
-  it("SKV.OneByOne: waits for what is under way to the group, and comes in its order", () => {
+  it("SKV.OneByOne: is applied in order, and waits for incoming shards but not for outgoing ones", () => {
     expect(awaited(target, 2)).toEqual([2])
     expect(Reconfigure(target, 2, third).group).toBe(target)
     expect(Reconfigure(before, 1, third).group).toBe(before)
@@ -104,8 +104,8 @@ describe("the next configuration", () => {
   })
 })
 
-describe("a shard that arrives", () => {
-  it("SKV.EndsTravel: a key lasts as it does where it comes from, whatever was copied of it before", () => {
+describe("an incoming shard", () => {
+  it("SKV.EndsTravel: keeps a key whose TTL was extended after an earlier round had copied it", () => {
     const lasting = (seq: number, life: number, time: number) => ({
       shard: 2,
       time,
@@ -130,7 +130,7 @@ describe("a shard that arrives", () => {
     expect(Table.entries(copied.kv.ends!)).toEqual([["k", 11]])
   })
 
-  it("SKV.NotYet: may come ahead of its configuration, but for its last piece", () => {
+  it("SKV.NotYet: may arrive before its configuration, except for its last chunk", () => {
     const early = Reconfigure(InitGroup(2), 2, first).group
     expect(Install(early, 2, whole)).toEqual({ group: early, says: [] })
     const half = Install(early, 2, pieces[0]).group
@@ -139,7 +139,7 @@ describe("a shard that arrives", () => {
     expect(Install(Reconfigure(half, 2, second).group, 2, pieces[1])).toEqual(Install(target, 2, whole))
   })
 
-  it("SKV.NewCopy: another leader of the source begins anew, and what the former has sent is of no use", () => {
+  it("SKV.NewCopy: is copied again by a new leader of the source, and the old leader's chunks are ignored", () => {
     const [one, two] = pieces
     const half = Install(target, 2, one).group
     const again = Install(half, 2, { ...one, copy: 2, change: { ...one.change, values: Table.empty } }).group
@@ -148,7 +148,7 @@ describe("a shard that arrives", () => {
     expect(Install(half, 2, { ...two, copy: 2 }).group).toBe(half)
   })
 
-  it("SKV.InstallOnce: a late copy changes nothing, and is said to have arrived", () => {
+  it("SKV.InstallOnce: is not overwritten by a late duplicate, which is acknowledged again", () => {
     const { group, says } = Install(target, 2, whole)
     expect(says).toEqual([{ shard: 2, num: 2 }])
     expect(serves(group, 2, 2)).toBe(true)
@@ -156,7 +156,7 @@ describe("a shard that arrives", () => {
     expect(Install(later, 2, whole)).toEqual({ group: later, says })
   })
 
-  it("SKV.InOrder: its pieces make the same of it, whatever comes twice or too early", () => {
+  it("SKV.InOrder: ignores duplicate chunks and chunks that are out of order", () => {
     const [one, two] = pieces
     expect(Install(target, 2, two)).toEqual({ group: target, says: [] })
     const half = Install(target, 2, one)
@@ -166,14 +166,14 @@ describe("a shard that arrives", () => {
     expect(Install(half.group, 2, two)).toEqual(Install(target, 2, whole))
   })
 
-  it("has its sessions: the same command again is the same", () => {
+  it("brings its sessions, so a retried command takes effect once", () => {
     const { group } = Install(target, 2, whole)
     const again = Serve(group, 2, { shard: 2, time: 0, request: append })
     expect(again.says).toEqual([{ status: "OK", session: 1, seq: 1, response: null }])
     expect(Table.get(Table.get(again.group.shards, 2)!.kv.data, "k")).toBe("x")
   })
 
-  it("SKV.Forget: lets its copy go, of that configuration", () => {
+  it("SKV.Forget: is deleted at the source only by an acknowledgement of the same configuration", () => {
     expect(Forget(source, 2, 1).group).toEqual(source)
     expect(Forget(source, 2, 2).group.leaving).toEqual([])
   })

@@ -1,5 +1,5 @@
-// Goal: who goes through all keys of a shard finds those of transactions that were answered, and nothing of what transactions need for
-// themselves. Method: a shard's map in each state that a transaction leaves it in.
+// Goal: a listing of a shard includes the keys of acknowledged transactions, and no lock or record. Method: a shard's
+// store in each state of a transaction.
 import { describe, expect, test } from "vitest"
 import { execute } from "../../../src/kv/Map.ts"
 import type { Data, Operation, Swap } from "../../../src/kv/Map.ts"
@@ -25,13 +25,13 @@ const part = (data: Data, from = 0, count = 100) => {
   return { ...partIn(values), waitsFor }
 }
 
-describe("a shard's keys, and their number", () => {
-  test("without transactions", () => {
+describe("the listing of a shard", () => {
+  test("has all keys and their number, if no transaction is pending", () => {
     expect(part(named)).toEqual({ next: null, size: 3, keys: [...Table.walk(named)].map(([key]) => key), waitsFor: [] })
     expect(part(named, 0, 0)).toMatchObject({ size: 3, keys: [], waitsFor: [] })
   })
 
-  test("locks and records are none of them", () => {
+  test("omits locks and transaction records", () => {
     const data = after(locked({ op: "swap", from: [], to: [["one", "w"]] }), {
       op: "put",
       key: recordOf("1.0.y"),
@@ -42,7 +42,7 @@ describe("a shard's keys, and their number", () => {
     expect(part(data).keys.toSorted()).toEqual(["one", "three", "two"])
   })
 
-  test("a key that may be there by now, or gone, is waited for", () => {
+  test("waits for a key that a pending transaction creates or deletes", () => {
     const comes = locked({ op: "swap", from: [], to: [["four", "w"], ["one", "w"]] })
     const goes = locked({ op: "swap", from: [], to: [["two", null], ["five", null]] })
     for (const count of [0, 100])
@@ -53,7 +53,7 @@ describe("a shard's keys, and their number", () => {
     })
   })
 
-  test("also where its lock is in another part", () => {
+  test("waits for such a key in the key's own page, wherever its lock is", () => {
     const data = locked({ op: "swap", from: [], to: [["four", "w"]] })
     const parts: Array<ReturnType<typeof part>> = []
     for (let from: number | null = 0; from !== null; from = parts.at(-1)!.next) parts.push(part(data, from, 1))
@@ -64,14 +64,14 @@ describe("a shard's keys, and their number", () => {
     expect(parts.flatMap(({ waitsFor }) => waitsFor)).toEqual(["four"])
   })
 
-  test("at the home of a transaction, from its commitment on", () => {
+  test("counts a new key in the transaction's primary shard as soon as it commits", () => {
     const swap: Swap = { op: "swap", from: [], to: [["four", "w"]] }
     const begun = after(named, LockKeys("1.0.x", "four", swap))
     expect(part(after(begun, Commit("1.0.x", "four", swap, ["four"])))).toMatchObject({ size: 4, waitsFor: [] })
   })
 })
 
-test("keys are found anew where a table has changed, and only there", () => {
+test("a cached scan visits only the changed parts of a table", () => {
   const looked: Array<string> = []
   const find = cachedScan((key) => {
     looked.push(key)

@@ -1,5 +1,5 @@
-// Goal: intents and records are part of a shard wherever it goes, count toward the quota, and come of the lock protocol's values.
-// Method: a group's machine, with entries as they are encoded.
+// Goal: intents and records survive snapshots and migrations, count towards the quota, and are converted from the lock
+// protocol's values. Method: a group's state machine, with encoded entries.
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { transactionIn, transactionArguments } from "../../../src/client/transactionArguments.ts"
@@ -144,7 +144,7 @@ test("after any entries, a snapshot and a migration in rounds of small chunks gi
   for (const count of Object.values(met)) expect(count).toBeGreaterThan(20)
 })
 
-test("entries with intents have the texts that servers have stored, and a type that earlier versions refuse", () => {
+test("entries with intents keep their stored encoding, and have a type that earlier versions refuse", () => {
   const stored: ReadonlyArray<readonly [GroupRequest, string]> = [
     [{ type: "reconfigure", config, converted: true }, "***start 7 1 1 1 2 1 1 "],
     [
@@ -205,7 +205,7 @@ describe("the quota", () => {
   })
 })
 
-test("a leader takes a retried prepare or decide for a copy, but not a settle", () => {
+test("a leader deduplicates a retried prepare or decide, but not a settle", () => {
   const idOf = (request: TransactionRequest) => machine.once!.idOf({ type: "transact", shard: 2, request })
   const decide = { type: "decide", id: "2:1:1", swap: writing([]), participants: [1] } as const
   expect(
@@ -226,7 +226,7 @@ describe("a shard's size", () => {
     expect(size(log)).toEqual({ status: "LOCKED", by: { id: "2:1:2", timeoutMs: 200 } })
   })
 
-  test("says when it counts a key that is due to expire", () => {
+  test("is marked if it counts a key that is due to expire", () => {
     const log = new Log(true)
     log.command(writing([["a", "1"]], { lives: [["a", 5]] }))
     expect([5, 6].map((time) => (size(log, time) as ReadonlyArray<string>).slice(1))).toEqual([["1"], [
@@ -244,7 +244,7 @@ describe("a shard's size", () => {
   })
 })
 
-test("a server takes only well-formed locks and records under reserved names", () => {
+test("a server accepts only well-formed locks and records under reserved names", () => {
   const good = [
     LockKeys("1.0.x", "k", writing([["k", "v"]], { lives: [["k", 5]] })),
     Commit("1.0.x", "k", writing([["k", "v"]]), ["k"])

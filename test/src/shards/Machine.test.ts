@@ -1,4 +1,4 @@
-// Goal: two groups hand a shard on by what their logs say alone. Method: entries as the machine encodes them, applied in order.
+// Goal: log entries alone migrate a shard between two groups. Method: encoded entries, applied in order.
 import { describe, expect, it } from "vitest"
 import type { Command } from "../../../src/kv/Sessions.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
@@ -40,7 +40,7 @@ const put = (seq: number): GroupRequest => {
 }
 
 describe("a group's machine", () => {
-  it("hands a shard on, with the sessions in it, however far the groups' clocks are apart", () => {
+  it("migrates a shard with its sessions, even if the groups' log times are far apart", () => {
     const [source, target] = [new Log(1), new Log(2)]
     expect(source.take({ type: "reconfigure", config: first }, 1_000_000)).toEqual({ status: "IN", num: 1 })
     expect(source.take({ type: "serve", shard: 2, request: { type: "open", timeout: 100 } })).toEqual({

@@ -1,5 +1,5 @@
-// Goal: however a shard changes while it is copied, its pieces amount to what it was when it froze, and little is left then.
-// Method: random requests between the pieces; a large shard of which little changes.
+// Goal: the chunks of a shard that changes during its migration add up to the frozen shard, and few remain to be sent
+// after the freeze. Method: random requests between the chunks; a large shard with few changes.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { apply } from "../../../src/kv/Sessions.ts"
@@ -32,8 +32,8 @@ const withKeys = (content: Content, keys: number, value: string): Content => {
   return { ...content, kv: { ...content.kv, data } }
 }
 
-describe("a copy", () => {
-  it("SKV.CopyAhead: amounts to what the shard was when it froze, whatever happened while it was copied", () => {
+describe("the copy of a migrating shard", () => {
+  it("SKV.CopyAhead: adds up to the frozen shard, whatever was written during the copy", () => {
     const turns = fc.array(
       fc.record({ entries: fc.oneof(log, fc.array(stamped, { maxLength: 5 })), pieces: fc.nat({ max: 4 }) }),
       { maxLength: 8 }
@@ -54,7 +54,7 @@ describe("a copy", () => {
     }))
   })
 
-  it("leaves little for the time in which nobody serves the shard, and says when", () => {
+  it("reports that it is nearly complete when at most two chunks remain for the freeze", () => {
     const copy = new Copy(1, 1000)
     let content = withKeys(InitShard, 1000, "some value")
     let taken = 0
@@ -68,7 +68,7 @@ describe("a copy", () => {
     expect(rest(copy, withKeys(content, 5, "last")).length).toBeLessThanOrEqual(2)
   })
 
-  it("has nothing to say while nothing changes, and is near once the target has everything", () => {
+  it("sends nothing while the shard is unchanged, and is nearly complete once the target has every chunk", () => {
     const copy = new Copy(1, 1000)
     const content = withKeys(InitShard, 100, "some value")
     let taken = 0
@@ -77,7 +77,7 @@ describe("a copy", () => {
     expect(rest(copy, content)).toMatchObject([{ offset: taken, done: true }])
   })
 
-  it("never gets near by waiting when all of a shard changes all the time: then it says so", () => {
+  it("stops waiting to converge if the whole shard keeps changing", () => {
     const copy = new Copy(1, 1000)
     let content = InitShard
     let taken = 0
@@ -86,7 +86,7 @@ describe("a copy", () => {
   })
 })
 
-it("what leaves is what was handed on, and what the next configuration gives to others", () => {
+it("the outgoing shards are the frozen ones and those that the next configuration reassigns", () => {
   const [one, two] = [Join(InitConfig(2), [1])!, Join(Join(InitConfig(2), [1])!, [2])!]
   const group = { ...InitGroup(2), config: one, shards: Table.tableOf([[1, InitShard], [2, InitShard]]) }
   expect(departuresOf(group, 1)).toEqual([])
@@ -95,7 +95,7 @@ it("what leaves is what was handed on, and what the next configuration gives to 
   expect(departuresOf({ ...group, leaving }, 1)).toEqual([{ ...leaving[0], frozen: true }])
 })
 
-it("a group takes a configuration when little is left to copy, here and at its targets, and waits for no one else long", () => {
+it("a group applies a configuration once it and its targets have nearly finished copying, or after a timeout", () => {
   const [there, copies, behind] = [{ num: 2, copies: false }, { num: 1, copies: true }, { num: 1, copies: false }]
   expect(turn(2, true, [])).toBe("now")
   expect(turn(2, true, [there, there])).toBe("now")

@@ -1,4 +1,5 @@
-// Goal: every program that hashes keys finds the same shard. Method: the published FNV-1a of some texts, and bytes as Node has them.
+// Goal: every client and server maps a key to the same shard. Method: published FNV-1a test vectors, and Node's UTF-8
+// encoding.
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { shardOf, shardOfBytes, tagOf } from "../../../src/shards/shardOf.ts"
@@ -8,18 +9,18 @@ import { text } from "../kv/arbitraries.ts"
 /** One more than the hash. */
 const whole = (key: string): number => shardOf(key, 2 ** 32) - 1
 
-it("is FNV-1a in 32 bits", () => {
+it("a key's hash is 32-bit FNV-1a", () => {
   expect([whole(""), whole("a"), whole("foobar")]).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968])
 })
 
-it("is of a key's UTF-8 bytes", () => {
+it("the hash is computed from the key's UTF-8 bytes", () => {
   fc.assert(fc.property(text, (key) => {
     const hash = [...Buffer.from(key, "utf8")].reduce((h, byte) => Math.imul(h ^ byte, 0x01000193), 0x811c9dc5) >>> 0
     expect(whole(key)).toBe(hash)
   }))
 })
 
-it("is the same of a text and of its bytes, as servers have them", () => {
+it("a key has the same shard as a string and as bytes", () => {
   for (const key of ["", "k", "é", "€", "\0\x7f\x80ÿ", "👩‍🚀", "ключ"]) {
     expect(shardOfBytes(Buffer.from(key).toString("latin1"), 1000)).toBe(shardOf(key, 1000))
   }
@@ -28,13 +29,13 @@ it("is the same of a text and of its bytes, as servers have them", () => {
   }))
 })
 
-it("gives each of ten shards its part of a thousand keys", () => {
+it("each of ten shards gets more than 50 of a thousand keys", () => {
   const counts = Map.groupBy(Array.from({ length: 1000 }, (_, n) => shardOf(`key ${n}`, 10)), (s) => s)
   expect([...counts.keys()].sort((a, b) => a - b)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
   for (const keys of counts.values()) expect(keys.length).toBeGreaterThan(50)
 })
 
-it("is that of the hash tag, where there are some, as Redis Cluster says", () => {
+it("with hash tags, a key has the shard of its tag, as in Redis Cluster", () => {
   const tags = {
     "{user1}.name": "user1",
     "cart.{user1}": "user1",

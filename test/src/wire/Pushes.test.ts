@@ -15,7 +15,7 @@ const connect = (count: number): { budget: ByteBudget; all: Array<Pushes>; dropp
 const send = (pushes: Pushes, value: string): boolean =>
   pushes.send(...encodePart(1, { changes: [["k", value]], isLast: true, epoch: 0 }, 2))
 
-it("counts a value once for eighty connections, hands it out in slices, and frees all", () => {
+it("a value pushed to eighty connections is counted once, sent in slices, and freed afterwards", () => {
   const { all, budget, dropped } = connect(80)
   const value = "v".repeat(mebibyte)
   for (const pushes of all) send(pushes, value)
@@ -29,7 +29,7 @@ it("counts a value once for eighty connections, hands it out in slices, and free
   expect(budget.held).toBe(0)
 })
 
-it("drops the connections that have been behind longest, and spares one that has caught up", () => {
+it("a full pool drops the connections that have lagged longest, and keeps one that has caught up", () => {
   const { all, budget, dropped } = connect(5)
   all.forEach((pushes, n) => {
     send(pushes, `${n}`.repeat(mebibyte))
@@ -39,7 +39,7 @@ it("drops the connections that have been behind longest, and spares one that has
   expect(dropped).toEqual([1, 2])
 })
 
-it("ends each claim where its pushes end, also after a slice was taken", () => {
+it("a claim holds only the pushes queued before it, also after a slice was taken", () => {
   const pushes = connect(1).all[0]!
   pushes.send("a".repeat(200_000))
   const taken = pushes.take()

@@ -12,7 +12,7 @@ const buildWith = (source: string): string => {
   return String(execFileSync(process.execPath, ["-p", `require("./src/wire/build.ts").build`], { cwd: root }))
 }
 
-test("the build depends on the sources, and not on their place", () => {
+test("the build id depends on the sources, and not on their directory", () => {
   const build = buildWith("1")
   expect(buildWith("1")).toBe(build)
   expect(buildWith("2")).not.toBe(build)
