@@ -1,5 +1,5 @@
-// Goal: a server's backup routes say truly which state they send, since the command chooses among sources by that.
-// Method: the routes without a socket, over a replica that the test defines.
+// Goal: a server's backup routes report correctly which state they send, because the command chooses its source by
+// that. Method: the routes without a socket, over a fake replica.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"

@@ -1,4 +1,5 @@
-// Goal: a leader makes no change that it wasn't well asked for. Method: its routes, before a replica that takes every wish.
+// Goal: a leader makes a membership change only for a valid request. Method: its routes, over a fake replica that
+// accepts every change.
 import * as Effect from "effect/Effect"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { expect, onTestFinished, test } from "vitest"
@@ -38,7 +39,7 @@ const post = async (path: string, body: string, type = json) => {
   return { code: response.status, answer: await response.json() as unknown, wishes }
 }
 
-test("a wish gets the places that only the cluster file has", async () => {
+test("a change gets the addresses that the request omits from the cluster file", async () => {
   const wish = { voters: ["s1"], learners: ["s2"], places: { s2 } }
   expect(await post("/members", JSON.stringify(wish))).toMatchObject({
     code: 200,
@@ -46,19 +47,19 @@ test("a wish gets the places that only the cluster file has", async () => {
   })
 })
 
-test("a change is guarded unless it is forced", async () => {
+test("a change has the quorum check unless it is forced", async () => {
   const wish = { voters: ["s1"], learners: [] }
   expect((await post("/members", JSON.stringify(wish))).wishes).toMatchObject([{ guarded: true }])
   expect((await post("/members", JSON.stringify({ ...wish, force: true }))).wishes).toMatchObject([{ guarded: false }])
 })
 
-test("a wish for other members than there are is outdated", async () => {
+test("a change that starts from another configuration than the current one is refused as outdated", async () => {
   const from = { voters: [["s1", "s2"]], learners: [] }
   expect(await post("/members", JSON.stringify({ voters: ["s1"], learners: [], from })))
     .toMatchObject({ code: 409, answer: { type: "outdated", configuration: { voters: [["s1"]] } }, wishes: [] })
 })
 
-test("who doesn't lead says who does", async () => {
+test("a server that is not the leader names the leader", async () => {
   expect(await post("/transfer", "{}")).toEqual({
     code: 421,
     answer: { type: "notLeader", leader: "s2" },
@@ -78,7 +79,7 @@ test.each<readonly [body: string, reason: RegExp, type: string]>([
     json
   ],
   ['{"voters":["s1","s3"],"learners":[]}', /^the address of s3 is unknown$/, json]
-])("%s: nothing is changed", async (body, reason, type) => {
+])("the request %s is refused, and changes nothing", async (body, reason, type) => {
   expect(await post("/members", body, type)).toEqual({
     code: 409,
     answer: { type: "refused", reason: expect.stringMatching(reason) },

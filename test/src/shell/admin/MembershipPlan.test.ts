@@ -1,5 +1,5 @@
-// Goal: an administrator's wish gets there in safe steps, wherever it is taken up again. Method: an imagined cluster that does what
-// it is told, from any configuration; and the steps of each wish, as people read them.
+// Goal: a membership plan reaches the administrator's goal in safe steps, from wherever it is resumed. Method: a fake
+// cluster that applies each step, from any configuration; and the steps of each goal, as they are printed.
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import { nextStep } from "../../../../src/shell/admin/MembershipPlan.ts"
@@ -54,30 +54,37 @@ test.each<readonly [what: string, aim: Aim, from: MembersStatus, steps: Readonly
     "until s4 has caught up",
     "s4 votes"
   ]],
-  ["add, who has another disk by now", { type: "add", id: "s4", place, learner: false }, at("s1", "s4.2"), [
-    "s4.2 votes"
-  ]],
+  [
+    "add a server that is a learner with a replaced disk",
+    { type: "add", id: "s4", place, learner: false },
+    at("s1", "s4.2"),
+    [
+      "s4.2 votes"
+    ]
+  ],
   ["add a learner", { type: "add", id: "s4", place, learner: true }, at("s1"), ["s4 becomes a learner"]],
-  ["add, who is there", { type: "add", id: "s1", place, learner: true }, at("s1"), ["no: s1 votes already"]],
+  ["add a server that already votes", { type: "add", id: "s1", place, learner: true }, at("s1"), [
+    "no: s1 votes already"
+  ]],
   ["promote", { type: "promote", ids: ["s4", "s5"] }, at("s1", "s4 s5", "s4"), [
     "until s5 has caught up",
     "s4, s5 vote"
   ]],
-  ["promote nobody", { type: "promote", ids: ["s4"] }, at("s1"), ["no: s4 is not a member (there are s1)"]],
+  ["promote a non-member", { type: "promote", ids: ["s4"] }, at("s1"), ["no: s4 is not a member (there are s1)"]],
   ["remove two in one change", { type: "remove", ids: ["s1", "s2"] }, at("s1 s2.2 s3", "s4"), ["s1, s2.2 go"]],
   ["remove all", { type: "remove", ids: ["s1"] }, at("s1", "s2"), ["no: no voter would be left"]],
   ["move", { type: "move", id: "s2", place }, at("s1 s2.2"), ["s2.2 is reached elsewhere"]],
-  ["move nobody", { type: "move", id: "s2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]],
+  ["move a non-member", { type: "move", id: "s2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]],
   ["replace", { type: "replace", by: "s2.2", place }, at("s1 s2"), [
     "s2.2 becomes a learner",
     "until s2.2 has caught up",
     "s2.2 votes instead of s2"
   ]],
   ["replace a learner", { type: "replace", by: "s2.3", place }, at("s1", "s2.2"), ["s2.3 learns instead of s2.2"]],
-  ["replace nobody", { type: "replace", by: "s2.2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]]
+  ["replace a non-member", { type: "replace", by: "s2.2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]]
 ])("%s", (_, aim, from, steps) => expect(follow(aim, from).steps).toEqual(steps))
 
-test("nothing is begun while a change is under way", () => {
+test("no step begins while a change is in progress", () => {
   const aim: Aim = { type: "remove", ids: ["s1"] }
   const joint = { ...at("s1 s2"), configuration: { voters: [["s1", "s2"], ["s2"]], learners: [] } }
   expect(nextStep(aim, joint).type).toBe("wait")
@@ -110,7 +117,7 @@ const aims: fc.Arbitrary<Aim> = fc.oneof(
   })
 )
 
-test("every wish ends, from anywhere, and touches nobody else", () => {
+test("every plan ends, from any configuration, and changes no other member", () => {
   fc.assert(fc.property(members, aims, (from, aim) => {
     const { end, steps } = follow(aim, from)
     if (steps.at(-1)?.startsWith("no: ")) return

@@ -1,11 +1,12 @@
-// Goal: of two servers one can lose its disk, and nothing that was acknowledged is gone. Method: processes; whoever leads loses its disk
-// right after the last answer, so the other one has what counts in its log only. One line says what to do, and that is done.
+// Goal: one of two servers can lose its disk, and no acknowledged write is lost. Method: real processes. The leader
+// loses its disk right after the last reply, so the survivor has that write only in its log. The test then follows the
+// instruction that is printed.
 import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("one of two goes on alone, and lets the other one in again", async () => {
+test("the survivor of two servers continues alone, and then admits the other one again", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   const both = ["s1", "s2"]

@@ -44,7 +44,7 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
     return validities.map(({ certificate, from, to }) => [certificate, Math.round((to - from) / day)])
   }
 
-  test("the authority that counts is the one above the server that expires first", () => {
+  test("the reported authority is the one in the server's chain that expires first", () => {
     expect(livesOf({ ...good, ca: other.own.cert + good.ca })).toEqual([["server", 365], ["authority", 1000]])
     const { ca: intermediate, cert, key } = new Authority("intermediate", 100, root).issue("s1")
     expect(livesOf({ ca: good.ca, cert: cert + intermediate, key })).toEqual([["server", 365], ["authority", 100]])

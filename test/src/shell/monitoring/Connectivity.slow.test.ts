@@ -1,5 +1,6 @@
-// Goal: a server that is cut off says so itself, one that is well says nothing, and whoever looks after them sees it, too.
-// Method: moments as a server sees them; then processes, one of which has an address where nobody listens.
+// Goal: a server that is cut off logs that, a healthy server logs nothing, and `admin status` shows the problem.
+// Method: chosen samples of a server's contacts; then real processes, one of which has an address where nothing
+// listens.
 import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, test } from "vitest"
 import { connectivityProblem } from "../../../../src/shell/monitoring/Connectivity.ts"
@@ -10,7 +11,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import type { Ports } from "../../../support/ServedCluster.ts"
 
-describe("of a few seconds", () => {
+describe("the diagnosis from a few seconds of samples", () => {
   const seconds = (
     ...moments: ReadonlyArray<readonly [leader: string | null, received: number, ...reaches: ReadonlyArray<string>]>
   ) =>
@@ -20,21 +21,29 @@ describe("of a few seconds", () => {
     )
 
   test.each<[string, string | undefined, string | undefined]>([
-    ["a leader that is answered", seconds(["s1", 1, "s2", "s3"], ["s1", 2, "s2", "s3"]), undefined],
-    ["a follower that reaches one of two", seconds(["s2", 1, "s2"], ["s2", 2, "s2"]), undefined],
-    ["alone in its cluster", seconds(["s1", 0], ["s1", 0]), undefined],
-    ["an election that took place", seconds([null, 1, "s2"], [null, 2, "s2"], ["s2", 3, "s2"]), undefined],
-    ["everybody else is down", seconds([null, 1], [null, 1]), "this server has no leader, and cannot serve clients"],
-    ["no majority", seconds([null, 1, "s2"], [null, 2, "s2"]), "this server has no leader, and cannot serve clients"],
+    ["a leader that gets replies has no problem", seconds(["s1", 1, "s2", "s3"], ["s1", 2, "s2", "s3"]), undefined],
+    ["a follower that reaches one of two peers has no problem", seconds(["s2", 1, "s2"], ["s2", 2, "s2"]), undefined],
+    ["the only server of a cluster has no problem", seconds(["s1", 0], ["s1", 0]), undefined],
+    ["a finished election is no problem", seconds([null, 1, "s2"], [null, 2, "s2"], ["s2", 3, "s2"]), undefined],
     [
-      "nobody gets there",
+      "a server whose peers are all down reports that it has no leader",
+      seconds([null, 1], [null, 1]),
+      "this server has no leader, and cannot serve clients"
+    ],
+    [
+      "a server without a majority reports that it has no leader",
+      seconds([null, 1, "s2"], [null, 2, "s2"]),
+      "this server has no leader, and cannot serve clients"
+    ],
+    [
+      "a server that receives nothing reports that no peer reaches it",
       seconds([null, 1, "s2", "s3"], [null, 1, "s2"]),
       "no peer reaches this server at there:1, although the server reaches s2. Check the address and the firewall"
     ]
   ])("%s", (_, trouble, expected) => expect(trouble).toBe(expected))
 })
 
-test("a server waits for its host's name to be known", async () => {
+test("a server waits until its host names resolve", async () => {
   const asked: Array<string> = []
   await Effect.runPromise(awaitHostResolution(["here", "here", "late"], async (host) => {
     asked.push(host)
@@ -43,7 +52,7 @@ test("a server waits for its host's name to be known", async () => {
   expect(asked).toEqual(["here", "late", "late", "late"])
 })
 
-describe("processes", () => {
+describe("real servers", () => {
   let cluster: ServedCluster | undefined
   afterEach(() => cluster?.remove())
 
@@ -72,7 +81,7 @@ describe("processes", () => {
       : admin(cluster, among)
   }
 
-  test("one that nobody reaches says so, and so does `admin status`", async () => {
+  test("a server that no peer reaches logs that, and `admin status` reports it", async () => {
     const [wrong] = await freePorts(1)
     const { made, servers } = await start((servers) => {
       const { peers, ...others } = servers.s3!
@@ -87,7 +96,7 @@ describe("processes", () => {
     )
   })
 
-  test("one that listens elsewhere than where it is reached is one like the others", async () => {
+  test("a server whose listen address differs from its advertised address is healthy", async () => {
     const { made } = await start((servers) => {
       for (const [id, { clients, http, peers }] of Object.entries(servers)) {
         const named = (address: string) => address.replace("127.0.0.1", "localhost")

@@ -49,7 +49,7 @@ test("errors come first, and a problem names its group", () => {
     .toBe("group 2: the disk is stalled: a write has been pending for 1.5 s\nwarning: late\n")
 })
 
-test("the log names a wavering problem once, and says when the last one has ended", () => {
+test("the log names an intermittent problem once, and says when the last problem has ended", () => {
   const rounds = [[], ["a"], [], ["a"], ["a", "b"], ["b"], [], [], ["a"]]
   const log: Array<string> = []
   const step = logChanges(Effect.sync(() => rounds.shift()!.map(warning)), 2)

@@ -93,7 +93,7 @@ describe("A request that an intent has blocked", () => {
     expect(proposes(write(1, "a"))).toBe(true)
   })
 
-  test("is told a pause that grows with the turns ahead", () => {
+  test("is told to wait longer when more requests are ahead of it", () => {
     const { answerTo } = leader()
     expect(
       [answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map(
@@ -152,7 +152,7 @@ describe("A client that waits", () => {
     expect(listener).toHaveBeenCalledOnce()
   })
 
-  test("keeps its place until its timeout, and passes a client that was woken in vain", () => {
+  test("keeps its place until its timeout, and is woken when the client before it does not retry", () => {
     const { proposes, queue, time, woken } = lineUp()
     queue.ended(1, "intent")
     time.ms = graceMs + 10
@@ -190,7 +190,7 @@ describe("A reservation", () => {
       .toEqual([true, true, false, false])
   })
 
-  test("that is only tried is granted on free keys, and is otherwise refused without a ticket", () => {
+  test("in try mode is granted on free keys, and is otherwise refused without a ticket", () => {
     const { answerTo, proposes } = leader()
     expect(
       [
@@ -207,7 +207,7 @@ describe("A reservation", () => {
     ])
   })
 
-  test("lapses if its holder has gone", () => {
+  test("expires if its holder has gone", () => {
     const { proposes, time } = leader()
     proposes(step(1, "a", "write"))
     time.ms = reservationMs - 10

@@ -13,7 +13,7 @@ import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testServe
 const silently: Fork = (effect) => Effect.runFork(Effect.provideService(effect, References.MinimumLogLevel, "None"))
 const bulkOf = (text: string): string => `$${text.length}\r\n${text}\r\n`
 
-test.each([1, 2, 3, 4])("each reply names its own command (seed %i)", async (seed) => {
+test.each([1, 2, 3, 4])("each reply belongs to the command at its position (seed %i)", async (seed) => {
   const random = new Random(seed)
   const held: Array<() => void> = []
   const soonOrLater = (work: () => void): void => random.percent(30) ? work() : void held.push(work)

@@ -119,7 +119,7 @@ test("fewer commands begin at once after slow replies, and more after fast ones"
   expect(counts).toEqual([5, 1, 2, 3, 5])
 })
 
-test("a crowd of stalled clients holds the queue up for three periods", async () => {
+test("many stalled clients delay the queue by three periods", async () => {
   const { check, connect } = start()
   for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
   const last = connect(set(limit))

@@ -1,5 +1,6 @@
-// Goal: scripts of libraries do what they do in Redis, at one moment. Method: what is called and answered, over a map in memory, as time
-// passes. Their texts are the libraries': test/src/shell/resp/clients tries some of those as they come.
+// Goal: the known scripts of client libraries have the same effect as in Redis, atomically. Method: sequences of calls
+// and replies over a store in memory, while time passes. The tests in test/src/shell/resp/clients run some of the
+// libraries themselves.
 import { expect, test } from "vitest"
 import { libraryScripts } from "../../../../src/shell/resp/LibraryScripts.ts"
 import { runDialogue } from "./dialogue.ts"
@@ -115,5 +116,5 @@ test.each(Object.entries(dialogues))("%s", async (name, steps) => {
   )
 })
 
-test("each of them is tried", () =>
+test("every known library script has a test", () =>
   expect(Object.values(scripts).toSorted()).toEqual([...libraryScripts.keys()].toSorted()))

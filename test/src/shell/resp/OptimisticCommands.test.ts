@@ -1,5 +1,5 @@
-// Goal: commands that meet on a key happen one after the other, as if alone, and cost no more than few entries. Method: many at once
-// over a slow map, beside others who change the same keys; commands that fail, and clients that go away.
+// Goal: concurrent commands on one key are serialized, and take few log entries. Method: many commands at once over a
+// slow store, with other writers of the same keys, commands that throw, and clients that disconnect.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { describe, expect, test } from "vitest"
@@ -21,7 +21,7 @@ const turnsOver = (gateway: MemoryGateway) =>
   new OptimisticCommands({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
 const slowly = () => Effect.sleep(1)
 
-test("64 clients count together, by few entries", async () => {
+test("64 concurrent increments of one key take two writes", async () => {
   const gateway = new MemoryGateway(slowly)
   const turns = turnsOver(gateway)
   const counted = await Effect.runPromise(Effect.forEach(Array(64), () => turns.take(add("k")), { concurrency: 64 }))
@@ -31,7 +31,7 @@ test("64 clients count together, by few entries", async () => {
   expect(gateway.operations.filter(({ op }) => op === "cas")).toHaveLength(2)
 })
 
-test("servers that count on the same keys lose nothing, and nobody waits for ever", async () => {
+test("increments of the same keys through three servers all finish, and none is lost", async () => {
   const gateway = new MemoryGateway(slowly)
   const servers = [turnsOver(gateway), turnsOver(gateway), turnsOver(gateway)]
   const keys = [["a"], ["b"], ["a", "b"], ["b", "c"]]
@@ -42,8 +42,8 @@ test("servers that count on the same keys lose nothing, and nobody waits for eve
   expect(["a", "b", "c"].map((key) => gateway.execute({ op: "get", key }))).toEqual(["90", "135", "45"])
 })
 
-describe("who has no turn", () => {
-  test("a client that goes away leaves the others theirs", async () => {
+describe("a command that does not finish", () => {
+  test("has no effect if it is interrupted in the queue, and the other commands still run", async () => {
     const gateway = new MemoryGateway(slowly)
     const turns = turnsOver(gateway)
     const [first, gone, last] = [add("k"), add("k", "gone"), add("k")].map((job) => Effect.runFork(turns.take(job)))
@@ -53,7 +53,7 @@ describe("who has no turn", () => {
     expect(gateway.execute({ op: "get", key: "gone" })).toBeNull()
   })
 
-  test("a mistake is everybody's who had the turn, and nobody's after that", async () => {
+  test("fails if it throws, and the batches before and after it succeed", async () => {
     const turns = turnsOver(new MemoryGateway(slowly))
     const broken = {
       ...add("k"),

@@ -1,4 +1,4 @@
-// Goal: a client with a session learns what has become of each command. Method: what one types and what comes back.
+// Goal: a client with a session learns the outcome of each command. Method: sequences of commands and their replies.
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import type { Reply } from "../../../../src/kv/Sessions.ts"
@@ -9,8 +9,8 @@ import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { memoryReplica, slowRead, MemoryGateway, testServer } from "./fakes.ts"
 import { runDialogue } from "./dialogue.ts"
 
-describe("of a session", () => {
-  test("each operation has its answer", () =>
+describe("session commands", () => {
+  test("each operation gets its reply", () =>
     runDialogue([
       ["LOCKSTEP.OPEN 60000", ":1"],
       ["LOCKSTEP.DO 1 1 1 get k", "$-1"],
@@ -28,7 +28,7 @@ describe("of a session", () => {
       ["LOCKSTEP.DO 1 12 12 get k", "$1 | z"]
     ]))
 
-  test("asked again it is the same answer, and after that nobody's", () =>
+  test("a retry gets the same reply, or STALE once the client has acknowledged that reply", () =>
     runDialogue([
       ["LOCKSTEP.OPEN 60000", ":1"],
       ["LOCKSTEP.DO 1 1 1 append k v", "+OK"],
@@ -39,7 +39,7 @@ describe("of a session", () => {
       ["LOCKSTEP.DO 7 1 1 get k", "-SESSIONEXPIRED no such session any more"]
     ]))
 
-  test("what makes no sense isn't asked", () => {
+  test("a malformed command is refused without a log entry", () => {
     const numbers = "-ERR session, seq and first are numbers, 1 or more"
     return runDialogue([
       ["LOCKSTEP.OPEN 0", "-ERR timeout is not a number of milliseconds, 1 or more"],
@@ -73,7 +73,7 @@ describe("of a session", () => {
     [{ type: "elsewhere", server: null }, "-WRONGGROUP"],
     [{ type: "busy" }, "-BUSY too much is not committed yet; not taken, ask again later"]
   ])(
-    "%j",
+    "the replica's result %j becomes an error reply",
     (answer, told) =>
       runDialogue(
         [["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]],
@@ -81,7 +81,7 @@ describe("of a session", () => {
       )
   )
 
-  test("LOCKSTEP.READ reads in a mode, several keys at one moment", async () => {
+  test("LOCKSTEP.READ reads in the given mode, and reads several keys atomically", async () => {
     const answers: { readonly [mode in InternalReadMode]?: Answer<Values> } = {
       ends: { type: "replied", reply: ["7 9 a"] },
       scan: { type: "replied", reply: [null, "1", "k"] },
@@ -109,7 +109,7 @@ describe("of a session", () => {
     ], testServer(undefined, undefined, { ...front, shards: 10 }))
   })
 
-  test("LOCKSTEP.READ without a key says how this connection's plain commands read, until RESET", async () => {
+  test("LOCKSTEP.READ without a key sets the read mode of the connection, until RESET", async () => {
     const { service } = new MemoryGateway()
     const modes: Array<InternalReadMode | undefined> = []
     const read: typeof service.read = (keys, _, mode) =>
@@ -141,7 +141,7 @@ describe("of a session", () => {
     ])
   })
 
-  test("clients are told whether hash tags say the shards of keys, and keys of one tag can be looked at together", async () => {
+  test("clients learn whether the cluster uses hash tags, and can read the keys of one tag together", async () => {
     const front: Front["Service"] = {
       ...memoryReplica(),
       read: slowRead(() => Effect.succeed({ type: "replied", reply: ["a", "b"] })),
@@ -158,13 +158,13 @@ describe("of a session", () => {
     ]], testServer(undefined, undefined, { ...front, hashTags: true }))
   })
 
-  test("LOCKSTEP.SERVERS tells where the servers of the latest configuration are", async () => {
+  test("LOCKSTEP.SERVERS lists the addresses of the servers in the latest configuration", async () => {
     await runDialogue([["LOCKSTEP.SERVERS", "*3 | :0 | $17 | s1 127.0.0.1:7001 | $17 | s2 127.0.0.1:7002"]])
     const addresses = Object.assign(new Map([["s2.2", "127.0.0.1:7002"]]), { index: 12 })
     await runDialogue([["LOCKSTEP.SERVERS", "*2 | :12 | $19 | s2.2 127.0.0.1:7002"]], { ...testServer(), addresses })
   })
 
-  test("where the map is shared out: with the shard of a session, or of a command's key", async () => {
+  test("in a sharded cluster, a request goes to the shard of its session or of its key", async () => {
     const asked: Array<number | undefined> = []
     const front: Front["Service"] = {
       id: "s1",

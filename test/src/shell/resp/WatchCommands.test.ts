@@ -40,7 +40,7 @@ describe("LOCKSTEP.WATCH", () => {
     expect(await terminal.hear("LOCKSTEP.UNWATCH 7\r\n")).toBe(":0\r\n")
   })
 
-  test("does not send a watcher to the leader", async () => {
+  test("does not redirect a watcher to the leader", async () => {
     const { source, terminal } = setUp()
     source.onOpen = ({ sink }) => sink.end({ type: "notLeader", leader: "s2", reason: "why" })
     expect(await terminal.hear("LOCKSTEP.WATCH 1 a\r\n")).toBe(

@@ -1,4 +1,4 @@
-// Goal: patterns of keys mean what they mean in Redis. Method: by example, and against regular expressions.
+// Goal: key patterns match as in Redis. Method: examples, and a comparison with regular expressions.
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import { fits } from "../../../../src/shell/resp/glob.ts"
@@ -13,11 +13,11 @@ test.each([
   ["h[b-a\\]]llo", ["hallo", "h]llo"], ["h-llo"]],
   ["\\*\\", ["*\\"], ["**", "a\\"]],
   ["", [""], ["a"]]
-])("%s", (pattern, yes, no) => {
+])("the pattern '%s' matches as in Redis", (pattern, yes, no) => {
   expect([yes.map(fits(pattern)), no.map(fits(pattern))]).toEqual([yes.map(() => true), no.map(() => false)])
 })
 
-test("stars and question marks are regular expressions", () => {
+test("* and ? match as .* and . do in a regular expression", () => {
   const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), maxLength: 8 })
   fc.assert(fc.property(pattern, fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 10 }), (pattern, key) => {
     const expression = new RegExp(`^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`)
@@ -25,7 +25,7 @@ test("stars and question marks are regular expressions", () => {
   }))
 })
 
-test("many stars take no longer than the key is long, times the pattern", () => {
+test("a pattern with a thousand stars is matched without exponential backtracking", () => {
   expect(fits("a*".repeat(1000))("a".repeat(20_000) + "b")).toBe(true)
   expect(fits(`${"a*".repeat(1000)}c`)("a".repeat(20_000))).toBe(false)
 })

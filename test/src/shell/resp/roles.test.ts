@@ -18,7 +18,7 @@ const deniedTo = async (role: Role): Promise<ReadonlyArray<string>> => {
   return listed.filter((_, n) => replies[n]!.startsWith("-NOPERM")).map(({ name }) => name)
 }
 
-test("each role is denied exactly the commands above it", async () => {
+test("each role is denied exactly the commands that need a higher role", async () => {
   expect(await terminalOf("administrator").hear("COMMAND COUNT\r\n")).toBe(`:${listed.length}\r\n`)
   const writes = listed.filter(({ flag }) => flag === "write").map(({ name }) => name)
   expect(await deniedTo("none")).toEqual(listed.map(({ name }) => name))
@@ -35,7 +35,7 @@ test("a read-only client writes neither in a transaction nor after RESET", async
   expect(gateway.operations).toEqual([])
 })
 
-test("the server settles a doubtful expiry for a read-only client, which has no session to do so", async () => {
+test("the server resolves an uncertain expiry through the log for a read-only client, which has no session", async () => {
   const gateway = new MemoryGateway()
   const answer = (): Effect.Effect<Answer<Values>> =>
     Effect.sync(() =>

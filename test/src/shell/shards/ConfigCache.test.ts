@@ -1,5 +1,5 @@
-// Goal: every server learns every configuration, in order, from whichever server of the controller answers.
-// Method: catalogues that exchange messages directly, on virtual time.
+// Goal: every server learns every configuration, in order, from whichever server of the controller replies. Method:
+// caches that exchange messages directly, on virtual time.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { InitKV } from "../../../../src/kv/Sessions.ts"
@@ -21,7 +21,7 @@ const keepUpFor = (ms: number, catalogue: ConfigCache, now: Parameters<typeof sy
   runVirtually(Effect.timeoutOption(keepingUp, ms))
 }
 
-test("configurations that are repeated, late or early are not learnt under a wrong number", () => {
+test("duplicated, late or early configurations are not stored under a wrong number", () => {
   const catalogue = new ConfigCache(2)
   for (const nums of [[2], [1, 1], [3], [0, 1, 2, 4]]) {
     expect(hear(catalogue, { type: "configs", configs: nums.map(config) })).toBeUndefined()

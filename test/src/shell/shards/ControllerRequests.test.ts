@@ -1,5 +1,5 @@
-// Goal: a wish makes one configuration or none, whoever else wishes at the time, and whatever becomes of answers. Method: the
-// controller's map in memory, whose answers are withheld where the story says so.
+// Goal: an admin request makes at most one configuration, despite concurrent requests and lost replies. Method: the
+// controller's store in memory, whose replies the test withholds.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { execute, keysOf } from "../../../../src/kv/Map.ts"
@@ -25,7 +25,7 @@ const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
     return yield* Effect.forEach(wishes, grant)
   }))
 
-test("wishes are granted one after the other", async () => {
+test("successive requests make successive configurations", async () => {
   const controller = new Controller()
   const outcomes = await grant(controller, { type: "join", groups: [1, 2] }, { type: "move", shard: 1, group: 2 }, {
     type: "leave",
@@ -53,7 +53,7 @@ test.each<readonly [wish: Wish, reason: string]>([
   expect(controller.made).toBe(1)
 })
 
-test("of two who write the same number, one thinks again", async () => {
+test("a request that loses the race for a configuration number is recomputed from the winner's configuration", async () => {
   const controller = new Controller()
   controller.before = (request) => {
     if (!isWrite(request)) return
@@ -70,7 +70,7 @@ test("of two who write the same number, one thinks again", async () => {
   }])
 })
 
-test("a lost answer doesn't make a change twice", async () => {
+test("a lost reply does not make a change twice", async () => {
   const controller = new Controller()
   let lost = 0
   controller.instead = (request) => isWrite(request) && ++lost < 3 ? { type: "notLeader", leader: "s1" } : undefined
@@ -79,7 +79,7 @@ test("a lost answer doesn't make a change twice", async () => {
   expect(controller.made).toBe(1)
 })
 
-test("who never hears what became of a change says so, and who doesn't lead takes none", async () => {
+test("a change without a reply is reported as unknown, and a server that is not the leader redirects", async () => {
   const controller = new Controller()
   controller.instead = (request) => isWrite(request) ? { type: "unreachable", reason: "gone" } : undefined
   expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "unknown" }])
@@ -87,7 +87,7 @@ test("who never hears what became of a change says so, and who doesn't lead take
   expect(await grant(controller, { type: "join", groups: [1] })).toEqual([{ type: "notLeader", leader: "s2" }])
 })
 
-test("the latest configuration is the log's, not what a server remembers that was cut off while another one led", async () => {
+test("the latest configuration is read through the log, and not from the stale state of a deposed leader", async () => {
   const controller = new Controller()
   const remembered = Effect.succeed({ state: controller.state, index: 0, term: 1, leader: "s1" })
   await grant(controller, { type: "join", groups: [1] }, { type: "join", groups: [2] })
@@ -100,7 +100,7 @@ test("the latest configuration is the log's, not what a server remembers that wa
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })
 })
 
-test("a server whose disk has stalled answers without waiting for its log", async () => {
+test("a server whose disk has stalled replies without waiting for its log", async () => {
   const controller = new Controller()
   controller.status = { stalledMs: 5000 }
   const replica = { ...controller.replica, applied: Effect.never }

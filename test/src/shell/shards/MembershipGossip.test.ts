@@ -1,5 +1,5 @@
-// Goal: every server learns of membership changes in groups that it is not in, soon, and with few messages when nothing
-// changes. Method: rosters that exchange messages directly, on virtual time.
+// Goal: every server soon learns of membership changes in groups that it is not in, and sends few messages when nothing
+// changes. Method: instances of `GroupMembership` that exchange messages directly, on virtual time.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
@@ -66,7 +66,7 @@ const askedBy = (roster: GroupMembership, change: () => void): ReadonlyArray<str
     return intervals
   }))
 
-test("a server asks one other server at a time, in turn, and all of them when it has news", () => {
+test("a server polls one peer at a time, in turn, and all peers when it knows of a change", () => {
   const roster = newRoster()
   expect(askedBy(roster, () => roster.learn("1", enrolled(3, "s1"))))
     .toEqual(["s2 s3", "s2", "s3", "s2", "s2 s3", "s3"])

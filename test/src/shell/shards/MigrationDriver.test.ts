@@ -1,5 +1,6 @@
-// Goal: shards move with all that they have, whatever gets lost and whoever leads; few pieces at a time; and one dead group holds up
-// nobody else. Method: the servers' part as it runs, between logs in memory, on virtual time (InMemoryGroups.ts).
+// Goal: shards migrate with all their data, despite lost messages and leader changes, with few chunks in flight; and a
+// group that is down blocks no other. Method: the production migration code between logs in memory, on virtual time
+// (InMemoryGroups.ts).
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
@@ -38,7 +39,7 @@ const until = (holds: () => boolean): Effect.Effect<void> =>
     }
   })
 
-test("shards arrive whole though mail is lost, and leaders change on both sides", () => {
+test("shards arrive complete although messages are lost and leaders change on both sides", () => {
   const groups = new InMemoryGroups(2)
   const [one, two] = [groups.logs.get(1)!, groups.logs.get(2)!]
   groups.run(Effect.gen(function*() {
@@ -59,7 +60,7 @@ test("shards arrive whole though mail is lost, and leaders change on both sides"
   expect([one, two].map(({ state }) => [state.config.num, state.arriving.size])).toEqual([[3, 0], [3, 0]])
 })
 
-test("a shard is served while it is copied, piece by piece", () => {
+test("a shard is served while it is copied in chunks", () => {
   const groups = new InMemoryGroups(2)
   const [one, two] = [groups.logs.get(1)!, groups.logs.get(2)!]
   let sent = 0
@@ -91,7 +92,7 @@ test("a shard is served while it is copied, piece by piece", () => {
   expect(pause).toBeLessThan(50)
 })
 
-test("a group that is down holds up no move between others, and catches up when it is back", () => {
+test("a group that is down blocks no migration between other groups, and catches up when it is back", () => {
   const groups = new InMemoryGroups(3)
   const [one, two, three] = [1, 2, 3].map((g) => groups.logs.get(g)!) as [LogInMemory, LogInMemory, LogInMemory]
   three.leader = null

@@ -95,10 +95,10 @@ describe("The target's leader", () => {
   })
 })
 
-describe("Chunks in flight", () => {
+describe("The window of chunks in flight", () => {
   const large = 200_000
 
-  test("of a served shard are one while clients may be active, and a megabyte once both sides are idle", () => {
+  test("is one chunk for a served shard while clients may be active, and a megabyte once both sides are idle", () => {
     const { hear, tick } = queueOf(departure(1, 20, false, large))
     tick(0)
     expect(hear(1, expects(0))).toEqual(["a 1.0"])
@@ -107,7 +107,7 @@ describe("Chunks in flight", () => {
     expect(hear(1, expects(3, { idle: true }))).toEqual(["a 1.8"])
   })
 
-  test("of frozen shards share two megabytes, which served shards do not take from them", () => {
+  test("is two megabytes for all frozen shards together, and served shards do not count in it", () => {
     const { hear, tick } = queueOf(
       departure(1, 20, true, large),
       departure(2, 20, true, large),
@@ -120,7 +120,7 @@ describe("Chunks in flight", () => {
     expect(hear(1, expects(2), "a", 1)).toEqual(["a 1.11", "a 1.12"])
   })
 
-  test("are bounded in number too, however small they are", () => {
+  test("also bounds the number of chunks, however small they are", () => {
     const { hear, tick } = queueOf(departure(1, 20, false))
     tick(0)
     expect(hear(1, expects(0))).toHaveLength(8)
@@ -146,12 +146,15 @@ describe("A transfer", () => {
     }
   })
 
-  test.each<MigrationReply>([{ type: "arrived" }, expects(1, { copy: term + 1 })])("rests 1 s after %j", (opinion) => {
-    const { hear, tick } = started()
-    expect([hear(5, opinion), tick(1_004), tick(1_005)]).toEqual([[], [], ["a offer 1"]])
-  })
+  test.each<MigrationReply>([{ type: "arrived" }, expects(1, { copy: term + 1 })])(
+    "waits 1 s after the reply %j",
+    (opinion) => {
+      const { hear, tick } = started()
+      expect([hear(5, opinion), tick(1_004), tick(1_005)]).toEqual([[], [], ["a offer 1"]])
+    }
+  )
 
-  test("takes neither another copy's offset nor another shard's for an acknowledgement", () => {
+  test("does not treat the offset of another copy or shard as an acknowledgement", () => {
     const { hear, tick } = started()
     expect([hear(1, expects(2, { copy: term - 1 })), hear(1, expects(2), "a", 9), tick(60)])
       .toEqual([[], [], ["a offer 1"]])

@@ -64,7 +64,7 @@ test.each<readonly [string, Scenario]>([
   ["writes only to the migrating shard", { client: writesTo(1, 1) }],
   ["writes to a group on other servers", { client: writesTo(3, 4) }],
   ["a request every 200 ms", { client: writesTo(1, 2), everyMs: 200 }]
-])("a copy hardly rests with %s", (_, scenario) => {
+])("a copy is hardly throttled with %s", (_, scenario) => {
   expect(migrate(scenario).roundTrips).toBeLessThan(1)
 })
 
@@ -96,7 +96,7 @@ test.each<readonly [string, Scenario]>([
   expect(roundTrips).toBeLessThan(11)
 })
 
-test("the copies to several targets rest together", () => {
+test("the copies to several targets share one throttle", () => {
   // Two chunks are in flight at a time, one to each target.
   expect(migrate({ client: readsAtSource, leave: true }).roundTrips).toBeGreaterThan(9.5 / 2)
 })

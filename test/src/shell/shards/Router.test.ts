@@ -1,4 +1,5 @@
-// Goal: a request gets to the group that has its shard, also while groups are configurations apart. Method: what one process knows.
+// Goal: a request reaches the group that has its shard, also while groups are in different configurations. Method: the
+// router of one process, with chosen configurations for its groups.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { isValues } from "../../../../src/client/Frontend.ts"
@@ -30,21 +31,21 @@ const where = (...here: ReadonlyArray<readonly [GroupId, num: number]>): GroupId
     }))
   }, 4)
 
-test("the configurations", () => {
+test("the test's configurations assign shard 4 to groups 1, 3, 2 and 3 in turn", () => {
   expect(Array.from({ length: 5 }, (_, n) => catalogue.at(n)!.holder[3])).toEqual([null, 1, 3, 2, 3])
 })
 
 test.each<readonly [string, expected: GroupId, here: ReadonlyArray<readonly [GroupId, num: number]>]>([
-  ["without groups: as the latest configuration says", 3, []],
-  ["with its group, which is behind: that one still serves it", 1, [[1, 1]]],
-  ["with a group that waits for it: whoever had it before", 1, [[3, 2]]],
-  ["with a group that is to get it later: whoever has it by the group's configuration", 1, [[3, 1]]],
-  ["with a group that has handed it on: as the latest configuration says", 3, [[1, 2]]]
+  ["a process without groups routes by the latest configuration", 3, []],
+  ["a lagging local group that still serves the shard gets the request", 1, [[1, 1]]],
+  ["while a local group awaits the shard, the previous holder gets the request", 1, [[3, 2]]],
+  ["a lagging local group that gets the shard later routes by its own configuration", 1, [[3, 1]]],
+  ["a process whose group has given up the shard routes by the latest configuration", 3, [[1, 2]]]
 ])("%s", (_, expected, here) => {
   expect(where(...here)).toBe(expected)
 })
 
-test("a process has the values of its leading group at hand, and no others", () => {
+test("a process reads directly only from a local group that it leads and that has the shard", () => {
   const log = new LogInMemory(1, "s1")
   log.enter({ type: "reconfigure", config: catalogue.at(1)! })
   const { session } = log.enter({ type: "serve", shard: 4, request: { type: "open", timeout: 1000 } }) as {

@@ -92,7 +92,7 @@ describe("A redirect", () => {
     expect(everyWay(s, 1)).toEqual(Array(3).fill({ type: "notLeader", leader: "s2" }))
   })
 
-  test("follows a shard that has left, also before this process has heard of the configuration", () => {
+  test("follows a shard that has left, also before this process has learnt the configuration", () => {
     const s = server()
     s.groups.set(2, ["s4"])
     s.env.seen = s.log.state
@@ -192,7 +192,7 @@ describe("A key with an intent", () => {
   })
 })
 
-test("no shard is converted beside an older server, but one that is converted goes on with transactions", () => {
+test("no shard is converted while a server runs an older version, but a converted shard still serves transactions", () => {
   const s = server()
   s.transact({ type: "convert" })
   s.env.converts = false

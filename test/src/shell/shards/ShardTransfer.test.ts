@@ -41,7 +41,7 @@ const sent = (transfer: ShardTransfer, now: number): ReadonlyArray<number> => {
   return text === undefined ? [] : [Number(text), ...sent(transfer, now)]
 }
 
-test("a rest follows a chunk that delayed clients, in proportion to the chunk's time and up to a limit", () => {
+test("a pause follows a chunk that delayed clients, in proportion to the chunk's time and up to a limit", () => {
   const transfer = started(false)
   expect(transfer.next(0)).toBe("0")
   transfer.hear(10, expects(1, false))
@@ -52,7 +52,7 @@ test("a rest follows a chunk that delayed clients, in proportion to the chunk's 
   expect([transfer.next(409), transfer.next(410)]).toEqual([undefined, "3"])
 })
 
-test("a frozen shard is copied without a rest", () => {
+test("a frozen shard is copied without pauses", () => {
   const transfer = started(true)
   expect(transfer.next(0)).toBe("0")
   transfer.hear(10, expects(1, false))
@@ -71,7 +71,7 @@ test("a round begins only when the previous round is acknowledged, except for th
   expect(sent(transfer, 7)).toEqual([8, 9, 10, 11])
 })
 
-test("a transfer stays near while further rounds are copied", () => {
+test("a transfer stays ready for the freeze while further rounds are copied", () => {
   const transfer = started(false)
   sent(transfer, 0)
   expect(transfer.isNear).toBe(false)
@@ -83,7 +83,7 @@ test("a transfer stays near while further rounds are copied", () => {
   }
 })
 
-test("duplicate and stale replies do not delay the probe, whose reply has the missing chunks resent", () => {
+test("duplicate and stale replies do not delay the probe, and its reply triggers the retransmission", () => {
   const transfer = started(true)
   sent(transfer, 0)
   transfer.hear(20, expects(1))
@@ -96,7 +96,7 @@ test("duplicate and stale replies do not delay the probe, whose reply has the mi
   expect(sent(transfer, 172)).toEqual([1, 2, 3])
 })
 
-test("a late acknowledgement after a timeout has nothing resent", () => {
+test("a late acknowledgement after a timeout triggers no retransmission", () => {
   const transfer = started(true)
   sent(transfer, 0)
   expect([transfer.expire(60), transfer.offer(60)]).toEqual([true, true])

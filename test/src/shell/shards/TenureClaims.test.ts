@@ -155,7 +155,7 @@ test("a group that lagged behind a join of an earlier version enters its tenure 
     expect(cluster.keysAt("b")).toEqual(upper)
   }))
 
-test("a used number waits for the upgrade of the controller", () =>
+test("a new log under a used group number is refused until the controller is upgraded", () =>
   after([join(1, 2)], everyone, function*(cluster) {
     yield* cluster.change(leave(2))
     yield* cluster.stop("b")
@@ -167,7 +167,7 @@ test("a used number waits for the upgrade of the controller", () =>
     expect(cluster.keysAt("c")).toEqual(upper)
   }))
 
-test("an empty controller beside living groups makes no configuration", () =>
+test("a controller that starts empty while groups still run makes no configuration", () =>
   after([join(1, 2)], [], function*(cluster) {
     yield* cluster.stop("s1")
     const empty = yield* cluster.startController()

@@ -1,4 +1,5 @@
-// Goal: clients are told where servers are by the log, and people where their file is out of date. Method: configurations, and a file.
+// Goal: clients get the servers' addresses from the log, and operators are told where the cluster file is out of date.
+// Method: chosen configurations, and one cluster file.
 import { expect, test } from "vitest"
 import { Configuration, NoConfiguration } from "../../../../src/raft/Server.ts"
 import { differenceFrom, AddressBook } from "../../../../src/shell/startup/AddressBook.ts"
@@ -8,7 +9,7 @@ const at = (port: number) => ({ host: "127.0.0.1", port })
 const placeOf = (n: number) => ({ peers: at(10 + n), clients: at(20 + n) })
 const file = new Map([["s1", placeOf(1)], ["s2", placeOf(2)]])
 
-test("the log says where servers are, and of whom it doesn't, the cluster file", () => {
+test("an address comes from the log, or from the cluster file if the log has none", () => {
   const directory = new AddressBook(file)
   directory.goBy(NoConfiguration, 0)
   expect([directory.index, ...directory]).toEqual([0, ["s1", "127.0.0.1:21"], ["s2", "127.0.0.1:22"]])
@@ -17,7 +18,7 @@ test("the log says where servers are, and of whom it doesn't, the cluster file",
 })
 
 test.each([
-  ["as it was", Configuration([["s1", "s2"]], []), undefined],
+  ["the same servers", Configuration([["s1", "s2"]], []), undefined],
   ["another disk", Configuration([["s1", "s2"], ["s1", "s2.2"]], [], { "s2.2": placeText(placeOf(2)) }), undefined],
   [
     "other servers",
@@ -30,6 +31,6 @@ test.each([
     `the cluster file has a different address for s2, but the Raft log takes precedence: ${placeText(placeOf(3))}`
   ]
 ])(
-  "the log, compared with the cluster file: %s",
+  "a difference between the log and the cluster file is reported only for other servers or addresses: %s",
   (_, configuration, difference) => expect(differenceFrom(file, configuration)).toBe(difference)
 )

@@ -1,5 +1,5 @@
-// Goal: servers that would count other majorities refuse each other, and a group can be added while the others are served.
-// Method: what servers with different cluster files say to one another.
+// Goal: servers that would count different majorities refuse each other, and a group can be added while the other
+// groups serve. Method: the fields that servers with different cluster files compare in their handshake.
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { agreementOf, differences, shardedAgreementOf } from "../../../../src/shell/ClusterSettings.ts"
@@ -28,11 +28,11 @@ test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([
   ["another controller", { ...before, controller: ["s1"] }, ["controller"]],
   ["another number of shards", { ...before, shards: 11 }, ["shards"]],
   ["hash tags", { ...before, hashTags: true }, ["shards"]]
-])("%s", (_, after, fields) => {
+])("the handshake names the fields that conflict, if any, after this change: %s", (_, after, fields) => {
   expect(differences(of("s1", before), of("s2", after)).map(({ field }) => field)).toEqual(fields)
 })
 
-test("a server without groups refuses one with them, and says so", () => {
+test("an unsharded server refuses a sharded one, and names the difference", () => {
   expect(differences(agreementOf(configuration), of("s2", before))).toEqual([
     { field: "servers", theirs: "in groups", ourField: "servers", ours: configuration.servers }
   ])

@@ -1,9 +1,10 @@
-// Goal: a server that is told to stop leaves no gap in who leads. Method: its rule for when it can go, and real processes.
+// Goal: a graceful shutdown leaves no time without a leader. Method: the rule for when a server may stop, and real
+// processes.
 import { expect, test } from "vitest"
 import { canShutDown } from "../../../../src/shell/startup/GracefulShutdown.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("a leader can go once a majority without it has nearly all, or as many as there are", () => {
+test("a leader may stop once its caught-up followers are a majority, or all its followers have caught up", () => {
   const leader = (voters: ReadonlyArray<ReadonlyArray<string>>, matchIndex: Readonly<Record<string, number>>) =>
     canShutDown({ id: "s1", role: "leader", configuration: { voters, learners: [] }, lastIndex: 9_000, matchIndex })
   expect(leader([["s1", "s2", "s3"]], { s1: 9_000, s2: 8_999, s3: 8_500 })).toBe(true)
@@ -22,7 +23,7 @@ test("a leader can go once a majority without it has nearly all, or as many as t
   ).toBe(true)
 })
 
-test("when a leader that was told to stop has ended, another one leads already", async () => {
+test("when a leader exits after a graceful shutdown, another server already leads", async () => {
   // Longer than any handover takes on a busy machine, so that no election can have done it.
   const cluster = await ServedCluster.make({ electionTimeout: { min: 8_000, max: 9_000 } })
   try {
@@ -38,7 +39,7 @@ test("when a leader that was told to stop has ended, another one leads already",
   }
 })
 
-test("a server that was told to stop starts again from a snapshot, if its log is much longer", async () => {
+test("after a graceful shutdown a server restarts from a snapshot, if its log was much larger than its state", async () => {
   const cluster = await ServedCluster.make()
   const client = cluster.client()
   try {

@@ -1,4 +1,5 @@
-// Goal: what a process knows of the members of groups is the latest that somebody has said, and a server's own log isn't overruled by older news.
+// Goal: a process knows the latest membership of each group that it has been told, and older gossip never overrides a
+// server's own log.
 import { describe, expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
 import { lastingIn } from "../../../../src/shell/ClusterSettings.ts"
@@ -20,7 +21,7 @@ const at = (index: number, voters: ReadonlyArray<string>, learners: ReadonlyArra
   )
 })
 
-test("at first it is what the cluster file has, later what is committed; older news changes nothing", () => {
+test("the membership comes first from the cluster file and then from committed entries, and older entries change nothing", () => {
   const roster = make()
   const { groups } = roster
   expect([groups.get(1), roster.controller, roster.namesOf("s3", false), roster.namesOf("s3", true)]).toEqual([
@@ -40,7 +41,7 @@ test("at first it is what the cluster file has, later what is committed; older n
   expect([...roster.members].sort()).toEqual(["s1", "s2", "s3", "s4", "s5", "s6"])
 })
 
-test("a replica ends when its group goes on without the server, not by what was before it came", () => {
+test("a server counts as removed only by a configuration that is later than the one that added it", () => {
   const roster = make()
   expect(roster.isWithout("1", "s3")).toBe(false)
   roster.goBy("1", at(9, ["s1", "s5"]), false)
@@ -50,7 +51,7 @@ test("a replica ends when its group goes on without the server, not by what was 
   expect(roster.isWithout("1", "s5")).toBe(true)
 })
 
-test("servers that were added find each other after all have stopped, by what their own logs have, committed or not", () => {
+test("added servers find each other after a full restart through their own logs, also by uncommitted entries", () => {
   const roster = make()
   const peers = new ShardedPeers("s5", roster, new Map(), true)
   expect(peers.dialled()).toEqual(new Map())
@@ -58,14 +59,14 @@ test("servers that were added find each other after all have stopped, by what th
   expect([...peers.dialled().keys()]).toEqual(["s6"])
 })
 
-test("a server's disk must be known in each of its groups; only logs say who has promised something", () => {
+test("a disk must be admitted by the voters of each of its groups, and only members from a log count as logged", () => {
   const roster = make()
   expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s4"]], logged: [] })
   roster.learn("2", at(4, ["s3", "s5"]))
   expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s5"]], logged: ["s3", "s5"], places: {} })
 })
 
-test("two processes tell each other what they know, whoever asks", () => {
+test("gossip leaves two processes with the same membership, whichever of them asks", () => {
   const [a, b] = [make(), make()]
   a.learn("1", at(3, ["s1"]))
   b.learn("2", at(4, ["s4"]))
@@ -78,8 +79,8 @@ test("two processes tell each other what they know, whoever asks", () => {
   expect(b.indices).toEqual({ 1: 3, 2: 4, [controllerName]: 0 })
 })
 
-describe("files needn't agree any more", () => {
-  test("on who is in a group, once its log has others", () => {
+describe("cluster files may differ", () => {
+  test("in a group's members, once the group's log has changed them", () => {
     const roster = make()
     const agreement = {
       servers: "in groups",

@@ -77,7 +77,7 @@ test("each read is confirmed as its mode demands", () => {
   expect(modes).toEqual(["follower", "lease", "stale", "follower"])
 })
 
-test("a replica that does not lead, or has not started, sends the client elsewhere", () => {
+test("a replica that does not lead, or has not started, redirects the client", () => {
   const redirect = { type: "notLeader", leader: "s2" }
   const follower = frontOf({
     read: () => Effect.succeed(redirect),

@@ -1,4 +1,4 @@
-// Goal: no server gets an entry that its program doesn't know, and everything else goes on.
+// Goal: no server gets an entry that its version cannot decode, and all other requests are served.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import type { Operation } from "../../../../src/kv/Map.ts"
@@ -10,7 +10,7 @@ import {
 } from "../../../../src/shell/startup/VersionGate.ts"
 import { memoryReplica } from "../resp/fakes.ts"
 
-test("a key is deleted by its value only when all programs know how", async () => {
+test("a conditional delete is refused as busy while a server runs an older version", async () => {
   let older = true
   const replica = withVersionGate(memoryReplica(), Effect.sync(() => older))
   let seq = 0
@@ -27,7 +27,7 @@ test("a key is deleted by its value only when all programs know how", async () =
   expect([await command(release), await command(release)]).toEqual([true, false])
 })
 
-test("a swap says when keys are to end only when all programs know what that means", async () => {
+test("a swap that compares expiry times is refused until all peers support it", async () => {
   const takes = new Set<"members" | "until">(["members"])
   const { ask } = memoryReplica()
   const mindfully = withExpiryVersionGate(
@@ -54,11 +54,14 @@ test("a swap says when keys are to end only when all programs know what that mea
   expect(await swap(2, [["k", null]])).toMatchObject({ type: "replied", reply: { response: true } })
 })
 
-test.each(["until", "intents", "identity"] as const)("only a peer that was reached can lack %s", (extension) => {
-  const [newer, older, unreached] = [new Set([extension]), new Set(["members"] as const), undefined]
-  const clusters = [[newer, newer], [newer, unreached], [unreached, older], [older, newer]]
-    .map((all) => new Map(all.map((takes, n) => [`s${n}`, { takes }])))
-  expect(clusters.map((peers) => supportOf(peers, extension))).toEqual(["all", "unknown", "lacking", "lacking"])
-  expect(clusters.map((peers) => isLacking(peers, extension))).toEqual([false, false, true, true])
-  expect([["s1"], ["s1", "s9"]].map((ids) => supportOf(clusters[3]!, extension, ids))).toEqual(["all", "unknown"])
-})
+test.each(["until", "intents", "identity"] as const)(
+  "a peer counts as lacking the extension %s only once it was reached",
+  (extension) => {
+    const [newer, older, unreached] = [new Set([extension]), new Set(["members"] as const), undefined]
+    const clusters = [[newer, newer], [newer, unreached], [unreached, older], [older, newer]]
+      .map((all) => new Map(all.map((takes, n) => [`s${n}`, { takes }])))
+    expect(clusters.map((peers) => supportOf(peers, extension))).toEqual(["all", "unknown", "lacking", "lacking"])
+    expect(clusters.map((peers) => isLacking(peers, extension))).toEqual([false, false, true, true])
+    expect([["s1"], ["s1", "s9"]].map((ids) => supportOf(clusters[3]!, extension, ids))).toEqual(["all", "unknown"])
+  }
+)

@@ -25,7 +25,7 @@ const entry = (replica: FakeReplica, ...keys: ReadonlyArray<string>): void => {
 const expired = (key: string): KeyChange => [key, null, true]
 
 describe("a subscriber", () => {
-  it("hears of each expiry once, although its connection is full", () =>
+  it("is notified of each expiry once, although its connection is full", () =>
     withWatches(function*(watch, replica) {
       const heard = subscribe(watch)
       for (const keys of [["a"], ["b"], []]) {
@@ -36,7 +36,7 @@ describe("a subscriber", () => {
       expect(heard).toEqual([["a", "v"], expired("a"), ["b", "v"], expired("b")])
     }))
 
-  it("hears of keys that came and expired between two views, which a watcher does not see", () =>
+  it("is notified of keys that were set and expired between two views, which a watcher does not see", () =>
     withWatches(function*(watch, replica) {
       const [heard, watcher] = [subscribe(watch, "a"), new TestWatcher(watch, "a")]
       yield* settle
@@ -46,7 +46,7 @@ describe("a subscriber", () => {
       expect([heard, late, watcher.changes]).toEqual([[expired("a"), expired("a")], [], []])
     }))
 
-  it("hears of a key that one entry expires and sets to the same value", () =>
+  it("is notified of a key that one entry expires and sets to the same value", () =>
     withWatches(function*(watch, replica) {
       entry(replica, "a")
       const heard = subscribe(watch)
@@ -56,7 +56,7 @@ describe("a subscriber", () => {
       expect(heard).toEqual([expired("a"), ["a", "v"]])
     }))
 
-  it("hears of all expiries that come while a mass expiry is sent", () =>
+  it("is notified of all expiries that occur while a mass expiry is sent", () =>
     withWatches(function*(watch, replica) {
       const heard = subscribe(watch)
       yield* settle

@@ -111,8 +111,8 @@ describe("the views of a watch", () => {
   )
 })
 
-describe("the end of a watch", () => {
-  it("is a redirect, and no deletion, when the shard leaves", () =>
+describe("a watch", () => {
+  it("ends with a redirect, and reports no deletions, when its shard leaves", () =>
     withWatches(function*(watch, replica) {
       replica.write([["a", "1"]])
       const before = new TestWatcher(watch, "")
@@ -123,7 +123,7 @@ describe("the end of a watch", () => {
       expect([before.views, before.ending, after.views, after.ending]).toEqual([[{ a: "1" }], elsewhere, [], elsewhere])
     }))
 
-  it("is the answer to the opening read if that fails", () =>
+  it("ends with the refusal of its opening read if that read fails", () =>
     withWatches(function*(watch, replica) {
       replica.refusal = noLeader
       const watcher = new TestWatcher(watch, "")
@@ -131,7 +131,7 @@ describe("the end of a watch", () => {
       expect([watcher.parts, watcher.ending]).toEqual([[], noLeader])
     }))
 
-  it("does not come with an election, and one probe serves all watchers", () =>
+  it("survives an election, and one probe serves all watchers", () =>
     withWatches(function*(watch, replica) {
       const watchers = ["a", "b", "c"].map((prefix) => new TestWatcher(watch, prefix))
       yield* Effect.sleep(3100)
@@ -145,7 +145,7 @@ describe("the end of a watch", () => {
     }))
 
   it.each([[noLeader, noLeader], ["silent", { type: "notLeader", leader: null }]] as const)(
-    "comes when probes keep failing: %o",
+    "ends when probes keep failing: %o",
     (refusal, ending) =>
       withWatches(function*(watch, replica) {
         const watcher = new TestWatcher(watch, "")
@@ -155,7 +155,7 @@ describe("the end of a watch", () => {
       })
   )
 
-  it("does not come with a pause of the process", () =>
+  it("survives a pause of the process", () =>
     runVirtually(Effect.gen(function*() {
       const clock = yield* Clock.Clock
       let pausedNanos = 0n
@@ -174,7 +174,7 @@ describe("the end of a watch", () => {
       expect([watcher.parts.length, watcher.ending]).toEqual([2, undefined])
     })))
 
-  it("spares a watch that opens while failed probes end the others", () =>
+  it("survives if it opens while failed probes end the other watches", () =>
     withWatches(function*(watch, replica) {
       let reopened: TestWatcher | undefined
       const end = (): void => {
@@ -188,7 +188,7 @@ describe("the end of a watch", () => {
       expect([other.ending?.type, reopened?.views, reopened?.ending]).toEqual(["notLeader", [{}], undefined])
     }))
 
-  it("leaves no subscription and no probe", () =>
+  it("leaves no subscription and no probe when it ends", () =>
     withWatches(function*(watch, replica) {
       expect(replica.listeners.size).toBe(0)
       const [early, late] = [new TestWatcher(watch, ""), new TestWatcher(watch, "")]
@@ -199,7 +199,7 @@ describe("the end of a watch", () => {
       expect([replica.listeners.size, replica.reads, early.parts, late.ending]).toEqual([0, 2, [], undefined])
     }))
 
-  it("comes when the server stops", () => {
+  it("ends when the server stops", () => {
     const [watch, watcher] = runVirtually(
       Effect.map(serveFake(new FakeReplica()), (watch) => [watch, new TestWatcher(watch, "")] as const)
     )
@@ -207,7 +207,7 @@ describe("the end of a watch", () => {
     expect([watcher.ending, new TestWatcher(watch, "").ending]).toEqual([stops, stops])
   })
 
-  it("comes after an internal error, and later watches work", () => {
+  it("ends after an internal error, and later watches work", () => {
     const lines: Array<unknown> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(message))])
     runVirtually(Effect.provide(

@@ -74,7 +74,7 @@ test("watchers that stall at different values are dropped, and the writer goes o
   await client.delete("large")
 })
 
-test("a subscriber that is 16 MB behind hears of every expiry", async () => {
+test("a subscriber that is 16 MB behind is notified of every expiry", async () => {
   const read = await stall("SUBSCRIBE __keyevent@0__:expired __keyevent@0__:evicted", "evicted")
   for (let n = 0; n < 400; n++) await client.put(`burst${n}`.padEnd(40_000, "x"), "1", { ttl: 1 })
   for (let n = 0; n < 20; n++) await client.put(`timer${n}`, "1", { ttl: 1 })

@@ -10,7 +10,7 @@ import { many, settle, withWatches } from "./FakeReplica.ts"
 import { TestWatcher } from "./TestWatcher.ts"
 
 describe("the limits of watches", () => {
-  it("refuse a watch beyond the number, until another has closed", () =>
+  it("refuse a watch beyond the maximum number, until another has closed", () =>
     withWatches(function*(watch) {
       const before = { ...watchMetrics }
       const [first, , third] = [1, 2, 3].map(() => new TestWatcher(watch, ""))
@@ -59,7 +59,7 @@ describe("the limits of watches", () => {
       expect([never.ending, seldom.ending, watchMetrics.endedByLag]).toEqual([{ type: "busy" }, undefined, before + 1])
     }))
 
-  it("end the oldest watchers when all slow ones together keep too much", () =>
+  it("end the oldest watchers when all slow ones together retain too much memory", () =>
     withWatches(function*(watch, replica) {
       const watchers: Array<TestWatcher> = []
       for (const value of ["1", "2", "3", "4"]) {
@@ -72,7 +72,7 @@ describe("the limits of watches", () => {
       expect(watchers.map(({ ending }) => ending?.type)).toEqual(["busy", "busy", undefined, undefined])
     }, { lagBytes: 100_000 }))
 
-  it("draw on the budget for old states, and give all back", () =>
+  it("count old states in the memory budget, and release all of it", () =>
     withWatches(function*(watch, replica, { budget }) {
       replica.write([["k", "v".repeat(40_000)]])
       const watcher = new TestWatcher(watch, "k", { room: 1 })
@@ -130,7 +130,7 @@ describe("the limits of watches", () => {
       expect(apart.map(({ ending }) => ending?.type)).toEqual([undefined, "busy", "busy"])
     }, { lagBytes: 40_000 }))
 
-  it("let watchers that stopped at different points of a listing share the rest", () =>
+  it("let watchers that stopped at different points of a listing share the remaining work", () =>
     withWatches(function*(watch, replica) {
       replica.write(many("k", 40, "v".repeat(20_000)))
       const watchers = [1, 3, 5].map((room) => new TestWatcher(watch, "k", { room }))
@@ -164,7 +164,7 @@ describe("the limits of watches", () => {
     }))
 })
 
-describe("the share of watches", () => {
+describe("the share of CPU time for watches", () => {
   /** The time of rest in a job of 1,000 slices. Each takes a millisecond, half of it in a microtask. */
   const restMs = (writes: number): number =>
     runSmall(Effect.gen(function*() {

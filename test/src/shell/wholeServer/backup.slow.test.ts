@@ -1,5 +1,6 @@
-// Goal: a backup brings the whole cluster back: one made while it serves; or a copy of a stopped server's folder with another owner, as
-// earlier versions had it. Method: with processes, as docs/run/backup.md says.
+// Goal: a backup restores the whole cluster. It is either taken while the cluster serves, or is a copy of a stopped
+// server's directory with a new owner, as in earlier versions. Method: real processes, and the steps of
+// docs/run/backup.md.
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -9,7 +10,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("a backup that is made while clients write; and nobody with an empty folder gets into what is restored", async () => {
+test("a backup that is taken under writes restores a prefix of them, and the restored cluster admits no empty directory", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   cluster.start()
@@ -57,7 +58,7 @@ test("a backup that is made while clients write; and nobody with an empty folder
   await until("s3 to be refused", () => cluster.logOf("s1").includes("s1 has recorded a different disk of s3"))
 })
 
-test("what is left when two of three servers are gone for good: one that has started again, and knows no leader", async () => {
+test("after the loss of two of three servers, a backup of the restarted survivor restores every write", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   cluster.start()
@@ -86,32 +87,35 @@ test("what is left when two of three servers are gone for good: one that has sta
   expect(await client.get("log")).toBe(Array.from({ length: 20 }, (_, n) => `${n},`).join(""))
 })
 
-test.each(["file", "sqlite"])("a backup of one server, storage %s", async (storage) => {
-  const cluster = await ServedCluster.make({ storage, maxRaftStateBytes: 200 })
-  onTestFinished(() => cluster.remove())
-  cluster.start()
-  const client = cluster.client()
-  for (let n = 0; n < 20; n++) await client.append("log", `${n},`)
-  await until("s2 has it all", async () => {
-    const [s1, s2, s3] = await Promise.all(cluster.ids.map((id) => cluster.statusOf(id)))
-    return s2 !== undefined && s2.lastApplied === Math.max(s1?.lastApplied ?? 0, s3?.lastApplied ?? 0)
-  })
+test.each(["file", "sqlite"])(
+  "a cluster is restored from a copy of one server's directory, with storage %s",
+  async (storage) => {
+    const cluster = await ServedCluster.make({ storage, maxRaftStateBytes: 200 })
+    onTestFinished(() => cluster.remove())
+    cluster.start()
+    const client = cluster.client()
+    for (let n = 0; n < 20; n++) await client.append("log", `${n},`)
+    await until("s2 has it all", async () => {
+      const [s1, s2, s3] = await Promise.all(cluster.ids.map((id) => cluster.statusOf(id)))
+      return s2 !== undefined && s2.lastApplied === Math.max(s1?.lastApplied ?? 0, s3?.lastApplied ?? 0)
+    })
 
-  const backup = `${cluster.folderOf("s2")}.backup`
-  await cluster.processes[1]!.kill()
-  cpSync(cluster.folderOf("s2"), backup, { recursive: true })
-  cluster.processes[1]!.start()
-  await client.append("log", "later")
+    const backup = `${cluster.folderOf("s2")}.backup`
+    await cluster.processes[1]!.kill()
+    cpSync(cluster.folderOf("s2"), backup, { recursive: true })
+    cluster.processes[1]!.start()
+    await client.append("log", "later")
 
-  await cluster.killAll()
-  for (const id of cluster.ids) {
-    rmSync(cluster.folderOf(id), { recursive: true })
-    cpSync(backup, cluster.folderOf(id), { recursive: true })
-    writeFileSync(join(cluster.folderOf(id), "identity"), JSON.stringify({ cluster: "served", id }))
+    await cluster.killAll()
+    for (const id of cluster.ids) {
+      rmSync(cluster.folderOf(id), { recursive: true })
+      cpSync(backup, cluster.folderOf(id), { recursive: true })
+      writeFileSync(join(cluster.folderOf(id), "identity"), JSON.stringify({ cluster: "served", id }))
+    }
+    cluster.start()
+    expect(await client.get("log")).toBe(Array.from({ length: 20 }, (_, n) => `${n},`).join(""))
+    await client.append("log", "again")
+    expect(await client.get("log")).toMatch(/,19,again$/)
+    await client.close()
   }
-  cluster.start()
-  expect(await client.get("log")).toBe(Array.from({ length: 20 }, (_, n) => `${n},`).join(""))
-  await client.append("log", "again")
-  expect(await client.get("log")).toMatch(/,19,again$/)
-  await client.close()
-})
+)

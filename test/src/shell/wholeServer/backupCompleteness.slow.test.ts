@@ -20,7 +20,7 @@ const filled = async () => {
   return { cluster, file: backupFileOf(cluster), values: () => Promise.all(keys.map((key) => client.get(key))) }
 }
 
-test("a cluster file from before a group was added, and with another number of shards", async () => {
+test("a backup is complete although the cluster file lacks a group and has another number of shards", async () => {
   const { cluster, file, values } = await filled()
   cluster.configure("s1", { ...fields, shards: 5, groups: { 1: ["s1", "s3"], 2: ["s2"] } })
   expect(await administer(cluster, "backup", file)).toMatch(/\(1\), \d+ \(2\), \d+ \(3\), \d+ \(controller\)/)
@@ -29,7 +29,7 @@ test("a cluster file from before a group was added, and with another number of s
   expect(await values()).toEqual(keys)
 })
 
-test("a group that has left and stopped: restored without shards, it can join again", async () => {
+test("a backup omits a group that has left and stopped, and that group can join the restored cluster", async () => {
   const { cluster, file, values } = await filled()
   await administer(cluster, "leave", "2")
   await until("group 2 to hand everything over", async () => {

@@ -1,5 +1,6 @@
-// Goal: what was acknowledged is never lost with a disk, nor by an older one. Method: processes; the write that counts is on two servers,
-// one of which comes back with another disk while the other is away. A server that counted for what it has forgotten would answer "absent".
+// Goal: no acknowledged write is lost when a server returns with an empty or outdated disk. Method: real processes. A
+// write is on two servers, one of which returns with another disk while the other is down. If that server voted, the
+// cluster would report the key as absent.
 import { cpSync, renameSync, rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
@@ -33,7 +34,7 @@ const losses: Readonly<Record<string, (cluster: ServedCluster, folder: string) =
   }
 }
 
-test.each(Object.keys(losses))("a server comes back with %s", async (loss) => {
+test.each(Object.keys(losses))("no acknowledged write is lost when a server returns with %s", async (loss) => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   const [s1, s2, s3] = cluster.processes as [

@@ -1,5 +1,5 @@
-// Goal: a process serves several groups, each with its machine, its log and its leader, over one connection each way. Method:
-// three processes of two groups; one is killed, and comes back.
+// Goal: a process serves several groups, each with its own state machine, log and leader, over one connection in each
+// direction. Method: three processes with two groups; one process is killed and restarted.
 import { fork } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
@@ -47,7 +47,7 @@ class Server {
   }
 }
 
-test("two groups on three servers", async () => {
+test("two groups on three servers keep separate states and snapshots, and share their connections", async () => {
   const folder = temporaryDirectory()
   const ports = await freePorts(3)
   const start = (id: string) => new Server({ id, folder: join(folder, id), ports })

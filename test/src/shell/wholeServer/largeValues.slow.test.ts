@@ -1,5 +1,5 @@
-// Goal: writes of the largest values depose nobody, and get through. Method: servers as processes, whose wires take longer for such a value
-// than followers wait for a word of their leader, and than its client waits before it asks again.
+// Goal: a write of the largest value succeeds, and deposes no leader. Method: real processes, on links that take longer
+// for such a value than the election timeout and than the client's retry timeout.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { network } from "../../../../check/runs/nemesis/Network.ts"
@@ -8,7 +8,7 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const megabyte = 2 ** 20
 
-test("a value of 8 MiB on wires of half a MiB a second: it is written, is in the log once, and the term stays", async () => {
+test("a value of 8 MiB on links of 0.5 MiB/s is written, is in the log once, and causes no election", async () => {
   const cluster = await ServedCluster.make()
   const portOf = (address: string) => Number(address.split(":")[1])
   const program = Effect.gen(function*() {

@@ -1,5 +1,5 @@
-// Goal: a cluster moves to other servers while clients write, and nothing is lost or done twice. Method: processes, and an
-// administrator who has only the cluster file of the first three.
+// Goal: a cluster moves to other servers while clients write, and no write is lost or applied twice. Method: real
+// processes, and an administrator who has only the cluster file of the first three servers.
 import { rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
@@ -17,7 +17,7 @@ const patiently = async (cluster: ServedCluster, ...args: ReadonlyArray<string>)
   return patiently(cluster, ...args)
 }
 
-test("three servers become six, and then the three others: every write is there, once", async () => {
+test("a cluster grows from three servers to six and drops the first three, and every write is applied once", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   cluster.start()
@@ -56,7 +56,7 @@ test("three servers become six, and then the three others: every write is there,
   await other.close()
 })
 
-test("a server that has lost its disk is refused by name, until it is replaced; then it counts again", async () => {
+test("a server that has lost its disk is refused by name, and votes again once it is replaced", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   cluster.start()

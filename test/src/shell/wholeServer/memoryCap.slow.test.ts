@@ -98,18 +98,21 @@ const start = async (heaps: ReadonlyArray<number>, fields: object = {}) => {
   return { allBut, audit, cluster, expectWithinCap, followers, insist, peakOf, write }
 }
 
-test.each([[400, 512], [64, 8192]])("%i clients write %i KiB to one key", async (clients, kibibytes) => {
-  const { audit, cluster, insist, write } = await start([256, 256, 256])
-  await cluster.leader()
-  const value = "v".repeat(1024 * kibibytes)
-  const set = bytesOf("SET", "key", value)
-  await Promise.all(times(clients, async (n) => {
-    const servers = times(3, (turn) => cluster.ids[(n + turn) % 3]!)
-    if (n % 8 === 0) await write(value, servers)
-    else expect(await insist(set, servers)).toMatchObject({ text: "OK" })
-  }))
-  await audit()
-})
+test.each([[400, 512], [64, 8192]])(
+  "servers stay within their memory while %i clients write %i KiB to one key",
+  async (clients, kibibytes) => {
+    const { audit, cluster, insist, write } = await start([256, 256, 256])
+    await cluster.leader()
+    const value = "v".repeat(1024 * kibibytes)
+    const set = bytesOf("SET", "key", value)
+    await Promise.all(times(clients, async (n) => {
+      const servers = times(3, (turn) => cluster.ids[(n + turn) % 3]!)
+      if (n % 8 === 0) await write(value, servers)
+      else expect(await insist(set, servers)).toMatchObject({ text: "OK" })
+    }))
+    await audit()
+  }
+)
 
 test("a follower that is 100 MB behind catches up in a rolling restart", async () => {
   const { allBut, audit, followers, write } = await start([256, 256, 256], { maxRaftStateBytes: 300_000_000 })
@@ -123,7 +126,7 @@ test("a follower that is 100 MB behind catches up in a rolling restart", async (
   await audit()
 })
 
-test("a follower's fsync hangs while one key is overwritten", async () => {
+test("servers stay within their memory while a follower's fsync hangs and one key is overwritten", async () => {
   const { allBut, audit, cluster, expectWithinCap, followers, write } = await start([128, 128, 128])
   const [hung] = await followers() as [ServerProcess]
   const pipe = `${cluster.folderOf(hung.id)}.pipe`
@@ -136,7 +139,7 @@ test("a follower's fsync hangs while one key is overwritten", async () => {
   await audit()
 })
 
-test("80 watchers stop reading, and a value of 8 MiB is written", async () => {
+test("a server stays within its memory when 80 watchers stop reading and a value of 8 MiB is written", async () => {
   const { audit, cluster, peakOf, write } = await start([256, 256, 256])
   await write("small")
   const watchers = await Promise.all(times(80, async () => {

@@ -1,4 +1,4 @@
-// Goal: clients read in every mode by every server, and the log doesn't grow with it. Method: real processes, with leases.
+// Goal: every server serves reads in every mode, and reads add no log entries. Method: real processes, with leases.
 import { connect as connectTo } from "node:net"
 import { text } from "node:stream/consumers"
 import { expect, test } from "vitest"
@@ -14,7 +14,7 @@ const plainly = async (port: number, command: string, count: number): Promise<st
   return text(socket)
 }
 
-test("each server answers reads in every mode, and those of Redis clients, without an entry for any", async () => {
+test("each server serves reads in every mode, also to Redis clients, without log entries", async () => {
   const cluster = await ServedCluster.make({ settings: { lease: 9_000 } })
   const clients = cluster.ids.map((id) => connect({ servers: [cluster.ports[id]!.clients], patience: 300_000 }))
   try {
@@ -43,7 +43,7 @@ test("each server answers reads in every mode, and those of Redis clients, witho
   }
 })
 
-test("where groups share the keys out, each server of a key's group answers, also by a word from the leader", async () => {
+test("in a sharded cluster, each server of a key's group serves linearizable, follower and stale reads", async () => {
   const cluster = await ServedCluster.make({ shards: 2, groups: { 1: ["s1", "s2", "s3"] } })
   const client = cluster.client()
   try {

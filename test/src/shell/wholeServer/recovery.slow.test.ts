@@ -33,7 +33,7 @@ const expectRestored = async (cluster: ServedCluster, file: string): Promise<voi
   expect(await Promise.all(keys.map((key) => client.get(key)))).toEqual(keys)
 }
 
-test("all servers crash and their directories are copied: after a vain start, --data saves everything", async () => {
+test("copied directories of crashed servers cannot start, and a backup with --data recovers all their data", async () => {
   const cluster = await filled({ storage: "sqlite" })
   const [file, s1] = [backupFileOf(cluster), cluster.folderOf("s1")]
   await cluster.killAll()
@@ -59,7 +59,7 @@ test("all servers crash and their directories are copied: after a vain start, --
   await expectRestored(cluster, file)
 })
 
-test("a group and the controller lose their quorum: --from saves them, together with the healthy group", async () => {
+test("when a group and the controller lose their quorum, a backup with --from recovers them and the healthy group", async () => {
   // Of two members, each has every acknowledged write.
   const cluster = await filled({ ...layout, controller: ["s1", "s2"], groups: { 1: ["s1", "s2"], 2: ["s3"] } })
   const file = backupFileOf(cluster)

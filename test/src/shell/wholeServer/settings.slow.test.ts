@@ -1,11 +1,11 @@
-// Goal: what need not agree is changed one server at a time, while clients write; what must agree is named, with both values.
-// Method: three processes, each with a cluster file of its own.
+// Goal: settings that need not agree can change one server at a time, while clients write; a conflict in a field that
+// must agree is logged with both values. Method: three processes, each with its own cluster file.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("under load, when snapshots are taken, and the timeouts", async () => {
+test("the snapshot threshold and the timeouts change in a rolling restart under load, and no write is lost", async () => {
   const cluster = await ServedCluster.make({ maxRaftStateBytes: -1 })
   onTestFinished(() => cluster.remove())
   cluster.start()
@@ -43,7 +43,7 @@ test("under load, when snapshots are taken, and the timeouts", async () => {
   for (const id of cluster.ids) expect(cluster.logOf(id)).not.toContain("refused")
 })
 
-test("a field that must agree is named on both sides, in one line", async () => {
+test("both servers log a conflict in a field that must agree, in one line", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   cluster.start()

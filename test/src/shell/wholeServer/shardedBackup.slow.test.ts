@@ -9,7 +9,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("restored into a cluster whose groups have other servers, the total is as it was, and what was written before is there", async () => {
+test("a backup that is restored into groups with other servers keeps the accounts' total and all earlier writes", async () => {
   const all = ["s1", "s2", "s3"]
   const cluster = await ServedCluster.make({ shards: 4, groups: { 1: all, 2: all } })
   onTestFinished(() => cluster.remove())

@@ -36,7 +36,7 @@ const start = async (groups: Readonly<Record<string, ReadonlyArray<string>>>) =>
   return { admin, cluster, statusOf }
 }
 
-test("a server that has lost its disk counts in no group, until it is replaced in all", async () => {
+test("a server that has lost its disk votes in no group, until it is replaced in all", async () => {
   const { admin, cluster, statusOf } = await start({ 1: all, 2: all })
   const client = cluster.client()
   onTestFinished(() => client.close())
@@ -72,7 +72,7 @@ test("a server that has lost its disk counts in no group, until it is replaced i
   expect(await statusOf("s2")).toMatchObject({ id: "s2.2", controller: { id: "s2.2" }, groups: { 1: {}, 2: {} } })
 })
 
-test("both groups and the controller go on to three other servers, while clients write and shards move", async () => {
+test("both groups and the controller move to three other servers, while clients write and shards migrate", async () => {
   const { admin, cluster, statusOf } = await start({ 1: all, 2: all })
   const client = cluster.client()
   let isOver = false

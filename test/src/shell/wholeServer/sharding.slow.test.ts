@@ -1,6 +1,6 @@
-// Goal: groups share the keys out, and shards move while clients write and servers die; nothing is lost or done twice, also of what
-// clients change in several shards at once.
-// Method: three processes, each with a replica of two groups and of their controller, and administrators as users run them.
+// Goal: shards migrate while clients write and servers crash, and no write is lost or applied twice, also in
+// cross-shard transactions. Method: three processes, each with replicas of two groups and of the controller, and the
+// `admin` commands that users run.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
@@ -8,7 +8,7 @@ import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("join, move, kill a server, leave: every write is there, once, and no transfer between shards is half done", async () => {
+test("through a join, a move, a crash and a leave, every write is applied once and no cross-shard transfer is torn", async () => {
   const all = ["s1", "s2", "s3"]
   const cluster = await ServedCluster.make({ shards: 4, hashTags: true, groups: { 1: all, 2: all } })
   onTestFinished(() => cluster.remove())

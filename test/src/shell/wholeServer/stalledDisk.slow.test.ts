@@ -7,7 +7,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { connect } from "../../../../src/client/index.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
-test("a leader whose fsync hangs is replaced, passes its clients on, reports the stall, and ends on SIGTERM", async () => {
+test("a leader whose fsync hangs is replaced, redirects its clients, reports the stall, and exits on SIGTERM", async () => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
   const pipeOf = (id: string) => `${cluster.folderOf(id)}.pipe`

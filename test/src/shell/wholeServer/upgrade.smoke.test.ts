@@ -1,5 +1,6 @@
-// Goal: a cluster gets a newer program, one server at a time, while clients write: nothing is lost, and who takes part can be changed once
-// all have it. Method: processes of version 0.1.0 (its modules for `serve`, joined into one file), replaced by today's.
+// Goal: a rolling upgrade under load loses no write, and the membership can change once all servers are upgraded.
+// Method: processes of version 0.1.0 (its modules for `serve`, bundled into one file) are replaced by the current
+// version.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"

@@ -1,6 +1,6 @@
-// Goal: people's own Redis clients work with a cluster as they come, and what it refuses them has no effect. Method: a small
-// program for each client, the same trials in all; then a lock taken while no majority answers. Only ioredis comes with the
-// dependencies: `node test/src/shell/resp/clients/install.ts` brings the others.
+// Goal: unmodified Redis clients work with a cluster, and a refused command has no effect. Method: a small program for
+// each client runs the same trials; then each client takes a lock while no majority responds. Only ioredis is among the
+// dependencies: `node test/src/shell/resp/clients/install.ts` installs the others.
 import { spawn } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
@@ -89,7 +89,7 @@ describe("locks", () => {
   })
 })
 
-test("who takes a lock while no majority answers isn't told that somebody else has it", async () => {
+test("a client that takes a lock while no majority responds is not told that another client holds it", async () => {
   const leader = await usual.leader()
   const followers = usual.processes.filter(({ id }) => id !== leader)
   for (const follower of followers) follower.stop()
