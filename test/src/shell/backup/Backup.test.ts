@@ -1,5 +1,5 @@
-// Goal: a backup is restored whole, or refused by name. Method: a state written, damaged at every byte, and restored into folders that
-// servers then open and keep to themselves.
+// Goal: a backup is restored completely, or refused with a reason. Method: a backup is written, corrupted at every
+// byte, and restored into directories that servers then open.
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
@@ -54,7 +54,7 @@ const faultOf = async (file: string) => {
 }
 
 test.each(["file", "sqlite"] as const)(
-  "into folders of any number of servers, which know each other: %s",
+  "a backup is restored to any number of servers, which know each other's disks: %s",
   async (storage) => {
     const { file, parts } = await written(5000)
     // Of a long state nobody has all.
@@ -106,7 +106,7 @@ test.each(["file", "sqlite"] as const)(
 )
 
 test.each(["file", "sqlite"] as const)(
-  "of several groups in one file, each with servers of its own: %s",
+  "a backup of several groups restores each group to its own members: %s",
   async (storage) => {
     const [one, other] = [await written(5000), await written(3)]
     const groups = { 1: { index: 7, term: 3 }, controller: { index: 9, term: 4 } }
@@ -149,7 +149,7 @@ test.each(["file", "sqlite"] as const)(
   }
 )
 
-test("a file that is torn or altered anywhere is refused, with its reason and where", async () => {
+test("a file that is truncated or altered anywhere is refused, with the reason and the position", async () => {
   const { file } = await written(3)
   const whole = readFileSync(file)
   for (let at = 0; at < whole.length; at++) {

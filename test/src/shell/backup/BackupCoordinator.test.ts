@@ -46,7 +46,7 @@ const migration = (from: number, fault: string): string =>
   `shard 1, which migrates from group ${from} to group ${from + 1}, ${fault}`
 const sourceIsMissing = "has not arrived, and its source is missing"
 
-describe.each([true, false])("servers report placements: %s", (reports) => {
+describe.each([true, false])("a cut is accepted only if it is complete (servers report placements: %s)", (reports) => {
   test.each<[string, number, Readonly<Record<number, Group>>, string | undefined]>([
     ["before the first configuration", 0, {}, undefined],
     ["a group that never joined is missing", 1, { 1: source.serves }, undefined],
@@ -111,7 +111,7 @@ describe("the coordinator", () => {
     expect(calls).toMatch(/release 2, release controller$/)
   })
 
-  test("refuses a cut that is not whole, and retries until the timeout", async () => {
+  test("refuses an incomplete cut, and retries until the timeout", async () => {
     const torn = cutOf(2, { 2: target.awaits })
     expect((await run([torn], 0)).result).toBe(migration(1, sourceIsMissing))
     expect((await run([cutOf(2, { 1: source.froze })], 0)).result).toMatch(/^group 2 is missing.*the cluster file/)

@@ -1,5 +1,5 @@
-// Goal: while a moment is held nothing is taken, and it counts only if every group was led by the same server all the while. Method: groups that
-// are no more than an index and a term.
+// Goal: requests wait while a backup takes a cut, and the cut is valid only if no group changes its leader meanwhile.
+// Method: fake groups that have only an index and a term.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
@@ -28,7 +28,7 @@ const held = (story: (moments: ConsistentCuts, group: Group) => Generator<Effect
   })))
 }
 
-test("requests wait until all groups have been looked at; what was taken is handed out once", () =>
+test("requests wait until the release, and each captured state can be fetched once", () =>
   held(function*(moments, group) {
     expect(yield* moments.hold("a")).toBeUndefined()
     expect(yield* moments.hold("b")).toBe("another backup is being made")
@@ -45,7 +45,7 @@ test("requests wait until all groups have been looked at; what was taken is hand
     expect(yield* moments.hold("b")).toBeUndefined()
   }))
 
-test("another leader would have held nothing up", () =>
+test("a cut fails if this server is not the group's leader throughout", () =>
   held(function*(moments, group) {
     yield* moments.hold("a")
     expect(yield* moments.take("a", ["2"])).toBe("isn't in group 2")
@@ -57,7 +57,7 @@ test("another leader would have held nothing up", () =>
     expect(yield* moments.take("b", ["1"])).toBe("doesn't lead group 1")
   }))
 
-test("whoever makes the backup may be gone: then requests go on by themselves, and the moment is over", () =>
+test("an abandoned cut times out, and the held requests continue", () =>
   held(function*(moments) {
     yield* moments.hold("a")
     yield* moments.take("a", ["1"])

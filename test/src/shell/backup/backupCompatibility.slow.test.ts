@@ -58,13 +58,13 @@ const sharded = (...groups: ReadonlyArray<number>): object => ({
   groups: Object.fromEntries(groups.map((g) => [g, ["s1"]]))
 })
 
-test("without shards", async () => {
+test("an earlier version's unsharded backup is restored completely", async () => {
   const { piecesAt, status } = restored(recorded("unsharded"))
   expect(status).toBe(0)
   expectWhole([mapMachine.fromPieces(await piecesAt(defaultGroup))])
 })
 
-test("with shards, into a cluster that has one group more", async () => {
+test("an earlier version's sharded backup is restored into a cluster with one more group", async () => {
   const { piecesAt, status } = restored(recorded("sharded"), sharded(1, 2, 3))
   expect(status).toBe(0)
   const groups = await Promise.all(["1", "2", "3"].map(async (group) => fromPieces(await piecesAt(group))))

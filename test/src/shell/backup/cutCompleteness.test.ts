@@ -40,27 +40,30 @@ const isWhole = (configs: ReadonlyArray<Config>, states: States): boolean =>
   && (configs.at(-1)?.groups ?? []).every((group) => states.has(group))
   && finishes(configs, states)
 
-test("every moment of a history is a whole cut", () => {
+test("the cut at any single moment of a history is complete", () => {
   const random = new Random(1)
   const moments = Array.from({ length: 50 }, () => randomHistory(random, 60)).flat()
   expect(moments.filter(({ configs, states }) => !isAccepted(configs, states))).toEqual([])
 })
 
-test.each(["groups of several moments", "lost groups"])("a cut with %s is accepted exactly if it is whole", (kind) => {
-  const random = new Random(2)
-  const verdicts = { true: 0, false: 0 }
-  for (let run = 0; run < 200; run++) {
-    const history = randomHistory(random, 20 + random.below(80)).slice(-20)
-    for (let n = 0; n < 10; n++) {
-      const { configs, states } = random.of(history)
-      const cut = kind === "lost groups" ? withSomeLost(random, states) : mixedStates(random, history)
-      const whole = isWhole(configs, cut)
-      expect(isAccepted(configs, cut), `run ${run}, cut ${n}`).toBe(whole)
-      verdicts[`${whole}`]++
+test.each(["groups of several moments", "lost groups"])(
+  "a cut with %s is accepted exactly if it is complete",
+  (kind) => {
+    const random = new Random(2)
+    const verdicts = { true: 0, false: 0 }
+    for (let run = 0; run < 200; run++) {
+      const history = randomHistory(random, 20 + random.below(80)).slice(-20)
+      for (let n = 0; n < 10; n++) {
+        const { configs, states } = random.of(history)
+        const cut = kind === "lost groups" ? withSomeLost(random, states) : mixedStates(random, history)
+        const whole = isWhole(configs, cut)
+        expect(isAccepted(configs, cut), `run ${run}, cut ${n}`).toBe(whole)
+        verdicts[`${whole}`]++
+      }
     }
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200)
   }
-  expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200)
-})
+)
 
 test("a cut needs a member without shards, and the last holder after all groups have left", () => {
   expect(whyMissing([{ num: 1, groups: [1, 2], holder: [1] }], [1])).toMatch(/^group 2 is missing/)

@@ -59,7 +59,7 @@ test("each server proposes once, in a term of its own; a server that was never r
   expect(ordinary).toHaveLength(1)
 })
 
-test("the first leader's epoch is everybody's", () =>
+test("all restored servers adopt the first leader's epoch", () =>
   Effect.runPromise(
     Effect.gen(function*() {
       const inboxes = new Map<string, Port<Parcel>>()

@@ -89,11 +89,11 @@ test.each<[string, Cut, ReadonlyArray<string>]>([
   ["the source of a shard in flight", cutOf(2, undefined, awaits2), ["1"]],
   ["not a source that has handed over", cutOf(2, undefined, serves2), []],
   ["the controller", cutOf(undefined, froze1, serves2), ["controller"]]
-])("an absent state is reported if it may have had more: %s", (_, cut, absent) => {
+])("a missing state is reported if it may have had newer data: %s", (_, cut, absent) => {
   expect(salvage(cut, 1).absent).toEqual(absent)
 })
 
-test("a later last term goes before a longer log", () => {
+test("a log with a later last term is preferred to a longer log", () => {
   const logs = [{ lastTerm: 2, index: 9 }, { lastTerm: 3, index: 4 }, { lastTerm: 3, index: 5 }]
   expect(mostUpToDate(logs)).toBe(logs[2])
 })

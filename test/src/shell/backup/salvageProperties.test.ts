@@ -30,7 +30,7 @@ const statesIn = (cut: Cut): States =>
 const newestVersion = (states: States, shard: number): number =>
   Math.max(-1, ...[...states.values()].flatMap((state) => copiesIn(state, shard)).map(versionOf))
 
-test("states of any moments give a whole cut: the latest configuration, and the newest copy of each shard", () => {
+test("states from any moments give a complete cut: the latest configuration, and the newest copy of each shard", () => {
   const random = new Random(1)
   const met = new Set<string>()
   for (let run = 0; run < 400; run++) {
@@ -99,7 +99,7 @@ test("a lost group is named exactly if the controller's history lets it have a s
 const first: Config = { num: 1, groups: [1, 2], holder: [1, 1, 2] }
 const serving = reconfigured(machineOf(1).init, 1, [first])
 
-test("a group's configuration goes before the controller's uncommitted one of the same number", () => {
+test("a group's configuration is preferred to the controller's uncommitted one of the same number", () => {
   const { cut } = salvage(cutOf(new Map([[1, serving]]), [{ ...first, holder: [2, 2, 1] }]), 3)
   expect([configsIn(controllerIn(cut)), statesIn(cut).get(2)!.config]).toEqual([[first], first])
 })

@@ -158,7 +158,7 @@ describe("The state that a server hashes", () => {
   it.each<[string, (rig: Rig) => void]>([
     ["a later snapshot", (rig) => rig.change({ log: compact(rig.steps.server.log, 2) })],
     ["the next comparison", (rig) => rig.receive("s2", { index: 5 })]
-  ])("is given up for %s", (_, overtake) =>
+  ])("is discarded in favour of %s", (_, overtake) =>
     onRig(function*(rig) {
       rig.slices = function*() {
         rig.apply("two")
@@ -188,7 +188,7 @@ describe("The state that a server hashes", () => {
     }))
 })
 
-describe("Other digests from both peers", () => {
+describe("Digests of both peers that differ from the server's", () => {
   const alarmsAfter = (letter: Partial<DigestLetter>, prepare?: (rig: Rig) => void): ReadonlyArray<string> => {
     let alarms: ReadonlyArray<string> = []
     onRig(function*(rig) {
@@ -222,7 +222,7 @@ describe("Other digests from both peers", () => {
     ["have another format", { format: `${packageJson.version} other` }],
     ["come from another release", { format: "0.0.1 plain" }],
     ["answer an earlier process, perhaps from before a restore", { life: "earlier" }]
-  ])("count for nothing if they %s", (_, letter) => expect(alarmsAfter(letter)).toEqual([]))
+  ])("are ignored if they %s", (_, letter) => expect(alarmsAfter(letter)).toEqual([]))
 
   it("are judged by the configuration at the index, and not by a later one", () => {
     const alone: Entry = { term: 1, type: "configuration", value: JSON.stringify(Configuration([["s1"]], [])) }
@@ -231,7 +231,7 @@ describe("Other digests from both peers", () => {
   })
 })
 
-it("ignores letters that are malformed, or of another kind", () =>
+it("ignores control messages that are malformed, or of another kind", () =>
   onRig(function*(rig) {
     rig.apply("one")
     const indexes = [0, -1, 1.5, "1"].map((index) => `#${JSON.stringify({ index, format, life: "now" })}`)

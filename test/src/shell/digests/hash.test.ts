@@ -50,12 +50,12 @@ const digestsAfter = <State, R, Reply>(plain: Machine<State, R, Reply>, requests
 
 // If the snapshot's text has changed, give `withSnapshotDigest` a new format. If an entry has another effect than before,
 // a new format does not help: after a rolling upgrade the servers would differ, and stop.
-test("the digest of the store", () =>
+test("the digest of the store has its pinned value", () =>
   expect(new Set(digestsAfter(mapMachine, requestsIn(1)))).toEqual(
     new Set(["snapshot 1: e19b5d7c3564b8419123b80827fba373"])
   ))
 
-test("the digest of a group with an intent, and with a shard that leaves", () => {
+test("the digest of a group with an intent and an outgoing shard has its pinned value", () => {
   const swap = { op: "swap", from: [], to: [["held", "1"]] } as const
   const requests: ReadonlyArray<GroupCommand> = [
     { type: "reconfigure", config: { num: 1, groups: [1], holder: [1, 1] }, converted: true },

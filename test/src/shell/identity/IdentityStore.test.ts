@@ -1,5 +1,5 @@
-// Goal: what servers know of each other's disks outlives them, and decides who counts. Method: their keepers on disks that forget,
-// introduced to each other as the transport does it; the power cut after every operation.
+// Goal: the records of peers' disks survive restarts, and decide which disks are admitted. Method: identity stores on
+// simulated disks, which meet as in the transport's handshake, and a power cut after every operation.
 import { Effect, Exit } from "effect"
 import { describe, expect, test } from "vitest"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
@@ -18,8 +18,8 @@ const cluster = async () => {
 const other =
   "s1 has recorded a different disk of s2: the current disk may lack votes and log entries. Run lockstep admin replace s2"
 
-describe("who counts", () => {
-  test("at the very first start, whoever is known to enough of the others; later at once", async () => {
+describe("disk admission", () => {
+  test("a new disk is admitted once enough peers have recorded it, and at once after a restart", async () => {
     const [s1, s2, s3] = await Promise.all([FakeServer.begin("s1"), FakeServer.begin("s2"), FakeServer.begin("s3")])
     expect(await s1.dial(s2)).toBeUndefined()
     expect(s1.counts).toBe(false)
@@ -34,11 +34,11 @@ describe("who counts", () => {
     expect(await again.dial(s2)).toBeUndefined()
   })
 
-  test("a server that is alone", async () => {
+  test("the disk of a sole server is admitted at once", async () => {
     expect((await FakeServer.begin("s1", undefined, undefined, { first: ["s1"] })).counts).toBe(true)
   })
 
-  test("not who comes back with an empty folder: it is refused by name, until it replaces the old disk", async () => {
+  test("a wiped directory is refused by name, until it replaces the old disk under a new id", async () => {
     const [s1, , s3] = await cluster()
     const wiped = await FakeServer.begin("s2")
     expect(await wiped.dial(s1)).toBe(other)
@@ -62,7 +62,7 @@ describe("who counts", () => {
     expect(later.counts).toBe(true)
   })
 
-  test("a new disk, once enough of those know it that are left: two of five have lost theirs", async () => {
+  test("a replacement disk in a group of five is admitted once three peers have recorded it", async () => {
     const five = ["s1", "s2", "s3", "s4", "s5"]
     const begin = (id: string, first = five) => FakeServer.begin(id, undefined, undefined, { first })
     const all = await Promise.all(five.map((id) => begin(id)))
@@ -77,7 +77,7 @@ describe("who counts", () => {
     expect(later.counts).toBe(true)
   })
 
-  test("a folder that has moved, once all others know of no later start; not an older one", async () => {
+  test("a moved directory is admitted once all peers confirm it, and an older copy is refused", async () => {
     const [s1, s2, s3] = await cluster()
     await s2.stop()
     const copy = s2.disk.copy()
@@ -92,14 +92,14 @@ describe("who counts", () => {
     expect(older.counts).toBe(false)
   })
 
-  test("not a copy that was made while its server ran", async () => {
+  test("a copy that was made while its server ran is refused", async () => {
     const [s1, s2] = await cluster()
     const copy = await FakeServer.begin("s2", s2.disk.copy(), "a copy")
     expect(copy.counts).toBe(false)
     expect(await copy.dial(s1)).toBe(other)
   })
 
-  test("the folders of earlier programs, which have no names for disks; and nobody blank beside them", async () => {
+  test("directories of older versions are admitted without a disk identity, but a wiped one is not", async () => {
     const disks = three.map((id) => {
       const disk = new ForgetfulDisk()
       disk.put("identity", Buffer.from(`{"cluster":"demo","id":"${id}"}\n`))
@@ -121,7 +121,7 @@ describe("who counts", () => {
   })
 })
 
-describe("the folder of a group", () => {
+describe("the directory of a group", () => {
   const alone = { first: ["s1"] }
   /** A server that has started twice with this folder, and stopped in order. */
   const served = async () => {
@@ -138,13 +138,13 @@ describe("the folder of a group", () => {
     return { disk, older, part, running }
   }
 
-  test("is used as long as it is the one that the server's disk knows, wherever both are moved", async () => {
+  test("is accepted if the server's disk has recorded it, even after a move", async () => {
     const { disk, part } = await served()
     expect(await (await FakeServer.begin("s1", disk, undefined, alone)).holds("1", part.copy(), "moved")).toBe(true)
     expect(await (await FakeServer.begin("s1", disk, undefined, alone)).holds("2", new ForgetfulDisk())).toBe(true)
   })
 
-  test("is used if only earlier programs have written there, and keeps its owner", async () => {
+  test("is accepted if only older versions have written it, and keeps its owner", async () => {
     const part = new ForgetfulDisk()
     const owner = { cluster: "demo", id: "s1", group: "1" }
     part.put("identity", Buffer.from(`${JSON.stringify(owner)}\n`))
@@ -154,7 +154,7 @@ describe("the folder of a group", () => {
   })
 
   test.each(["older", "running", "none"] as const)(
-    "isn't, if it lacks a start (%s); then the server takes a new id",
+    "is refused if it lacks the latest start (%s), until the server takes a new id",
     async (which) => {
       const { disk, part, ...copies } = await served()
       const other = which === "none" ? new ForgetfulDisk() : copies[which]
@@ -171,7 +171,7 @@ describe("the folder of a group", () => {
     }
   )
 
-  test("is an earlier disk's once the server has a new id, also if there was nothing in it when the server started", async () => {
+  test("is attributed to the old disk once the server has a new id, even if it was empty at the start", async () => {
     const { disk } = await served()
     const s1 = await FakeServer.begin("s1", disk, undefined, { ...alone, hasData: false })
     expect(await s1.holds("1", new ForgetfulDisk())).toBe(false)
@@ -181,7 +181,7 @@ describe("the folder of a group", () => {
   })
 })
 
-test("whatever a power cut leaves, it is what was known before a change or after it, with all that was told", async () => {
+test("after a power cut at any operation, the identity file has every acknowledged record", async () => {
   let kept = 0
   for (let last = 1;; last++) {
     const disk = new ForgetfulDisk()

@@ -150,15 +150,18 @@ class Run {
   }
 }
 
-test.each([3, 5])("of %d servers", async (servers) => {
-  const counts: Record<string, number> = {}
-  for (let seed = 1; seed <= 100; seed++) {
-    const run = new Run(servers, seed)
-    const exit = await Effect.runPromise(Effect.exit(Effect.promise(() => run.run(200))))
-    if (Exit.isFailure(exit)) throw new Error(`seed ${seed}`, { cause: exit.cause })
-    for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n
+test.each([3, 5])(
+  "an admitted server has all its promises, under random disk faults among %d servers",
+  async (servers) => {
+    const counts: Record<string, number> = {}
+    for (let seed = 1; seed <= 100; seed++) {
+      const run = new Run(servers, seed)
+      const exit = await Effect.runPromise(Effect.exit(Effect.promise(() => run.run(200))))
+      if (Exit.isFailure(exit)) throw new Error(`seed ${seed}`, { cause: exit.cause })
+      for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n
+    }
+    // Else they say nothing.
+    for (const fate of ["moved", "put back", "wiped", "replaced", "counts again"])
+      expect([fate, counts[fate]! >= 25]).toEqual([fate, true])
   }
-  // Else they say nothing.
-  for (const fate of ["moved", "put back", "wiped", "replaced", "counts again"])
-    expect([fate, counts[fate]! >= 25]).toEqual([fate, true])
-})
+)

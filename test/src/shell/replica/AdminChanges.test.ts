@@ -1,4 +1,5 @@
-// Goal: a cluster in use gets other members, and other leaders, and no client is left alone. Method: stories in the simulation.
+// Goal: membership changes and leadership transfers work under load, and every client gets a reply. Method: scenarios
+// in the simulation.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, it } from "vitest"
@@ -73,7 +74,7 @@ it("three servers become five, and then three others, while clients write", () =
   )
 })
 
-it("a leader that is to learn only goes on, and one that is to go is told so", () => {
+it("a leader that becomes a learner keeps running, and a removed leader learns of its removal", () => {
   tell((world) =>
     Effect.gen(function*() {
       const voters = ["s1", "s2", "s3"]
@@ -91,7 +92,7 @@ it("a leader that is to learn only goes on, and one that is to go is told so", (
   )
 })
 
-it("a leader hands on within a few round trips, and its clients wait for the next one", () => {
+it("a leadership transfer takes a few round trips, and clients wait for the new leader", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -109,7 +110,7 @@ it("a leader hands on within a few round trips, and its clients wait for the nex
   )
 })
 
-it("leadership stays where it is when the one who is to have it is away, and clients are served again", () => {
+it("a transfer to an unreachable server fails, and the leader serves clients again", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -126,7 +127,7 @@ it("leadership stays where it is when the one who is to have it is away, and cli
   )
 })
 
-it("what can't be is refused with its reason, and a wish that is fulfilled is done at once", () => {
+it("an invalid admin request is refused with its reason, and one that changes nothing succeeds at once", () => {
   tell((world) =>
     Effect.gen(function*() {
       const leader = world.replica(yield* world.leader)!

@@ -373,7 +373,7 @@ describe("transactions and migrations", () => {
   })
 })
 
-test("the old generation is what the last flag says, or the heap limit less the young generation", () => {
+test("the size of V8's old generation is that of the last flag, or the heap limit less the young generation", () => {
   const mebibyte = 2 ** 20
   expect(oldSpaceBytes(320 * mebibyte, "--max-old-space-size=64 --max_old_space_size=128")).toBe(128 * mebibyte)
   expect(oldSpaceBytes(4288 * mebibyte, "")).toBe(4096 * mebibyte)

@@ -1,4 +1,4 @@
-// Goal: while something large is on its way, a leader can still say that it is there. Method: a leader's states, one after the other.
+// Goal: a leader's heartbeats continue while a large batch is in flight. Method: a sequence of leader states.
 import { expect, test } from "vitest"
 import { figure2, InitServer } from "../../../../src/raft/Server.ts"
 import type { Server } from "../../../../src/raft/Server.ts"
@@ -23,7 +23,7 @@ const beat = (s: Server, number: number) => {
   return { number, position: 1, message: AppendEntries(s, "s2", last + 1, last) }
 }
 
-test("the latest heartbeat that the follower agrees with is repeated while it waits for more", () => {
+test("the latest heartbeat that matches the follower's log is repeated while later entries are in flight", () => {
   const heartbeats = new Heartbeats()
   const first = beat(leader(2, 0), 7)
   heartbeats.leave([first])
@@ -34,7 +34,7 @@ test("the latest heartbeat that the follower agrees with is repeated while it wa
   expect(heartbeats.again(leader(4, 2), true)).toEqual([{ ...first, again: true }])
 })
 
-test("the first word of a term is repeated while the leader looks further back, for the follower has refused it", () => {
+test("a term's first AppendEntries is repeated once it was rejected, while the leader probes earlier indexes", () => {
   const heartbeats = new Heartbeats()
   const elected = leader(3, 0)
   const first = { number: 7, position: 1, message: { ...AppendEntries(elected, "s2", 3, 2), entries: [noop] } }
@@ -46,7 +46,7 @@ test("the first word of a term is repeated while the leader looks further back, 
   expect(heartbeats.again(leader(3, 1), false)).toEqual([])
 })
 
-test("nothing is repeated where nothing is in the way, nor in another term, nor by who doesn't lead", () => {
+test("no heartbeat is repeated if nothing is blocked, in a later term, or by a follower", () => {
   const heartbeats = new Heartbeats()
   heartbeats.leave([beat(leader(2, 2), 7)])
   expect(heartbeats.again(leader(2, 2), false)).toEqual([])

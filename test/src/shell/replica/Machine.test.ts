@@ -1,4 +1,5 @@
-// Goal: a replica runs any machine, not the map alone. Method: the smallest machine there is, through a snapshot and a restart.
+// Goal: a replica runs any state machine, not only the key-value store. Method: a counter, through a snapshot and a
+// restart.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
@@ -49,7 +50,7 @@ const add = (replica: Counting, summand: number): Effect.Effect<number> =>
         : Effect.delay(Effect.suspend(() => add(replica, summand)), 5)
   )
 
-test("a counter is replicated, and found again in its snapshot and in the log behind it", async () => {
+test("a counter is replicated, and recovered from its snapshot and the later log entries", async () => {
   const platter: Array<StorageRecord> = []
   const first = await life(platter, (replica) =>
     Effect.gen(function*() {
@@ -68,7 +69,7 @@ test("a counter is replicated, and found again in its snapshot and in the log be
   expect(await life(platter, (replica) => add(replica, 1))).toBe(13)
 })
 
-test("an ended replica still says what the state was", async () => {
+test("a stopped replica still returns its last applied state", async () => {
   const ended = await Effect.runPromise(
     Effect.scoped(Effect.tap(replicate(counter, "s1", configuration), (replica) => add(replica, 3))).pipe(
       Effect.provide(Layer.mergeAll(layerMemory([]), alone, Logger.layer([])))
@@ -78,7 +79,7 @@ test("an ended replica still says what the state was", async () => {
   expect(Option.getOrUndefined(said)).toMatchObject({ state: 3 })
 })
 
-test.each([false, true])("the state that others go by is on the disk, with sendWhileSaving %s", async (isOn) => {
+test.each([false, true])("`applied` returns only a state that is on disk, with sendWhileSaving %s", async (isOn) => {
   const platter: Array<StorageRecord> = []
   const disk = Latch.makeUnsafe(true)
   const slow = Layer.effect(

@@ -1,4 +1,4 @@
-// Goal: a state that has its quota can be read and made smaller, and no larger. Method: a cluster of one with room for little.
+// Goal: a state at its quota can be read and can shrink, but cannot grow. Method: a single server with a small quota.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
@@ -20,7 +20,7 @@ const configuration = {
   settings: servedSettings
 }
 
-test("at its quota, writes are refused by name, while reads and deletions go on; and the log has warned of it", async () => {
+test("at the quota, writes are refused and a warning is logged, but reads and deletions succeed", async () => {
   const lines: Array<string> = []
   const logger = Logger.make(({ message }) => void lines.push(String(message)))
   const alone = Layer.succeed(Transport, { send: () => {}, listen: () => {} })

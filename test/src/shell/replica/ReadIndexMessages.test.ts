@@ -1,4 +1,4 @@
-// Goal: servers say of reads what released programs say and understand. Method: their words, letter by letter.
+// Goal: the ReadIndex messages stay compatible with released versions. Method: comparison of their exact texts.
 import { expect, test } from "vitest"
 import type { Server } from "../../../../src/raft/Server.ts"
 import { readIndexSender, serveReadIndex } from "../../../../src/shell/replica/ReadIndexMessages.ts"
@@ -24,7 +24,7 @@ const watched = () => {
   return { done, hear, mail }
 }
 
-test("questions go as notes where there are any, else as letters", () => {
+test("requests use priority frames if the transport has them, and otherwise control messages", () => {
   const { done, mail } = watched()
   const questions = (["vouch", "index"] as const).map((asks) => ({ asks, to: "s2", term: 3, round: 7 }))
   readIndexSender(mail, "s1 0.5", questions)
@@ -37,14 +37,14 @@ test("questions go as notes where there are any, else as letters", () => {
 test.each([
   [`{"vouch":[3,${Number.MAX_SAFE_INTEGER}]}`, `{"vouched":[3,${Number.MAX_SAFE_INTEGER}]}`],
   [`{"question":"s2 0.1 7","term":3}`, `{"answers":"s2 0.1 7","index":9}`]
-])("%s is answered the way it came", (text, answer) => {
+])("the reply to %s uses the channel of the request", (text, answer) => {
   const { done, hear } = watched()
   hear({ source: "s2", text })
   hear({ source: "s2", text, reply: (said) => void done.push(`back: ${said}`) })
   expect(done).toEqual([`to s2: ${answer}`, `back: ${answer}`])
 })
 
-test("answers are heard, and get none", () => {
+test("a reply is delivered, and is not replied to", () => {
   const { done, hear } = watched()
   for (const text of [`{"vouched":[3,7]}`, `{"answers":"s1 0.5 7","index":9}`]) hear({ source: "s2", text })
   expect(done).toEqual(["vouched s2,3,7", "told 7,9"])
@@ -59,7 +59,7 @@ test.each([
   "null",
   "{"
 ])(
-  "%s comes to nothing",
+  "the stale or malformed message %s is ignored",
   (text) => {
     const { done, hear } = watched()
     hear({ source: "s2", text })

@@ -201,7 +201,7 @@ describe("A leader", () => {
     expect([s.turn({ role: "follower", currentTerm: 2 }), s.take()]).toEqual([{ a: "ask s3" }, []])
   })
 
-  test("takes a reply meant for a follower for no confirmation", () => {
+  test("does not count a reply meant for a follower as a confirmation", () => {
     const s = serverOf("s1")
     s.read("a")
     s.hear("s2", { answers: "life 1", index: 1 })
@@ -209,7 +209,7 @@ describe("A leader", () => {
   })
 })
 
-describe("A leader that a follower asks", () => {
+describe("A leader that gets a follower's ReadIndex request", () => {
   const answer = `s2 {"answers":"q","index":1}`
 
   test("answers at once, and announces the commit index only if the follower is in step and lacks it", () => {
@@ -225,7 +225,7 @@ describe("A leader that a follower asks", () => {
     expect(asked({ pipelined: ["s3"], nextIndex: { s2: 1, s3: 2 } }, 0)).toEqual([answer])
   })
 
-  test.each([{}, { term: 0 }])("confirms its leadership first if the question %j does not", (term) => {
+  test.each([{}, { term: 0 }])("confirms its leadership first if the request lacks the current term: %j", (term) => {
     const s = serverOf("s1")
     s.env.announced = 1
     s.hear("s2", { question: "q", ...term })
@@ -264,7 +264,7 @@ describe("A follower", () => {
     expect(s.replies).toEqual({ linearizable: "ask s1", lease: "ask s1", follower: "ask s1", stale: "saw 1" })
   })
 
-  test("asks again in a new term, and does not believe the reply to its earlier question", () => {
+  test("retries in a new term, and ignores the reply to its earlier request", () => {
     const s = serverOf("s2")
     s.read("a", "follower")
     s.turn({ currentTerm: 3 })

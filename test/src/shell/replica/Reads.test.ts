@@ -1,4 +1,5 @@
-// Goal: reads cost no entry, and show all that was committed when they began. Method: stories in the simulation.
+// Goal: reads need no log entry, and see everything that was committed when they began. Method: scenarios in the
+// simulation.
 import * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -94,7 +95,7 @@ it("a hundred reads together take one round, and no entry of the log", () => {
   )
 })
 
-it("a leader that is cut off answers no linearizable read, though another one has written; a stale one it does", () => {
+it("a partitioned leader serves stale reads, but no linearizable read, after a new leader has written", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -111,7 +112,7 @@ it("a leader that is cut off answers no linearizable read, though another one ha
   )
 })
 
-it("a read with a callback gets the value, or the reason why not", () => {
+it("a read with a callback gets the value, or the reason for a refusal", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -145,7 +146,7 @@ it("a read with a callback gets the value, or the reason why not", () => {
   )
 })
 
-it("with a lease the leader answers at once, and without it after a round; others say who leads", () => {
+it("a leader with a lease serves a read without a message, and a follower redirects it", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -162,7 +163,7 @@ it("with a lease the leader answers at once, and without it after a round; other
   )
 })
 
-it("a follower answers by what its leader has committed; cut off from it, it says so", () => {
+it("a follower read sees the leader's committed writes, and is refused during a partition", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -181,7 +182,7 @@ it("a follower answers by what its leader has committed; cut off from it, it say
   )
 })
 
-it("a lease that another leader could fall into is refused at the start", () => {
+it("a lease that could overlap the next leader's term is refused at start-up", () => {
   const problems = (lease: number, more: object = {}) => {
     const read = readConfiguration({
       ...configuration,
@@ -200,7 +201,7 @@ it("a lease that another leader could fall into is refused at the start", () => 
   ])
 })
 
-it("beside an older program, which answers no rounds, only what is stale is read, and the others are told at once", () => {
+it("while a peer runs a version without ReadIndex, only stale reads are served, and others are refused at once", () => {
   const ask = (older: ReadonlyArray<string>) => {
     const options = { steps: { leader: "s2", server: { role: "follower" } }, isOver: () => false, elapsed: () => 0 }
     const reads = {
@@ -217,7 +218,7 @@ it("beside an older program, which answers no rounds, only what is stale is read
   expect(ask(["s2"])).toEqual(["refused", "refused", "refused", "replied"])
 })
 
-it("a round asks no more than a majority, and finds another one when a server is gone", () => {
+it("a round asks only a majority, and finds another majority when a server is down", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -263,7 +264,7 @@ it("a read waits for no disk, while its leader and the others save a write", () 
   )
 })
 
-it("who reads at a follower waits for one exchange with the leader, since the follower vouches for it", () => {
+it("a follower read takes one round trip, because the follower's request confirms the leader", () => {
   tell((world) =>
     Effect.gen(function*() {
       const clerk = yield* world.clerk()
@@ -328,7 +329,7 @@ it("no two rounds send the same request, even if all servers restart between the
   )
 })
 
-it("who vouched for a leader before a read had begun is no witness of it (etcd #20418)", () => {
+it("a confirmation from before a read began does not count for that read (etcd #20418)", () => {
   const cluster = new Cluster(serverIds(3), figure2)
   for (const command of ["elect s1 by s2 s3", "replicate s1 to s2 s3"]) runCommand(cluster, command)
   const steps = { server: cluster.servers.get("s1")!, state: "", leader: "s1", aside: () => {}, take: () => true }
@@ -358,7 +359,7 @@ it("who vouched for a leader before a read had begun is no witness of it (etcd #
   expect(vouched(second)).toEqual([true, 2])
 })
 
-it("reads of a follower share a question to its leader, and wait until as much is applied as the answer says", () => {
+it("a follower's reads share one ReadIndex request, and wait until the returned index is applied", () => {
   const server = { ...InitServer("s2", serverIds(3), figure2), currentTerm: 1, lastApplied: 3 }
   const answered: Array<string> = []
   const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => true }

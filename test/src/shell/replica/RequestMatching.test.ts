@@ -18,7 +18,7 @@ const clock = { monotonicTimeNanosUnsafe: () => 0n } as Clock.Clock
 const redirect = { type: "notLeader", leader: "s2" } as const
 const timedOut = { type: "unreachable", reason: "timeout" } as const
 
-test("each client hears what became of its own request", () => {
+test("each client gets the outcome of its own request", () => {
   const met = new Set<string>()
   for (let seed = 0; seed < 40; seed++) {
     const random = new Random(seed)

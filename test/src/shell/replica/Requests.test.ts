@@ -1,4 +1,4 @@
-// Goal: batches are as large as they can be without anybody waiting in vain. Method: a clock that is set by hand.
+// Goal: batches are as large as possible, and no request waits needlessly. Method: a manual clock.
 import type * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import { expect, it } from "vitest"
@@ -29,7 +29,7 @@ const make = () => {
   return { requests, ask, isTaken, take, apply, pass: (more: number) => void (ms += more) }
 }
 
-it("requests are taken once they are as many as those that wait for an answer", () => {
+it("queued requests are proposed once they are as many as those in flight", () => {
   const { ask, apply, requests, take } = make()
   ask(2)
   expect(requests.isDue(0)).toBe(true)
@@ -40,7 +40,7 @@ it("requests are taken once they are as many as those that wait for an answer", 
   expect(requests.isDue(0)).toBe(true)
 })
 
-it("while more clients read, the next batch comes after twice the time of the latest one, or when it is full", () => {
+it("while most clients read, the next batch waits for twice the duration of the last one, or until it is full", () => {
   const { ask, apply, pass, requests, take } = make()
   ask(1)
   take()
@@ -57,7 +57,7 @@ it("while more clients read, the next batch comes after twice the time of the la
   expect(requests.isDue(5)).toBe(true)
 })
 
-it("a batch that took long holds up the next one by 20 ms at most", () => {
+it("a slow batch delays the next one by at most 20 ms", () => {
   const { ask, apply, pass, requests, take } = make()
   ask(1)
   take()
@@ -70,7 +70,7 @@ it("a batch that took long holds up the next one by 20 ms at most", () => {
   expect(requests.isDue(5)).toBe(true)
 })
 
-it("who asks again is told what becomes of the first copy, and until then there is no other", () => {
+it("a retry of a pending request shares its reply, and is not proposed again", () => {
   const { apply, isTaken, requests, take } = make()
   const answers = Array.from({ length: 5 }, () => Deferred.makeUnsafe<Answer<string>>())
   const told = () => answers.map((answer) => Deferred.isDoneUnsafe(answer))

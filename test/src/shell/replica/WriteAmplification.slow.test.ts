@@ -1,4 +1,5 @@
-// Goal: what a byte taken in costs on the disk doesn't grow with the state. Method: count what a server alone writes for new values.
+// Goal: write amplification does not grow with the state. Method: count the bytes that a single server writes for new
+// values.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
@@ -70,7 +71,7 @@ const cost = async (snapshotRatio: number): Promise<number> => {
   return written / (values * size)
 }
 
-test("with the usual ratio, less than 4 bytes are written for each; with a fixed limit, more and more", async () => {
+test("write amplification is below 4 with a snapshotRatio of 2, and above 12 with a fixed log limit", async () => {
   expect(await cost(2)).toBeLessThan(4)
   expect(await cost(0)).toBeGreaterThan(12)
 })

@@ -111,7 +111,7 @@ test("a server that becomes the leader while it decodes a snapshot appends no re
   })
 })
 
-test("a second snapshot replaces one that is being decoded, and the log tells of it", () => {
+test("a second snapshot replaces one that is being decoded, and the server logs that", () => {
   const decoding = { isHeld: true, slices: 0 }
   onVirtualCluster(heldMachine(decoding), {}, function*(cluster) {
     const { first, follower } = yield* behindSnapshot(cluster)

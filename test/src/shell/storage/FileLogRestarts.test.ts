@@ -47,7 +47,7 @@ const lived = (storage: Storage["Service"], steps: Life["steps"], found: Durable
     return [state]
   })
 
-test("P02, P03, P04, P08: what was saved is found, whatever earlier lives have left", async () => {
+test("P02, P03, P04, P08: every saved record is recovered, after any sequence of crashes and restarts", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 6 }), async (lives) => {
       let disk = new ForgetfulDisk()

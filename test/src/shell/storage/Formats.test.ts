@@ -1,5 +1,5 @@
-// Goal: what earlier programs have stored opens whole, as the data of the default group. Method: folders that they have left:
-// `format-4/file` after a kill (without the zeros behind its frames), `format-4/sqlite` after an orderly end.
+// Goal: the data of older versions opens completely, as that of the default group. Method: directories that they wrote:
+// `format-4/file` after a kill (without the zeros after its frames), and `format-4/sqlite` after a clean shutdown.
 import * as Effect from "effect/Effect"
 import { cpSync } from "node:fs"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ import { layerData } from "../../../../src/shell/startup/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
-test.each(["file", "sqlite"] as const)("format 4, %s", async (storage) => {
+test.each(["file", "sqlite"] as const)("a data directory of format 4 opens with all its keys: %s", async (storage) => {
   const folder = temporaryDirectory()
   cpSync(join(import.meta.dirname, "format-4", storage), folder, { recursive: true })
 

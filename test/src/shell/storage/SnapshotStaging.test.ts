@@ -1,5 +1,5 @@
-// Goal: what is stored with a snapshot is all of its pieces and nothing else, whoever stages what meanwhile. Method: random calls, that overlap
-// and are interrupted, on a file that has one snapshot's pieces at a time.
+// Goal: a snapshot is stored with exactly its own chunks, whatever is staged meanwhile. Method: random calls, which
+// overlap and are interrupted, on a file that holds the chunks of one snapshot at a time.
 import { Effect, Fiber } from "effect"
 import fc from "fast-check"
 import { expect, test } from "vitest"
@@ -14,7 +14,7 @@ const call = fc.record({
   turns: fc.nat(6)
 })
 
-test("whatever overlaps, a snapshot is stored with its own pieces", async () => {
+test("a snapshot is stored with its own chunks, however the calls overlap", async () => {
   let stored = 0
   let staged = 0
   await fc.assert(

@@ -118,7 +118,7 @@ const foundIn = (store: SqliteStore, allowed: ReadonlyArray<Durable | undefined>
   return state
 }
 
-test("P02, P04, P08: what was saved is found, whatever earlier lives have left", () => {
+test("P02, P04, P08: every saved record is recovered, after any sequence of crashes and restarts", () => {
   fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), (lives) => {
       const folder = newFolder()
@@ -141,7 +141,7 @@ const snapshot = (index: number, data: ReadonlyArray<string>): StorageRecord => 
   snapshot: { lastIncludedIndex: index, lastIncludedTerm: 1, members: ["s1"], data }
 })
 
-test("P11: a snapshot whose commit fails takes nothing of the stored one with it", () => {
+test("P11: a snapshot whose commit fails leaves the stored snapshot intact", () => {
   const folder = newFolder()
   live(folder, (store) => store.commit([snapshot(1, ["one"])]))
   const db = new DatabaseSync(databaseIn(folder))
@@ -158,7 +158,7 @@ test("P11: a snapshot whose commit fails takes nothing of the stored one with it
   expect(live(folder, found)).toEqual(states([snapshot(1, ["one"])]).at(-1))
 })
 
-test("P03: what a killed server has left in the system's memory is in the database itself before anyone relies on it", () => {
+test("P03: recovery moves a killed server's commits from the write-ahead log into the database", () => {
   const folder = newFolder()
   const copy = newFolder()
   live(folder, (store) => {

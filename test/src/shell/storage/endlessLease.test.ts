@@ -39,12 +39,12 @@ const expectWhole = ({ data, ends }: KV, endless: ReadonlyArray<string>): void =
   expect(Table.entries(ends!).filter(([, end]) => end > Number.MAX_SAFE_INTEGER).map(([key]) => key)).toEqual(endless)
 }
 
-test.each(["file", "sqlite"])("the directory and the backup of a server with %s storage", async (storage) => {
+test.each(["file", "sqlite"])("a directory and a backup with endless TTLs open, with %s storage", async (storage) => {
   for (const pieces of [await replayed(storage), backedUp(storage)])
     expectWhole(mapMachine.fromPieces(pieces), ["after", "do", "job"])
 })
 
-test("the directory and the backup of a sharded server", async () => {
+test("a sharded directory and backup with endless TTLs open", async () => {
   for (const pieces of [await replayed("sharded", "1"), backedUp("sharded", "1")]) {
     const { kv, ledger } = Table.get(groupMachine(1, 1).fromPieces(pieces).shards, 1)!
     expectWhole(kv, ["after", "job"])

@@ -22,7 +22,7 @@ const record = { sequence: 1, currentTerm: 1, votedFor: null, log: { keep: 0, ap
 
 const kinds = [["file", layerFile], ["sqlite", layerSqlite]] as const
 
-test.each(kinds)("%s: what is created is private, the rest keeps its mode", async (_, layer) => {
+test.each(kinds)("%s: new files and directories are private, and existing ones keep their modes", async (_, layer) => {
   const directory = join(temporary(), "data")
   const openWhileUsed = (sequence: number) =>
     Effect.runPromise(

@@ -1,5 +1,5 @@
-// Goal: a long frame arrives as it was, or not at all, whatever becomes of its parts. Method: cut bodies, and lose, double and
-// exchange parts, as the wires of the nemesis do.
+// Goal: a long frame arrives intact or not at all, whatever happens to its fragments. Method: fragments are lost,
+// duplicated and reordered, as in the nemesis.
 import { describe, expect, test } from "vitest"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { Fragmenter, isFragment, Reassembler, fragmentBytes } from "../../../../src/shell/transport/Fragments.ts"
@@ -28,7 +28,7 @@ const body = (length: number, first: number) => Buffer.from(Array.from({ length 
 const [long, other] = [body(3.5 * fragmentBytes, 1), body(3 * fragmentBytes, 2)]
 
 test.each([0, 1, fragmentBytes - 1, fragmentBytes, fragmentBytes + 1, 5 * fragmentBytes])(
-  "%i bytes arrive as they were",
+  "a frame of %i bytes arrives intact",
   (length) => {
     const parts = cut(body(length, 3))
     expect(parts).toHaveLength(Math.max(1, Math.ceil(length / fragmentBytes)))
@@ -42,16 +42,16 @@ describe("the frame is lost, and the next one arrives,", () => {
   const arrives = (some: ReadonlyArray<Buffer>) =>
     expect(join(some).map((found) => found.equals(other))).toEqual([true])
 
-  test.each([0, 1, 2, 3])("when part %i is", (n) => arrives(parts.toSpliced(n, 1)))
-  test("when its parts overtake each other", () => arrives([parts[0]!, parts[2]!, parts[1]!, ...parts.slice(3)]))
+  test.each([0, 1, 2, 3])("when fragment %i is lost", (n) => arrives(parts.toSpliced(n, 1)))
+  test("when its fragments are reordered", () => arrives([parts[0]!, parts[2]!, parts[1]!, ...parts.slice(3)]))
 })
 
-test("a part that comes twice does no harm", () => {
+test("a duplicated fragment is ignored", () => {
   const parts = cut(long, other)
   expect(join(parts.flatMap((part) => [part, part])).map(({ length }) => length)).toEqual([long.length, other.length])
 })
 
-test("what isn't a part of a frame is refused", () => {
+test("an empty fragment and an oversized frame are refused", () => {
   expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0]))).toBe("malformed frame: an empty fragment")
   expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0, 0xff, 0, 0, 0]))).toBe(
     `a frame of ${0xff000000} bytes exceeds the limit of ${longestFrame}`

@@ -19,15 +19,15 @@ const point = (term: number, index: number): Point => ({ term, index })
 const beginning = point(0, 0)
 const dialled = (peers: Peers) => Object.fromEntries([...peers.dialled()].map(([id, { port }]) => [id, port]))
 
-test("later is what has a later term, or the same and a higher index", () => {
+test("configurations are ordered by term, and then by index", () => {
   const sorted = [beginning, point(1, 3), point(1, 4), point(2, 1)]
   for (const [n, a] of sorted.entries()) for (const [k, b] of sorted.entries()) expect(isLater(a, b)).toBe(n > k)
 })
 
-describe("whom to dial:", () => {
-  test("the others of the cluster file at first", () => expect(dialled(peersOf("s1"))).toEqual({ s2: 2, s3: 3 }))
+describe("a server dials", () => {
+  test("the other servers of the cluster file at first", () => expect(dialled(peersOf("s1"))).toEqual({ s2: 2, s3: 3 }))
 
-  test("who is new at once, and who goes until that is committed", () => {
+  test("a new member at once, and a removed member until its removal commits", () => {
     const peers = peersOf("s1")
     peers.goBy(of([["s1", "s2", "s3"], ["s1", "s4"]], { s4: placed(4) }), point(1, 5), false)
     expect(dialled(peers)).toEqual({ s2: 2, s3: 3, s4: 4 })
@@ -38,13 +38,13 @@ describe("whom to dial:", () => {
     expect(dialled(peers)).toEqual({ s4: 4 })
   })
 
-  test("another disk where its server is, unless the log says where", () => {
+  test("a replacement disk at its server's address, unless the log has another address", () => {
     const peers = peersOf("s1")
     peers.goBy(of([["s1", "s2", "s3.2"]], { s2: placed(9) }), point(1, 5), true)
     expect(dialled(peers)).toEqual({ s2: 9, "s3.2": 3 })
   })
 
-  test("of two disks of a server that are at one place, the later one; and not the earlier one of its own", () => {
+  test("only the later of two disks at one address, and never its own earlier disk", () => {
     const configuration = of([["s1", "s2", "s3"], ["s1", "s2", "s3.2"]], { "s3.2": placed(3) })
     const [s1, later] = [peersOf("s1"), peersOf("s3.2")]
     for (const peers of [s1, later]) peers.goBy(configuration, point(1, 5), true)
@@ -56,7 +56,7 @@ describe("whom to dial:", () => {
     expect(dialled(s1)).toEqual({ s2: 2, s3: 3, "s3.2": 4 })
   })
 
-  test("who calls, for as long as it does: it waits for answers", () => {
+  test("a caller that it does not know, for as long as that caller is connected", () => {
     const peers = new Peers("s4", [], new Map())
     expect(dialled(peers)).toEqual({})
     peers.called("s1", { point: point(1, 5), address: at(1) })
@@ -66,22 +66,22 @@ describe("whom to dial:", () => {
   })
 })
 
-describe("who may dial:", () => {
+describe("a server", () => {
   const peers = peersOf("s1")
   peers.goBy(of([["s1", "s2", "s3"]]), point(2, 7), true)
   peers.goBy(of([["s1", "s2", "s3"], ["s1", "s4"]]), point(2, 8), false)
   const why = (id: string, at: Point, blank = false) => peers.refusal(id, at, blank)
 
-  test("members of the configuration in force, and of the committed one, whatever they know", () => {
+  test("accepts the members of its active and its committed configuration", () => {
     for (const id of ["s2", "s3", "s4"]) expect(why(id, beginning, true)).toBeUndefined()
   })
 
-  test("who goes by a later configuration than the committed one here", () => {
+  test("accepts a non-member whose configuration is later than its own committed one", () => {
     expect(why("s5", point(2, 8))).toBeUndefined()
     expect(why("s5", point(3, 1))).toBeUndefined()
   })
 
-  test("not who was removed: it is told so", () => {
+  test("refuses a removed server, and tells it the index of its removal", () => {
     // The latter has led until it was without itself.
     for (const at of [point(1, 9), point(2, 7)]) {
       expect(why("s5", at)).toEqual({
@@ -91,7 +91,7 @@ describe("who may dial:", () => {
     }
   })
 
-  test("not who never was in it, which is no removal", () => {
+  test("refuses a server that was never a member, without reporting a removal", () => {
     const stranger = { reason: `"s5" is not a member of this cluster` }
     expect(why("s5", beginning, true)).toEqual(stranger)
     expect(peersOf("s1").refusal("s5", beginning, false)).toEqual(stranger)
@@ -101,7 +101,7 @@ describe("who may dial:", () => {
   })
 })
 
-test("who votes is told unless it is as it was at first, also in a snapshot", () => {
+test("the handshake names the voters only if they differ from the initial ones", () => {
   const peers = peersOf("s1")
   peers.goBy({ voters: [["s1", "s2", "s3"]], learners: [] }, point(4, 1000), true)
   expect(peers.voters).toBeUndefined()
@@ -109,7 +109,7 @@ test("who votes is told unless it is as it was at first, also in a snapshot", ()
   expect(peers.voters).toEqual([["s1", "s2"]])
 })
 
-describe("a server was removed if a peer says so,", () => {
+describe("a server that a peer reports as removed", () => {
   const isRemoved = (peers: Peers) =>
     Effect.runSync(Effect.raceFirst(Effect.as(peers.removed, true), Effect.succeed(false)))
   const told = () => {
@@ -119,8 +119,8 @@ describe("a server was removed if a peer says so,", () => {
     return peers
   }
 
-  test("and nobody knows better", () => expect(isRemoved(told())).toBe(true))
-  test("but not if it waits to be added again, unless it has been let in since", () => {
+  test("believes the report if it knows of no later configuration", () => expect(isRemoved(told())).toBe(true))
+  test("ignores the report while it waits to be added again, until a peer has accepted it", () => {
     const peers = new Peers("s3", [], new Map())
     peers.goBy(of([["s1", "s2", "s3"]]), point(2, 7), true)
     peers.wasRemoved(point(2, 9))
@@ -129,12 +129,12 @@ describe("a server was removed if a peer says so,", () => {
     peers.wasRemoved(point(2, 9))
     expect(isRemoved(peers)).toBe(true)
   })
-  test("but not if its own log has a later configuration", () => {
+  test("ignores the report if its own log has a later configuration", () => {
     const peers = told()
     peers.goBy(of([["s1", "s2", "s3"]]), point(3, 8), false)
     expect(isRemoved(peers)).toBe(false)
   })
-  test("nor while one calls that goes by a later one: it may have been added again", () => {
+  test("ignores the report while a caller has a later configuration, which may have added it again", () => {
     const peers = told()
     peers.called("s1", { point: point(2, 12) })
     expect(isRemoved(peers)).toBe(false)

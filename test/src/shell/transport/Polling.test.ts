@@ -1,4 +1,5 @@
-// Goal: a process stays awake for near peers only, and never for long. Method: an event loop whose turns take 10 µs each.
+// Goal: a process busy-polls only for nearby peers, and never for long. Method: an event loop whose turns take 10 µs
+// each.
 import { expect, test } from "vitest"
 import { maxPollMs, mostSkipped, polling } from "../../../../src/shell/transport/Polling.ts"
 
@@ -20,29 +21,29 @@ const asking = (): (answerMs: number) => number => {
   }
 }
 
-test("each answer of a near peer is looked for until it is there", () => {
+test("polling continues until a nearby peer's reply arrives", () => {
   const ask = asking()
   for (let n = 0; n < 100; n++) expect(ask(0.055)).toBeCloseTo(0.06, 6)
 })
 
-test("an answer that never comes is looked for a moment only", () => {
+test("polling for a reply that never comes ends after maxPollMs", () => {
   expect(asking()(Infinity)).toBeCloseTo(maxPollMs, 1)
 })
 
-test("a far peer costs less than a microsecond for each question", () => {
+test("polling for a distant peer costs under a microsecond per request on average", () => {
   const ask = asking()
   const awake = Array.from({ length: 10_000 }, () => ask(1))
   expect(awake.reduce((sum, ms) => sum + ms) / awake.length).toBeLessThan(0.001)
 })
 
-test("a peer that is quick again is noticed", () => {
+test("polling resumes when a slow peer becomes fast again", () => {
   const ask = asking()
   for (let n = 0; n < 10_000; n++) ask(1)
   for (let n = 0; n < mostSkipped; n++) ask(0.055)
   for (let n = 0; n < 10; n++) expect(ask(0.055)).toBeGreaterThan(0)
 })
 
-test("questions that follow each other within a turn share it", () => {
+test("requests in the same turn of the event loop share one poll", () => {
   const turns: Array<() => void> = []
   const poll = polling({ now: () => 0, nextTurn: (go) => void turns.push(go) })
   for (let n = 0; n < 3; n++) poll(() => true)

@@ -1,5 +1,5 @@
-// Goal: a few words get to a peer and their answer back by one connection, and whatever can't go so goes as any letter. Method: transports
-// of this machine; and a connection that takes nothing.
+// Goal: a short request and its reply share one connection, and any other text travels as an ordinary control message.
+// Method: transports on loopback, and a blocked connection.
 import * as net from "node:net"
 import { Writable } from "node:stream"
 import { expect, onTestFinished, test } from "vitest"
@@ -28,7 +28,7 @@ const connected = (from: Running, to: string) => until(`a connection to ${to}`, 
 const said = (letters: ReadonlyArray<Letter>) => letters.map(({ source, text }) => `${source}: ${text}`)
 
 for (const isSecure of [false, true]) {
-  const name = `an answer takes the connection of its question${
+  const name = `a reply uses the connection of its request${
     isSecure ? ", with TLS (needs the openssl command, version 3)" : ""
   }`
   test.skipIf(isSecure && !hasOpenssl)(name, async () => {
@@ -48,7 +48,7 @@ for (const isSecure of [false, true]) {
   })
 }
 
-test("what is too long for a note, or has other characters, comes through either way", async () => {
+test("a text that is too long for a priority frame, or has wide characters, still arrives", async () => {
   const [o1, o2] = await options()
   const [s1, s2] = [await started(o1), await started(o2)]
   await Promise.all([connected(s1, "s2"), connected(s2, "s1")])
@@ -62,7 +62,7 @@ test("what is too long for a note, or has other characters, comes through either
   )
 })
 
-test("a program that knows no notes is asked by a letter", async () => {
+test("a peer without priority frames gets an ordinary control message", async () => {
   const [o1, o2] = await options()
   const bodies: Array<string> = []
   const older = net.createServer((socket) => {
@@ -82,7 +82,7 @@ test("a program that knows no notes is asked by a letter", async () => {
   expect(bodies[1]).toBe(String(encodeControlFrame(["who leads?"])))
 })
 
-test("the answer to a group's question is for that group", async () => {
+test("the reply to a group's request reaches that group", async () => {
   const [o1, o2] = await options()
   const [s1, s2] = [await started(o1, false), await started(o2, false)]
   await connected(s1, "s2")
@@ -98,7 +98,7 @@ test("the answer to a group's question is for that group", async () => {
   expect(heard).toEqual(["g1: of g1 at g1", "g2: of g2 at g2"])
 })
 
-test("notes don't pile up on a connection that takes nothing, nor go to one that has ended", () => {
+test("priority frames fall back to control messages on a blocked or closed connection", () => {
   const stuck = new Writable({ highWaterMark: 100, write: () => {} })
   const ended = new Writable().destroy()
   for (const [socket, written] of [[stuck, 10], [ended, 0]] as const) {

@@ -1,4 +1,5 @@
-// Goal: nothing small waits for something large, and what has an order keeps it. Method: a peer that takes each frame as it comes.
+// Goal: no small message waits for a large one, and each lane keeps its order. Method: a peer that reads one frame at a
+// time.
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import type { Extension, Parcel } from "../../../../src/shell/Transport.ts"
@@ -72,7 +73,7 @@ class Peer {
   }
 }
 
-test("answers, votes, repeated heartbeats, other groups and mail overtake a large message", () => {
+test("replies, votes, repeated heartbeats, other groups and control messages overtake a large message", () => {
   const peer = new Peer("parts", "mail")
   peer.departures.add(append("s1", "s2", 1, large))
   peer.take(3)
@@ -85,13 +86,13 @@ test("answers, votes, repeated heartbeats, other groups and mail overtake a larg
   expect(peer.takeAll().got.at(-1)).toBe("1")
 })
 
-test("what a leader says to a follower keeps its order", () => {
+test("a leader's messages to a follower keep their order", () => {
   const peer = new Peer("parts")
   for (const [n, bytes] of [1, large, 1, 1, large, 1].entries()) peer.departures.add(append("s1", "s2", n + 1, bytes))
   expect(peer.takeAll().got).toEqual(["1", "2", "3", "4", "5", "6"])
 })
 
-test("one large message is on its way at a time", () => {
+test("only one large message is in flight at a time", () => {
   const peer = new Peer("parts", "mail")
   for (const group of ["g1", "g2"]) peer.departures.add(of(group, append("s1", "s2", 1, large)))
   peer.departures.post("m".repeat(large))
@@ -107,7 +108,7 @@ test("groups take turns", () => {
   expect(peer.take(4).got.toSorted()).toEqual(["g1:1", "g1:2", "g2:1", "g2:2"])
 })
 
-test("only so many parts go before the peer says a word", () => {
+test("the number of unacknowledged fragments is limited", () => {
   const peer = new Peer("parts")
   peer.departures.add(append("s1", "s2", 1, large))
   expect(peer.take().parts).toBe(maxFragmentsInFlight)
@@ -122,7 +123,7 @@ test("only so many parts go before the peer says a word", () => {
   expect(peer.takeAll().parts).toBe(Math.ceil(large / fragmentBytes) + 1)
 })
 
-test("a program that doesn't know parts, or mail, gets a large message whole, and no mail", () => {
+test("a peer without the extensions gets a large message in one frame, and no control messages", () => {
   const peer = new Peer()
   peer.departures.add(append("s1", "s2", 1, large))
   peer.departures.post("mail")
@@ -132,7 +133,7 @@ test("a program that doesn't know parts, or mail, gets a large message whole, an
   expect(peer.departures).toMatchObject({ waiting: 0, dropped: 1 })
 })
 
-test("a new connection begins with whole messages", () => {
+test("a new connection does not continue a partly sent message", () => {
   const peer = new Peer("parts")
   for (const n of [1, 2]) peer.departures.add(append("s1", "s2", n, large))
   peer.take(4)
@@ -140,7 +141,7 @@ test("a new connection begins with whole messages", () => {
   expect(peer.takeAll().got).toEqual(["2"])
 })
 
-test("whatever is lost or comes twice, what arrives is whole, and keeps the order of its lane", () => {
+test("despite lost and duplicated frames, messages arrive intact and in the order of their lane", () => {
   const size = fc.constantFrom(1, 300_000, 700_000)
   const event = fc.oneof(
     fc.record({ type: fc.constant("say" as const), lane: fc.constantFrom("g1", "g2", "mail"), size }),

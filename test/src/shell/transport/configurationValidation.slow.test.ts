@@ -1,4 +1,4 @@
-// Goal: whoever takes part is reached, and nobody else. Method: transports of this machine that are told of configurations.
+// Goal: every member is reached, and no other server. Method: transports on loopback that are given configurations.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as net from "node:net"
@@ -43,7 +43,7 @@ const talk = (a: Running, b: Running) =>
   })
 
 describe("a new server", () => {
-  test("is called where the log says, and can answer, though it knows nobody", async () => {
+  test("is dialled at the address in the log, and can reply although it knows no peer", async () => {
     const [o1, o2, o3] = await cluster(3, 1)
     const [s1, s2, s3] = [await start(o1!), await start(o2!), await start(o3!)]
     await s1.goBy(5, [["s1", "s2", "s3"]], { committed: false, ports: { s3: s3.port } })
@@ -54,7 +54,7 @@ describe("a new server", () => {
     await talk(s2, s3)
   })
 
-  test("learns who votes, for its disk to count", async () => {
+  test("learns the voters from the handshake, which the admission of its disk needs", async () => {
     const [o1, o2] = await cluster(2, 1)
     const told: Array<Participants> = []
     const own = Layer.effect(
@@ -74,7 +74,7 @@ describe("a new server", () => {
 })
 
 describe("a removed server", () => {
-  test("is let go when that is committed, and learns why", async () => {
+  test("is disconnected when its removal commits, and learns why", async () => {
     const [s1, s2, s3] = await Promise.all((await cluster(3, 0)).map((options) => start(options)))
     await talk(s1!, s3!)
     await talk(s2!, s3!)
@@ -91,7 +91,7 @@ describe("a removed server", () => {
   })
 })
 
-describe("disks:", () => {
+describe("disk identity:", () => {
   /** Refuses whoever has another disk than `known`. */
   const knowing = (known: string, own = known) => {
     const other = ({ disk, id }: Introduction) => Effect.succeed(disk === known ? undefined : `another disk of ${id}`)
@@ -108,7 +108,7 @@ describe("disks:", () => {
     ).pipe(Layer.provide(layerTrusting))
   }
 
-  test("who has another one is refused by whoever calls it and whomever it calls, with the reason", async () => {
+  test("a server with another disk is refused in both directions, with the reason", async () => {
     const [o1, o2] = await cluster(2, 0)
     const [s1, s2] = [await start(o1!, { standing: knowing("a") }), await start(o2!, { standing: knowing("a", "b") })]
     await until(
@@ -126,7 +126,7 @@ describe("disks:", () => {
     expect([s1, s2].map(({ counts, id }) => counts(id === "s1" ? "s2" : "s1").out.connections)).toEqual([0, 0])
   })
 
-  test("a waiting server is called by the id that replaces its own, and takes only a later one", async () => {
+  test("a waiting server adopts the id with which it is dialled, but only a later one than its own", async () => {
     const [o1, o2] = await cluster(2, 0)
     const adopted: Array<string> = []
     const waiting = Layer.effect(
@@ -149,7 +149,7 @@ describe("disks:", () => {
   })
 })
 
-test("members with older programs are known, and aren't told what they don't understand", async () => {
+test("a member with an older version is reported, and gets no message that it cannot decode", async () => {
   const [o1, o2, o3] = await cluster(3, 0)
   const bodies: Array<string> = []
   const older = net.createServer((socket) => {

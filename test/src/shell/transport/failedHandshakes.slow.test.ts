@@ -1,4 +1,4 @@
-// Goal: the log tells of each kind of failed TLS handshake, and cannot be flooded. Method: a listener on loopback.
+// Goal: each kind of failed TLS handshake is logged, and the log cannot be flooded. Method: a listener on loopback.
 import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import { once } from "node:events"
