@@ -34,30 +34,33 @@ const alone = async (fields: object): Promise<ServedCluster> => {
   return cluster
 }
 
-test.for([false, true])("commands and the library compare the name; sharded: %s", async (isSharded) => {
-  const cluster = await alone(isSharded ? { shards: 1, groups: { 1: ["s1"] } } : {})
-  cluster.processes[0]!.start()
-  if (isSharded) await administer(cluster, "join", "1")
-  const fileOf = (id: string): ReadonlyArray<string> => ["--cluster", `${cluster.folderOf(id)}.json`]
-  expect(await run("put", "k", "ours", "--timeout", "500", ...fileOf("s1"))).toMatchObject({ code: 0 })
+test.for([false, true])(
+  "commands and the library refuse a cluster with another name; sharded: %s",
+  async (isSharded) => {
+    const cluster = await alone(isSharded ? { shards: 1, groups: { 1: ["s1"] } } : {})
+    cluster.processes[0]!.start()
+    if (isSharded) await administer(cluster, "join", "1")
+    const fileOf = (id: string): ReadonlyArray<string> => ["--cluster", `${cluster.folderOf(id)}.json`]
+    expect(await run("put", "k", "ours", "--timeout", "500", ...fileOf("s1"))).toMatchObject({ code: 0 })
 
-  const commands = [
-    ...["put k theirs", "get k", "watch k"].map((command) => `${command} --timeout 3`),
-    ...["status", "snapshot", "transfer", "remove s1", `backup ${backupFileOf(cluster)}`].map((rest) =>
-      `admin ${rest}`
-    ),
-    ...isSharded ? ["admin leave 1", "admin config", "admin convert"] : []
-  ]
-  for (const command of commands) {
-    expect(await run(...command.split(" "), ...fileOf("s2")), command)
-      .toMatchObject({ code: 2, stderr: expect.stringContaining(mismatch) })
+    const commands = [
+      ...["put k theirs", "get k", "watch k"].map((command) => `${command} --timeout 3`),
+      ...["status", "snapshot", "transfer", "remove s1", `backup ${backupFileOf(cluster)}`].map((rest) =>
+        `admin ${rest}`
+      ),
+      ...isSharded ? ["admin leave 1", "admin config", "admin convert"] : []
+    ]
+    for (const command of commands) {
+      expect(await run(...command.split(" "), ...fileOf("s2")), command)
+        .toMatchObject({ code: 2, stderr: expect.stringContaining(mismatch) })
+    }
+    const { clients } = cluster.ports["s1"]!
+    const client = connect({ servers: [clients], cluster: "other", patience: 1000 })
+    onTestFinished(client.close)
+    await expect(client.delete("k")).rejects.toThrow(Unavailable)
+    expect((await run("get", "k", "--servers", `${cluster.ports["s2"]!.clients}, ${clients}`)).stdout).toBe("ours\n")
   }
-  const { clients } = cluster.ports["s1"]!
-  const client = connect({ servers: [clients], cluster: "other", patience: 1000 })
-  onTestFinished(client.close)
-  await expect(client.delete("k")).rejects.toThrow(Unavailable)
-  expect((await run("get", "k", "--servers", `${cluster.ports["s2"]!.clients}, ${clients}`)).stdout).toBe("ours\n")
-})
+)
 
 test.for(
   [
@@ -65,7 +68,7 @@ test.for(
     [{ cluster: "other" }, 2, `has data of cluster "other"`],
     [{ unconfirmed: true }, 2, "no quorum confirms s1"]
   ] as const
-)("a leader's backup with %j ends with %i", async ([fields, code, reason]) => {
+)("admin backup of a leader that reports %j exits with %i", async ([fields, code, reason]) => {
   const cluster = await alone({})
   const about = { cluster: name, index: 1, term: 1, date: "", ...fields }
   const leader = JSON.stringify({ ...status, id: "s1", leader: "s1", role: "leader" })

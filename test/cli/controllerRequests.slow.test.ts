@@ -1,5 +1,5 @@
-// Goal: `admin join` and its like ask again only when nothing came of it, and end as their help says. Method: run them against a
-// server of this process that answers, refuses or hangs up.
+// Goal: `admin join`, `leave` and `move` retry only a request that had no effect, and exit as their help says.
+// Method: run them against a mock server that replies, refuses or closes the connection.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
@@ -52,7 +52,7 @@ const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">)
   return { ...await run(args, `127.0.0.1:${(server.address() as AddressInfo).port}`), wishes }
 }
 
-test("where no server can be asked, that is said at once", async () => {
+test("the command fails at once if no server has an http address", async () => {
   expect(await run("join 1")).toEqual({
     status: 2,
     stdout: "",
@@ -60,7 +60,7 @@ test("where no server can be asked, that is said at once", async () => {
   })
 })
 
-test("a wish is put again to a leader that has done nothing", async () => {
+test("a request is retried after replies that say that it had no effect", async () => {
   const found = await admin("join 2", { type: "notDone", reason: "busy" }, { type: "notLeader", leader: null }, {
     type: "done",
     config
@@ -78,7 +78,7 @@ test.each<readonly [args: string, outcome: Outcome | "lost", status: number, std
     /^outcome unknown: no answer; lockstep admin config shows the latest configuration\n$/
   ],
   ["move 1 2", { type: "refused", reason: "group 2 has shard 1 already" }, 2, /^group 2 has shard 1 already\n$/]
-])("%s, answered by %j: once, and exit code %i", async (args, outcome, status, stderr) => {
+])("%s with the reply %j is not retried, and exits with %i", async (args, outcome, status, stderr) => {
   const found = await admin(args, outcome)
   expect(found).toMatchObject({ status, stdout: "", stderr: expect.stringMatching(stderr) })
   expect(found.wishes).toHaveLength(1)
@@ -88,6 +88,6 @@ test.each([
   ["join 3", "FILE: no group 3 (there are 1, 2)\n"],
   ["move 0 1", "FILE: no shard 0 (there are 1 to 2)\n"],
   ["move 3 1", "FILE: no shard 3 (there are 1 to 2)\n"]
-])("%s asks nobody", async (args, stderr) => {
+])("%s is refused without a request to any server", async (args, stderr) => {
   expect(await admin(args)).toEqual({ status: 2, stdout: "", stderr, wishes: [] })
 })

@@ -1,4 +1,4 @@
-// Goal: `lockstep drive` ends as its page says. Method: the program, with the example adapter and with broken ones.
+// Goal: `lockstep drive` prints and exits as documented. Method: run it with the example adapter and with broken ones.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
@@ -88,7 +88,7 @@ test.for(
     .toEqual({ status: 2, stdout: "", lines: [expect.stringContaining(message)] })
 })
 
-test("a death is saved, and a directory of saved runs has the worst verdict of its replays", () => {
+test("a run in which the adapter exits is saved, and a directory of saved runs gets their worst verdict", () => {
   mkdirSync(join(cwd, "runs"))
   expect(lockstep("drive", "--replay", "runs", ...correct)).toMatchObject({ status: 2, stdout: "" })
   const state = `console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`

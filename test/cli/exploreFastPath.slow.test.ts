@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { taskOf } from "../../cli/exploreFastPath.ts"
 
-test("the flags become options", () => {
+test("the fast path turns its flags into the task's options", () => {
   expect(taskOf(["--audit", "full", "a.ts", "--deadlock", "--json"]))
     .toEqual({ task: { tool: "explore", file: "a.ts", options: { audit: "full", deadlock: true } }, json: true })
 })
@@ -19,12 +19,15 @@ test.each([
   "a.ts --deadlock=false",
   "a.ts --timeout 1",
   "-- a.ts"
-])("the full command line gets: %s", (line) => expect(taskOf(line.split(" "))).toBeUndefined())
+])(
+  "the fast path leaves these arguments to the full command line: %s",
+  (line) => expect(taskOf(line.split(" "))).toBeUndefined()
+)
 
 test.each([
   ["examples/protocols/two-phase-commit/twin.ts --json", 0],
   ["missing.ts", 2]
-])("both ways give the same output: %s", (line, status) => {
+])("the fast path and the full command line give the same output: %s", (line, status) => {
   const [fast, full] = [line, `${line} --memory 4096`].map((args) => {
     const ended = spawnSync(process.execPath, ["cli/main.ts", "explore", ...args.split(" ")], { encoding: "utf8" })
     return { status: ended.status, text: ended.stdout || ended.stderr }

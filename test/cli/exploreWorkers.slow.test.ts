@@ -7,13 +7,13 @@ const explored = (...flags: Array<string>) =>
     encoding: "utf8"
   })
 
-test("the flag adds only a note", () => {
+test("--workers adds only a note to the output", () => {
   const { status, stdout } = explored("--workers", "2")
   const [before, after] = stdout.split(/note: the search ran in one thread.*\n/)
   expect([status, before + after]).toEqual([0, explored().stdout])
 })
 
-test("walks get the same note", () => {
+test("--workers with --walks prints the same note", () => {
   const { status, stdout } = explored("--workers", "2", "--walks", "1")
   expect([status, stdout]).toEqual([3, expect.stringContaining("note: the search ran in one thread")])
 })

@@ -141,7 +141,7 @@ const seeds = Array.from({ length: 60 }, (_, seed) => seed)
 const outcomes = ["ok", "ok", "ok", "ok", "fail", "info"] as const
 
 test.each([undefined, "serializable", "read-committed"] as const)(
-  "level %s: all ways to write a history agree",
+  "level %s: a history has the same verdict in every format",
   async (level) => {
     const seen = new Set<string>()
     for (const seed of seeds) {
@@ -167,7 +167,7 @@ test.each([undefined, "serializable", "read-committed"] as const)(
   }
 )
 
-test("a compare-and-set that answers false gets the same verdict among transactions, or none", async () => {
+test("a compare-and-set that returns false gets the same verdict among transactions, or none", async () => {
   const seen = new Set<string>()
   for (const seed of [...seeds, ...seeds.map((n) => n + 100)]) {
     const calls = historyOf(seed, ["read", "write", "cas", "cas"], ["ok", "false", "info"])

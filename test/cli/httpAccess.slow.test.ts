@@ -1,5 +1,5 @@
-// Goal: no route serves a web page, or a caller without its role. Method: both kinds of server in this process, with
-// the certificates of the how-to; every route that they register is requested.
+// Goal: every route refuses web pages, and callers without its role. Method: both kinds of server in this process, with
+// the certificates that the manual creates; every route that they register is requested.
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -97,20 +97,25 @@ const allowed = async (
 const kinds = [["unsharded", {}], ["sharded", { groups: { 1: ["s1"] }, shards: 2 }]] as const
 const open = ["GET /health", "GET /metrics"]
 
-test.each(kinds)("%s: no route serves a web page, and only health and metrics an unknown host", async (_, kind) => {
-  const server = await serve({ ...kind, httpHosts: ["Admin.example"] })
-  const page = "http://page.example"
-  for (const headers of [{ origin: page }, { origin: "null" }, { referer: page }, { "sec-fetch-site": "cross-site" }]) {
-    expect(await allowed(server, { headers })).toEqual([])
+test.each(kinds)(
+  "%s: requests from web pages are refused, and an unknown Host gets only /health and /metrics",
+  async (_, kind) => {
+    const server = await serve({ ...kind, httpHosts: ["Admin.example"] })
+    const page = "http://page.example"
+    for (
+      const headers of [{ origin: page }, { origin: "null" }, { referer: page }, { "sec-fetch-site": "cross-site" }]
+    ) {
+      expect(await allowed(server, { headers })).toEqual([])
+    }
+    for (const host of ["page.example", "127.0.0.1.page.example:80", "localhost.page.example"]) {
+      expect(await allowed(server, { headers: { host } })).toEqual(open)
+    }
+    expect(await allowed(server, {})).toEqual(server.routes)
+    for (const host of ["localhost:7201", "[::1]:7201", "192.0.2.1", "s1:7201", "admin.EXAMPLE.:7201"]) {
+      expect(await statusOf(server.port, "GET /status", { headers: { host } }), host).toBe(200)
+    }
   }
-  for (const host of ["page.example", "127.0.0.1.page.example:80", "localhost.page.example"]) {
-    expect(await allowed(server, { headers: { host } })).toEqual(open)
-  }
-  expect(await allowed(server, {})).toEqual(server.routes)
-  for (const host of ["localhost:7201", "[::1]:7201", "192.0.2.1", "s1:7201", "admin.EXAMPLE.:7201"]) {
-    expect(await statusOf(server.port, "GET /status", { headers: { host } }), host).toBe(200)
-  }
-})
+)
 
 test("a server warns at start if the admin endpoint is open beyond loopback, and only then", async () => {
   const [port] = await freePorts(1)
@@ -133,7 +138,7 @@ test("a download from a server without the route names that server and its earli
     .rejects.toThrow(`s1 at 127.0.0.1:${port} runs an earlier version`)
 })
 
-describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
+describe.skipIf(!hasOpenssl)("with the certificates that the manual creates", () => {
   let made: HowToCertificates
   beforeAll(() => {
     made = new HowToCertificates()

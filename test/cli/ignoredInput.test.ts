@@ -1,4 +1,4 @@
-// Goal: no part of a file and no flag is dropped without a word. Method: small files, given to the command.
+// Goal: `verify` silently ignores no part of a file and no flag. Method: small files, given to the command.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -54,7 +54,7 @@ describe.each([["plain operations", register], ["transactions", transactions]])(
     )
   })
 
-  test("a history without an answered read is undecided", async () => {
+  test("a history without a completed read is undecided", async () => {
     expect(await verify(lines.slice(0, 2))).toMatch(/^unknown/)
     for (const type of [":fail", ":info"]) {
       expect(await verify(lines.with(3, lines[2]!.replace(":invoke", type)))).toMatch(/^unknown/)
@@ -99,7 +99,7 @@ test("Porcupine's operations with other numbers are refused, and dropped values 
   )
 })
 
-test("an answer that the model does not know is named", async () => {
+test("a result that the model does not know is named", async () => {
   expect(await verify(register.with(1, event(0, "ok", "write", "5")))).toMatch(/^ok[^]*line 1: write answers 5/)
 })
 
@@ -175,7 +175,7 @@ test.each([[":start-ts", ":commit-ts"], [":start_ts", ":commit_ts"], [":startTs"
   }
 )
 
-test("processes keep their names, and their numbers", async () => {
+test("processes keep their names or numbers from the file", async () => {
   const lines = [...call(":setup", "write", "[1 4]"), ...call(0, "read", "[1 nil]", "[1 nil]")]
   const [{ history }] = await Array.fromAsync(readHistories([Buffer.from(lines.join("\n"))], { file: "h" })) as [
     Checkable

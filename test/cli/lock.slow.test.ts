@@ -1,4 +1,5 @@
-// Goal: `lockstep lock` runs its command only while it has the lock, and ends as its help says. Method: run it against servers without Raft.
+// Goal: `lockstep lock` runs its command only while it holds the lock, and exits as its help says.
+// Method: run it against servers without Raft.
 import { spawn } from "node:child_process"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, beforeEach, expect, test } from "vitest"
@@ -40,7 +41,7 @@ const lock = (program: string, ...flags: ReadonlyArray<string>) => {
 
 const has = (key: string) => valueOf(cluster.kv.data, key)
 
-test("runs it with its token, ends with its exit code, and frees the lock", async () => {
+test("lock runs the command with the token, exits with the command's code, and releases the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l:token", "7"]]) }
   const program =
     "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
@@ -59,7 +60,7 @@ test("--ephemeral leaves no key, and put accepts its token only while the lock i
   expect([has("k"), has("l"), has("l:token")]).toEqual(["v", null, null])
 })
 
-test("doesn't run it while somebody else has the lock", async () => {
+test("lock does not run the command while another client holds the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
   expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({
     status: 3,
@@ -68,7 +69,7 @@ test("doesn't run it while somebody else has the lock", async () => {
   })
 })
 
-test("tells it to end when the lock is lost", async () => {
+test("lock terminates the command when the lock is lost", async () => {
   const { ended, said } = lock("console.log('runs'); setInterval(() => {}, 1000)", "--lease", "0.3")
   await until("the command to run", () => said() === "runs\n")
   cluster.kv = { ...cluster.kv, data: set(cluster.kv.data, "l", "9") }
@@ -80,7 +81,7 @@ test("tells it to end when the lock is lost", async () => {
   expect(has("l")).toBe("9")
 })
 
-test("ends when it is told to, after the command has", async () => {
+test("on SIGTERM, lock waits for the command to exit, and releases the lock", async () => {
   const { child, ended, said } = lock(
     "process.on('SIGTERM', () => process.exit(5)); console.log('runs'); setInterval(() => {}, 1000)"
   )
@@ -141,6 +142,6 @@ test.each([
   [["--lease", "0"], 2, "--lease 0: expected more than 0\n"],
   [["--grace", "-1"], 2, "--grace -1: expected 0 to 86400\n"],
   [["--wait", "-1"], 2, "--wait -1: expected 0 or more\n"]
-])("%j: refused in a line", async (flags, status, stderr) => {
+])("%j is refused in one line", async (flags, status, stderr) => {
   expect(await lock("", ...flags).ended).toEqual({ status, stdout: "", stderr })
 })

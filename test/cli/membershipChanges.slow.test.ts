@@ -1,5 +1,5 @@
-// Goal: `admin add` and its like end as their help says, and a lost answer changes nothing twice. Method: run them against a leader of
-// this process that does what it is told, refuses, or hangs up.
+// Goal: the membership commands of `admin` exit as their help says, and a lost reply repeats no change.
+// Method: run them against a mock leader that makes the change, refuses it, or closes the connection.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
@@ -97,7 +97,7 @@ test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
   })
 })
 
-test("a server that comes without the disk that it had: one line says what to do", async () => {
+test("adding a server whose disk has changed prints one line that advises admin replace", async () => {
   const hint =
     "s2 has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace s2\n"
   const blank = createServer((_, response) => {
@@ -116,12 +116,12 @@ test("a server that comes without the disk that it had: one line says what to do
   expect(stderr).toBe(`s2 becomes a learner\nwaits until s2 has caught up\n${hint}s2 votes\n`)
 })
 
-test("who takes part already is added again without its addresses, which the log has", async () => {
+test("an existing member can be added again without its addresses, which the log has", async () => {
   expect(await adminOf({ voters: [["s1"]], learners: ["s2"], places }, ["add", "s2"], ["done"]))
     .toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 votes\n" })
 })
 
-test("who takes part already, and is said to be elsewhere, is reached there from then on", async () => {
+test("adding an existing member with new addresses updates them", async () => {
   const found = await adminOf({ voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }, ["add", "s2", ...place], [
     "done",
     "done"
@@ -130,7 +130,7 @@ test("who takes part already, and is said to be elsewhere, is reached there from
   expect(found.asked[0]).toBe(`/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`)
 })
 
-test("an address isn't taken from a server that takes part for another one", async () => {
+test("a member's address is not changed to one at which another server replies", async () => {
   const other = createServer((_, response) =>
     void response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s4" }))
   ).listen(0, "127.0.0.1")
@@ -145,7 +145,7 @@ test("an address isn't taken from a server that takes part for another one", asy
     })
 })
 
-test("a leader that is to go lets another one lead first", async () => {
+test("a leader transfers leadership before it is removed", async () => {
   const two: Configuration = { voters: [["s1", "s2"]], learners: [] }
   expect(await adminOf(two, ["remove", "s1"], [{ type: "done", configuration: two }, "done"])).toEqual({
     code: 0,
@@ -155,7 +155,7 @@ test("a leader that is to go lets another one lead first", async () => {
   })
 })
 
-test("a leader that doesn't say in time whether another one leads: exit code 3, and who does", async () => {
+test("a transfer with an unknown outcome exits with 3, and names the current leader", async () => {
   const two: Configuration = { voters: [["s1", "s2"]], learners: [] }
   expect(await adminOf(two, ["transfer", "s2"], [{ type: "unknown", reason: "s2 hasn't taken over yet" }]))
     .toMatchObject({ code: 3, stdout: "", stderr: "s1 leads: s2 hasn't taken over yet\n" })
@@ -166,7 +166,7 @@ test("--force is passed to the leader", async () => {
   expect(asked).toEqual([`/members ${JSON.stringify({ voters: ["s1"], learners: [], force: true })}`])
 })
 
-test("whose wish was for other members looks again", async () => {
+test("a change that was based on outdated members is planned again", async () => {
   expect(await admin(["add", "s2", "--learner", ...place], "outdated", "done"))
     .toMatchObject({ code: 0, stdout: "s1 votes; learners: s2\n", stderr: "s2 becomes a learner\n" })
 })
@@ -186,14 +186,14 @@ test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stde
   [["add", "s2", "--peers", "127.0.0.1:3"], [], "an address for --peers and one for --clients are needed\n"],
   [["add", "s2", "--peers", "nowhere", "--clients", "127.0.0.1:4"], [], "--peers nowhere: expected HOST:PORT\n"],
   [["remove", "all"], [], "all: expected an id like s1\n"]
-])("%j: refused in a line, with exit code 2", async (args, says, stderr) => {
+])("%j is refused in one line, with exit code 2", async (args, says, stderr) => {
   const found = await admin(args, ...says)
   expect(found).toMatchObject({ code: 2, stdout: "", stderr })
   expect(found.asked).toHaveLength(says.length)
 })
 
 test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])(
-  "%j: a leader whose program knows no changes is named",
+  "%j names a leader whose version is too old for membership changes",
   async (args) => {
     expect(await adminOf(status.configuration, args, [], true))
       .toEqual({

@@ -1,4 +1,5 @@
-// Goal: what the demonstration of locks shows is so, each time. Method: its processes, against servers without Raft, and the checkers' verdicts.
+// Goal: the demo of locks always loses an update without fencing tokens, and never with them.
+// Method: run its processes against servers without Raft, and check their histories.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
@@ -26,16 +27,19 @@ const judged = async (name: string, lines: ReadonlyArray<object>): Promise<strin
 test.each([
   [false, "anna ", "violated: lost-update"],
   [true, "bob ", "holds: "]
-])("a holder pauses; writes say the lock's token: %s", async (tokens, found, verdict) => {
-  const told: Array<string> = []
-  const histories = await pausedHolder(
-    cluster.servers.map(({ address }) => address),
-    tokens,
-    (who, what) => void told.push(`${who} ${what}`)
-  )
-  expect(histories.found).toBe(found)
-  expect(told.includes("anna is refused: another client has taken the lock")).toBe(tokens)
-  expect(await judged("list.jsonl", histories.list)).toBe(verdict)
-  // Either way both have the lock at once: no lock that ends can help that.
-  expect(await judged("lock.jsonl", histories.lock)).toBe("violated: acquire()")
-})
+])(
+  "a paused lock holder causes a lost update only without fencing tokens; tokens: %s",
+  async (tokens, found, verdict) => {
+    const told: Array<string> = []
+    const histories = await pausedHolder(
+      cluster.servers.map(({ address }) => address),
+      tokens,
+      (who, what) => void told.push(`${who} ${what}`)
+    )
+    expect(histories.found).toBe(found)
+    expect(told.includes("anna is refused: another client has taken the lock")).toBe(tokens)
+    expect(await judged("list.jsonl", histories.list)).toBe(verdict)
+    // Either way both have the lock at once: no lock that ends can help that.
+    expect(await judged("lock.jsonl", histories.lock)).toBe("violated: acquire()")
+  }
+)

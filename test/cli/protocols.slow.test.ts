@@ -114,12 +114,12 @@ describe("explore", () => {
     expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 3, verdict: "undecided", limit })
   })
 
-  it("names the search that it had to end from outside", () => {
+  it("reports the method of a search whose thread was ended at the memory limit", () => {
     expect(JSON.parse(lockstep("explore hoards.mjs --memory 300 --walks 3 --json").stdout))
       .toMatchObject({ limit: "memoryMb", method: { kind: "walks", maxDepth: 100, seed: 1 } })
   })
 
-  it("does not spend --memory on garbage", () => {
+  it("does not count garbage against --memory", () => {
     expect(lockstep("explore churns.mjs --memory 270").stdout).toMatch(/^holds/)
   })
 
@@ -127,7 +127,7 @@ describe("explore", () => {
     expect(lockstep("explore holds.mjs --memory 50").stdout).toMatch(/\nthe command needs about 200 MiB.*\n$/)
   })
 
-  it("keeps the whole process within --memory, and names the ways on", () => {
+  it("keeps the whole process within --memory, and suggests flags with which to continue", () => {
     const report = "process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))"
     const env = { ...process.env, NODE_OPTIONS: `--import "data:text/javascript,${report}"` }
     const { status, stderr, stdout } = lockstep("explore wide.mjs --memory 300", { env })

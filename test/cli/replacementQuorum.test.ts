@@ -1,5 +1,5 @@
-// Goal: who wants to replace a disk hears what a group needs first, before anything is changed. Method: groups of all sorts, as their servers
-// tell of themselves.
+// Goal: before `admin replace` changes anything, it tells the operator what the group needs for a quorum.
+// Method: made-up statuses of groups with healthy servers, unreachable servers and lost disks.
 import { expect, test } from "vitest"
 import type { Found } from "../../cli/admin/discovery.ts"
 import { replacementBlocker, quorumLossAdvice } from "../../cli/admin/replacementQuorum.ts"
@@ -30,7 +30,7 @@ test.each<readonly [health: Readonly<Record<string, Health>>, need: string | und
   [{ s1: "lost", s2: "well", s3: "well" }, "start s1"],
   [{ s1: "well", s2: "well" }, "lockstep admin remove s2 --group 1, and add it again afterwards"],
   [{ s2: "well" }, "add another server to it"]
-])("%j may have to do without s2 for a moment", (health, need) => {
+])("with the voters %j, replacing s2 needs a majority without s2", (health, need) => {
   expect(replacementBlocker("s2", "1", groupOf(health)))
     .toBe(
       need === undefined
@@ -51,7 +51,7 @@ test.each<readonly [health: Readonly<Record<string, Health>>, way: string | unde
     { s1: "well", s2: "lost", s3: "lost" },
     "s1, s2, s3 have lost their disks to form a quorum for the replacement; restore a backup: lockstep restore"
   ]
-])("%j without a leader", (health, way) => {
+])("with the voters %j and no leader, recovery is advised only if too many disks are lost", (health, way) => {
   expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
   expect(quorumLossAdvice("1", groupOf(health))).toBeUndefined()
 })

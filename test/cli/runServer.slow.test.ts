@@ -1,4 +1,4 @@
-// Goal: a server that starts quickly is the one that the command line explains. Method: the flags of both.
+// Goal: the fast path of `serve` takes the same flags as the full command line. Method: compare it with the help.
 import * as Option from "effect/Option"
 import { expect, it } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
@@ -8,7 +8,7 @@ import { options, servingFlags } from "../../cli/serveFastPath.ts"
 const none = { trace: Option.none(), peers: Option.none(), clients: Option.none(), http: Option.none() }
 const words = (line: string) => line.split(" ").filter((word) => word !== "")
 
-it("takes plain flags", () => {
+it("the fast path of serve parses valid flags", () => {
   const named = { cluster: "c.json", id: "s4", data: "d" }
   expect(servingFlags(words("--cluster c.json --id=s4 --data d"))).toEqual({ ...named, ...none, join: false })
   expect(servingFlags(words("--id s4 --data d --join --peers a:1 --clients a:2 --http a:3 --trace t --cluster c.json")))
@@ -22,7 +22,7 @@ it("takes plain flags", () => {
     })
 })
 
-it("leaves all that is to be explained to the other command line", () => {
+it("the fast path leaves --help and bad usage to the full command line", () => {
   const whole = "--cluster c --id s1 --data d"
   for (
     const line of [
@@ -41,7 +41,7 @@ it("leaves all that is to be explained to the other command line", () => {
   }
 })
 
-it("knows the same flags as the other one", () => {
+it("the fast path has the same flags as serve --help", () => {
   const help = spawnSync(process.execPath, [main(), "serve", "--help"], { encoding: "utf8" }).stdout
   const flags = help.slice(help.indexOf("\nFLAGS"), help.indexOf("\nGLOBAL FLAGS")).matchAll(/^ *--([\w-]+)/gm)
   expect(Array.from(flags, ([, name]) => name).sort()).toEqual(Object.keys(options).sort())

@@ -134,7 +134,7 @@ test.each([
     fs.readFileSync(join(import.meta.dirname, "../src/shell/backup/dcf1bf7/without-group-2.backup")),
     /group 2 is missing/
   ]
-])("a backup that is %s does not get its name", async (_, bytes, reason) => {
+])("a backup that is %s is not saved under the requested name", async (_, bytes, reason) => {
   const { file, names } = withEarlierFile()
   const saving = saveBackup(file, (draft) => Effect.sync(() => fs.writeFileSync(draft, bytes)))
   await expect(Effect.runPromise(saving)).rejects.toThrow(reason)

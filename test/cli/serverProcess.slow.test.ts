@@ -126,27 +126,30 @@ test("SIGUSR1 opens no debugger, and the server survives SIGHUP and the end of i
 
 const kinds = [["unsharded", {}], ["sharded", { shards: 2, groups: { 1: ["s1"] } }]] as const
 
-test.each(kinds)("%s: idle callers on every port leave the descriptors that a snapshot needs", async (kind, fields) => {
-  const [ports] = await newPorts(1) as [Ports]
-  const server = await start("s1", [ports], fields, 160)
-  if (kind === "sharded") await server.admin("join", "1")
-  const client = open(ports.clients)
-  expect(await send(client, "SET a 1")).toBe("+OK")
-  for (const port of Object.values(ports))
-    await Promise.all(Array.from({ length: 160 }, () => once(open(port), "connect")))
-  await server.logs("new clients are refused")
-  expect(await send(open(ports.clients), "PING")).toBe("-ERR max number of clients reached")
-  const request = (path: string, method = "GET") => fetch(`http://${host}:${ports.http}${path}`, { method })
-  expect((await request("/snapshot", "POST")).status).toBe(200)
-  expect(await send(client, "SET a 2")).toBe("+OK")
-  expect(await (await request("/health")).text()).toMatch(
-    /^warning: new clients are refused: .* has 160 file descriptors\)$/m
-  )
-  const metrics = await (await request("/metrics")).text()
-  expect(metrics).toMatch(/^lockstep_snapshot_index\S* [1-9]/m)
-  expect(metrics).toMatch(/^lockstep_clients_refused_total [1-9]/m)
-  expect(Number(/^lockstep_open_fds (\d+)/m.exec(metrics)![1])).toBeLessThan(160 - 12)
-})
+test.each(kinds)(
+  "%s: idle connections on every port leave the file descriptors that a snapshot needs",
+  async (kind, fields) => {
+    const [ports] = await newPorts(1) as [Ports]
+    const server = await start("s1", [ports], fields, 160)
+    if (kind === "sharded") await server.admin("join", "1")
+    const client = open(ports.clients)
+    expect(await send(client, "SET a 1")).toBe("+OK")
+    for (const port of Object.values(ports))
+      await Promise.all(Array.from({ length: 160 }, () => once(open(port), "connect")))
+    await server.logs("new clients are refused")
+    expect(await send(open(ports.clients), "PING")).toBe("-ERR max number of clients reached")
+    const request = (path: string, method = "GET") => fetch(`http://${host}:${ports.http}${path}`, { method })
+    expect((await request("/snapshot", "POST")).status).toBe(200)
+    expect(await send(client, "SET a 2")).toBe("+OK")
+    expect(await (await request("/health")).text()).toMatch(
+      /^warning: new clients are refused: .* has 160 file descriptors\)$/m
+    )
+    const metrics = await (await request("/metrics")).text()
+    expect(metrics).toMatch(/^lockstep_snapshot_index\S* [1-9]/m)
+    expect(metrics).toMatch(/^lockstep_clients_refused_total [1-9]/m)
+    expect(Number(/^lockstep_open_fds (\d+)/m.exec(metrics)![1])).toBeLessThan(160 - 12)
+  }
+)
 
 describe.skipIf(!hasOpenssl)("SIGHUP (needs the openssl command, version 3)", () => {
   const serialOn = async (port: number, certificates: Certificates): Promise<string> => {

@@ -1,4 +1,4 @@
-// Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
+// Goal: `admin status` names each unavailable group and its members. Method: made-up statuses of two groups.
 import { expect, test } from "vitest"
 import { sharedStatusOf } from "../../cli/admin/shardedStatus.ts"
 import { replicaProblems } from "../../src/shell/monitoring/Health.ts"
@@ -30,7 +30,7 @@ const said = (
   ]
 }
 
-test("a group that is down is there with its present members", () => {
+test("a group that is down is listed with its current members", () => {
   const { text, works } = sharedStatusOf(said([1, 2], { has: [1] }), sharing)
   expect(text).toMatch(/^2 +s4 s5 +-$/m)
   expect([works, text.split("\n").at(-1)]).toEqual([false, "group 2: unavailable: no leader"])
@@ -70,7 +70,7 @@ test("a group whose leader knows no configuration is named", () => {
     .toMatchObject({ works: false, text: expect.stringContaining("\ngroup 2 does not reach the controller.") })
 })
 
-test("one that takes no part any more is needed while others wait for its shards", () => {
+test("a group that has left is still needed while other groups wait for its shards", () => {
   expect(sharedStatusOf(said([1], { has: [1], awaits: [2] }), sharing).works).toBe(false)
   expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({
     works: true,
@@ -78,7 +78,7 @@ test("one that takes no part any more is needed while others wait for its shards
   })
 })
 
-test("when no group has joined, it says what is to be done", () => {
+test("when no group has joined, the status advises admin join", () => {
   expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({
     works: true,
     text: expect.stringMatching(/\nno group has joined, .*: lockstep admin join$/)

@@ -88,7 +88,7 @@ const exitCodeAfter = async (signal: NodeJS.Signals, args: ReadonlyArray<string>
 
 const options = { timeout: 240_000 }
 
-it("covers every command of the help", () => {
+it("this file covers every command that --help lists", () => {
   const help = execFileSync(process.execPath, [main(), "--help"], { encoding: "utf8" })
   const listed = Array.from(help.matchAll(/^ {2}([a-z]+) {2,}[A-Z]/gm), ([, name]) => name!)
   expect(listed.toSorted()).toEqual([...Object.keys(commands), ...graceful].toSorted())

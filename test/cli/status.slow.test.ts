@@ -1,4 +1,4 @@
-// Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
+// Goal: `admin status` says what an operator can do next. Method: made-up statuses of servers.
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
 import { createServer } from "node:net"
@@ -13,7 +13,7 @@ import { status } from "../src/shell/resp/fakes.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
-test("when one of two has lost its disk, nobody leads, and the way out is named", () => {
+test("a cluster of two with one lost disk is unavailable, and the status advises admin replace", () => {
   const configuration = { voters: [["s1", "s2"]], learners: [] }
   const s1 = { ...status, role: "preCandidate", leader: null, configuration } as const
   const servers = [{ id: "s1", answer: s1 }, { id: "s2", answer: { ...s1, id: "s2", waitsFor: ["s1"] } }]
@@ -24,12 +24,12 @@ test("when one of two has lost its disk, nobody leads, and the way out is named"
   )
 })
 
-test("when nobody answers, the cluster file may be out of date", () => {
+test("when no server replies, the status says that the cluster file may be out of date", () => {
   expect(statusOf({ servers: [{ id: "s1", unreachable: "connection refused" }] }))
     .toMatchObject({ works: false, text: expect.stringMatching(/\nno server responds: .* the cluster file$/) })
 })
 
-test("a server that waits to be let in isn't taken for one that has lost its disk", () => {
+test("a server that waits to be added is not mistaken for one that has lost its disk", () => {
   const servers = [{ id: "s1", answer: status }, {
     id: "s4",
     answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] }

@@ -155,7 +155,7 @@ describe("an unsharded cluster", () => {
     latest: { terms: [1, 1, 3], currentTerm: 4 }
   }
 
-  test("of any two directories, in either order, the backup has the whole log with the latest last entry", async () => {
+  test("of any two directories, in either order, the backup has the whole of the more up-to-date log", async () => {
     const { backUp, stopped } = scene()
     const names = Object.keys(logs)
     for (const name of names) await stopped(name, logs[name]!)
@@ -210,7 +210,7 @@ describe("a sharded cluster", () => {
   const all = ["1", "2", "controller"]
   const inPart = "a cross-shard transaction that has lost a write may be restored in part"
 
-  test("each group is chosen by itself, and other files among the groups are ignored", async () => {
+  test("each group's source is chosen separately, and other files among the groups are ignored", async () => {
     const { backUp, root, stopped } = scene(sharding)
     for (const group of all) await stopped("a", { terms: [group === "1" ? 3 : 1] }, { group })
     for (const group of ["1", "2"]) await stopped("b", { terms: [2] }, { group })
@@ -230,7 +230,7 @@ describe("a sharded cluster", () => {
     }
   })
 
-  test("a directory goes before a leader, and a leader before a survivor, whatever their logs are", async () => {
+  test("a directory is preferred to a leader, and a leader to a survivor, whatever their logs are", async () => {
     const { backUp, start, stopped } = scene(sharding)
     for (const group of ["1", "2"]) await stopped("a", { terms: [1] }, { group })
     await start("s1", { leads: all, logs: { 1: { term: 5 }, 2: { term: 5 }, controller: { term: 5 } } })

@@ -1,5 +1,5 @@
-// Goal: models go where the user takes them: into an editor, or to other machines. Method: run the commands, and what they wrote
-// with the jar alone.
+// Goal: `lockstep tlc` saves models that run elsewhere, and distributes a search over workers.
+// Method: run the commands, and run the saved files with only TLC's jar.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
 import { spawn } from "node:child_process"
@@ -46,14 +46,14 @@ describe("Bad usage", () => {
     [["election", "--listen", "127.0.0.1"], /--listen goes with --distributed/],
     [["election", "--distributed", "--listen", "a:b"], /--listen a:b: expected HOST or HOST:PORT/],
     [["election", "--save", join(root, "package.json")], /package.json: cannot be written/]
-  ])("%j", async (args, line) => {
+  ])("%j is refused in one line, with exit code 2", async (args, line) => {
     const { status, text } = await begin(...args).ended
     expect({ status, lines: text.trim().split("\n").length }).toEqual({ status: 2, lines: 1 })
     expect(text).toMatch(line)
   })
 })
 
-it("--save keeps what is there: a second model's modules, and a file of somebody else's", async () => {
+it("--save adds a second model's modules to a directory, and never overwrites a user's file", async () => {
   const folder = join(dir, "shared")
   expect(await begin("one-server", "--save", folder, "--json").ended).toMatchObject({
     status: 0,
@@ -136,7 +136,7 @@ describe.skipIf(!hasJava)("With Java", () => {
       })
   })
 
-  it("a server that is interrupted ends its workers, and says what there was", async () => {
+  it("an interrupted server ends its workers, and reports that the model was stopped", async () => {
     const server = `127.0.0.1:${(await freePorts(1))[0]}`
     const serving = begin("two-requests", "--distributed", "--listen", server)
     const worker = begin("--join", server, "--workers", "1")
@@ -146,7 +146,7 @@ describe.skipIf(!hasJava)("With Java", () => {
     expect([0, 3]).toContain((await worker.ended).status)
   })
 
-  it("a worker that is interrupted while it waits ends", async () => {
+  it("a worker that is interrupted while it waits for a server exits with 130", async () => {
     const worker = begin("--join", `127.0.0.1:${(await freePorts(1))[0]}`)
     await worker.said(/waiting for a server/)
     worker.child.kill("SIGINT")

@@ -36,7 +36,7 @@ test.each<readonly [string, ReadonlyArray<Call>, Call]>([
   ["the result has 7, which no successful operation added", adds, [1, "read", null, numbers.toSpliced(40, 0, 7)]],
   ['the result lacks "<140>"', appends, [1, "get", null, joined(numbers.toSpliced(40, 1))]],
   ['after character 200, at "<7><140>', appends, [1, "get", null, joined(numbers.toSpliced(40, 0, 7))]]
-])("a long result: %s", async (expected, writes, read) => {
+])("a long result is shown at its wrong element: %s", async (expected, writes, read) => {
   expect(await sentences([...writes, read])).toContain(expected)
 })
 
@@ -51,7 +51,7 @@ test("text, JSON and picture name processes as the file does", async () => {
   expect(operations.clients.map((client) => clientNames![client] ?? client)).toEqual(["loader", "loader", 0])
 })
 
-test("the holder of a lock is named as the file does", async () => {
+test("the holder of a lock has the name that the file gives it", async () => {
   const text = await sentences([["first", "acquire", null], [0, "release", null]], { model: "lock" })
   expect(text).toContain("held by client first")
 })

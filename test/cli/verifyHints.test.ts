@@ -34,7 +34,7 @@ test.each([
   ["read 0; write 3; cas [3 4]; read 3", "--init 0 --fail no-effect"],
   ["enqueue 1; enqueue 2; dequeue 2", "--model unordered-queue"],
   ["txn [[:r 1 0]]; txn [[:w 1 5]]; txn [[:r 1 5]]", "--init 0"]
-])("%s is cleared by %s", async (operations, flags) => {
+])("the violation in %s gets the hint %s", async (operations, flags) => {
   const { only } = await verify(operations)
   expect(only).toMatchObject({ verdict: "illegal", hints: [expect.stringContaining(`with ${flags} (`)] })
   expect((await verify(operations, ...flags.split(" "))).only?.verdict).toBe("ok")

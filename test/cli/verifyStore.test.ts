@@ -65,7 +65,7 @@ test.each([["g-counter", staleCounter], ["pn-counter", staleCounter], ["g-set", 
   }
 )
 
-test("the command line counts before the directory's name, and a flag before both", async () => {
+test("the logged command line overrides the directory's name, and a flag overrides both", async () => {
   const run = addRun(newStore(), "g-set", { "history.edn": edn(staleCounter), "jepsen.log": command("-w g-counter") })
   expect(await verdicts(run)).toEqual(["ok g-counter, eventual consistency"])
   expect(await verdicts(run, "--model", "counter")).toEqual(["illegal counter, linearizability"])

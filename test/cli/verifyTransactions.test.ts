@@ -1,4 +1,4 @@
-// Goal: no flag of `lockstep verify` is passed over in silence where a file has transactions.
+// Goal: `lockstep verify` silently ignores no flag for a file of transactions.
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"

@@ -1,4 +1,4 @@
-// Goal: the report on a history without keys has no gap where a key would stand. Method: one stale read.
+// Goal: the report on a history without keys prints no empty key. Method: one stale read.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

@@ -20,7 +20,7 @@ test.for(
     ["a\n", bytes("é\x1b[2J\x9b\u202e"), String.raw`put "a\n" "é\x1b[2J\xc2\x9b\xe2\x80\xae"`],
     ["\xff", "a\xc3\n", String.raw`put "\xff" "a\xc3\n"`]
   ] as const
-)("the text of %j and %j", ([key, value, line]) => {
+)("a change of %j to %j is printed as one unambiguous line", ([key, value, line]) => {
   expect([...asText(update(key, value))]).toEqual([`${line}\n`])
 })
 
@@ -28,7 +28,7 @@ test("a restore has a line of its own", () => {
   expect([...asText(update("a", null, true))]).toEqual(["restored\n", "delete a\n"])
 })
 
-test("JSON also has the bytes of what is not UTF-8", () => {
+test("JSON output includes the bytes of text that is not UTF-8", () => {
   const both = {
     ...update("", null, true),
     changes: [{ key: "\xff", value: "\xfe" }, { key: bytes("é"), value: null }]

@@ -1,4 +1,4 @@
-// Goal: a lab's Raft is driven without changes, whatever its year, and is judged rightly. Method: build the sample lab.
+// Goal: an unchanged lab of any year runs under `drive`, and gets the right verdict. Method: build the sample lab.
 import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
@@ -207,7 +207,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     expect(await drive(adapter, { scenario: "figure-8", runs: 2 })).toMatchObject({ verdict: "passed" })
   })
 
-  it("is rejected if a late snapshot sets its service back", async () => {
+  it("is rejected if a late snapshot rolls its service back", async () => {
     const adapter = await adapterWith([
       ["raft/handlers.go", "args.LastIndex > rf.commitIndex", "args.LastIndex > rf.snapshotIndex"],
       inRaft("type Raft struct {", "type Raft struct {\napplyCh chan ApplyMsg"),
@@ -237,7 +237,7 @@ rf.commit(args.LastIndex)`
     }
   )
 
-  it("reports panics, exits and misuse of applyCh as findings, and its own trouble as no finding", async () => {
+  it("reports panics, exits and misuse of applyCh as findings, but not the adapter's own failures", async () => {
     const adapter = await adapterWith(misbehaving)
     const reasonFor = async (value: number): Promise<string | undefined> => {
       const run = await Run.begin(adapter, { servers: 3, seed: 1 })

@@ -37,7 +37,7 @@ it.each<[string, object]>([
   expect(() => defineMachine({ ...seats, ...change })).toThrow(`defineMachine: ${reason}`)
 })
 
-it("refuses what is no definition", () => {
+it("refuses a definition that is not an object", () => {
   expect(() => defineMachine(undefined as never)).toThrow("must be an object")
 })
 

@@ -17,7 +17,7 @@ test.each([
   ["the last command applied again", [0, 1, 2], [0, 1, 2, 2], [/s1 applied 4 commands, not 3/]],
   ["an acknowledged command lost", [0, 1, 1], [0, 2], [/command 2 has ticket 1/, /s1 applied 2 commands/]],
   ["one command in place of another", [0, 1, 2], [0, 1, 1], [/s1 applied other commands/]]
-])("the verdict on %s", (_, replies, applied, expected) => {
+])("the check of tickets reports exactly the violations in: %s", (_, replies, applied, expected) => {
   const state = applied.reduce((before, command) => tickets.apply(before, command, context)[0], tickets.initial)
   expect(violationsOf(replies, new Map([["s1", state]]))).toEqual(expected.map((line) => expect.stringMatching(line)))
 })

@@ -1,4 +1,4 @@
-/** Correct replicas never break these properties, so the tests play servers that do. */
+/** Correct replicas never violate these properties, so the tests give the ledger the events of faulty servers. */
 import * as Schema from "effect/Schema"
 import { expect, it } from "vitest"
 import { Audit } from "../../../../check/runs/machine/Audit.ts"

@@ -18,7 +18,7 @@ it.each([
   [{ snapshotsInstalled: 0 }, "no server installed a snapshot in 2 runs"],
   [{ commandsInBothVersions: 0 }, "no command met both versions in 2 runs"],
   [{ commandsInNewVersion: 0 }, "no command came after the upgrade in 2 runs"]
-])("runs with %o fall short: %s", (counts, reason) => {
+])("runs with the counts %o have this gap in coverage: %s", (counts, reason) => {
   const met: Record<string, number> = { ...enough, ...counts }
   expect(shortfall((what) => met[what]!, 2, true)?.split(". ")[0]).toBe(reason)
 })

@@ -22,7 +22,7 @@ it.each<[string, unknown, unknown]>([
   ["a time with a cache", used(DateTime.makeUnsafe(5)), DateTime.makeUnsafe(5)],
   ["decimals", BigDecimal.make(10n, 1), BigDecimal.make(1n, 0)],
   ["cycles", cycle(), cycle()]
-])("equal: %s", (_, left, right) => {
+])("no difference is found: %s", (_, left, right) => {
   expect(difference(left, right, "state")).toBeUndefined()
 })
 
@@ -40,6 +40,6 @@ it.each<[string, unknown, unknown]>([
   ["state.none", { none: Option.none() }, { none: Option.some(undefined) }],
   ["state.secret", { secret: Redacted.make(1) }, { secret: Redacted.make(2) }],
   ["state.value.millis", Duration.millis(1), Duration.millis(2)]
-])("different at %s", (path, left, right) => {
+])("a difference is found at %s", (path, left, right) => {
   expect(difference(left, right, "state")?.path).toBe(path)
 })

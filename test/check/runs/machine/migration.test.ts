@@ -62,7 +62,7 @@ describe("a correct migration", () => {
   })
 })
 
-describe("a mistake in a migration", () => {
+describe("a bug in a migration", () => {
   let calls = 0
   it.each<[string, string, (old: { total: number }) => unknown]>([
     ["NoThrow", "migrate throws RangeError", ({ total }) => ({ cents: "x".repeat(5 - total).length })],

@@ -41,7 +41,7 @@ const failure = async (simulation: Promise<unknown>): Promise<SimulationError> =
 }
 
 describe("a correct machine", () => {
-  it("passes, and the result counts what the runs met", async () => {
+  it("passes, and the result counts the events of the runs", async () => {
     const invariants = {
       atMostFull: (state: object) => Object.keys(state).length <= 4,
       onlyAsserts: (state: object) => void expect(state).not.toHaveProperty("3A")
@@ -94,7 +94,7 @@ describe("a correct machine", () => {
   })
 })
 
-describe("a mistake in apply", () => {
+describe("a bug in apply", () => {
   let calls = 0
   const seen = new Set<number>()
   it.each<[string, string, string, Apply]>([
@@ -324,7 +324,7 @@ describe("a rolling upgrade", () => {
   })
 })
 
-describe("a simulation that met too little", () => {
+describe("a simulation with too little coverage", () => {
   it.each([
     ["no command changed the state", counter((state) => [state, null]), { runs: 1 }],
     ["stopped after 0 of 20 runs", counter(adds), { signal: AbortSignal.abort() }]

@@ -38,7 +38,7 @@ test.for<readonly [string, Schema.Codec<any, any>, unknown]>([
   expect(Result.merge(decodeResponse(machine, succeeded(machine, 1, value)))).toStrictEqual(value)
 })
 
-test("JSON stays where it is exact", () => {
+test("a value that JSON preserves is encoded as JSON", () => {
   const { Date: When, Int, Struct } = Schema
   const machine = echo(Struct({ a: When, b: Schema.Uint8Array, c: Schema.HashMap(Int, Guest), d: Schema.Duration }))
   const c = HashMap.make([1, new Guest({ name: "a" })])
@@ -60,7 +60,7 @@ test("a command that its Schema alters is refused", () => {
   )
 })
 
-test("the exact form waits until the group has left release 0.2.0", () => {
+test("a command that needs the exact encoding waits until the group has left release 0.2.0", () => {
   const [machine, released] = [echo(id), { version: 1, commands: described(id) }]
   const { admits } = gateOf(machine)
   const [exact, json] = [textOf(machine, "123"), textOf(machine, "abc")]
@@ -138,7 +138,7 @@ describe("a Standard Schema", () => {
     expect([admits(old, '{"c":1}'), admits(old, '{"c":"a"}')]).toEqual([true, false])
   })
 
-  test("sends JSON as it is", () => {
+  test("encodes a JSON command as plain JSON", () => {
     const value = { a: ["2", "NaN", "1970-01-01T00:00:00.000Z", "AQ==", null, 1.5, [[1, 2]], [], {}] }
     expect(textOf(echo(anything), value)).toBe(JSON.stringify(value))
   })

@@ -37,7 +37,7 @@ const cases: ReadonlyArray<readonly [string, Schema.Codec<unknown, unknown>, unk
   ["a field beside any JSON", Schema.Struct({ a: Schema.Json }), { a: { b: [null] } }, { a: 1, b: 1 }]
 ]
 
-it.each(cases)("a description accepts the Schema's commands, and tells %s", (_, schema, value, later) => {
+it.each(cases)("a Schema's description accepts its commands, and refuses %s", (_, schema, value, later) => {
   const judge = judgeBy(describe(schema))
   expect(judge(textCodec(schema).encode(value))).toBeUndefined()
   expect(judge(JSON.stringify(later))).toMatch(/Expected|Missing/)

@@ -130,7 +130,7 @@ describe("a command", () => {
   })
 })
 
-describe("a mistake in apply", () => {
+describe("a failure of apply", () => {
   const cyclic: Array<unknown> = []
   cyclic.push(cyclic)
 
@@ -154,7 +154,7 @@ describe("a mistake in apply", () => {
     ["nested more than 100 levels", (_, n) => [[n], nested(maxDepth + 1)]],
     ["circular", (_, n) => [[n], cyclic]],
     ["get large data with read", (_, n) => [[n], "x".repeat(maxResultLength)]]
-  ])("is a result, and the state stays: %s", (message, apply) => {
+  ])("becomes the command's error, and leaves the state unchanged: %s", (message, apply) => {
     const server = applying(apply)
     expect(server.submit(1)).toEqual({ message: expect.stringContaining(message) })
     expect(server.state.data).toEqual([])
@@ -187,20 +187,20 @@ describe("a typed array that apply changes in place", () => {
     }
   })
 
-  it.each([[1, "no"], [2, "changed its state in place"]])("stays as it was: %i", (n, message) => {
+  it.each([[1, "no"], [2, "changed its state in place"]])("is restored, and command %i fails", (n, message) => {
     const server = new Server(files)
     expect(server.submit(n)).toEqual({ message: expect.stringContaining(message) })
     expect(HashMap.getUnsafe(server.state.data, 0)[0]).toBe(0)
   })
 
-  it("is changed as before in the entries of release 0.2.0", () => {
+  it("stays changed in the entries of release 0.2.0, as it did in that release", () => {
     const server = new Server(files)
     server.request({ type: "upgrade", program: { version: 1, commands: "{}" } })
     expect([server.submit(2), HashMap.getUnsafe(server.state.data, 0)[0]]).toEqual([null, 2])
   })
 })
 
-describe("a server never skips", () => {
+describe("a server", () => {
   it.each([
     ['m1 0 do 2 1 1 3:"1" ', "the command does not fit its Schema: Expected number; start this server with"],
     ["m1 0 upgrade 2 2:{} ", "the group has moved to version 2"],
@@ -208,19 +208,19 @@ describe("a server never skips", () => {
     ["m1 0 open 5 5 ", "it has more fields than expected"],
     ["m2 0 open 5 ", "its format is not m1"],
     ["0 put 2 1 1 1:a 1:b ", "its format is not m1"]
-  ])("the entry %s", (value, reason) => {
+  ])("throws instead of skipping the entry %s", (value, reason) => {
     expect(() => new Server(list).append(value)).toThrow(CannotApply)
     expect(() => new Server(list).append(value)).toThrow(`version 1 of list cannot apply entry 3: ${reason}`)
   })
 
-  it("a snapshot of another machine, or one that its Schema does not accept", () => {
+  it("refuses a snapshot of another machine, or one that its Schema does not accept", () => {
     const { snapshot } = new Server(list)
     expect(() => hostedMachine({ ...list, name: "queue" }).fromPieces(snapshot)).toThrow("belongs to the machine list")
     const changed = defineMachine({ ...list, state: Schema.String, initial: "", apply: (state) => [state, 0] })
     expect(() => hostedMachine(changed).fromPieces(snapshot)).toThrow("return the new state from migrate")
   })
 
-  it("but ignores a second beginning", () => {
+  it("ignores a second begin entry", () => {
     const server = new Server(list)
     server.submit(5)
     server.request({ type: "begin", program: { version: 2, commands: "{}" }, initial: [] })
@@ -259,7 +259,7 @@ describe("the stored formats", () => {
     expect(responses).toMatchObject([{ response: "1=" }, { response: "1!no" }])
   })
 
-  it("keep sessions in small pieces, also before the group has begun", () => {
+  it("split sessions into small chunks, also before the group has its initial state", () => {
     const server = new Server(list)
     server.submit(5, 1)
     server.state = server.hosted.fromPieces(server.snapshot)
@@ -276,7 +276,7 @@ describe("the digest", () => {
     return server.digest
   }
 
-  it("tells states, results, throws and log times apart", () => {
+  it("differs for different states, results, throws and log times", () => {
     const later = applying((_, n) => [[n], 0])
     later.submit(1)
     later.state = { ...later.state, time: 31 }

@@ -1,4 +1,4 @@
-// Goal: changes from code are safe, and their errors are true. Method: adders on virtual time, without a network.
+// Goal: membership changes through a node are safe, and their errors are accurate. Method: servers on virtual time.
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { adder, onVirtualNodes } from "./virtualNodes.ts"

@@ -1,4 +1,4 @@
-// Goal: a closing node waits for its calls, but only within a bound. Method: three adders on virtual time.
+// Goal: a closing node waits for its calls, but only up to a timeout. Method: three servers on virtual time.
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -9,7 +9,7 @@ it.each([
   { delays: [100], outcome: { success: 1 }, closingMs: 150 },
   { delays: [], outcome: { failure: { _tag: "OutcomeUnknown" } }, closingMs: 5000 }
 ])(
-  "closing takes $closingMs ms if letters arrive after $delays",
+  "closing takes $closingMs ms if forwarded messages arrive after $delays",
   ({ closingMs, delays, outcome }) =>
     onVirtualNodes(adder, function*(group) {
       const { close, node } = (yield* group.elected)[1]!

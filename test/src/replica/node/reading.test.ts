@@ -1,4 +1,4 @@
-// Goal: reads are linearizable at any server, and the streams follow a node. Method: three adders on virtual time.
+// Goal: reads are linearizable at any server, and the streams follow a node. Method: three servers on virtual time.
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -51,7 +51,7 @@ it("closing ends a read in flight", () =>
     expect((yield* Fiber.join(read))._tag).toBe("Stopped")
   }))
 
-it("states begins with a linearizable state at a lagging server, has each change, and ends with the node", () =>
+it("states() begins with a linearizable state at a lagging server, yields each change, and ends with the node", () =>
   onVirtualNodes(adder, function*(group) {
     const [leader, follower] = yield* group.elected
     group.isolated.add(follower!.id)
@@ -70,7 +70,7 @@ it("states begins with a linearizable state at a lagging server, has each change
     expect(yield* Stream.runCollect(follower!.node.states)).toEqual([])
   }))
 
-it("a slow consumer of states skips to the latest", () =>
+it("a slow consumer of states() skips to the latest state", () =>
   onVirtualNodes(adder, function*(group) {
     const [{ close, node }] = yield* group.elected
     const states = yield* collected(Stream.tap(node.states, () => Effect.sleep(5000)))
@@ -92,7 +92,7 @@ it("the streams fail with the cause of a failed replica", () =>
       expect(yield* Effect.flip(Fiber.join(stream))).toMatchObject({ _tag: "Stopped", cause })
   }))
 
-it("leadership tells a leader that it is deposed or closed, and gives its successor a higher term", () =>
+it("leadership() tells a leader that it is deposed or closed, and gives its successor a higher term", () =>
   onVirtualNodes(adder, function*(group) {
     const [old] = yield* group.elected
     const ofOld = yield* collected(old.node.leadership)
@@ -111,7 +111,7 @@ it("leadership tells a leader that it is deposed or closed, and gives its succes
     expect(second[0]!.term).toBeGreaterThan(first[0]!.term)
   }))
 
-it("leadership stops naming a silent leader although the term stays, and names it again when it is heard", () =>
+it("leadership() stops naming a silent leader within its term, and names it again when it is heard", () =>
   onVirtualNodes(adder, function*(group) {
     const [leader, follower] = yield* group.elected
     const views = yield* collected(follower!.node.leadership)
@@ -134,7 +134,7 @@ it("a stale read needs no other server, is marked, and never shows a state on wh
     expect((yield* Effect.flip(node.readStale((sum) => sum)))._tag).toBe("Unavailable")
   }))
 
-it("a read's context has the index and time of the last command, and a time that runs on", () =>
+it("a read's context has the index and time of the last command, and an advancing estimate of the log time", () =>
   onVirtualNodes({ ...adder, apply: (sum, _, { index, time }) => [sum, { index, time }] } as never, function*(group) {
     const members = yield* group.elected
     const last = (yield* members[0].node.submit(1)) as { index: number; time: number }

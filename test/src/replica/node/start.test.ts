@@ -41,7 +41,7 @@ it("a node serves until it is closed, and a later one finds its state", async ()
   expect(await later.read((sum) => sum)).toBe(2)
 })
 
-it("a signal gives a call up, and the error tells whether a command was under way", async () => {
+it("an abort signal ends a call, and the error tells whether a command was in flight", async () => {
   await using node = await start(adder, options("signal"))
   const controller = new AbortController()
   const { signal } = controller

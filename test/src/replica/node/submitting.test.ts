@@ -1,5 +1,5 @@
 // Goal: a command at any server takes effect once, and each error tells the truth about its effect. Method: three
-// adders on virtual time, with faults in their mail.
+// servers on virtual time, whose forwarded messages are lost, delayed and duplicated.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, it } from "vitest"
@@ -14,7 +14,7 @@ const isCommand = (text: string): boolean => text.includes('"type":"command"')
 const isResult = (text: string): boolean => text.includes('"status":"OK"')
 const atOnce = { concurrency: "unbounded" } as const
 
-it("commands at all servers take effect once, although mail is lost, late and repeated", () =>
+it("commands at all servers take effect once, although messages are lost, delayed and duplicated", () =>
   onVirtualNodes(adder, function*(group) {
     const chance = new Chance(7)
     group.copies = () =>
@@ -26,7 +26,7 @@ it("commands at all servers take effect once, although mail is lost, late and re
     expect(yield* nodes[0]!.read((sum) => sum)).toBe(90)
   }))
 
-it("a late copy of a refused command takes no effect, even at a later run of the leader", () =>
+it("a late duplicate of a refused command has no effect, even after the leader restarts", () =>
   onVirtualNodes(adder, function*(group) {
     const [leader, follower] = yield* group.elected
     yield* follower!.node.submit(1)
@@ -46,7 +46,7 @@ it("a late copy of a refused command takes no effect, even at a later run of the
     expect(yield* follower!.node.read((sum) => sum)).toBe(1)
   }))
 
-it("a restarted server ignores the answers to its earlier run", () =>
+it("a restarted server ignores the replies to requests from before its restart", () =>
   onVirtualNodes(adder, function*(group) {
     const [, follower] = yield* group.elected
     group.copies = ({ text }) => isResult(text) ? [900] : [1]
@@ -57,7 +57,7 @@ it("a restarted server ignores the answers to its earlier run", () =>
     expect(yield* node.submit(10)).toBe(11)
   }))
 
-it("a command whose answers are all lost has an unknown outcome, and takes effect once", () =>
+it("a command whose replies are all lost has an unknown outcome, and takes effect once", () =>
   onVirtualNodes(adder, function*(group) {
     const [, follower] = yield* group.elected
     group.copies = ({ text }) => isResult(text) ? [] : [1]
@@ -128,7 +128,7 @@ it("more concurrent commands than all sessions hold take effect once each", () =
     expect(sorted(yield* Effect.forEach(all, () => follower!.node.submit(1), atOnce))).toEqual(all)
   }))
 
-it("interrupted commands give their places back", () =>
+it("interrupted commands no longer count against the limit of commands in flight", () =>
   onVirtualNodes(adder, function*(group) {
     const [, follower] = yield* group.elected
     group.copies = () => []

@@ -1,4 +1,4 @@
-/** Nodes of a user's machine on virtual time, with mail that a test can lose, delay and repeat. */
+/** Nodes of a user's machine on virtual time. A test can lose, delay and duplicate their forwarded messages. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"

@@ -30,7 +30,7 @@ test("a snapshot frees the files that it covers, and no later outcome", async ()
   expect(indexesIn(directory).filter((index) => index > 60_000)).toHaveLength(40_000)
 })
 
-test("a failed write stops the next entry", async () => {
+test("after a failed write of an outcome, the next entry is refused", async () => {
   const files = new OutcomeFiles(join(temporaryDirectory(), "missing"))
   files.append(outcome(1))
   await Promise.resolve()

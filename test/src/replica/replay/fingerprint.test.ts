@@ -45,12 +45,12 @@ test.each([
   ["Chunk", (n) => Chunk.append(Chunk.make(0), n)],
   ["Option", (n) => n === 1 ? Option.none() : Option.some(n)],
   ["DateTime", (n) => DateTime.makeUnsafe(n)]
-])("a change to a %s counts, in the state and in the result", (_, make) => {
+])("a change to a %s changes the fingerprint, in the state and in the result", (_, make) => {
   const of = (state, result) => fingerprintOf(make(0), make(state), make(result))
   expect([of(1, 1), of(2, 1), of(1, 2)].map((other) => isSame(of(1, 1), other))).toEqual([true, false, false])
 })
 
-test("a BigDecimal's scale does not count, because a snapshot drops it", () => {
+test("a BigDecimal's scale does not change the fingerprint, because a snapshot drops it", () => {
   expect(fingerprintOf(0, BigDecimal.make(10n, 1), null)).toEqual(fingerprintOf(0, BigDecimal.make(1n, 0), null))
 })
 

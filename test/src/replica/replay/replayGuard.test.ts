@@ -130,6 +130,6 @@ test.each([
   [{ previous: adding(2, plain) }, "with a version below 2"],
   [{ previous: adding(1, plain, { name: "other" }) }, "previous must be the machine sum"],
   [{ previous: adding(1, plain), migrate: async () => 0 }, "migrate must be a synchronous function"]
-])("definition %# is refused", (more, reason) => {
+])("the invalid definition %# of previous or migrate is refused", (more, reason) => {
   expect(() => adding(2, plain, more)).toThrow(reason)
 })

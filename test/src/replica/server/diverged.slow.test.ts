@@ -1,4 +1,4 @@
-// Goal: a server that has differed from a majority stays out until a person decides. Method: servers in this process.
+// Goal: a server whose state has diverged stays down until an operator acts. Method: servers in this process.
 import { globSync, rmSync } from "node:fs"
 import { expect, test } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
@@ -7,7 +7,7 @@ import { counter, Site } from "./Site.ts"
 
 const faulty = defineMachine({ ...counter, apply: (sum, n) => [sum + n + 1, sum + n] })
 
-test("a server that differs is refused until its finding is deleted, and is then compared again", {
+test("a diverged server cannot start until its file diverged is deleted, and is then compared again", {
   timeout: 300_000
 }, async () => {
   const site = await Site.make()

@@ -1,4 +1,4 @@
-// Goal: a server refuses bad options, the data of another machine, and its peers; also where the other is release 0.1.0.
+// Goal: a server refuses bad options, and the data and peers of another machine, also those of release 0.1.0.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"

@@ -44,7 +44,7 @@ test.for<readonly [string, () => object, (value: any) => unknown]>([
   expect(value).toStrictEqual(make())
 })
 
-test("another error is no change in place", () => {
+test("an unrelated error is not mistaken for a change in place", () => {
   expect(isChangeInPlace(errorOf(() => (undefined as any).a))).toBe(false)
   for (const message of ["Cannot remove a booked seat", "Cannot add property 7", "the lease is not extensible"])
     expect(isChangeInPlace(new Error(message))).toBe(false)
@@ -100,7 +100,7 @@ test("Immer keeps working, with a Map and a class too", () => {
   expect(state).toEqual({ map: new Map([["a", { n: 1 }]]), box: new Box({ inside: [1] }) })
 })
 
-test("the work is that of the change", () => {
+test("freezing a changed state skips the parts that are already frozen", () => {
   const slices = (state: unknown): number => [...freezing(state)].length
   const rows = Array.from({ length: 100 }, () => Array.from({ length: 100 }, () => ({ n: 0 })))
   const map = HashMap.fromIterable(Array.from({ length: 10_000 }, (_, n) => [n, { n }]))

@@ -120,7 +120,7 @@ const pairs = cases(3).chain(({ schema, values }) => fc.record({ schema: fc.cons
 const runs = { numRuns: 400 }
 
 describe("any state of any Schema", () => {
-  test("comes back as it was, with the same digest", () => {
+  test("is restored exactly, with the same digest", () => {
     fc.assert(
       fc.property(pairs, ({ a, schema }) => {
         const back = restored(schema, stored(schema, a))
@@ -152,7 +152,7 @@ test("a digest ignores the order of a struct's fields, of a union's members and 
   expect(digest(map, HashMap.fromIterable(entries))).toBe(digest(map, HashMap.fromIterable(entries.toReversed())))
 })
 
-test("transformations, declarations and keys that are numbers come back", () => {
+test("transformations, declarations and numeric keys are restored", () => {
   const schema = Schema.Struct({
     none: Schema.OptionFromOptionalKey(Schema.Number),
     some: Schema.OptionFromNullOr(Schema.Number),
@@ -308,7 +308,7 @@ describe("another version of the Schema", () => {
     expect(() => restored(Guest, lines)).toThrow("state.gone: the Schema has no such field")
   })
 
-  test("refuses what it cannot hold", () => {
+  test("refuses a stored state that does not fit it", () => {
     expect(() => restored(ab, stored(a, { a: 1 })))
       .toThrow("the stored state does not fit its Schema at state.b: the field is missing")
     expect(() => restored(Schema.Record(Int, Int), stored(a, { a: 1 }))).toThrow("state.a: the key does not fit")
@@ -375,14 +375,14 @@ describe("a large state", () => {
     expect(checks - before).toBeLessThan(16 * 16)
   })
 
-  test("has a long string in short lines, also if a cut divides a character", () => {
+  test("splits a long string into short lines, also within a surrogate pair", () => {
     const long = `a${"😀".repeat(50_000)}`
     const lines = stored(Schema.String, long)
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(40_000)
     expect(restored(Schema.String, lines) === long).toBe(true)
   })
 
-  test("takes its own lines only, and all of them", () => {
+  test("is restored from exactly its own lines, and is refused if one is missing", () => {
     for (let length = 996; length <= 1001; length++) {
       const lines = stored(list, numbers.slice(0, length))
       const rest = [...lines, "more"].values()

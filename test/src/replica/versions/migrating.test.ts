@@ -44,7 +44,7 @@ test("new servers apply commands and write snapshots as the old version, until t
     }
   }))
 
-test("a member that has not reported its snapshot keeps previous needed", () =>
+test("previous cannot be deleted while a member has not reported its snapshot", () =>
   onGroup(v1, function*(group) {
     yield* group.submit("a")
     group.letterDelay = ({ source, text }) => source === "s3" && text.endsWith("2 ") ? Infinity : 1
@@ -74,7 +74,7 @@ test.each([
     expect(yield* group.settled(3000)).toEqual(everywhere(2, "a1 b1 >2 "))
   }))
 
-test("no command comes between the trial of a migration and its entry", () =>
+test("no command is appended between the leader's trial of a migration and the migration's entry", () =>
   onGroup(v1, function*(group) {
     const seen = new Set()
     const watched = version(2, v1, { migrate: (old) => (seen.add(old.v1), { v2: old.v1 }) })
@@ -110,13 +110,13 @@ const replay = (machine, ...requests) => {
   )
 }
 
-test("a new disk without previous stops at the migration", () => {
+test("a server with an empty disk and without previous stops at the migration", () => {
   expect(() => replay({ ...v1, version: 2 }, { type: "upgrade", program: programOf(v2) })).toThrow(
     "still needs version 1"
   )
 })
 
-test("a program that lacks a version in between stops there", () => {
+test("a program that lacks an intermediate version stops at that version", () => {
   expect(() => replay(version(3, v1), { type: "upgrade", program: programOf(v2) })).toThrow("still needs version 2")
 })
 

@@ -177,7 +177,7 @@ describe("a group", () => {
       }
     ))
 
-  it("keeps out of its log what its servers could not decode", () => {
+  it("appends no command that its servers could not decode", () => {
     const never = Schema.String.check(Schema.makeFilter((seat) => seat !== "13A" || "no such seat"))
     onGroup({ ...v1, command: Schema.TaggedStruct("book", { seat: never }) }, function*(group) {
       yield* group.submit(book("1A"))
@@ -199,7 +199,7 @@ describe("a group", () => {
     })
   })
 
-  it("sends no question while all is current, and ignores a letter that it cannot read", () =>
+  it("sends no survey while all versions are current, and ignores a malformed message", () =>
     onGroup(v1, function*(group) {
       yield* group.submit(book("1A"))
       yield* group.settled()
