@@ -19,14 +19,14 @@ interface Said {
 }
 
 export interface Histories {
-  /** As lines of files that `lockstep verify` reads. */
+  /** The histories of the lock and the list, as lines of the files that `lockstep verify` reads. */
   readonly lock: ReadonlyArray<object>
   readonly list: ReadonlyArray<object>
-  /** What the list says in the end. */
+  /** The final value of the list. */
   readonly found: string | null
 }
 
-/** `tokens`: whether writes say the lock's. `tell`: what happens, as it does. */
+/** With `tokens`, each write carries the lock's fencing token. `tell` is called for each event as it happens. */
 export const pausedHolder = async (
   servers: ReadonlyArray<string>,
   tokens: boolean,
@@ -39,7 +39,7 @@ export const pausedHolder = async (
   const transaction = (type: string, process: number, value: ReadonlyArray<unknown>, time = now()) =>
     list.push({ type, process, f: "txn", value, time })
 
-  // On a busy machine it takes a while until anybody answers.
+  // The timeout is long, because the first reply can be slow on a busy machine.
   const own = connect({ servers, patience: 600_000 })
   await own.delete("list")
   const children: Array<ChildProcess> = []

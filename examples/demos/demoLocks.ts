@@ -15,7 +15,7 @@ const start = performance.now()
 const tell = (who: string, what: string) =>
   console.log(`${((performance.now() - start) / 1000).toFixed(2).padStart(6)} s  ${who.padEnd(5)} ${what}`)
 
-/** The history as a file, and what `lockstep verify` makes of it. */
+/** Writes the history to a file, and prints the verdict of `lockstep verify`. */
 const judge = (file: string, lines: ReadonlyArray<object>): void => {
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
   const [program, ...args] = lockstep("verify", file, "--html", file.replace(/jsonl$/, "html")) as [

@@ -43,7 +43,7 @@ interface Write {
   readonly isKnown: boolean
 }
 
-/** Looks at the servers until `isOver`. */
+/** Polls the servers' statuses until `isOver` returns true. */
 const watch = async (
   { administrator }: ShardedProcesses,
   course: ShardTimeline,
@@ -55,7 +55,7 @@ const watch = async (
   }
 }
 
-/** Makes the change, and waits until all shards are where they are to be. */
+/** Requests the change, and waits until all shards have migrated. */
 const change = ({ administrator }: ShardedProcesses, wish: Wish): Promise<void> =>
   Effect.runPromise(Effect.andThen(administrator.change(wish), administrator.settled))
 
@@ -71,7 +71,7 @@ const demo = async (cluster: ShardedProcesses): Promise<void> => {
   const client = connect({ servers: cluster.clients })
   const writes: Array<Write> = []
   let isWriting = true
-  // To each shard one number after the other, each once, wherever the shard is.
+  // One loop for each shard appends 1, 2, 3 and so on, each number once, also while the shard migrates.
   const writing = all.map(async (shard) => {
     for (let number = 1; isWriting; number++) {
       const from = now()
@@ -131,7 +131,7 @@ const demo = async (cluster: ShardedProcesses): Promise<void> => {
   if (lost + twice > 0) process.exitCode = 1
 }
 
-/** A line for each shard, and on it the group that served it, four times a second. */
+/** Draws a line for each shard, which shows the group that served it in each quarter of a second. */
 const timeline = (course: ShardTimeline): string =>
   all.map((shard) => {
     const groups = Array.from({ length: Math.floor(now() / 250) }, (_, n) => course.at(shard, n * 250) ?? "·")

@@ -1,4 +1,4 @@
-// Goal: who explores a model of their own writes little, and reads what is wrong. Method: run the examples as they stand.
+// Goal: a small model is short to write, and its violations are readable. Method: run the examples unchanged.
 import { execFileSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -22,7 +22,7 @@ test("lostUpdate.ts finds the shortest way to lose an update", () => {
   expect(text).toContain(`  {"done":["alice","bob"],"number":1,"read":{"alice":0,"bob":0}}`)
 })
 
-test("a model of states has as many worlds as there are states, and says what it never reaches", async () => {
+test("the explorer counts a model's distinct states, and reports a condition that is never reached", async () => {
   const model = modelOfStates<number>({
     name: "clock",
     first: 0,
@@ -35,7 +35,7 @@ test("a model of states has as many worlds as there are states, and says what it
   expect(result.violations.map(violationText)).toEqual(["Noon is never reached"])
 })
 
-test("a function that throws is told with the way there", async () => {
+test("a step that throws is reported with the path that leads to it", async () => {
   const model = modelOfStates<number>({
     name: "countdown",
     first: 1,

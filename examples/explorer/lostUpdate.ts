@@ -5,7 +5,7 @@ const clients = ["alice", "bob"] as const
 
 interface Shared {
   readonly number: number
-  /** What each has read; null: nothing yet. */
+  /** The value that each client has read, or null before its read. */
   readonly read: Readonly<Record<string, number | null>>
   readonly done: ReadonlyArray<string>
 }

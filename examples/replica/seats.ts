@@ -1,4 +1,4 @@
-/** Seat booking. A booking gets all of its seats or none, whichever servers its guests compete at. */
+/** Seat booking. A booking gets all of its seats or none, even if guests compete at different servers. */
 import * as Schema from "effect/Schema"
 import { defineMachine } from "lockstep/replica"
 

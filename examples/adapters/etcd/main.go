@@ -124,7 +124,7 @@ func (c *cluster) handle(req request, rep *reply) {
 	rep.State = s.state()
 }
 
-// drain is the loop of every program that uses the library: save, send, apply.
+// drain is the usual Ready loop of a program that uses the library: save, send, apply.
 func (c *cluster) drain(s *server, rep *reply) {
 	for s.node.HasReady() {
 		ready := s.node.Ready()

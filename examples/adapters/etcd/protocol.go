@@ -1,4 +1,4 @@
-// The wire protocol of `lockstep drive` (docs/check/adapters.md). This file knows no Raft library.
+// The wire protocol of `lockstep drive` (docs/check/adapters.md). This file depends on no Raft library.
 package main
 
 import (

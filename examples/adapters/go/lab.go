@@ -13,7 +13,7 @@ import (
 // types differ from year to year.
 type Lab struct {
 	Make              any  // The function Make.
-	State             any  // A func(*Raft) LabState. It runs while the server is at rest, and must not lock.
+	State             any  // A func(*Raft) LabState. It runs while the server is blocked, and must not lock.
 	ElectionTimeoutMs int  // The longest election timeout. It is measured if it is 0.
 	HeartbeatMs       int  // The heartbeat interval. It is measured if it is 0.
 	NoRestarts        bool // True to crash no server, even though the Raft persists some state.
@@ -193,7 +193,7 @@ func (service *labService) apply(index int, value any) {
 }
 
 func (service *labService) install(term, index int, snapshot []byte) {
-	// Until 2022, the service asks for permission first, unless Make itself delivers the snapshot. The persister tells
+	// Until 2022, the service calls CondInstallSnapshot first, unless Make delivers the snapshot. The persister shows
 	// the year, because a later Raft may have a CondInstallSnapshot that its tester never calls.
 	_, until2022 := service.life.Disk["persister"].(interface{ SaveStateAndSnapshot(state, snapshot []byte) })
 	if until2022 && service.raft.IsValid() {

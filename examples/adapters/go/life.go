@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// patience is the real time that a server may take for one step.
+// patience is the timeout, in real time, for one step of a server.
 const patience = 8 * time.Second
 
 // Life is one server from a start until the next crash. A crash freezes its goroutines forever, so no shutdown code
@@ -131,7 +131,7 @@ func busyGoroutines() string {
 	return strings.Join(busy[:min(len(busy), 8)], "\n")
 }
 
-// giveUp ends the adapter for a reason that is no finding about the library's safety.
+// giveUp exits the adapter for a reason that is not a safety violation of the library.
 func giveUp(format string, values ...any) {
 	fmt.Fprintf(os.Stderr, format+"\n", values...)
 	os.Exit(exitGaveUp)

@@ -16,7 +16,7 @@ const (
 	trialWaitMs = 10_000 // The course's tests allow five seconds for an election.
 )
 
-// measurement is what runs without faults show of a lab. Its fields are also those of Traits.
+// measurement holds a lab's timing and features, as observed in runs without faults. Its fields are also in Traits.
 type measurement struct {
 	ElectionTimeoutMs int    `json:"electionTimeoutMs"`
 	HeartbeatMs       int    `json:"heartbeatMs"`
@@ -47,7 +47,7 @@ func (c *trial) tick(server int) bool {
 	return c.step(request{Op: "tick", Server: server, Ms: trialTickMs})
 }
 
-// deliver is bounded, because the messages of some Rafts never end.
+// deliver delivers a limited number of messages, because some Rafts never stop sending.
 func (c *trial) deliver() {
 	for n := 0; n < 20 && len(c.inFlight) > 0; n++ {
 		id := slices.Min(slices.Collect(maps.Keys(c.inFlight)))

@@ -2,7 +2,7 @@ package lockstep
 
 import "sync"
 
-// Mutex replaces sync.Mutex in the build of a lab. It tells the service's pace when it is held or awaited.
+// Mutex replaces sync.Mutex in the build of a lab. It reports to pace (pace.go) when it is held or awaited.
 type Mutex struct{ inner sync.Mutex }
 
 func (m *Mutex) Lock()         { acquire(m.TryLock, m.inner.Lock) }

@@ -21,7 +21,7 @@ type pace struct {
 	held, waiting atomic.Int32
 }
 
-// running belongs to the server that takes the current step. All other servers are blocked.
+// running is the pace of the server that takes the current step. All other servers are blocked.
 var running atomic.Pointer[pace]
 
 func newPace(life *Life) *pace {

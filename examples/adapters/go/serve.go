@@ -80,7 +80,7 @@ func supervise() (exitCode int) {
 			if code == exitGaveUp {
 				return exitGaveUp
 			}
-			// A signal comes from outside the library, and a limit of synctest is no bug of the library.
+			// Neither a signal nor a limitation of synctest is a bug of the library.
 			if code < 0 || strings.Contains(cause, "bubble") {
 				fmt.Fprintln(os.Stderr, "the adapter cannot continue:", cause)
 				return exitGaveUp

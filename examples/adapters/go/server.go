@@ -40,7 +40,7 @@ type Server struct {
 	Propose func(value int)
 	// Compact takes a snapshot. It may block, and is needed only with Traits.Compact.
 	Compact func()
-	// Transfer hands the leadership to another server. It may block, and is needed only with Traits.Transfer.
+	// Transfer transfers leadership to another server. It may block, and is needed only with Traits.Transfer.
 	Transfer func(to int)
 	// Describe is optional. It returns the text of a message or reply for the report.
 	Describe func(message any) string

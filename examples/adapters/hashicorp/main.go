@@ -67,7 +67,7 @@ func configure(life *lockstep.Life) *raft.Config {
 func start(life *lockstep.Life) lockstep.Server {
 	config, network := configure(life), transport{life, make(chan raft.RPC)}
 	snapshots := must(raft.NewFileSnapshotStore(life.Dir, 2, io.Discard))
-	// A crashed life keeps its lock on the database, so the next life takes over the open store.
+	// A crashed server keeps its lock on the database, so the restarted server takes over the open store.
 	store, restarted := life.Disk["store"].(*raftboltdb.BoltStore)
 	if !restarted {
 		store = must(raftboltdb.New(raftboltdb.Options{Path: filepath.Join(life.Dir, "raft.db"), NoSync: true}))

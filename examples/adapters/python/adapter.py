@@ -24,7 +24,7 @@ TRAITS = {
 
 
 def describe(message):
-    """The text of a message in the story of a finding."""
+    """The text of a message in the report of a finding."""
     _, kind, term, fields = message
     details = [f"+{len(value)}" if name == "entries" else f"{name} {value}" for name, value in fields.items()]
     return " ".join([f"{kind} term {term}", *details])
@@ -42,7 +42,7 @@ class Cluster:
 
     def __init__(self, size, seed, bug):
         self.bug = bug
-        # A run can be replayed only if all randomness comes from the seed. The order of a set of strings does not.
+        # A run replays only if all randomness comes from the seed. Do not depend on the order of a set of strings.
         self.random = random.Random(seed)
         self.disks = {number: Disk() for number in range(1, size + 1)}
         self.servers, self.in_flight, self.ids, self.effects = {}, {}, itertools.count(1), {}

@@ -54,7 +54,7 @@ class Raft:
             self.send(sender, "stale")
 
     def on_stale(self, sender):
-        """The term of this message is all its content."""
+        """Does nothing: this message carries only a term."""
 
     # Elections
 

@@ -68,7 +68,7 @@ class Cluster {
 
   private readonly host: Host = {
     send: (to, message) => {
-      // A message in flight must not change with its sender's log.
+      // A message in flight is a copy, so that later changes to the sender's log do not alter it.
       this.inFlight.set(++this.messageCount, JSON.stringify(message))
       this.effects.sent.push({ id: this.messageCount, to, text: describe(message) })
     },
@@ -134,7 +134,7 @@ function stateOf({ term, vote, role, commit, snapshot, log, sum }: Raft): State 
   return { term, vote, leader: role === "leader", commit, snapshot, log: [...log], machine: [commit, sum] }
 }
 
-/** The text of a message in the story of a finding. */
+/** The text of a message in the report of a finding. */
 function describe(message: Message): string {
   const head = `${message.type} term ${message.term}`
   switch (message.type) {

@@ -1,4 +1,4 @@
-/** Connects the actions of Lease.tla to the service, for `cover`. The environment variable BUG switches a bug on. */
+/** Connects the actions of Lease.tla to the service, for `cover`. The environment variable BUG injects a bug. */
 import type { Driver } from "lockstep/protocol"
 import { bugs, LeaseService, Storage } from "./service.ts"
 import type { Bug } from "./service.ts"
@@ -7,7 +7,7 @@ import type { Client } from "./twin.ts"
 interface System {
   readonly leases: LeaseService
   readonly storage: Storage
-  /** The driver plays the clients, which remember their tokens. */
+  /** The driver acts as the clients, which remember their tokens. */
   readonly token: Record<Client, number>
 }
 

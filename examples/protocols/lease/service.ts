@@ -11,7 +11,7 @@ export const bugs = [
 
 export type Bug = typeof bugs[number]
 
-/** Stands for a round trip to a database. */
+/** Simulates a round trip to a database. */
 const roundTrip = (): Promise<void> => Promise.resolve()
 
 export class LeaseService {

@@ -1,4 +1,4 @@
-// Paxos chooses at most one value and equals its module; an acceptor that breaks its promise is found out.
+// Paxos chooses at most one value and equals its module. The checks detect an acceptor that breaks its promise.
 import { afterAll, describe, expect, test } from "vitest"
 import { equal, explore, holds, textOf, tla } from "lockstep/protocol"
 import { hasJava } from "../hasJava.ts"

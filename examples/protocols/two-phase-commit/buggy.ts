@@ -1,4 +1,4 @@
-/** Two-phase commit with a bug: a prepared participant that tires of waiting aborts on its own. */
+/** Two-phase commit with a bug: a prepared participant times out, and aborts on its own. */
 import { each } from "lockstep/protocol"
 import type { Protocol } from "lockstep/protocol"
 import twin, { castVote, participants } from "./twin.ts"

@@ -1,4 +1,4 @@
-// Two-phase commit is atomic and equals its module; it blocks without a coordinator; the buggy twin is found out.
+// Two-phase commit is atomic, equals its module, and blocks without a coordinator. The checks detect the buggy twin.
 import { afterAll, describe, expect, test } from "vitest"
 import { equal, explore, holds, textOf, tla } from "lockstep/protocol"
 import { hasJava } from "../hasJava.ts"

@@ -8,7 +8,7 @@ import (
 	"github.com/jmsadair/raft"
 )
 
-// transport stands for the library's unary gRPC calls, which run concurrently and have no deadline.
+// transport replaces the library's unary gRPC calls, which run concurrently and have no deadline.
 type transport struct {
 	raft.Transport
 	life *lockstep.Life

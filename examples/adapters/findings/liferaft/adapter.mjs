@@ -13,7 +13,7 @@
 import { createRequire } from "node:module"
 import { createInterface } from "node:readline"
 
-// Each operation of memdown completes in an immediate, so their number tells whether the library is idle.
+// Each operation of memdown completes in a setImmediate callback, so the library is idle when none is pending.
 const afterImmediates = setImmediate
 let pending = 0
 globalThis.setImmediate = (callback) => {

@@ -8,7 +8,7 @@ import (
 	"github.com/seaweedfs/raft"
 )
 
-// transport stands for the library's gRPC and HTTP calls, which return nil when they fail.
+// transport replaces the library's gRPC and HTTP calls, which return nil when they fail.
 type transport struct {
 	raft.Transporter // The methods for snapshots are never called.
 	life             *lockstep.Life

@@ -46,7 +46,7 @@ fn value_of(entry: &Entry) -> Option<u64> {
 }
 
 impl Server {
-    /// The loop of every program that uses the library: save, send, apply.
+    /// The usual Ready loop of a program that uses the library: save, send, apply.
     fn drain(&mut self, effects: &mut Effects) {
         while self.node.has_ready() {
             let disk = self.node.store().clone();

@@ -1,5 +1,5 @@
 // Package raft is a Raft in the style of the labs, with a mutex, goroutines and calls. It exists to test the adapter,
-// and is no solution of the labs: it has no GetState or Kill, and backs up one entry at a time.
+// and is not a solution of the labs: it has no GetState or Kill, and backs up one entry at a time.
 package raft
 
 import (
