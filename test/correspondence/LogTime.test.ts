@@ -6,7 +6,7 @@ import { functions, operators } from "./Correspondence.ts"
 
 const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8")
 
-it("spec/LogTime.tla, src/kv/LogTime.ts and check/models/kv/LogTime.ts: rules, actions, and what must hold", () => {
+it("spec/LogTime.tla has the rules of src/kv/LogTime.ts, and the actions and properties of its model", () => {
   const [rules, model, claims] = read("spec/LogTime.tla").split(/\(\* (?:The model|What must hold)/).map(operators)
   const names = (all: ReadonlyArray<{ readonly name: string }>): ReadonlyArray<string> => all.map(({ name }) => name)
   expect(functions(read("src/kv/LogTime.ts"))).toEqual(rules)

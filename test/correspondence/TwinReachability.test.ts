@@ -75,7 +75,7 @@ const specsOf = (file: string): ReadonlyArray<string> => {
 }
 const isTwin = (file: string): boolean => specsOf(file).length > 0
 
-describe("Twins of TLA+ operators", () => {
+describe("The TypeScript counterparts of TLA+ operators", () => {
   const graph = new ReferenceGraph(read)
   const served = graph.reachableFrom(serve)
   const explored = graph.reachableFrom(models)
@@ -104,7 +104,7 @@ describe("Twins of TLA+ operators", () => {
     expect(unexplored).toEqual(["src/kv/Sessions.ts#Execute"])
   })
 
-  it("in `check` are worlds around served twins, or are listed with the reason why not", () => {
+  it("in `check` call served rules, or are listed with the reason why not", () => {
     const worlds = sources("check/**/*.ts").filter(isTwin)
     const hosted = graph.reachableFrom(openServer)
     const servedTwins = served.union(hosted).intersection(new Set(declared.flatMap((file) => graph.functionsOf(file))))

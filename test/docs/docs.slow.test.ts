@@ -1,4 +1,4 @@
-// Goal: what the pages show is so. Method: type-check and run their examples (Page.ts).
+// Goal: the manual's examples work as shown. Method: type-check and run their examples (Page.ts).
 import { globSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
@@ -19,7 +19,7 @@ test("the examples of all pages are well typed; a wrong one among them is notice
   expect(await typeErrors([...modules, wrong!])).toMatch(/^docs-x\.md\.4\.ts\(5,7\): error TS2322.*\n$/)
 })
 
-describe("prints what the page says", () => {
+describe("an example prints what its page says", () => {
   // What clients ask on the pages, servers of this process answer.
   let cluster: RespCluster
   beforeAll(async () => {
@@ -38,7 +38,7 @@ describe("prints what the page says", () => {
   })
 })
 
-describe("commands end as the page says", () => {
+describe("commands exit with the codes that their page states", () => {
   /** What several pages show runs once, unless it has files of its page's. */
   const known = new Map<string, Ended>()
   const ended = async (line: CommandLine, scratch: string): Promise<Ended> => {
@@ -60,7 +60,7 @@ describe("commands end as the page says", () => {
   })
 })
 
-test("an example that prints something else than the page says is noticed", async () => {
+test("an example that prints other output than its page says is detected", async () => {
   expect(promised(wrong!)).toEqual(["2"])
   expect(await runModule(wrong!)).toEqual({ status: 0, stdout: "1\n", stderr: "" })
 })

@@ -1,5 +1,5 @@
-// Goal: whoever installs the package has all of it, and nothing else. Method: a fresh clone is installed into empty projects,
-// from git and as a tarball, and used there, also with the oldest Node that will do, and with one that won't.
+// Goal: the installed package is complete, and has nothing extra. Method: a fresh clone is installed into empty
+// projects, from Git and as a tarball, and used there, also with the oldest supported Node and an unsupported one.
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
@@ -74,14 +74,14 @@ test("the package has the build of its checkout", () => {
   expect(files(user).get("dist/src/wire/build.js")).toBe(`export const build = '${build}'`)
 })
 
-test("what git brings and what npm packs are the same files", () => {
+test("an install from Git and the npm tarball have the same files", () => {
   const [git, tarball] = [files(fromGit), files(user)]
   expect([...git.keys()]).toEqual([...tarball.keys()])
   expect([...git].filter(([name, text]) => tarball.get(name) !== text).map(([name]) => name)).toEqual([])
   expect(git.size).toBeGreaterThan(500)
 })
 
-test("it brings one Effect and one fast-check, and no Node", () => {
+test("the package installs one Effect and one fast-check, and no Node", () => {
   const { packages } = JSON.parse(readFileSync(join(fromGit, "node_modules/.package-lock.json"), "utf8")) as {
     packages: object
   }
@@ -105,7 +105,7 @@ test("the built files import only what is installed with them, and the applicati
   expect(packageJson.dependencies).not.toHaveProperty("effect")
 })
 
-test("each file that a built file imports is there", () => {
+test("each file that a built file imports exists", () => {
   const all = files(user)
   const imports = [...all].flatMap(([name, text]) => {
     const found = /^dist\/(?!sources\/).*\.[jt]s$/.test(name)
@@ -126,7 +126,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
   const node = () => (which === `Node ${oldest}` ? oldestNode : process.execPath)
   const lockstep = (...args: ReadonlyArray<string>) => run(user, node(), main(), ...args)
 
-  test("verify decides, over several threads, too", () => {
+  test("verify gives the right verdicts, also with several threads", () => {
     const operation = (client: number, op: string, value: string | null, call: number, output: string | null) =>
       JSON.stringify({ client, op, key: "k", value, call, return: call + 1, output })
     write("right.jsonl", `${operation(1, "put", "v", 0, null)}\n${operation(2, "get", null, 2, "v")}\n`)
@@ -148,7 +148,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     })
   })
 
-  test("explore explores", () => {
+  test("explore finds all states of a model with two workers", () => {
     expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({
       status: 0,
       stdout: expect.stringMatching(/^election: 21,771 distinct states/)
@@ -190,7 +190,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     expect(files(user).get("dist/check/playground/manual.json.br")?.length).toBeLessThan(2_000_000)
   })
 
-  test("check checks, and has a partial result when it is interrupted", async () => {
+  test("check prints a partial result when it is interrupted", async () => {
     const check = start(user, node(), main(), "check", "--json")
     await check.says("  holds  ")
     const { status, stdout } = await check.end("SIGINT")
@@ -201,7 +201,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     })
   })
 
-  test("three servers serve, and are asked", async () => {
+  test("three servers start, and reply to requests", async () => {
     const ports = await freePorts(9)
     const addresses = (n: number) =>
       Object.fromEntries(["peers", "clients", "http"].map((use, k) => [use, `127.0.0.1:${ports[3 * n + k]}`]))
@@ -254,7 +254,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
   })
 })
 
-test("strict TypeScript knows all import paths, declarations checked, as Node and as bundlers resolve them", () => {
+test("all import paths and declarations pass strict TypeScript, with Node's and bundlers' resolution", () => {
   write("paths.ts", paths.map((path, n) => `import * as path${n} from "${path}"\nconsole.log(path${n})\n`).join(""))
   const options = ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "--target", "es2023"]
   for (const resolution of [["--module", "nodenext"], ["--module", "esnext", "--moduleResolution", "bundler"]]) {
@@ -266,7 +266,7 @@ test("strict TypeScript knows all import paths, declarations checked, as Node an
   }
 })
 
-test("the examples of its pages are well typed there, and those for vitest pass", () => {
+test("the manual's examples are well typed against the installed package, and those for vitest pass", () => {
   const named = /^From \[examples\/linearizability\/(.+)\]/gm
   const page = "docs/check/history-library.md"
   const names = Array.from(
@@ -409,7 +409,7 @@ test("the build script loads under Node 20, with which npm may start it", () => 
   expect(run(user, tooOld, script, "--prepare")).toEqual({ status: 0, stdout: "", stderr: "" })
 })
 
-test("an older Node is told so in one line", () => {
+test("an unsupported Node gets a one-line error", () => {
   const line = `Lockstep needs Node ${oldest} or newer, and this is Node 20.20.2`
   expect(run(user, tooOld, main(), "models")).toEqual({ status: 4, stdout: "", stderr: `${line}\n` })
   const refused = paths.filter((path) =>

@@ -1,4 +1,4 @@
-// Goal: the rules that judge any Raft raise no alarm about ours. Method: the rows of `check`, with few runs.
+// Goal: the conformance rules accept Lockstep's own traces. Method: the rows of `check`, with few runs.
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { firstViolationIn } from "../../../check/runs/conformance/lockstepObservations.ts"
@@ -7,13 +7,13 @@ import { conformanceRow } from "../../../check/suite/rows/conformance.ts"
 import { fuzzRow, runtimeRow } from "../../../check/suite/rows/executions.ts"
 import { acceptedTails, rejectedTails } from "../runs/trace/lostTails.ts"
 
-it("a leader may lose its uncounted entries, and no server may lose others", () => {
+it("a leader may lose entries that it has not counted as saved, and any other loss is rejected", () => {
   for (const [claim, trace] of acceptedTails) expect(firstViolationIn(trace), claim).toBeUndefined()
   const losses = rejectedTails.filter(([, , , found]) => found.includes("found the entries up to"))
   expect(losses.map(([, trace]) => firstViolationIn(trace)?.rule)).toEqual(Array(6).fill("log"))
 })
 
-it("random runs of the rules and of real replicas are a Raft's; one with a vote changed isn't", async () => {
+it("traces of the core and of real replicas conform; a lowered term or no trace fails the row", async () => {
   const traces: Array<Trace> = []
   const options = {
     deep: false,

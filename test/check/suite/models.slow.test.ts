@@ -1,4 +1,4 @@
-// Goal: a row says what was found out, and no more. Method: checks that end in every way.
+// Goal: a row reports no more than was checked. Method: checks with each kind of outcome.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
@@ -14,7 +14,7 @@ const run = (check: Check<NodeServices.NodeServices>): Promise<Row> =>
   Effect.runPromise(Effect.provide(check.run, NodeServices.layer))
 
 describe("A check", () => {
-  test("that the machine has no room for is undecided; one that finds a mistake, or dies of one, fails", async () => {
+  test("is undecided if TLC is killed, and fails on any other error or exception", async () => {
     const status = async (work: Effect.Effect<Outcome, { readonly message: string }>) =>
       (await run(row("s", "c", work))).status
     expect(await status(Effect.fail(new TlcCrashed({ message: "TLC ended with exit code 137" })))).toBe("undecided")
@@ -23,7 +23,7 @@ describe("A check", () => {
   })
 })
 
-describe("A model whose result of TLC is pinned", () => {
+describe("A model with a pinned TLC result", () => {
   const spec = loadModels().find(({ name }) => name === "install-suffix")!
   const pinned = spec.pinned!
   const options = {
@@ -35,12 +35,12 @@ describe("A model whose result of TLC is pinned", () => {
   }
   const outcome = (pinned: Pinned): Promise<Row> => run(explorerRow({ ...spec, pinned } as ModelSpec))
 
-  test("is as pinned while specification, jar and graph are the same, with TLC at hand or not", async () => {
+  test("is reported as pinned while specification, jar and graph are unchanged, with or without TLC", async () => {
     expect(await outcome(pinned)).toMatchObject({ status: "pinned" })
     expect(await run(modelRow(spec, options))).toMatchObject({ status: "pinned" })
   })
 
-  test("is undecided without TLC when one of them is another", async () => {
+  test("is undecided without TLC if its inputs or its graph have changed", async () => {
     for (const stale of [{ reads: "0" }, { graph: "0" }]) {
       expect(await outcome({ ...pinned, ...stale })).toMatchObject({
         status: "undecided",
@@ -49,7 +49,7 @@ describe("A model whose result of TLC is pinned", () => {
     }
   })
 
-  test("fails when the code has other numbers than the specification that is still the same", async () => {
+  test("fails if the code's number of states differs from a current pin", async () => {
     expect(await outcome({ ...pinned, distinct: pinned.distinct + 1 })).toMatchObject({
       status: "failed",
       found: expect.stringMatching(/^distinct: /)

@@ -41,7 +41,7 @@ test("a name is a layer or a row, with spaces or hyphens", () => {
   expect(named("models: conflict", "one-injected-bug")).toEqual(["models: conflict", "zoo: one injected bug"])
 })
 
-test("traces bring the executions that record them", () => {
+test("selecting the row of traces also selects the executions that record them", () => {
   expect(named("validated by TLC")).toEqual([...executions, "traces: validated by TLC"])
 })
 

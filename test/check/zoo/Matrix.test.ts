@@ -17,7 +17,7 @@ const summary = (cells: Partial<Record<Column, Cell>>, missing: ReadonlyArray<st
   return text.split("\n").at(-1)
 }
 
-test("a mutant counts as killed only if all that is expected of it was found", () => {
+test("a mutant counts as killed only if all its expected violations were found", () => {
   expect(summary({ explorer: killed, pair: killed }, [])).toBe("1 of 1 mutants killed, in 1.0 s")
   expect(summary({ explorer: silent, fuzz: killed }, ["VoteOnce"])).toBe("0 of 1 mutants killed, 1 fault, in 1.0 s")
   expect(summary({ explorer: killed, pair: silent }, [])).toBe("0 of 1 mutants killed, 1 fault, in 1.0 s")

@@ -1,4 +1,4 @@
-// Goal: what wasn't found out is neither a pass nor a fault. Method: rows as a busy machine leaves them.
+// Goal: an unfinished detector causes neither a pass nor a failure. Method: prepared rows with timeouts.
 import { describe, expect, test } from "vitest"
 import { columns } from "../../../check/zoo/Matrix.ts"
 import type { Cell, Column, MutantRow, WatcherRow } from "../../../check/zoo/Matrix.ts"
@@ -29,11 +29,11 @@ const verdict = (
 const nothing = { faults: [], undecided: [] }
 
 describe("A mutant", () => {
-  test("that its property noticed is killed, however slow the others were", () => {
+  test("is killed if its expected property detects it, even if other detectors time out", () => {
     expect(verdict([row("E01", { explorer: killed, fuzz: open, runtime: open })])).toEqual(nothing)
   })
 
-  test("that nobody noticed is unkilled when all had their say, and undecided when one hadn't", () => {
+  test("that is not detected survives if all detectors finished, and is undecided if one timed out", () => {
     expect(verdict([row("E01", { explorer: silent, fuzz: threw })]))
       .toEqual({ faults: ["E01 survives (mistake E01); fuzz: TypeError"], undecided: [] })
     expect(verdict([row("E01", { explorer: silent, fuzz: open })]))
@@ -43,30 +43,30 @@ describe("A mutant", () => {
       })
   })
 
-  test("whose expected property the explorer hadn't the time to find is undecided", () => {
+  test("is undecided if the explorer times out before it finds the expected violation", () => {
     expect(verdict([row("E01", { explorer: open, fuzz: killed }, ["VoteOnce"])]).undecided).toHaveLength(1)
     expect(verdict([row("E01", { explorer: silent, fuzz: killed }, ["VoteOnce"])]).faults).toHaveLength(1)
   })
 
-  test("as a pair is undecided when TLC was, and a fault when TLC finds nothing", () => {
+  test("that is a pair is undecided if TLC times out, and fails the zoo if TLC finds nothing", () => {
     expect(verdict([row("E01", { explorer: killed, pair: open })]).undecided).toHaveLength(1)
     expect(verdict([row("E01", { explorer: killed, pair: silent })]).faults).toEqual(["E01 as a pair: not detected"])
   })
 })
 
-describe("Without a mistake", () => {
-  test("a column that notices one is a fault", () => {
+describe("On the unmutated code", () => {
+  test("a detector that reports a bug fails the zoo", () => {
     expect(verdict([row("E01", { explorer: killed })], [row("none", { explorer: killed })]).faults).toHaveLength(1)
   })
 
-  test("one that didn't get to its end matters to mutants that no other notices", () => {
+  test("a detector that times out makes undecided only the mutants that it alone detects", () => {
     const slow = [row("none", { explorer: silent, fuzz: open })]
     expect(verdict([row("E01", { explorer: killed, fuzz: killed })], slow)).toEqual(nothing)
     expect(verdict([row("L02", { explorer: silent, fuzz: killed })], slow).undecided).toHaveLength(1)
   })
 })
 
-test("A watcher whose check was ended before its time is undecided", () => {
+test("A checker mutant is undecided if its negative check did not finish", () => {
   const watcher: WatcherRow = {
     id: "W01",
     title: "a mistake",

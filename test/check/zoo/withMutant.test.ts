@@ -17,7 +17,7 @@ const cases: ReadonlyArray<readonly [id: string, scenario: string, options: Core
 ]
 
 test.each(cases)(
-  "mutant %s is a visible loss within 300 steps of %s: %j",
+  "mutant %s loses a committed entry within 300 steps of %s: %j",
   (id, scenario, options, sizes) =>
     withMutant(id, options, async (adapter) => {
       for (const servers of sizes) expect(await stepsToLoss(scenario, adapter, servers)).toBeLessThan(300)
@@ -30,7 +30,7 @@ test("only long-figure-8 fills a message that holds dozens of entries", () =>
     expect(await stepsToLoss("long-figure-8", adapter, 3)).toBeLessThan(Infinity)
   }))
 
-test("a default campaign finds the mutant that counts copies of an old entry, and shows the loss", async () => {
+test("a default campaign finds the mutant that commits an old entry by counting, and shows the loss", async () => {
   expect(await withMutant("C01", {}, drive)).toMatchObject({
     finding: { violation: { rule: "Fig2.L4" }, loss: { violation: { rule: "AppliedDiffers" } } }
   })

@@ -1,5 +1,5 @@
-// Goal: other people's correct Rafts raise no alarm, and mistakes planted in one do. Method: recorded runs,
-// with their verdicts.
+// Goal: the traces of correct third-party Rafts are accepted, and those with injected bugs are rejected.
+// Method: recorded runs with known verdicts.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
@@ -15,13 +15,13 @@ const recorded = readFileSync(join(folder, "verdicts.tsv"), "utf8").trimEnd().sp
   row.split("\t") as [string, string, string?, string?]
 )
 
-it("there are runs of four implementations, and most mistakes", () => {
+it("the recordings have accepted runs of four implementations, and at least 17 runs that are not accepted", () => {
   const accepted = recorded.filter(([, status]) => status === "accepted").map(([files]) => files)
   expect(new Set(accepted.map((files) => files.split("-")[0]))).toEqual(new Set(["etcd", "hashicorp", "lab", "raft"]))
   expect(recorded.length - accepted.length).toBeGreaterThanOrEqual(17)
 })
 
-it.for(recorded)("%s: %s", async ([files, status, line, rule]) => {
+it.for(recorded)("%s has the verdict %s", async ([files, status, line, rule]) => {
   const found = await judge(files.split(" ").map((file) => join(folder, file)))
   expect([found.status, found.broken?.look.line, found.broken?.rule]).toEqual([
     status,

@@ -1,5 +1,5 @@
-// Goal: what the dissertation and hashicorp/raft ask of members, as far as the rules alone show it. Method: all groups of up to
-// five servers, and single messages.
+// Goal: the Raft core meets the membership requirements of the dissertation and hashicorp/raft.
+// Method: all configurations of up to five servers, and single messages.
 import { expect, test } from "vitest"
 import { BecomeLeader } from "../../../../src/raft/Election.ts"
 import { ChangeMembers } from "../../../../src/raft/Membership.ts"
@@ -10,7 +10,7 @@ import type { Entry, Server, ServerId } from "../../../../src/raft/Server.ts"
 import { serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import { logOf } from "../../../../check/models/raft/Log.ts"
 
-test("D-1 P-11: no majority of both groups leaves one of the old or of the new group over, for all groups of up to five", () => {
+test("D-1 P-11: a joint quorum intersects every old and every new majority, with up to five servers", () => {
   const ids = serverIds(5)
   const subsets = Array.from({ length: 32 }, (_, bits) => ids.filter((_, n) => (bits >> n & 1) === 1))
   const isMajority = (some: ReadonlyArray<ServerId>, group: ReadonlyArray<ServerId>) =>
@@ -47,14 +47,14 @@ test("D-3: a candidate that the voter has never heard of gets its vote", () => {
   expect(Handle(voter, question({ source: "s9" }))!.sends).toMatchObject([{ dest: "s9", voteGranted: true }])
 })
 
-test("HC-9: who hears a leader votes only for the one that this leader hands on to", () => {
+test("HC-9: a server in contact with a leader votes only in a leadership transfer", () => {
   const settings = { ...figure2, checkQuorum: true }
   const voter: Server = { ...InitServer("s1", serverIds(3), settings), currentTerm: 1, leaderContact: true }
   expect(Handle(voter, question())?.sends ?? []).toEqual([])
   expect(Handle(voter, question({ transfer: true }))!.sends).toMatchObject([{ dest: "s2", voteGranted: true }])
 })
 
-test("D-8: a blank newcomer is sent the log from its first entry on, and refuses nothing", () => {
+test("D-8: a new, empty server gets the log from its first entry, and rejects no AppendEntries", () => {
   const entries = Array.from(
     { length: 100 },
     (_, n): Entry => ({ term: 1 + Math.floor(n / 10), type: "command", value: `${n}` })

@@ -1,5 +1,5 @@
-// Goal: a cluster that stands still for good is violated where the machine is in time, and undecided where it isn't; it never passes.
-// Method: deadlines on virtual time; and a cluster that is only told of, which stands still when it is struck.
+// Goal: a cluster that never recovers is a violation on a responsive machine, and undecided on an overloaded one.
+// Method: deadlines on virtual time, and a fake cluster that hangs after a fault.
 import { Duration, Effect, Fiber } from "effect"
 import * as TestClock from "effect/testing/TestClock"
 import { readdirSync } from "node:fs"
@@ -21,7 +21,7 @@ const newFolder = () => {
   return folder
 }
 
-describe("what must come within three minutes", () => {
+describe("A deadline of three minutes", () => {
   /** `times`: milliseconds that the machine needs for what it is asked, the last of them again and again. */
   const waitFor = (work: Effect.Effect<string>, ...times: ReadonlyArray<number>) => {
     const rest = [...times]
@@ -44,22 +44,25 @@ describe("what must come within three minutes", () => {
       undecided: ReadonlyArray<string>
     ]
   >([
-    ["is in time", [20], ["no leader within 180 s"], []],
-    ["is in time after a while", [...Array<number>(300).fill(400), 20], ["no leader within 180 s"], []],
+    ["is responsive", [20], ["no leader within 180 s"], []],
+    ["is responsive after a while", [...Array<number>(300).fill(400), 20], ["no leader within 180 s"], []],
     ["is always late", [400], [], late],
     ["is late once a minute", Array.from({ length: 2_000 }, (_, n) => n % 100 === 0 ? 400 : 20), [], late]
-  ])("and never does, on a machine that %s", async (_, times, missed, undecided) => {
-    expect(await waitFor(Effect.never, ...times)).toEqual({ found: undefined, missed, undecided })
-  })
+  ])(
+    "that is missed is a violation only if the machine was responsive: the machine %s",
+    async (_, times, missed, undecided) => {
+      expect(await waitFor(Effect.never, ...times)).toEqual({ found: undefined, missed, undecided })
+    }
+  )
 
-  test("and does, is well, however late the machine makes it", async () => {
+  test("is met by a result in time, and by a late result on an overloaded machine", async () => {
     const after = (seconds: number) => Effect.as(Effect.sleep(1_000 * seconds), "s1")
     expect(await waitFor(after(179), 20)).toEqual({ found: "s1", missed: [], undecided: [] })
     expect(await waitFor(after(400), 400)).toEqual({ found: "s1", missed: [], undecided: [] })
   })
 })
 
-test("a machine on which nothing can be saved is late", async () => {
+test("the probe of the machine leaves no file, and counts as slow if it cannot write", async () => {
   const folder = newFolder()
   await Effect.runPromise(serversNeeds(folder))
   expect(readdirSync(folder)).toEqual([])
@@ -68,7 +71,7 @@ test("a machine on which nothing can be saved is late", async () => {
 })
 
 test.each([true, false])(
-  "a cluster that stands still when it is struck; the machine is in time: %s",
+  "a cluster that hangs after a fault is a violation only on a responsive machine (responsive: %s)",
   async (isInTime) => {
     const folder = newFolder()
     let isStruck = false

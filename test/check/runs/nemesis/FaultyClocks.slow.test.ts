@@ -1,5 +1,5 @@
-// Goal: clocks of real processes can be made to lie, and nothing but reads by lease is the worse for it; these, too, are right as long as
-// clocks keep to clockDrift. Method: the clock itself says that it lies; short runs. Skipped where faketime isn't installed.
+// Goal: faulty clocks in real processes affect only lease reads, and those only if the drift exceeds clockDrift.
+// Method: short runs under faketime, in which each clock's own readings confirm the fault.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
 import { describe, expect, test } from "vitest"
@@ -36,7 +36,7 @@ const runWith = async (...names: ReadonlyArray<string>) => {
 }
 
 describe.skipIf(findFaketime() === undefined)("clocks (needs faketime)", () => {
-  test("a clock that is slow, and one that is fast, says so, and nothing that was acknowledged is lost", async () => {
+  test("slow and fast clocks have an observable effect, and no acknowledged write is lost", async () => {
     const { stale, struck } = await runWith("slow-clock", "fast-clocks")
     for (const name of ["slow-clock", "fast-clocks"]) {
       const { evidence } = struck.find((one) => one.name === name && one.bit)!
@@ -45,7 +45,7 @@ describe.skipIf(findFaketime() === undefined)("clocks (needs faketime)", () => {
     expect(stale.length).toBeGreaterThan(0)
   })
 
-  test("reads by lease are right as long as clocks keep to clockDrift", async () => {
+  test("lease reads are linearizable while clocks stay within clockDrift", async () => {
     const { reads, stale, struck } = await runWith("drift")
     expect(struck.find(({ bit }) => bit)?.label).toBe("s1 s2 s3")
     expect([new Map(reads).get("lease")! > 0, stale]).toEqual([true, []])

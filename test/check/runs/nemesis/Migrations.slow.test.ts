@@ -1,5 +1,5 @@
-// Goal: shards that move under torment keep the promises of a single map, and a run says whether any moved under load. Method: a
-// short run of real processes, and its report when nobody had asked for what moved.
+// Goal: shards that migrate during faults stay linearizable, and a run reports whether any migrated under load.
+// Method: a short run of real processes, and its report with the requests to migrating shards removed.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
 import { expect, test } from "vitest"
@@ -13,7 +13,7 @@ import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
 import { ShardTimeline } from "../../../../check/runs/nemesis/ShardTimeline.ts"
 
 test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])(
-  "shards that move while %s lose nothing, and every log is the specification's",
+  "shards that migrate while %s lose no write, and every group's trace is valid",
   async (_, name) => {
     const folder = temporaryDirectory()
     const faults = shardedFaults.filter((fault) => fault.name === name)
@@ -38,7 +38,7 @@ test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", 
   }
 )
 
-test("the course of a shard has who served it, whatever servers tell late", () => {
+test("a shard's timeline shows which group served it, and ignores outdated status reports", () => {
   const course = new ShardTimeline(1)
   const see = (time: number, group: number, config: number, lastApplied: number, has: ReadonlyArray<number>) =>
     course.see(time, { groups: { [group]: { config, lastApplied, has } as GroupStatus } } as unknown as ShardedStatus)

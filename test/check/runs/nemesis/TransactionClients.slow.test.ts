@@ -1,4 +1,4 @@
-// Goal: transactions keep their promises whatever befalls the cluster. Method: a short run of real processes whose shards move.
+// Goal: transactions stay atomic under faults. Method: a short run of real processes whose shards migrate.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
 import { expect, test } from "vitest"
@@ -8,7 +8,7 @@ import { firstWrong } from "../trace/rules.ts"
 import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 
-test("transfers between shards that move while the leader is killed keep the total", async () => {
+test("cross-shard transfers keep the total balance while shards migrate and the leader is killed", async () => {
   const folder = temporaryDirectory()
   const faults = shardedFaults.slice(0, 1)
   const options = {

@@ -37,7 +37,7 @@ const traceOf = (seed: number): Trace => {
 const losesSentTail = ({ action, after, before }: TraceStep): boolean =>
   action === "RestartAction" && Object.values(before.matchIndex).some((index) => index > lastIndex(after.log))
 
-describe("the trace of replicas whose leader loses a tail that a follower has", () => {
+describe("the trace of a leader that crashes with entries that it has sent but not saved", () => {
   let trace: Trace
   beforeAll(() => {
     for (let seed = 1; seed <= 30; seed++) {
@@ -46,7 +46,7 @@ describe("the trace of replicas whose leader loses a tail that a follower has", 
     }
   })
 
-  test("has that loss, and conforms to the rules for any Raft", () => {
+  test("shows the loss of those entries, and conforms to the rules for any Raft", () => {
     expect(trace.steps.filter(losesSentTail)).toHaveLength(1)
     expect(trace.steps.map(({ action }) => action)).toContain("CountSavedAction")
     expect(firstViolationIn(trace)).toBeUndefined()

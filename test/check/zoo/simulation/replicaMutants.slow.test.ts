@@ -1,5 +1,5 @@
-// Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and stories for
-// what those do not draw.
+// Goal: the checks find bugs in the serving code of `lockstep/replica`. Method: the runs of `simulate`, and scripted
+// scenarios for the cases that those runs never generate.
 import { describe, expect, it } from "vitest"
 import { searchFor } from "./findMutants.ts"
 import { replicaMistakes } from "./replicaMutants.ts"
@@ -8,15 +8,15 @@ import { stories } from "./replicaStories.ts"
 
 const slow = { timeout: 600_000 }
 
-describe("A bug for simulate", () => {
-  it.each(Object.keys(replicaMistakes))("is found, and replays: %s", slow, (name) => {
+describe("A bug injected into lockstep/replica", () => {
+  it.each(Object.keys(replicaMistakes))("is found by simulate, and replays: %s", slow, (name) => {
     const { failure } = searchFor(name)
     expect(replicaMistakes[name]!.properties).toContain(failure?.property)
     expect(failure?.isReproducible).toBe(true)
   })
 })
 
-describe("A story ends differently", () => {
+describe("A scripted scenario detects the bug", () => {
   const surveyor = "src/replica/versions/Surveyor.ts"
   const bugs = [{
     title: "a new survey keeps the reports of the last one",

@@ -31,7 +31,7 @@ const tormented = async (target: Target, reads: Reads, seconds: number, ...names
   return run
 }
 
-test("a database that tells its servers late answers with old values, but not with any", async () => {
+test("a database with delayed replication is not linearizable, but has bounded staleness", async () => {
   const { history, linearizable } = await tormented(example, "serializable", 5, "stop-one")
   expect(linearizable.verdict).toBe("illegal")
   // In microseconds: longer than the whole run.
@@ -39,14 +39,14 @@ test("a database that tells its servers late answers with old values, but not wi
 })
 
 test.skipIf(findProgram(["etcd"]) === undefined)(
-  "etcd's linearizable reads are what they say, whatever befalls it (needs etcd)",
+  "etcd's linearizable reads stay linearizable under partitions, kills and pauses (needs etcd)",
   async () => {
     const { linearizable } = await tormented(etcd, "linearizable", 12, "isolate-leader", "kill-leader", "stop-one")
     expect(linearizable.verdict).toBe("ok")
   }
 )
 
-test("without the database's program nothing begins: exit code 4, and one line", () => {
+test("a database that is not installed gives exit code 4 and a one-line message", () => {
   const { status, stderr, stdout } = spawnSync(process.execPath, [main(), "nemesis", "--target", "etcd"], {
     encoding: "utf8",
     env: { PATH: "" }

@@ -39,7 +39,7 @@ test.each([
 })
 
 test.each(["library", "redis"] as const)(
-  "%s clients take turns at two keys, for one more request and no entry",
+  "%s clients that compete for two keys are served fairly, at one extra request and no extra entry a write",
   (kind) => {
     const { entries, requests, spread } = writeCost({ kind, clients: 8, isContended: true, writes: 100 })
     expect(requests).toBeLessThan(3.2)

@@ -1,4 +1,4 @@
-// Goal: clients hardly notice that servers come and go. Method: count their writes on virtual time, which no machine's speed changes.
+// Goal: membership changes cost clients little throughput. Method: count their writes on virtual time.
 import { expect, test } from "vitest"
 import { growth } from "../../../../../check/runs/simulation/replicas/MembershipCost.ts"
 

@@ -1,5 +1,5 @@
-// Goal: reads are as fresh as their mode promises, whatever clocks do, and it shows when one isn't. Method: a leader that nobody but its clients
-// hears any more, with clocks of all kinds; and a run with the time of day set in between.
+// Goal: reads are as fresh as their mode promises under faulty clocks, and the simulation detects a stale read.
+// Method: a partitioned leader that clients still reach, with various clocks; and a run in which wall clocks jump.
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
 import type { ReadMode } from "../../../../../src/client/ReadMode.ts"
@@ -22,7 +22,7 @@ const plan = (seed: number, weather: string): Plan => {
 const { lease } = plan(1, "clocks").settings as { readonly lease: number }
 
 describe("A machine's clock", () => {
-  it("wakes who sleeps by it when it shows the time, at whatever speed it runs, and however it jumps", () => {
+  it("fires each timer when its own reading is due, also after a change of rate or a jump", () => {
     const time = new Clock()
     const clock = new MachineClock(time, 2)
     const woken: Array<readonly [now: number, shown: number]> = []
@@ -82,25 +82,25 @@ const cutOff = (seed: number, mode: ReadMode, lease: number, speed = speeds[2]!)
 const seeds = Array.from({ length: 12 }, (_, n) => n + 1)
 const stopped = 0
 
-describe("A leader that only its clients hear", () => {
+describe("A partitioned leader that clients still reach", () => {
   it("has a lease that is as long as a cluster file allows", () => {
     const configuration = configurationOf(plan(1, "clocks"))
     expect(readConfiguration(configuration)._tag).toBe("Success")
     expect(readConfiguration({ ...configuration, settings: { ...configuration.settings, lease: lease + 1 } })._tag)
       .toBe("Failure")
   })
-  it("answers nothing old while clocks keep to clockDrift; with a lease that is too long it does", () => {
+  it("serves no stale read while clocks stay within clockDrift, unless its lease is too long", () => {
     for (const seed of seeds) expect(cutOff(seed, "lease", lease)).toBeUndefined()
     const found = seeds.map((seed) => cutOff(seed, "lease", 2 * lease)?.property)
     expect(found).toContain("ReadsAreFresh")
   })
-  it("answers by its lease what is old when its clock stops, and in no other way", () => {
+  it("serves stale reads when its clock stops, but only in the mode lease", () => {
     expect(cutOff(1, "lease", lease, stopped)?.property).toBe("ReadsAreFresh")
     for (const mode of ["linearizable", "follower"] as const) expect(cutOff(1, mode, lease, stopped)).toBeUndefined()
   })
 })
 
-it("Setting the time of day changes nothing", () => {
+it("A jump of the wall clock changes neither the steps nor the history", () => {
   const steps = (by: number) => {
     const faults = [200, 500, 900].map((at, n) =>
       ({ at, lasts: 100, type: "clock", whom: n, trouble: { kind: "day", by: n === 1 ? -by : by } }) as const

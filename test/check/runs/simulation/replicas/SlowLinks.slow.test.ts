@@ -49,7 +49,7 @@ test.each([
     "this.#account(0)",
     ""
   ]
-])("%s: %s is violated", (title, property, file, from, to) => {
+])("if %s, %s is violated", (title, property, file, from, to) => {
   const mutant = makeMutant(join(temporaryDirectory(), "mutant"), title, [{ file, from, to }])
   const args = ["--import", url("../../../../../check/zoo/hooks.ts"), "--input-type=module", "-e", script]
   const env = { ...process.env, LOCKSTEP_MUTANT: mutant }

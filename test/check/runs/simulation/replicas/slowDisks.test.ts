@@ -1,9 +1,9 @@
-// Goal: the simulation reaches gathering, which no step of a trace shows. Method: count the queues that only it holds.
+// Goal: the simulation reaches group commit, which no trace shows. Method: count the queues that only it delays.
 import { expect, onTestFinished, test, vi } from "vitest"
 import { fuzzRuntime } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
 import { Batching } from "../../../../../src/shell/replica/Batching.ts"
 
-test("in some runs, a leader gathers batches", async () => {
+test("in some runs, a leader delays a batch for group commit", async () => {
   const isDue = vi.spyOn(Batching.prototype, "isDue")
   onTestFinished(() => isDue.mockRestore())
   expect((await fuzzRuntime({ servers: 3, runs: 20, seed: 1 })).failure).toBeUndefined()

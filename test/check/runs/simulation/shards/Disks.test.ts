@@ -1,5 +1,5 @@
-// Goal: the simulation can tell what a server leaves unsaved from what a crash had left of a group that the server has lost since.
-// Method: a server is killed in the middle of its steps, loses what it had of that group, and is asked to stop.
+// Goal: steps that were unsaved when a server lost a group's data do not count against its later clean shutdown.
+// Method: a server is killed with unsaved steps, loses that group's data, and is asked to stop.
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
@@ -11,7 +11,7 @@ import { configurationOf } from "../../../../../check/runs/simulation/replicas/R
 import { wish } from "../../../../../check/runs/simulation/shards/SimulatedAdmin.ts"
 import { IdentifiedShardedSimulation } from "../../../../../check/runs/simulation/shards/IdentifiedShardedSimulation.ts"
 
-it("A server that has lost what it had of one group stops in order", () => {
+it("A server that has lost one group's data shuts down cleanly, and is replaced", () => {
   const servers = ["s1", "s2", "s3"]
   const counts = new Map<string, number>()
   const world = new IdentifiedShardedSimulation({

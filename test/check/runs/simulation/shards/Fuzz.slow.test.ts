@@ -1,5 +1,5 @@
-// Goal: random runs of groups that share the keys out violate nothing, and notice mistakes in what hands shards on.
-// Method: run a few; and plant such mistakes, by the zoo's means.
+// Goal: random runs of a sharded cluster violate nothing, and detect bugs in shard migration.
+// Method: a few runs of the unchanged code, and runs with injected bugs.
 import * as Result from "effect/Result"
 import fc from "fast-check"
 import { join } from "node:path"
@@ -23,7 +23,7 @@ import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))
 
-describe("Random runs of groups that share the keys out", () => {
+describe("Random runs of a sharded cluster", () => {
   it("violate nothing, move shards, and leave a trace of each group", async () => {
     const all: Array<ShardedRunResult> = []
     const { failure, richness } = await fuzzShards({ servers: 3, runs: 6, seed: 1, onRun: (run) => all.push(run) })
@@ -43,7 +43,7 @@ describe("Random runs of groups that share the keys out", () => {
     }
   })
 
-  it("in which servers lose disks, or what they have of one group, lose nothing else", async () => {
+  it("violate nothing when servers lose a disk or one group's data", async () => {
     const { failure, richness } = await fuzzShards({ servers: 3, runs: 3, seed: 1, weather: "disks" })
     expect(failure).toBeUndefined()
     for (const what of ["disksReplaced", "disks.ofOneGroup"]) expect(richness[what], what).toBeGreaterThan(0)
@@ -58,7 +58,7 @@ describe("Random runs of groups that share the keys out", () => {
     expect(await stories()).toEqual(await stories())
   })
 
-  it("in which too little happens don't pass", () => {
+  it("fail if they miss a coverage gate", () => {
     const plenty = Object.fromEntries(Object.keys(gates).map((name) => [name, 1e6]))
     expect(missedGates(plenty, 1000, 1e6)).toEqual([])
     expect(missedGates({ ...plenty, retriesAfterMove: 0 }, 1000, 1e6)).toEqual([
@@ -68,7 +68,7 @@ describe("Random runs of groups that share the keys out", () => {
 })
 
 describe("Plans of runs", () => {
-  it("lose and repeat enough messages in every batch that is asked for it", () => {
+  it("lose and duplicate enough messages for the gates, in the smallest gated batch", () => {
     // Each percent of the network's makes at least so many per 1,000 steps.
     const perPercent = 7.5
     for (let seed = 0; seed < 25; seed++) {

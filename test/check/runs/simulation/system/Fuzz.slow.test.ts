@@ -27,7 +27,7 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
-  it("names each kind of event that a batch has not met", () => {
+  it("names each coverage gate that a batch has missed", () => {
     const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
     expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])
     expect(missedGates({})).toEqual(gates)
