@@ -9,7 +9,7 @@ describe("the timeline's columns", () => {
     expect(columns.map(({ first, last }) => first + last).join(" ")).toBe("AA bb cc DD ei JJ kn")
   })
 
-  it("take a heartbeat for routine only while it changes nothing", () => {
+  it("treat a heartbeat as routine only if it changes nothing", () => {
     let moment = begin(["servers 3"]) as RaftMoment
     const routine = (command: string): Array<boolean> => {
       const moments = step(moment, command)

@@ -111,7 +111,7 @@ describe("the rules that fire", () => {
     ["a lost message", [...elected, "drop all"], ""]
   ]
 
-  it.each(cases)("at %s", (_, commands, expected) => {
+  it.each(cases)("are the expected ones at %s", (_, commands, expected) => {
     expect([...firedAfter(commands).keys()].join(" ")).toBe(expected)
   })
 

@@ -90,7 +90,7 @@ describe("a challenge", () => {
     ["15b-lost-update", ["pass 12", "look Bob", "take Bob", "read Bob", "write Bob", "read Anna", "write Anna"]],
     ["08d-depose-a-leader", ["crash s1", "restart s1"]],
     ["08e-depose-with-pre-vote", ["timeout s3", "deliver PreVoteRequest s3->s1", "deliver PreVoteRequest s3->s2"]]
-  ])("%s is not solved by a run that misses the point", (id, commands) => {
+  ])("%s is not solved by a run that only resembles the goal", (id, commands) => {
     expect(solves(id, commands)).toBe(false)
   })
 

@@ -9,7 +9,7 @@ describe("a link", () => {
     { text: "servers 3\npropose s1 größe\n" },
     { text: "mutant C01\nservers 5\n", step: 0, lesson: "06a-figure-8" },
     { text: Array.from({ length: maxLinkLines }, (_, n) => `propose s1 ${n * 7919}`).join("\n"), step: 17 }
-  ])("gives back what was put in (%#)", async (linked) => {
+  ])("decodes to the run that was encoded (%#)", async (linked) => {
     expect(await readFragment(await fragmentOf(linked))).toEqual(linked)
   })
 
@@ -30,7 +30,7 @@ describe("a link", () => {
     }
   })
 
-  it("inflates up to the limit and no further", async () => {
+  it("is decompressed only up to the size limit", async () => {
     expect((await readFragment(holding("x".repeat(maxLinkBytes)))).text).toHaveLength(maxLinkBytes)
     for (const size of [maxLinkBytes + 1, 20_000_000]) {
       await expect(readFragment(holding("x".repeat(size)))).rejects.toThrow("inflates to more than 256 KiB")

@@ -43,7 +43,7 @@ describe("play on virtual time", () => {
     expect(end.violated).toEqual([])
   })
 
-  it("goes on in the same way after the run is reopened from its text", () => {
+  it("continues in the same way after the run is reopened from its text", () => {
     const half = play(after(play(begin("servers 5"), 10), "partition s1 s2"), 10)
     let tree = engine.openScenario(engine.scenarioOf(half))
     while (tree.children.length > 0) tree = tree.children[0]!

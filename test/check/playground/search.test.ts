@@ -49,7 +49,7 @@ describe("a search of the playground", () => {
   })
 
   it.each([["crash s3", "restart s3"], ["partition s1 | s2 | s3", "heal"]])(
-    "gets past `%s` only after `%s`",
+    "reaches the goal after `%s` only by starting with `%s`",
     async (fault, repair) => {
       const from = run("elect s1 by s2", "replicate s1 to s2", "drop all", "partition s1 | s2 s3", fault)
       const goal = { reaches: "twoLeaders" }
@@ -65,7 +65,7 @@ describe("a search of the playground", () => {
     expect(await states()).toBeGreaterThan(1)
   })
 
-  it("looks past an invariant that is already violated", async () => {
+  it("skips an invariant that is already violated, and finds another violation", async () => {
     const first = await found({ from: run() }, "E07")
     const second = await found({ from: { ...first.start, commands: first.commands } }, "E07")
     expect(second.name).not.toBe(first.name)

@@ -24,7 +24,7 @@ describe("a @show line", () => {
   })
 })
 
-describe("a beat", () => {
+describe("one step of the animation (a beat)", () => {
   it("has the arrivals of messages that were in flight together, and not their replies", async () => {
     const rules = linkRules(await playgroundData(), {})
     const end = [

@@ -74,7 +74,7 @@ describe("the page and `lockstep explore` agree", () => {
       .toMatchObject({ verdict: "failed", explorations: [{ status: "wrongly ignored" }] })
   })
 
-  it("on the step at which an opening breaks", async () => {
+  it("on the step at which a model's opening script breaks", async () => {
     const reason = `step 1 of its opening script, "elect s1 by s2", fails: s2 doesn't vote for s1`
     const outcome = await searched(["lost-batch"], strictlyLonger)
     expect(findingsOf(outcome)).toContain(reason)
@@ -84,7 +84,7 @@ describe("the page and `lockstep explore` agree", () => {
   })
 })
 
-describe("a broken opening", () => {
+describe("a broken opening script", () => {
   it.each([
     ["lost-batch", "servers 2"],
     ["lease-late-answer", "model lease-late-answer opening=1"]

@@ -108,7 +108,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     expect(await page.inputValue(".checker-picker select")).toBe("(edited)")
   })
 
-  it("shows a green result only beside the model and the rules that earned it", async () => {
+  it("removes a passing result when the model or the rules change", async () => {
     const page = await open({ scenario: "servers 3\n" })
     await searchModel(page, "one-server")
     await page.waitForSelector("[data-verdict=exhausted]")
@@ -129,7 +129,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     ["loops for ever", "while (true); const voteFree = true", /does not terminate/],
     ["recurses for ever", "const f = () => f() + 1; const voteFree = f()", /stack|does not terminate/],
     ["never returns from a built-in", "const voteFree = /^(a+)+$/.test('a'.repeat(99) + 'b')", /did not return/]
-  ])("refuses an edit that %s, with its place, and goes on", async (_, line, reason) => {
+  ])("refuses an edit that %s, names its place, and keeps working", async (_, line, reason) => {
     const page = await open({ scenario: firstVote })
     const place = await applyEdit(page, voteLines.free, line)
     const error = await text(page, ".why-editor-actions [role=alert]")

@@ -83,7 +83,7 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     expect(await user.scenarioText()).toBe(text)
   })
 
-  it("gives each key to one button", async () => {
+  it("assigns no keyboard shortcut to two buttons", async () => {
     const page = await open({ scenario: "servers 3\nelect s1 by s2" })
     for (const step of ["Home", "End"]) {
       await page.keyboard.press(step)
@@ -93,7 +93,7 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     }
   })
 
-  it("keeps the future in a link, and names the mutant chosen last", async () => {
+  it("keeps the steps after the cursor in a link, and names the mutant chosen last", async () => {
     const page = await open({ scenario: forked, mutant: "C01" })
     await page.keyboard.press("Shift+ArrowRight")
     const linked = await open({ hash: new URL(await (await userOf(page)).link()).hash })
@@ -122,7 +122,7 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     expect(await linked.locator(".area-lesson").textContent()).toBe(lesson)
   })
 
-  it("gives one line with the place for a bad link or scenario, as text, and keeps the run", async () => {
+  it("reports a bad link or scenario in one line of plain text with its place, and keeps the run", async () => {
     const page = await open({ scenario: forked, hash: "#run=AAAA" })
     const user = await userOf(page)
     expect(await page.getByRole("alert").textContent()).toMatch(/^link: the text after "run="/)

@@ -65,7 +65,7 @@ describe.skipIf(chromium === undefined)("lessons in the page", () => {
     expect(await textOf(page)).toContain("becomes a candidate")
   })
 
-  it("find a way to the goal from where the user stands, and its steps solve the challenge", async () => {
+  it("find a path to the goal from the user's current step, and that path solves the challenge", async () => {
     const page = await open()
     await choose(page, "04b-two-leaders")
     await page.click(`[data-command="heartbeat s1"]`)

@@ -1,4 +1,4 @@
-// Goal: a student's place and marks survive a reload, and a link wins over them and can be checked by a lecturer.
+// Goal: a student's progress survives a reload, and a link overrides it, so that a lecturer can check the link.
 // Method: click through lessons in Chromium, and reload the tab.
 import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
@@ -33,7 +33,7 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     await press(page, "Next")
   }
 
-  it("loses to the address of a lesson", async () => {
+  it("is overridden by the address of a lesson", async () => {
     const page = await open()
     await finishChapter(page)
     await page.goto(`${page.url()}#snapshots`)
@@ -44,7 +44,7 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     expect(await chosen(await visit({ lesson: "06a-figure-8" }))).toBe("06a-figure-8")
   })
 
-  it("survives a reload, loses to a link, and can be reset", async () => {
+  it("survives a reload, is overridden by a link, and can be reset", async () => {
     const page = await open()
     const first = await chosen(page)
     await finishChapter(page)

@@ -72,7 +72,7 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     expect(await page.evaluate(stage)).toBe(raft.at(-1))
   })
 
-  it("reaches the same picture with its animations", async () => {
+  it("shows the same values when animations are on", async () => {
     const page = await visit()
     await choose(page, "00b-copies")
     await page.keyboard.press("ArrowRight")
@@ -140,7 +140,7 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     }
   })
 
-  it("gives way to the full view for a link that leaves its chapter", async () => {
+  it("switches to the full view for a link that leaves its chapter", async () => {
     const page = await open({ hash: await fragmentOf({ text: "servers 3\ntimeout s2", lesson: "01a-election" }) })
     expect(await page.evaluate(panels)).toContain("timeline")
   })

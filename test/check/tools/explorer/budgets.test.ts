@@ -1,4 +1,4 @@
-// Goal: an action runs only where its budget is left, and no step is lost by that. Method: count its calls.
+// Goal: an action is called only while its budget lasts, and no step is lost. Method: count its calls.
 import { expect, test } from "vitest"
 import { explore, modelOfStates } from "../../../../check/tools/explorer/index.ts"
 

@@ -20,7 +20,7 @@ it.for(["holds", "undecided"])(".not.toHold fails for %s", (verdict) => {
   expect(() => expect(finding(verdict)).not.toHold()).toThrow(`${verdict}: the title`)
 })
 
-it("refuses what is no finding, also under .not", () => {
+it("toHold refuses a value that is not a finding, also under .not", () => {
   expect(() => expect(Promise.resolve(finding("holds"))).not.toHold()).toThrow("await the check")
   expect(() => expect(undefined).not.toHold()).toThrow("needs the finding")
 })

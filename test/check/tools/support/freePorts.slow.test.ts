@@ -1,5 +1,5 @@
-// Goal: no two clusters of tests get the same port, whenever their servers start. Method: ask for more before anybody listens, here and in a
-// process that looks at the same ports.
+// Goal: no two test clusters get the same port, whenever their servers start.
+// Method: request ports repeatedly before any server listens, here and in a process that tries the same ports.
 import { expect, test } from "vitest"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"

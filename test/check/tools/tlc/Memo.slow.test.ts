@@ -1,4 +1,4 @@
-// Goal: TLC gets from Memo.java what spec/Memo.tla says. Method: assumptions that compare both, value by value.
+// Goal: Memo.java computes what spec/Memo.tla defines. Method: assumptions that compare both, value by value.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -68,7 +68,7 @@ test.skipIf(!javac.startsWith("javac 17"))(
 )
 
 describe.skipIf(!hasJava)("With Java", () => {
-  test("each operator says what its definition says, also when it is asked again", async () => {
+  test("each operator returns the value of its definition, also on a repeated call", async () => {
     const found = await tlc(
       `
 f == [a |-> 1, b |-> 2, c |-> 3]
@@ -149,13 +149,13 @@ Same ==
     expect(found.outcome).toBe("error")
   })
 
-  test("what depends on more than its arguments is refused", async () => {
+  test("an operator that reads a state variable is refused", async () => {
     const found = await tlc("Wrong == Memo1(LAMBDA n : n + x, 1) > 0", "INVARIANT Wrong")
     expect(found.outcome).toBe("error")
     expect(found.message).toContain("depends on more than its arguments")
   })
 
-  test("so is what an operator takes from around it", async () => {
+  test("an operator that captures a bound variable is refused", async () => {
     const found = await tlc("Wrong == \\A m \\in 1 .. 2 : Memo1(LAMBDA n : n + m, 1) = 1 + m", "INVARIANT Wrong")
     expect(found.outcome).toBe("error")
   })

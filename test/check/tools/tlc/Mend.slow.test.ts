@@ -1,4 +1,4 @@
-// Goal: the faults of TLC that Mend.java mends hide no violation.
+// Goal: the faults of TLC that Mend.java patches hide no violation.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -7,7 +7,7 @@ const readerOf = (code: number, text: string): ReportReader => {
   return reader
 }
 
-test("a machine without memory left is told apart from an error of the specification", () => {
+test("running out of memory is distinguished from an error in the specification", () => {
   expect(readerOf(1001, "Java ran out of memory.").exhausted).toBe("Java ran out of memory.")
   expect(readerOf(2154, "Attempted to select nonexistent field x").exhausted).toBeUndefined()
 })
@@ -23,7 +23,7 @@ const reportOf = (...messages: ReadonlyArray<readonly [code: number, severity: n
   return reader.report(false)
 }
 
-test("no warning and no unknown message is dropped, and an unknown warning is grave", () => {
+test("warnings and unknown messages are kept, and an unknown warning puts a pass in doubt", () => {
   const sany = "Parsing file MC.tla\n!! WARNING: stale\nSemantic processing of module MC\nnews of SANY"
   const start = [[2220, 0, ""], sany, [2219, 0, ""], [2185, 0, "Starting"]] as const
   expect(reportOf(...start, [2144, 3, "EXCEPT"], [9, 0, "news"], [8, 3, "odd"]))

@@ -44,7 +44,7 @@ describe.skipIf(!hasJava)("The cache of the jar (needs Java)", () => {
     expect([await find(fresh(), env), downloads]).toEqual([jar, before])
   })
 
-  test("a jar in the place of earlier releases is used", async () => {
+  test("a jar that an earlier release cached in its old location is used", async () => {
     const [root, env] = [fresh(), { XDG_CACHE_HOME: fresh() }]
     const jar = join(root, ".cache/tlc", JarName)
     cpSync(await pinnedJar(), jar)

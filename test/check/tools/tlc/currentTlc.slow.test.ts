@@ -73,7 +73,7 @@ describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)
     expect(await skeleton(spec)).toContain("Tick")
   })
 
-  test("the oracle refuses what only a search knows about a state", async () => {
+  test("the oracle refuses an expression that has a value only in TLC's own search", async () => {
     await using spec = tla(history, { jar })
     const states = (await spec.init()).map(({ to }) => to)
     for (const action of ["Level", "Length"]) {

@@ -66,7 +66,7 @@ test.for(
     ["ACTION_CONSTRAINT Slow", "distributed TLC can miss states under ACTION_CONSTRAINT Slow"],
     ["CONSTRAINT Shallow", "the workers of distributed TLC do not share the values of TLCGet"]
   ] as const
-)("what distributed TLC leaves open with %s", ([config, gap]) => {
+)("distributed TLC names what it cannot decide, if anything, with %s", ([config, gap]) => {
   expect(gapOf(modelFor(counter(config)))).toBe(gap)
 })
 
@@ -80,7 +80,7 @@ test("the server checks for deadlock unless the configuration says otherwise", (
   expect(serverArguments(modelFor(counter("CHECK_DEADLOCK FALSE")))).toEqual(["-deadlock"])
 })
 
-describe.skipIf(!hasJava)("walks", () => {
+describe.skipIf(!hasJava)("random walks", () => {
   test("a violation has its steps, its conjunct and the seed", async () => {
     const finding = await tlc(counter("INVARIANT Small CHECK_DEADLOCK FALSE"), { walks: 100, seed: 7, java })
     expect(finding).toMatchObject({ verdict: "violated", property: "Small", method: { kind: "walks", seed: 7 } })
@@ -107,7 +107,7 @@ describe.skipIf(!hasJava)("walks", () => {
     })
   })
 
-  test("a recursion without an end ends the simulation", async () => {
+  test("infinite recursion ends the simulation", async () => {
     const file = counter("INVARIANT Endless", "\nRECURSIVE F(_)\nF(n) == 1 + F(n)\nEndless == x = 0 \\/ F(x) > 0")
     const finding = await tlc(file, { walks: 1, java: [...java, "-Xss1m"] })
     expect(finding).toMatchObject({ verdict: "undecided", title: expect.stringContaining("StackOverflowError") })
@@ -119,7 +119,7 @@ describe.skipIf(!hasJava)("walks", () => {
   })
 })
 
-describe.skipIf(!hasJava)("distributed", () => {
+describe.skipIf(!hasJava)("distributed TLC", () => {
   /** The worker starts once the server is ready, and ends with it. */
   const distributed = async (file: string): Promise<Finding> => {
     const server = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
@@ -188,7 +188,7 @@ describe.skipIf(!hasJava)("distributed", () => {
       expect(await stoppedAt(x)).toMatchObject({ verdict, title: expect.stringMatching(title) })
     })
 
-    test("may have an error of the module", async () => {
+    test("reports an evaluation error with its line", async () => {
       await expect(stoppedAt(20)).rejects.toThrow(/^N.tla:12: Attempted to check equality/)
     })
   })

@@ -137,7 +137,7 @@ describe.skipIf(!hasJava)("a finding", () => {
   })
 })
 
-describe.skipIf(!hasJava)("a property that says less than it seems to", () => {
+describe.skipIf(!hasJava)("a property that checks less than it seems to", () => {
   write("Goal", "\nVARIABLE y\nReaches(n) == (y = n) ~> (y = 0)")
   const checkProperty = (formula: string) =>
     check(`${ring}\nG == INSTANCE Goal WITH y <- x\nP == ${formula}`, "SPECIFICATION Spec PROPERTY P")

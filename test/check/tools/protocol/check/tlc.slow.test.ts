@@ -214,7 +214,7 @@ describe.skipIf(!hasJava)("with Java", () => {
       .toMatchObject({ verdict: "holds" })
   })
 
-  test("a search without end reports progress, and ends undecided at a signal or a limit", async () => {
+  test("an endless search reports progress, and ends undecided at a signal or a limit", async () => {
     const endless = [counter("Step == x' = x + 1"), "INIT Init NEXT Step"] as const
     const controller = new AbortController()
     const options = { signal: controller.signal, onProgress: () => controller.abort() }

@@ -192,7 +192,7 @@ test("the signal ends a call that hangs, and the instance is stopped", async () 
   expect([finding.limit, stops]).toEqual(["signal", 1])
 })
 
-test("a failure that needs an earlier refusal keeps that refusal, and loses the other cycles", async () => {
+test("shrinking keeps a forbidden call that the failure needs, and removes the other cycles", async () => {
   const Down = (it) => void (it.n > 0 ? it.n-- : it.isPoisoned = true)
   const Up = (it) => void (it.n += it.isPoisoned && it.n === 3 ? 2 : 1)
   const finding = await cover(counter(5), { ...driver, actions: { Up, Down } })

@@ -98,7 +98,7 @@ describe.skipIf(!hasJava)("with TLC (needs Java)", () => {
 const counter = { init: [{ x: 0 }], next: ({ x }) => x < 3 ? [["Add", { x: x + 1 }]] : [] }
 const counterTwin = { init: [{ x: 0 }], actions: { Add: ({ x }) => x < 3 && { x: x + 1 } } }
 
-test("a violated invariant that the twin's misses is said to be missed", async () => {
+test("the finding says when the twin's invariant misses a violation of the module's", async () => {
   const spec = fakeSpec({ ...counter, invariant: ({ x }) => x < 2 })
   expect(await equal(spec, { ...counterTwin, always: { Inv: () => true } })).toMatchObject({
     property: "Inv",

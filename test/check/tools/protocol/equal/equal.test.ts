@@ -88,25 +88,28 @@ describe("a difference", () => {
   })
 })
 
-describe("undecided", () => {
+describe("the verdict is undecided", () => {
   test.each([
     ["code that does nothing refines", counter(), { ...twin, actions: { Add: () => false } }, { refines: true }],
     ["only hidden variables change", counter(), { init: [{ y: 0 }], actions: { Add: () => false } }, { hidden: ["x"] }],
     ["no initial state is inside the constraint", counter({ inside: () => false }), twin, {}]
-  ])("%s", async (_, spec, code, options) => {
+  ])("if %s", async (_, spec, code, options) => {
     expect((await equal(spec, code, options)).verdict).toBe("undecided")
   })
 
-  test.each([["maxStates", 100], ["timeoutMs", 20], ["memoryMb", 1]])("an endless search: %s", async (limit, n) => {
-    expect(await equal(counter(endless), endlessTwin, { [limit]: n })).toMatchObject({ verdict: "undecided", limit })
-  })
+  test.each([["maxStates", 100], ["timeoutMs", 20], ["memoryMb", 1]])(
+    "if an endless search reaches %s",
+    async (limit, n) => {
+      expect(await equal(counter(endless), endlessTwin, { [limit]: n })).toMatchObject({ verdict: "undecided", limit })
+    }
+  )
 
-  test("code that stutters without end reaches maxStates", async () => {
+  test("if code stutters forever, and reaches maxStates", async () => {
     const options = { refines: true, toSpec: () => ({ x: 0, y: 0 }), maxStates: 100 }
     expect((await equal(counter(), endlessTwin, options)).limit).toBe("maxStates")
   })
 
-  test("a signal ends the wait for a module that does not reply", async () => {
+  test("if a signal ends the wait for a module that does not reply", async () => {
     const controller = new AbortController()
     const spec = { ...counter(), next: () => new Promise(() => controller.abort()) }
     expect((await equal(spec, twin, { signal: controller.signal })).limit).toBe("signal")
@@ -114,7 +117,7 @@ describe("undecided", () => {
 })
 
 describe("notes", () => {
-  test("they name all that was not checked", async () => {
+  test("name everything that was not checked", async () => {
     const spec = counter({ invariant: () => false, unchecked: ["Live"], checksDeadlock: true })
     const code = { ...withoutY, actions: { Add, Never: () => false, Idle: () => ({}) }, always: { Own: () => false } }
     expect((await equal(spec, code, { hidden: ["y"], properties: false })).notes).toEqual([
@@ -154,6 +157,6 @@ test("under refines, the code's internal steps are followed where the module's h
     .toMatchObject({ verdict: "violated", title: "Bad is not a step of Fake" })
 })
 
-test("a function on strings of digits is told to be a Map", () => {
+test("the message recommends a Map for a function on strings of digits", () => {
   expect(differences(new Map([["1", 0]]), [0], "f")).toEqual([expect.stringMatching(/f: .* strings of digits.* Map/)])
 })

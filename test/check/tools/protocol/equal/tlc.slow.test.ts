@@ -57,7 +57,7 @@ describe.skipIf(!hasJava)(`with TLC${hasJava ? "" : " (not run: no Java)"}`, () 
     expect((await equal(wrong, twin(), { properties: false })).verdict).toBe("holds")
   })
 
-  test.each(["Mixed.cfg", "MixedNext.cfg"])("Next names the steps without another name: %s", async (name) => {
+  test.each(["Mixed.cfg", "MixedNext.cfg"])("a step without an action of its own is named Next: %s", async (name) => {
     await using mixed = tla(join(import.meta.dirname, "Mixed.tla"), { config: join(import.meta.dirname, name) })
     const init = [{ count: 0, open: false }]
     const Open = (s) => !s.open && { open: true }

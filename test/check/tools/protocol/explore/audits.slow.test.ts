@@ -90,7 +90,7 @@ test.each<[string, (s: any) => number]>([
   await expect(explore(twin)).rejects.toThrow("Set.size counts {id: 1} twice")
 })
 
-describe("a queue in a Set's order, which one late state reads", () => {
+describe("a dependence on a Set's order in one late state", () => {
   const queue = (first: (waiting: Set<string>) => unknown): any => ({
     init: [{ n: 0, waiting: new Set() }],
     actions: {
@@ -109,5 +109,8 @@ describe("a queue in a Set's order, which one late state reads", () => {
     [{ fingerprints: true }, byIndex, { property: "Fair" }],
     [{}, byFold, assumed],
     [{ audit: "full" }, byFold, { property: "Fair" }]
-  ])("%o, %o", async (options, first, expected) => expect(await explore(queue(first), options)).toMatchObject(expected))
+  ])(
+    "is found, or noted as an assumption, with %o and %o",
+    async (options, first, expected) => expect(await explore(queue(first), options)).toMatchObject(expected)
+  )
 })

@@ -167,14 +167,14 @@ describe("leadsTo passes only for what was checked", () => {
     for (const n of [3, 4]) expect((await explore(bounded((s) => s.n === n))).verdict).toBe("holds")
   })
 
-  describe.each(["fair", "stronglyFair"])("a result of %s that may mean false", (key) => {
+  describe.each(["fair", "stronglyFair"])("a falsy result of %s", (key) => {
     test.each([
       ["undecided", () => 0],
       ["undecided", () => ""],
       ["undecided", (_, k) => k && true],
       ["holds", (_, k) => k],
       ["holds", (_, k) => k === 2 ? 0 : true]
-    ])("%s: %s", async (verdict, fair) => {
+    ])("gives the verdict %s: %s", async (verdict, fair) => {
       const actions = { Pass: each([0, 1, 2], (s: any, k) => s.n === k && { n: k + 1 }) }
       const leadsTo = { Ends: [() => true, (s) => s.n >= 2] }
       expect((await explore(counter({ actions, leadsTo, [key]: fair }))).verdict).toBe(verdict)

@@ -221,7 +221,7 @@ describe("random walks", () => {
       .toMatchObject({ limit: "maxStates", title: "stopped at the limit of 100 steps" }))
 })
 
-test("at the memory limit, the finding names the ways on that fit the protocol", async () => {
+test("at the memory limit, the finding suggests the options that apply to the protocol", async () => {
   const advice = async (more: object) => (await explore(counter(more), { memoryMb: 1 })).detail!.at(-1)
   expect(await advice({})).toMatch(/--fingerprints, --max-depth N, --walks N/)
   expect(await advice({ leadsTo: { L: [always, always] } })).toMatch(/use --max-depth N, --walks N/)

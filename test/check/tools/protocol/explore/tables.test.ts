@@ -1,4 +1,4 @@
-// Goal: fingerprints are equal exactly where values are, and the tables give back what they were given.
+// Goal: fingerprints are equal exactly where values are, and the tables return what was stored.
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import { FingerprintSet } from "../../../../../check/tools/protocol/explore/FingerprintSet.ts"
@@ -55,7 +55,7 @@ test("a value that a state cannot hold is refused by name", () => {
   expect(() => hashOf(new Map([[[1], 1], [[1], 2]]))).toThrow("twice")
 })
 
-test("the set has what was added while it grows, also the fingerprint 0", () => {
+test("the fingerprint set keeps every member while it grows, including 0", () => {
   const set = new FingerprintSet()
   const prints = Array.from(
     { length: 40_000 },

@@ -1,4 +1,4 @@
-// Goal: no option, and no field of a twin or a driver, is ignored without a word. Method: every tool, with a fake Spec.
+// Goal: no option, and no field of a twin or a driver, is silently ignored. Method: every tool, with a fake Spec.
 import { describe, expect, test } from "vitest"
 import {
   cover,

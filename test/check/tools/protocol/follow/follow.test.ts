@@ -108,7 +108,7 @@ test.each([
     /line 2 is not a step.*clock: specification 2, log 3/s
   ],
   [[{ args: ["a"] }, { action: "Add", args: ["a"] }], "violated", /line 2 .*Fake.tla:1: FALSE.*enabled: Add\("é"\)/s]
-])("the result of %j", async (lines, verdict, text) => {
+])("the log %j gets the expected verdict and message", async (lines, verdict, text) => {
   const finding = await follow(spec, lines)
   expect(finding.verdict).toBe(verdict)
   expect(textOf(finding)).toMatch(text)

@@ -26,7 +26,7 @@ test.each([
   ["undefined and null", undefined, null, false],
   ["a bigint", 3n, 3, true],
   ["a Date and an empty function", new Date(0), [], false]
-])("agreement of %s", (_, seen, own, expected) => {
+])("an observed value is compared correctly with the specification's: %s", (_, seen, own, expected) => {
   expect(agrees(seen, same(own))).toBe(expected)
 })
 
@@ -39,7 +39,7 @@ test.each([
   [{ "log.s1[3]": undefined }, true],
   [{ "log.s1.length": 2 }, false],
   [{ "log.s2": [] }, false]
-])("the paths of %j", (seen, expected) => {
+])("whether the paths %j match the state is %s", (seen, expected) => {
   expect(observed(seen).fits(state)).toBe(expected)
 })
 

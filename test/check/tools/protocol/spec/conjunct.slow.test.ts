@@ -57,7 +57,7 @@ describe.skipIf(!hasJava)("with Java", () => {
       ["Instance", ["false conjunct at Part.tla:5: v < 3", "  in P!Low", "  in Instance at M.tla:15"]],
       ["Mixed", ["false conjunct at M.tla:16: 3 < 2", "  in Fixed", "  in Mixed at M.tla:17"]]
     ] as const
-  )("the cause of %s", async ([invariant, lines]) => {
+  )("the false conjunct of %s is named with its place", async ([invariant, lines]) => {
     expect(await linesOf(invariant, 3)).toEqual(lines)
   })
 
@@ -69,7 +69,7 @@ describe.skipIf(!hasJava)("with Java", () => {
     expect([await linesOf("Plain", 0), await linesOf("Next", 3), await linesOf("Plain", "text")]).toEqual([[], [], []])
   })
 
-  test("equal and follow name it", async () => {
+  test("equal and follow name the false conjunct", async () => {
     const expected = { verdict: "violated", property: "Nested", detail: nested }
     expect(await equal(spec(), twin)).toMatchObject(expected)
     expect(await follow(spec(), log)).toMatchObject(expected)
@@ -88,7 +88,7 @@ describe.skipIf(!hasJava)("with Java", () => {
       ["Nested", nested],
       ["Constant", ["false conjunct at M.tla:21: k < 3", "  in Constant, with k = 3"]]
     ] as const
-  )("tlc names it in %s, with a JVM that is kept", async ([invariant, detail]) => {
+  )("tlc names the false conjunct in %s, with a reused JVM", async ([invariant, detail]) => {
     await spec().describe()
     const finding = await tlc(write("M", body, `${steps} ${invariant}`), { brief: true })
     expect(finding).toMatchObject({ verdict: "violated", property: invariant, detail })

@@ -21,7 +21,7 @@ const driver = {
 const log = [{ action: "Turn" }]
 
 describe.skipIf(!hasJava)("equal, cover and follow", () => {
-  test("a subscript without a variable leaves only a log and a refinement decided", async () => {
+  test("if the subscript of Next lacks a variable, only follow and a refinement check can pass", async () => {
     await using spec = await open("Spec == Init /\\ [][Turn]_x", "SPECIFICATION Spec")
     const undecided = { verdict: "undecided", title: expect.stringContaining("lacks y"), notes: note(/^TLC warns: /) }
     expect(await equal(spec, twin)).toMatchObject(undecided)

@@ -37,14 +37,14 @@ describe("proofs", () => {
     ["keywords are in comments and strings", 'THEOREM A (* BY (* <1> *) USE *) \\* BY\nB == "(* BY" \\o "USE"'],
     ["keywords are fields", "THEOREM A\nB == [USE |-> 1].USE"],
     ["lines end in CRLF", "THEOREM A\r\n«<1> QED\r\n  BY B»\r\nC == 1"]
-  ])("only the proof goes if %s", ([, marked]) => {
+  ])("only the proof is removed if %s", ([, marked]) => {
     const around = (body: string) => `USE this file\n${module("M", body)}THEOREM BY hand`
     const expected = marked.replace(/«([^»]*)»/g, (_, proof) => proof.replace(/[^\r\n]/g, " "))
     expect(withoutProofs(around(marked.replace(/[«»]/g, "")))).toBe(around(expected))
   })
 })
 
-describe("the copy", () => {
+describe("the copy of a module", () => {
   const proved = "THEOREM TRUE BY PTL"
 
   test("has the module, its imports and their Java classes unchanged, and no other file", () => {

@@ -104,7 +104,7 @@ Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node 
     expect(labels).toEqual([["Twice"], ["Twice"], ["Set", 0], ["Inner"], ["Set", 1], ["Set", 1]])
   })
 
-  test("questions that are open together keep their own names", async () => {
+  test("concurrent queries each use their own list of action names", async () => {
     const replies = await Promise.all([["Inner"], [], ["Inner"]].map((names) => it.labels({ names })))
     expect(replies.map((labels) => labels[3])).toEqual([["Inner"], ["Outer"], ["Inner"]])
   })

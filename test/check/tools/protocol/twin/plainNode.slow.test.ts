@@ -205,13 +205,13 @@ describe("a function that differs between two paths to equal states", () => {
       ({ x }) => x[0] === x[1]
     ],
     ["a constant", null, { Copy: () => ({ x: { ...idle } }), Share: () => ({ x: idle }) }, ({ x }) => x !== idle]
-  ])("is explored on each, and refused with leadsTo: %s", async (_, x, actions, Safe) => {
+  ])("is explored on each path, and refused with leadsTo: %s", async (_, x, actions, Safe) => {
     expect(await explored({ init: [{ x }], actions, always: { Safe } })).toBe("violated")
     expect(await explored({ init: [{ x }], actions, leadsTo: { Safe: [(s) => !Safe(s), () => false] } }))
       .toMatch(/^Safe has different results in equal states, for example after Init, /)
   })
 
-  test("may hold", async () => {
+  test("can still pass, with a note that equal states were counted separately", async () => {
     const actions = { Add, Take: (s) => s.x.size > 0 && { taken: [...s.x][0] }, Reorder: (s) => ({ x: new Set(s.x) }) }
     const everyStep = { Changes: (a, b) => a.x.size < b.x.size || a.taken !== b.taken }
     const { notes, verdict } = await explore<any>({ init: [{ x: new Set(), taken: 0 }], actions, everyStep })
@@ -220,14 +220,14 @@ describe("a function that differs between two paths to equal states", () => {
     ]])
   })
 
-  test("is refused if Node's states never end", async () => {
+  test("is refused if Node distinguishes infinitely many states", async () => {
     const actions = { Send: (s) => ({ x: new Set([...s.x, { id: 1 }]) }), Count: (s) => ({ many: s.x.size > 1 }) }
     expect(await explored({ init: [{ x: new Set(), many: false }], actions, always: { True: () => true } }))
       .toMatch(/^action Count has different results/)
   })
 })
 
-describe("a twin that is right keeps its verdict, and needs no note", () => {
+describe("a correct twin keeps its verdict, and needs no note", () => {
   const network = (Receive: unknown, message = (id: number): object => ({ id })): any => ({
     init: [{ sent: 0, net: new Set(), last: null }],
     actions: { Send: (s) => s.sent < 3 && { sent: s.sent + 1, net: new Set([...s.net, message(s.sent)]) }, Receive },

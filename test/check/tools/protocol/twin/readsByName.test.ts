@@ -27,7 +27,7 @@ test.each([
   "(s) => second(0, s)",
   "(s) => down(s, 3)",
   "({ Up(s) { return s.n } }).Up"
-])("accepted: %s", (text) => expect(accepts(text)).toBe(true))
+])("the source shows that only variables are read: %s", (text) => expect(accepts(text)).toBe(true))
 
 test.each([
   "(s) => s",
@@ -51,7 +51,7 @@ test.each([
   "function () { return arguments[0] }",
   "({ [(() => 'Up')()](s) { return s } }).Up",
   "bound"
-])("not accepted: %s", (text) => expect(accepts(text)).toBe(false))
+])("the source does not show that only variables are read: %s", (text) => expect(accepts(text)).toBe(false))
 
 test("each parameter is judged by itself", () => {
   expect([0, 1].map((position) => accepts("(s, t) => [s.n, t]", position))).toEqual([true, false])

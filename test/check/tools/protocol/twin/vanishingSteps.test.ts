@@ -96,7 +96,7 @@ describe("a forgotten return", () => {
   })
 })
 
-describe("a refusal counts although the twin catches it", () => {
+describe("a guard's error is reported although the twin catches it", () => {
   const caught = (work: (s: any) => unknown) => (s: any) => {
     try {
       if (s.n !== 1) return false

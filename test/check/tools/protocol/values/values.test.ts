@@ -28,7 +28,7 @@ const { value } = fc.letrec((tie) => ({
   )
 }))
 
-test("numbers are equal exactly if the texts are", () => {
+test("two values have the same number exactly if they print alike", () => {
   const numbers = new Map<string, number>()
   fc.assert(
     fc.property(value, value, (a, origin) => {

@@ -1,4 +1,4 @@
-// Goal: TLC's distributed mode says what is violated, and is open to this machine only. Method: run it on a small module.
+// Goal: TLC's distributed mode reports violations, and listens only on loopback. Method: run it on a small module.
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Fiber } from "effect"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -46,7 +46,7 @@ test.skipIf(!javac.startsWith("javac 17"))(
   }
 )
 
-test("a port in use is refused in a line", async () => {
+test("a port in use is refused with a message that names the address", async () => {
   const server = createServer().listen(0, "127.0.0.1")
   await new Promise((resolve) => server.on("listening", resolve))
   const { port } = server.address() as AddressInfo
@@ -58,7 +58,7 @@ test("a port in use is refused in a line", async () => {
 })
 
 describe.skipIf(!hasJava)("With Java", () => {
-  test("the last step is the server's to tell, and what it violates the worker's; both on loopback only", async () => {
+  test("the server listens on loopback and reports the last step, and the worker names the invariant", async () => {
     writeFileSync(
       join(dir, "Counter.tla"),
       `---- MODULE Counter ----
