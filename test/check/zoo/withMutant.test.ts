@@ -17,7 +17,7 @@ const cases: ReadonlyArray<readonly [id: string, scenario: string, options: Core
 ]
 
 test.each(cases)(
-  "mutant %s loses a committed entry within 300 steps of %s: %j",
+  "mutant %s causes a client-visible loss within 300 steps of %s: %j",
   (id, scenario, options, sizes) =>
     withMutant(id, options, async (adapter) => {
       for (const servers of sizes) expect(await stepsToLoss(scenario, adapter, servers)).toBeLessThan(300)
