@@ -10,7 +10,7 @@ test.each(
     ["connections", ["cuts"]],
     ["calls", ["reordered"]]
   ] as const
-)("random runs of the core on %s meet every fault, without an alarm", async (transport, faults) => {
+)("random runs of the core on %s exercise every fault, and violate no rule", async (transport, faults) => {
   const report = await drive(coreAdapter({ transport }), { runs: 60, scenario: "none" })
   expect(report).toMatchObject({ verdict: "passed" })
   expect([...always, ...faults].filter((name) => report.summary[name] === 0)).toEqual([])

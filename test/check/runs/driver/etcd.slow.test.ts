@@ -1,4 +1,4 @@
-// Goal: the example adapter for etcd's raft passes, and bugs in the library show. Method: build it, and drive it.
+// Goal: the example adapter for etcd's raft passes, and injected bugs are found. Method: build it, and drive it.
 import { describe, expect, it } from "vitest"
 import type { TestContext } from "vitest"
 import type { Adapter } from "../../../../check/tools/driver/adapter/Adapter.ts"

@@ -1,5 +1,5 @@
-// Goal: there is one definition, and it is right. Method: the names of spec/Observed.tla beside those of the code; TLC on recorded
-// runs, and on a model of Lockstep's own Raft; random walks, also without a rule.
+// Goal: the code and spec/Observed.tla define the same rules, which accept Raft and imply its safety. Method: compare
+// their names; run TLC on recorded runs and on a model of Lockstep's Raft; take random walks, also without one rule.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { readFileSync } from "node:fs"
@@ -28,7 +28,7 @@ import { hasJava } from "../../../support/hasJava.ts"
 
 const here = (name: string) => join(import.meta.dirname, name)
 
-it("the rules have the names that they have in spec/Observed.tla, and so has what they ask", () => {
+it("the rules and their helpers have the same names in the code and in spec/Observed.tla", () => {
   const names = operators(readFileSync(here("../../../../spec/Observed.tla"), "utf8")).map(({ name }) => name)
   const values = ["Empty", "Unknown", "Absent", "Start"]
   const isRule = (name: string) => /^[A-Z]/.test(name) && !values.includes(name)
@@ -156,7 +156,7 @@ it.skipIf(!hasJava)("TLC and the code agree on undone truncations and committed 
 })
 
 it.skipIf(!hasJava)(
-  "every state of a model of Lockstep's own Raft is accepted, also where looks are left out (needs Java)",
+  "every state of a model of Lockstep's own Raft is accepted, also if some are not observed (needs Java)",
   async () => {
     const { distinct, outcome } = await Effect.runPromise(
       Effect.flatMap(projectJar, (jar) => watchModel(jar, modelOf("first-term"), true)).pipe(
@@ -175,7 +175,7 @@ const modelOf = (name: string) => {
 }
 
 it.for(["first-term", "one-server", "request-restart", "first-two", "apply"])(
-  "%s: whatever Lockstep's own Raft does raises no alarm, also where lines are left out",
+  "%s: no run of Lockstep's own Raft violates a rule, also if lines are left out",
   async (name) => {
     const { result } = await search(watched(modelOf(name)))
     expect([alarmOf(result), result.complete]).toEqual([undefined, true])
@@ -183,7 +183,7 @@ it.for(["first-term", "one-server", "request-restart", "first-two", "apply"])(
   }
 )
 
-it("and where its followers forget their votes, one is raised", async () => {
+it("a Raft whose followers forget their votes violates a rule", async () => {
   const raft = raftModel(modelOf("unpruned"))
   const forgetful: RaftModel = {
     ...raft,
@@ -198,7 +198,7 @@ it("and where its followers forget their votes, one is raised", async () => {
   expect(alarmOf(result)).toMatch(/vote/)
 })
 
-it("random walks keep what is committed", () => {
+it("random walks that obey the rules lose no committed entry", () => {
   const walks = Array.from({ length: 300 }, (_, seed) => walk(seed))
   expect(walks.filter(({ broken }) => broken !== undefined)).toEqual([])
   expect(walks.filter(({ commits }) => commits > 0).length).toBeGreaterThan(30)
@@ -218,24 +218,24 @@ const needed = [
   "Counting"
 ] as const
 
-it.for(needed)("without %s, random walks lose what is committed, or have two leaders in a term", (but) => {
+it.for(needed)("without %s, a random walk loses a committed entry, or has two leaders in a term", (but) => {
   let seed = 1
   while (seed < 5000 && walk(seed, { but }).broken === undefined) seed++
   expect(seed).toBeLessThan(5000)
 })
 
-it("of 3 servers, 2 terms and 2 entries, whatever the rules accept keeps what is committed", () => {
+it("with 3 servers, 2 terms and 2 entries, no accepted run loses a committed entry", () => {
   const { broken, states } = explore({ servers: 3, terms: 2, entries: 2 })
   expect(broken).toBeUndefined()
   expect(states).toBeGreaterThan(20_000)
 })
 
-it.for([0, 1])("the same holds of 2 servers that begin with a bootstrap entry of term %i", (term) => {
+it.for([0, 1])("with 2 servers and a bootstrap entry of term %i, no accepted run loses a committed entry", (term) => {
   const { broken, states } = explore({ servers: 2, terms: 2, entries: 3, bootstrap: [1, term] })
   expect(broken).toBeUndefined()
   expect(states).toBeGreaterThan(100)
 })
 
-it.for(["Elected", "Counting"] as const)("the same without %s loses it", (but) => {
+it.for(["Elected", "Counting"] as const)("without %s, the exhaustive search finds an unsafe run", (but) => {
   expect(explore({ servers: 3, terms: 2, entries: 2, but }).broken?.length).toBeGreaterThan(3)
 })

@@ -1,5 +1,5 @@
-// Goal: the rules about entries and members are needed, too. Method: runs that are accepted without one of them, and in which servers
-// then apply different entries, or a leader lacks what is committed.
+// Goal: each rule about entries and members is necessary. Method: runs that are accepted without that rule, although
+// servers apply different entries, or a leader lacks a committed entry.
 import { expect, it } from "vitest"
 import { Facts } from "../../../../check/tools/conformance/Facts.ts"
 import { parseObservation } from "../../../../check/tools/conformance/parseLine.ts"
@@ -88,7 +88,7 @@ it.for<readonly [RuleName, ReadonlyArray<Fields>]>([
   expect(one).not.toEqual(other)
 })
 
-it("without OneChange, a leader lacks what is committed", () => {
+it("without OneChange, a leader lacks a committed entry", () => {
   const members = (count: number) => ({ members: ["s1", "s2", "s3", "s4", "s5"].slice(0, count) })
   const vote = { ...members(3) }
   const both = { ...members(5), from: 1, entries: [[1, "with s4", true], [1, "with s5", true]] }

@@ -1,5 +1,5 @@
-// Goal: a line that can't be Raft's is named, with its rule and the line against it, and nothing else is. Method: runs of a few
-// lines, most of them with one mistake.
+// Goal: exactly the lines that Raft cannot produce are rejected, each with its rule and the line that it contradicts.
+// Method: runs of a few lines, most of them with one bug.
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
@@ -36,7 +36,7 @@ describe("each rule names the line that breaks it", () => {
       8
     ]],
     ["an entry that no leader has made", [see("s3", 1, [2, 1])], ["Fig2.AE2", 9, 6]],
-    ["an entry lost for no conflict", [see("s2", 1, [0, 0], { vote: "s1" })], ["Fig2.AE3", 9, 7]],
+    ["an entry deleted without a conflict", [see("s2", 1, [0, 0], { vote: "s1" })], ["Fig2.AE3", 9, 7]],
     ["a commit that no leader knows", [
       see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }),
       see("s2", 1, [2, 1], { vote: "s1", commit: 2 })
@@ -50,8 +50,8 @@ describe("each rule names the line that breaks it", () => {
   })
 })
 
-describe("files of a run", () => {
-  it("of each server need no common order; and what waits for nothing that comes is named", async () => {
+describe("the files of a run", () => {
+  it("need no common order, and a line that no other file justifies is rejected", async () => {
     const of = (node: string) => begun.filter((line) => line["node"] === node)
     const paths = ["s3", "s2", "s1"].map((node) => fileOf(of(node)))
     expect(await judge(paths)).toMatchObject({ status: "accepted", committed: 1 })
@@ -62,7 +62,7 @@ describe("files of a run", () => {
     expect((await judge(wrong)).broken).toMatchObject({ rule: "Fig2.L4", look: { node: "s1", line: 5 } })
   })
 
-  it("of each server may be read in any order: who has campaigned in vain isn't taken for the leader that another file shows", async () => {
+  it("may be read in any order: a defeated candidate is not mistaken for the leader", async () => {
     const second = { vote: "s2" }
     const paths = [
       [
@@ -86,7 +86,7 @@ describe("files of a run", () => {
     }
   })
 
-  it("of each server may show by entries alone who led: somebody else whom another file shows goes before", async () => {
+  it("are accepted if a candidate's entries suggest that it led, but another file shows the real leader", async () => {
     const members = ["s1", "s2", "s3", "s4", "s5"]
     const lines = [
       // Both have voted for s1 in term 1 before, and saved that with the next vote.
@@ -101,7 +101,7 @@ describe("files of a run", () => {
     for (const files of [paths, paths.toReversed()]) expect((await judge(files)).status).toBe("accepted")
   })
 
-  it("of each server whose lines wait for each other: all of them are named, the likeliest mistake first", async () => {
+  it("are rejected if their lines depend on each other, with all such lines and the likeliest bug first", async () => {
     const paths = [
       [
         see("s1", 0, [0, 0]),
@@ -123,7 +123,7 @@ describe("files of a run", () => {
     await expect(judge([folder])).rejects.toThrow("is a folder: name its files")
   })
 
-  it("may have lines in the wrong order, as threads write them, but not for long", async () => {
+  it("may have lines out of order, as threads write them, within the look-ahead limit", async () => {
     const [ask, vote, ...rest] = begun.slice(3)
     const lines = [...start, vote!, ask!, ...rest]
     expect(await found(lines)).toEqual(["accepted"])
@@ -153,20 +153,20 @@ describe("files of a run", () => {
     await expect(found([...text, '{"node":"s2","te\n', begun.at(-1)!])).rejects.toThrow(/:9: expected a JSON object/)
   })
 
-  it("without those of a server that is named take what it did for granted", async () => {
+  it("may lack a member's lines, and its votes and entries are then assumed", async () => {
     const two = begun.filter(({ node }) => node !== "s2")
     const verdict = await judge([fileOf(two.map((line) => ({ ...line, members: ["s1", "s2", "s3"] })))])
     expect(verdict).toMatchObject({ status: "accepted", committed: 1 })
     expect(verdict.notes).toContainEqual(expect.stringContaining("no lines of s2"))
   })
 
-  it("in which nobody leads say nothing", async () => {
+  it("have nothing to judge if no server leads", async () => {
     expect(await judge([fileOf(start)])).toMatchObject({ status: "nothing", notes: [] })
     await expect(found([])).rejects.toThrow("no lines")
   })
 })
 
-it("a leader that sends while it saves may lose in a crash what wasn't saved, and nothing else", async () => {
+it("a leader that sends while it saves may lose only its unsaved entries in a crash", async () => {
   const sending = [...begun, see("s1", 1, [4, 1], { vote: "s1", leader: true, commit: 1, saved: 2 })]
   const restarted = (index: number) => see("s1", 1, [index, 1], { vote: "s1", restart: true })
   expect(await found([...sending, restarted(2)])).toEqual(["accepted"])
@@ -182,7 +182,7 @@ it("a leader that sends while it saves may lose in a crash what wasn't saved, an
   ).toEqual(["Fig2.L4", 11])
 })
 
-it("a restart may show what no line has told: that a server led alone, or that a leader had committed", async () => {
+it("a restart may be the first evidence that a single server led, or that a leader had committed", async () => {
   const again = see("s1", 1, [1, 1], { vote: "s1", restart: true })
   expect(await found([see("s1", 0, [0, 0]), again])).toEqual(["accepted"])
   expect(await found([...start, again])).toEqual(["Fig2.AE4", 4])
@@ -215,9 +215,9 @@ it("joint consensus needs both majorities, and a change of the members ends befo
 
 it.for<readonly [string, Fields | string, string]>([
   ["a field that is missing", { node: "s1", term: 1 }, ":1: last: expected [index, term], and found nothing"],
-  ["a number that is none", see("s1", -1, [0, 0]), ":1: term: expected a whole number from 0 on, and found -1"],
+  ["a negative term", see("s1", -1, [0, 0]), ":1: term: expected a whole number from 0 on, and found -1"],
   ["a list", "[1]\n", ":1: the line: expected a JSON object, and found [1]"],
-  ["another text", "hello\n", ":1: expected a JSON object on each line, and found hello"]
+  ["text that is not JSON", "hello\n", ":1: expected a JSON object on each line, and found hello"]
 ])("%s is bad input, with its line", async ([, line, message]) => {
   await expect(found([line])).rejects.toThrow(message)
 })

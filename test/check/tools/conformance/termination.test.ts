@@ -1,5 +1,5 @@
 // Goal: every input ends in a verdict or in one line about bad input. Method: seeded random lines for the rules, with a
-// budget of look-ups; damaged runs for the reader.
+// budget of look-ups; corrupt runs for the reader.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
@@ -45,7 +45,7 @@ const limitLookUps = ({ leaders }: Facts): void => {
   Object.assign(leaders, { get: counted(leaders.get.bind(leaders)), has: counted(leaders.has.bind(leaders)) })
 }
 
-it("the rules end on random lines, also with any of them set aside", () => {
+it("the rules terminate on random lines, also with any rule disabled", () => {
   let taken = 0
   for (let seed = 0; seed < 500; seed++) {
     const random = new Random(seed)
@@ -79,7 +79,7 @@ const damaged = (random: Random, text: string): string => {
   ])()
 }
 
-it("damaged runs get a verdict, or one line about bad input", async () => {
+it("corrupt runs get a verdict, or one line about bad input", async () => {
   const endings = new Set<string>()
   for (let seed = 0; seed < 300; seed++) {
     const random = new Random(seed)
@@ -101,7 +101,7 @@ it("damaged runs get a verdict, or one line about bad input", async () => {
   expect([...endings]).toEqual(expect.arrayContaining(["accepted", "rejected", "bad input"]))
 })
 
-it("a signal that is aborted ends the judging", async () => {
+it("an aborted signal stops the check", async () => {
   const controller = new AbortController()
   const options = { signal: controller.signal, onProgress: () => controller.abort() }
   await expect(judge([fileOf(begun)], options)).rejects.toThrow(/abort/)

@@ -127,7 +127,7 @@ describe("votes for a name without lines", () => {
 describe("first lines", () => {
   const four = [...start, see("s4", 0, [0, 0])]
 
-  it("that come late excuse only their own server", async () => {
+  it("that come late relax the rules only for their own server", async () => {
     const alone = [see("s1", 1, [0, 0], for1), see("s1", 1, [1, 1], s1Leads)]
     const late = see("s5", 6, [0, 0])
     expect(await found([...four, ...alone, late])).toEqual(["Fig2.C2", 6])
@@ -202,13 +202,13 @@ describe("a second run in a file", () => {
     await expect(judge(files)).rejects.toThrow("another run begins here")
   })
 
-  it("is not a server that loses its disk while others continue", async () => {
+  it("is distinguished from a server that loses its disk while others continue", async () => {
     expect(await found([...begun, again[1]!])).toEqual(["currentTerm", 9, 7])
     expect(await found([...begun, again[1]!, begun.at(-1)!, again[0]!, again[2]!])).toEqual(["currentTerm", 9, 7])
   })
 })
 
-describe("a field by another name", () => {
+describe("a misnamed field", () => {
   const renamed = (lines: ReadonlyArray<Fields>, field: string, name: string) =>
     lines.map(({ [field]: value, ...rest }) => ({ ...rest, [name]: value }))
   const restarted = [...begun, see("s1", 1, [1, 1], { ...for1, restart: true })]

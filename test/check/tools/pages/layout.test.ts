@@ -49,7 +49,7 @@ describe.each<readonly [string, string, ReadonlyArray<string>]>([
 ])("the cycle of %s", (_, history, expected) => {
   const layoutAt = (width: number) => cycleLayout(portOf(circleDrawing(sheetFor(history)).scene, width), widthOf)
 
-  test("has labelled arrows between the steps that they mean", () => {
+  test("has labelled arrows between the correct steps", () => {
     const { arrows, transactions } = layoutAt(1200)
     const steps = transactions.flatMap((transaction) => transaction.steps)
     const at = (place: Place): string => steps.find((step) => touches(step, place))?.text ?? "frame"
@@ -57,7 +57,7 @@ describe.each<readonly [string, string, ReadonlyArray<string>]>([
       .toEqual(expected)
   })
 
-  test.each([380, 1200])("has its steps in sight at %i pixels, and no label covers anything", (width) => {
+  test.each([380, 1200])("shows all its steps at %i pixels, and no label covers anything", (width) => {
     const { arrows, transactions } = layoutAt(width)
     const [labels, steps] = [arrows.map(({ label }) => label), transactions.flatMap((each) => each.steps)]
     const boxes = [...labels, ...steps]

@@ -1,4 +1,4 @@
-// Goal: a URL means what it means to psql.
+// Goal: the recorder interprets a URL as psql does.
 // Method: both connect to real servers. They must agree on success, and on the server, user, database and use of TLS.
 import { cpSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -67,49 +67,52 @@ const cases = [
   "localhost:<tls> PGSERVICE=other"
 ]
 
-describe.skipIf(!hasPostgres || !hasOpenssl)("beside psql (needs PostgreSQL, pg and the openssl command)", () => {
-  let tls: Postgres
-  let plain: Postgres
-  let places: Record<string, unknown>
+describe.skipIf(!hasPostgres || !hasOpenssl)(
+  "the recorder connects as psql does (needs PostgreSQL, pg and the openssl command)",
+  () => {
+    let tls: Postgres
+    let plain: Postgres
+    let places: Record<string, unknown>
 
-  beforeAll(async () => {
-    const access = [
-      "local all all trust",
-      "host all admin 127.0.0.1/32 scram-sha-256",
-      "hostssl all secure 127.0.0.1/32 trust",
-      "hostnossl all clear 127.0.0.1/32 trust",
-      "hostssl all certified 127.0.0.1/32 cert"
-    ]
-    tls = await startPostgres({ tls: true, access })
-    plain = await startPostgres({ settings: ["default_transaction_read_only=on"] })
-    for (const user of ["secure", "clear", "certified"]) await tls.query(`CREATE USER ${user}`)
-    places = { tls: tls.port, plain: plain.port, down: (await freePorts(1))[0], dir: tls.directory, home }
-    cpSync(join(tls.directory, "client.key"), join(home, "client.key"))
-    cpSync(join(tls.directory, "server.crt"), join(home, "trusting/.postgresql/root.crt"))
-    writeFileSync(join(home, ".pgpass"), `*:*:*:other:x\nlocalhost:${tls.port}:*:admin:\\${password}\n`, {
-      mode: 0o600
+    beforeAll(async () => {
+      const access = [
+        "local all all trust",
+        "host all admin 127.0.0.1/32 scram-sha-256",
+        "hostssl all secure 127.0.0.1/32 trust",
+        "hostnossl all clear 127.0.0.1/32 trust",
+        "hostssl all certified 127.0.0.1/32 cert"
+      ]
+      tls = await startPostgres({ tls: true, access })
+      plain = await startPostgres({ settings: ["default_transaction_read_only=on"] })
+      for (const user of ["secure", "clear", "certified"]) await tls.query(`CREATE USER ${user}`)
+      places = { tls: tls.port, plain: plain.port, down: (await freePorts(1))[0], dir: tls.directory, home }
+      cpSync(join(tls.directory, "client.key"), join(home, "client.key"))
+      cpSync(join(tls.directory, "server.crt"), join(home, "trusting/.postgresql/root.crt"))
+      writeFileSync(join(home, ".pgpass"), `*:*:*:other:x\nlocalhost:${tls.port}:*:admin:\\${password}\n`, {
+        mode: 0o600
+      })
+      writeFileSync(join(home, "public"), `*:*:*:*:${password}\n`, { mode: 0o644 })
+      writeFileSync(join(home, ".pg_service.conf"), `[mine]\nport=${tls.port}\n# user=x\n[next]\nuser=x\n`)
     })
-    writeFileSync(join(home, "public"), `*:*:*:*:${password}\n`, { mode: 0o644 })
-    writeFileSync(join(home, ".pg_service.conf"), `[mine]\nport=${tls.port}\n# user=x\n[next]\nuser=x\n`)
-  })
-  afterAll(() => Promise.all([tls.stop(), plain.stop()]))
+    afterAll(() => Promise.all([tls.stop(), plain.stop()]))
 
-  test.for(cases)("postgres://%s", async (text) => {
-    const [url, ...variables] = `postgres://${text}`.replace(/<(\w+)>/g, (_, name: string) => String(places[name]))
-      .split(" ")
-    const defaults = {
-      HOME: home,
-      PGSYSCONFDIR: home,
-      PGUSER: "admin",
-      PGPASSWORD: password,
-      PGDATABASE: "postgres",
-      PGAPPNAME: "test"
-    }
-    const env = { ...defaults, ...Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/))) }
-    const theirs = spawnSync(psql, ["-XwAtc", identity, url!], { env, encoding: "utf8" })
-    const connection = await Connection.open({ pg: loadPg()!, url: url!, environment: env, timeoutMs: 900_000 })
-      .catch(() => undefined)
-    const ours = await connection?.query(identity).finally(() => connection.close())
-    expect(ours?.rows[0]!["id"] ?? "", theirs.stderr).toBe(theirs.stdout.trim())
-  })
-})
+    test.for(cases)("postgres://%s", async (text) => {
+      const [url, ...variables] = `postgres://${text}`.replace(/<(\w+)>/g, (_, name: string) => String(places[name]))
+        .split(" ")
+      const defaults = {
+        HOME: home,
+        PGSYSCONFDIR: home,
+        PGUSER: "admin",
+        PGPASSWORD: password,
+        PGDATABASE: "postgres",
+        PGAPPNAME: "test"
+      }
+      const env = { ...defaults, ...Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/))) }
+      const theirs = spawnSync(psql, ["-XwAtc", identity, url!], { env, encoding: "utf8" })
+      const connection = await Connection.open({ pg: loadPg()!, url: url!, environment: env, timeoutMs: 900_000 })
+        .catch(() => undefined)
+      const ours = await connection?.query(identity).finally(() => connection.close())
+      expect(ours?.rows[0]!["id"] ?? "", theirs.stderr).toBe(theirs.stdout.trim())
+    })
+  }
+)

@@ -13,7 +13,7 @@ const verify = async (file: string, level: Level) => {
   return { exitCode, report: report as TransactionsReport }
 }
 
-test("the level that is asked for decides the exit code", async () => {
+test("the requested level decides the exit code", async () => {
   expect((await verify(example, "snapshot-isolation")).exitCode).toBe(0)
   const { exitCode, report } = await verify(example, "serializable")
   expect([exitCode, report.verdict, report.strongest, report.operations, report.anomalies.map(({ name }) => name)])

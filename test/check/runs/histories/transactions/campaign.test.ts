@@ -1,5 +1,5 @@
-// Goal: no verdict on any level is ever wrong. Method: random small histories, decided by brute force as well. These are a
-// start; `node check/runs/histories/transactions/campaign.ts` does as many as one likes.
+// Goal: the checker's verdict on every level is correct. Method: small random histories, compared with brute force.
+// For more histories, run `node check/runs/histories/transactions/campaign.ts`.
 import { expect, test } from "vitest"
 import { checkTransactions } from "../../../../../check/tools/transactions/decide/check.ts"
 import { campaign } from "../../../../../check/runs/histories/transactions/campaign.ts"
@@ -20,7 +20,7 @@ test.each<Omit<CampaignOptions, "histories" | "seed">>([
   expect(illegal).toBeGreaterThan(histories / 2)
 })
 
-test("registers that more transactions write are decided as well", () => {
+test("register histories with more transactions are decided as by brute force", () => {
   const { disagreement, illegal, ok } = campaign({ workload: "register", histories: 100, seed: 3, transactions: 7 })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(300)
@@ -34,7 +34,7 @@ test("brute force tells a G-single from the other cycles", () => {
   expect(avoidsSingle(fromNotation("r x nil, w y 1\nr y nil, w x 1"))).toBe(true)
 })
 
-test("a wrong verdict is found out, with a history that cannot be smaller", () => {
+test("the campaign detects a wrong verdict, and shrinks its history to a minimal one", () => {
   const { disagreement } = campaign({
     workload: "append",
     histories: 5_000,

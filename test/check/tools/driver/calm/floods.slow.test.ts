@@ -1,4 +1,5 @@
-// Goal: a livelock that spends its budget of messages is no pass. Method: a restarted server only sends noise.
+// Goal: a livelock that exhausts the message budget never passes. Method: a restarted server sends only useless
+// messages.
 import { expect, test } from "vitest"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import type { Reply } from "../../../../../check/tools/driver/adapter/protocol.ts"
@@ -29,7 +30,7 @@ const noisy = (healthyStarts: number, noise: number): Adapter => {
 const search = { servers: 3, steps: 1, scenario: "none" }
 const undecided = { verdict: "undecided", reason: expect.stringContaining("livelock") }
 
-test("a flood that outlasts the limit is stuck", async () => {
+test("a flood of messages that outlasts the recovery limit violates Stuck", async () => {
   const adapter = noisy(3, 60)
   const begin = (): Promise<Run> => Run.begin(adapter, { servers: 3, seed: 1 })
   const run = await begin()
@@ -38,12 +39,12 @@ test("a flood that outlasts the limit is stuck", async () => {
   expect(run.violation?.rule).toBe("Stuck")
 })
 
-test("an earlier flood ends the search as undecided", async () => {
+test("a flood that exhausts the message budget before that limit leaves the search undecided", async () => {
   const report = await drive(noisy(0, 400), { ...search, runs: 2 })
   expect(report).toMatchObject({ ...undecided, summary: { runs: 1, recovery: { flooded: 1 } } })
 })
 
-test("the end of the time stops a flood, but no healthy run", async () => {
+test("the deadline stops a flood, but not a healthy run", async () => {
   const report = await drive(noisy(0, 60), { ...search, seconds: 1e-9 })
   expect(report).toMatchObject(undecided)
   expect(report.summary.steps).toBeLessThan(100_000)

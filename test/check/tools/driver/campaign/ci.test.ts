@@ -1,4 +1,4 @@
-// Goal: a search serves a CI job. Method: the example in this process, with deaths and bugs put in.
+// Goal: a search has the features that a CI job needs. Method: the example adapter, with injected crashes and bugs.
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { type Adapter, AdapterError } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import type { Request } from "../../../../../check/tools/driver/adapter/protocol.ts"
@@ -25,7 +25,7 @@ const dying = (assertion: (request: Request) => string | false, changes: Changes
   return { ...exampleWith({ ...changes, rewrite }), stderr: () => `a log line\n${stderr}\nAborted\n` }
 }
 
-describe("a death", () => {
+describe("a crash of the adapter", () => {
   const atProposal = (request: Request): string | false => request.op === "propose" && "raft.c:7: Assertion failed"
 
   test.for<Options>([{}, { ignore: ["Error"] }])("is shrunk, shown and replayed, with %o", async (options) => {
@@ -39,7 +39,7 @@ describe("a death", () => {
     expect((await replay(exampleWith(), read)).verdict).toBe("passed")
   })
 
-  test("in a step that a broken connection entails is replayed", async () => {
+  test("in a step that a broken connection causes is replayed", async () => {
     const adapter = dying(({ op }) => op === "lose" && "lost", { traits: { transport: "connections" } })
     const { saved, violation } = findingOf(await drive(adapter))
     expect(findingOf(await replay(adapter, saved)).violation).toEqual(violation)
@@ -59,12 +59,12 @@ describe("a death", () => {
     expect(deaths).toBe(5)
   })
 
-  test("at reset is no finding", async () => {
+  test("at reset is a failure of the adapter, and not a finding", async () => {
     expect(await drive(dying(() => "no library"))).toMatchObject({ verdict: "failed", failure: { failure: "died" } })
   })
 })
 
-test("a loss is shrunk", async () => {
+test("the run that leads to a visible loss is shrunk", async () => {
   const { loss } = findingOf(await drive(exampleWith({ bug: "unsaved-vote" }), { scenario: "none" }))
   expect(loss?.transcript.length).toBeLessThanOrEqual(20)
 })

@@ -20,7 +20,7 @@ describe("a campaign without a finding", () => {
       ["connections", ["duplicated", "reordered"]],
       ["calls", ["duplicated", "cuts"]]
     ] as const
-  )("meets every event that %s allow, and no other", async ([transport, impossible]) => {
+  )("exercises every event that the transport %s allows, and no other", async ([transport, impossible]) => {
     const { verdict, summary } = await drive(exampleWith({ traits: { transport } }), { ...random, runs: 40 })
     expect(verdict).toBe("passed")
     expect(Object.entries(summary).flatMap(([event, count]) => count === 0 ? [event] : [])).toEqual(impossible)
@@ -106,7 +106,7 @@ describe("a finding", () => {
     expect(await replay(exampleWith(), saved)).toMatchObject({ verdict: "passed", differsAt: violation.step })
   })
 
-  test("can be set aside, so that another bug shows before its consequences", async () => {
+  test("can be ignored, so that another bug shows before its consequences", async () => {
     const [known, other] = [exampleWith({ bug: "unsaved-vote" }), exampleWith({ bug: "figure-8" })]
     const options = { ignore: ["votedFor"], runs: 8 } as const
     const consequence = await drive(known, options)

@@ -17,12 +17,12 @@ const findingOf = (report: Report): Finding => {
 const found = async (bug: "unsaved-vote" | "figure-8"): Promise<Finding> =>
   findingOf(await drive(exampleWith({ bug }), { runs: 2 }))
 
-describe("a signal keeps a finding", () => {
+describe("an interruption keeps the finding", () => {
   test.for<readonly [string, (progress: Progress) => boolean, Options]>([
     ["at the end of the search", ({ phase }) => phase === "searching", {}],
     ["during shrinking", ({ phase }) => phase === "shrinking", {}],
     ["during the search for a loss", ({ phase }) => phase === "continuing", {}],
-    ["that follows an ignored rule", ({ summary }) => summary.runs === 3, { ignore: ["votedFor"] }]
+    ["that follows the violation of an ignored rule", ({ summary }) => summary.runs === 3, { ignore: ["votedFor"] }]
   ])("%s", async ([, isDue, options]) => {
     const adapter = exampleWith({ bug: "unsaved-vote" })
     const controller = new AbortController()
@@ -35,7 +35,7 @@ describe("a signal keeps a finding", () => {
     expect(findingOf(await replay(adapter, saved)).violation).toEqual(violation)
   })
 
-  test("of a replay", async () => {
+  test("during a replay", async () => {
     const { saved, violation } = await found("unsaved-vote")
     const controller = new AbortController()
     const rewrite = (request: Request): Request => (controller.abort(), request)

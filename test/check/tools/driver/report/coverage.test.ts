@@ -20,7 +20,7 @@ test("a pass lists no scenario if each has reached its point", async () => {
   expect(textOf(report)).not.toContain("never reached")
 })
 
-test("the trait compact is no reason for missing installations if the library compacts by itself", async () => {
+test("untested snapshot transfer is not blamed on the trait compact if the library compacts by itself", async () => {
   const { traits } = await drive(exampleWith({ traits: { compact: false } }), { runs: 1 })
   const lineAfter = (snapshotsTaken: number): string | undefined =>
     unjudgedLines({ ...emptySummary(), snapshotsTaken }, traits).find((line) => line.startsWith("snapshot transfer"))

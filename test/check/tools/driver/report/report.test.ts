@@ -1,4 +1,4 @@
-// Goal: a report tells what happened, and an adapter's text stays text. Method: reports about the example adapter.
+// Goal: a report describes what happened, and escapes an adapter's text. Method: reports about the example adapter.
 import { expect, test } from "vitest"
 import { drive, pageOf, textOf } from "../../../../../check/tools/driver/index.ts"
 import type { Adapter, Reply } from "../../../../../check/tools/driver/index.ts"
@@ -25,13 +25,13 @@ test("a finding has its steps, the rule with its place in the paper, the loss an
   expect(text).toMatch(/Replay:\n {2}lockstep 'a b'$/)
 })
 
-test("a loss within the finding's own steps is not told a second time", async () => {
+test("a loss within the finding's own steps is not printed twice", async () => {
   const text = textOf(await drive(createAdapter("stale-tail"), { scenario: "stale-tail" }))
   expect(text).not.toMatch(/^A loss/m)
   expect(text.match(/^Rule /gm)).toHaveLength(2)
 })
 
-test("a pass says what the adapter has kept from being judged", async () => {
+test("a pass lists what could not be judged with this adapter", async () => {
   const whole = textOf(await drive(createAdapter(), { runs: 6 }))
   const limited = changed(
     createAdapter(),
@@ -45,7 +45,7 @@ test("a pass says what the adapter has kept from being judged", async () => {
   }
 })
 
-test("markup and control characters of an adapter stay text, on the terminal and on the page", async () => {
+test("markup and control characters of an adapter are escaped, on the terminal and on the page", async () => {
   const odd = "</div><img src=x>\u001b[2J\r\nforged\u202e"
   const talkative = changed(
     createAdapter("unsaved-vote"),
@@ -108,7 +108,7 @@ test("a server that has voted for itself is no candidate after a restart, or aft
     .toBe("follower leader follower candidate")
 })
 
-test("the story leaves out what a violating restart entails without effect", async () => {
+test("a report omits a connection that the violating restart breaks, unless that has an effect", async () => {
   const report = await drive(createAdapter("unsaved-vote"))
   if (report.verdict !== "violated") throw new Error("the bug was not found")
   const { finding } = report

@@ -21,14 +21,17 @@ test.for(
     ["connections", [1, 3, 4], false, true],
     ["calls", [1, 2, 3, 4], false, false]
   ] as const
-)("%s allow only their own reordering, duplicates and cuts", async ([transport, ids, doubles, cuts]) => {
-  const run = await busy(transport)
-  expect(run.deliverable.map(({ id }) => id)).toEqual(ids)
-  expect(run.inFlight.filter(({ id, to }) => run.allows({ op: "deliver", server: to, id }))).toEqual(run.deliverable)
-  expect(await run.deliver(run.inFlight[0]!, true)).toBe(doubles)
-  expect(run.inFlight).toHaveLength(4)
-  expect(await run.cut(1, 2)).toBe(cuts)
-})
+)(
+  "the transport %s has only the reordering, duplicates and cuts that it allows",
+  async ([transport, ids, doubles, cuts]) => {
+    const run = await busy(transport)
+    expect(run.deliverable.map(({ id }) => id)).toEqual(ids)
+    expect(run.inFlight.filter(({ id, to }) => run.allows({ op: "deliver", server: to, id }))).toEqual(run.deliverable)
+    expect(await run.deliver(run.inFlight[0]!, true)).toBe(doubles)
+    expect(run.inFlight).toHaveLength(4)
+    expect(await run.cut(1, 2)).toBe(cuts)
+  }
+)
 
 test.for(
   [
@@ -55,7 +58,7 @@ test.for(
   expect(run.steps.slice(3)).toEqual([{ op: "start", server: 2 }])
 })
 
-test("steps that make no sense are not sent", async () => {
+test("invalid steps are not sent to the adapter", async () => {
   const run = await busy("datagrams")
   await run.deliver(run.inFlight[0]!)
   await run.propose(1)

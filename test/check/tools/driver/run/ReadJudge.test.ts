@@ -64,7 +64,7 @@ test("a read may miss entries without a new value", async () => {
   expect(it.run.finish()).toBeUndefined()
 })
 
-test("only the first answer counts, and a read may stay unanswered", async () => {
+test("only the first reply to a read counts, and a read may get none", async () => {
   const it = await replicated()
   await it.act(1, {}, { acked: [2] })
   await it.run.read(1)
@@ -73,7 +73,7 @@ test("only the first answer counts, and a read may stay unanswered", async () =>
   expect([it.run.finish(), it.run.counts.reads, it.run.counts.readsAnswered]).toEqual([undefined, 2, 1])
 })
 
-test("an answer after a restart is judged alike", async () => {
+test("a reply after a restart is judged like any other", async () => {
   const it = await replicated()
   await it.act(1, {}, { acked: [1] })
   await it.run.read(2)

@@ -48,7 +48,7 @@ const accepted = async ({ run }: Puppet): Promise<void> => {
   expect(await conform(run)).toBeUndefined()
 }
 
-describe("safe variants", () => {
+describe("a safe variant of Raft violates no rule:", () => {
   test.for<readonly [string, Partial<State>]>([
     ["bootstrap entries", { term: 1, log: [[1, null], [1, null]], commit: 2 }],
     ["a bootstrap entry ahead of the term", { log: [[1, null]] }],
@@ -148,7 +148,7 @@ describe("violations", () => {
       "Fig2.AE3: s2 writes entry 1 of term 2",
       ({ act }) => act(2, { term: 2, vote: null, snapshot: [1, 2], log: log.slice(1) })
     ]
-  ])("%s, also by conform", async ([text, step]) => {
+  ])("drive and conform both report: %s", async ([text, step]) => {
     const it = await replicated(log)
     await step(it)
     expect(verdict(it.run)).toContain(text)
@@ -181,7 +181,7 @@ describe("violations", () => {
     }
   )
 
-  test("a rule that is set aside is counted, and the run goes on to the loss", async () => {
+  test("the violation of an ignored rule is counted, and the run goes on to the loss", async () => {
     const aside: Array<Rule> = ["Fig2.RV2", "LeaderCompleteness", "StateMachineSafety", "Fig2.AE3"]
     const it = await replicated([[1, 1]], { aside })
     await it.act(1, { commit: 1 }, { applied: [[1, 1]], acked: [1] })
@@ -210,23 +210,26 @@ describe("violations", () => {
   })
 })
 
-test.for([undefined, "unsaved-vote", "figure-8"] as const)("conform agrees with the bug %s", async (bug) => {
-  let seed = 1
-  const below = (n: number): number => (seed = seed * 48271 % 2147483647) % n
-  let [rejected, applied] = [0, 0]
-  for (let n = 0; n < 400 && (bug === undefined ? n < 20 : rejected < 2); n++) {
-    const run = await Run.begin(createAdapter(bug), { servers: 3, seed: n })
-    for (let k = 0; k < 500 && run.violation === undefined; k++) {
-      const [kind, server, message] = [below(90), below(3) + 1, run.inFlight[below(run.inFlight.length || 1)]]
-      if (kind < 55) await (message && (kind < 40 ? run.deliver(message, kind < 4) : run.lose(message)))
-      else if (kind < 83) await (kind < 75 ? run.tick(server, 100) : run.propose(server))
-      else await (kind < 85 ? run.restart(server) : run.compact(server))
+test.for([undefined, "unsaved-vote", "figure-8"] as const)(
+  "conform and drive agree on runs with the bug %s",
+  async (bug) => {
+    let seed = 1
+    const below = (n: number): number => (seed = seed * 48271 % 2147483647) % n
+    let [rejected, applied] = [0, 0]
+    for (let n = 0; n < 400 && (bug === undefined ? n < 20 : rejected < 2); n++) {
+      const run = await Run.begin(createAdapter(bug), { servers: 3, seed: n })
+      for (let k = 0; k < 500 && run.violation === undefined; k++) {
+        const [kind, server, message] = [below(90), below(3) + 1, run.inFlight[below(run.inFlight.length || 1)]]
+        if (kind < 55) await (message && (kind < 40 ? run.deliver(message, kind < 4) : run.lose(message)))
+        else if (kind < 83) await (kind < 75 ? run.tick(server, 100) : run.propose(server))
+        else await (kind < 85 ? run.restart(server) : run.compact(server))
+      }
+      const own = verdict(run)
+      if (own !== undefined || n < 20) expect(await conform(run)).toBe(own)
+      if (own !== undefined) rejected++
+      applied += run.counts.applied
     }
-    const own = verdict(run)
-    if (own !== undefined || n < 20) expect(await conform(run)).toBe(own)
-    if (own !== undefined) rejected++
-    applied += run.counts.applied
+    if (bug === undefined) expect([rejected, applied > 20]).toEqual([0, true])
+    else expect(rejected).toBe(2)
   }
-  if (bug === undefined) expect([rejected, applied > 20]).toEqual([0, true])
-  else expect(rejected).toBe(2)
-})
+)

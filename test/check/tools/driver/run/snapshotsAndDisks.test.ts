@@ -187,14 +187,14 @@ describe("a crash undoes a truncation", () => {
     expect(await rulesOf(it)).toEqual([rule, rule])
   })
 
-  test("but the entries do not return without a crash", async () => {
+  test("deleted entries may not return without a crash", async () => {
     const it = await overruled()
     await it.act(1, { log: newer, saved: 1 })
     await it.act(1, { log: log.slice(0, 3) })
     expect(ruleOf(it)).toBe("Fig2.AE2")
   })
 
-  test("so a leader may not count the follower's unsaved entry", async () => {
+  test("a leader may not count the follower's unsaved entry", async () => {
     const it = await overruled()
     await it.act(1, { log: newer, saved: 1 })
     await it.act(3, { commit: 2 })

@@ -40,7 +40,7 @@ test("the scenario needs no acknowledgments", async () => {
 })
 
 test.for(["early-read", "unconfirmed-read", "repeated-read"] as const)(
-  "a search finds %s, and its short run is told, saved and replayed",
+  "a search finds %s, and its shrunk run is reported, saved and replayed",
   async (bug) => {
     const report = await drive(exampleWith({ bug }))
     if (report.verdict !== "violated") throw new Error(report.verdict)
@@ -54,7 +54,7 @@ test.for(["early-read", "unconfirmed-read", "repeated-read"] as const)(
   }
 )
 
-test("the story names the messages that arrive again", async () => {
+test("the report names the messages that arrive again", async () => {
   const report = await drive(exampleWith({ bug: "repeated-read" }), { scenario: "repeated-read" })
   expect(textOf(report)).toMatch(/s1 receives from s2 [^\n]*ReadIndex.*s1 receives again from s2 [^\n]*ReadIndex/s)
 })

@@ -43,7 +43,7 @@ describe.each([3, 5])("%i servers", (servers) => {
 })
 
 describe.each(transports)("old-replies over %s", (transport) => {
-  test.each([5, 7])("loses a write of a leader that counts them, with %i servers", async (servers) => {
+  test.each([5, 7])("shows a lost write if the leader counts old replies, with %i servers", async (servers) => {
     const adapter = exampleWith({ bug: "old-reply", traits: { transport } })
     expect(await stepsToLoss("old-replies", adapter, servers)).toBeLessThan(300)
   })
@@ -106,7 +106,7 @@ describe("continueToLoss", () => {
     expect(loss).toMatchObject({ scenario: "takeover", afresh: false, run: { loss: { rule: "WriteLost" } } })
   })
 
-  test("starts afresh where the finding's run has missed its chance", async () => {
+  test("starts a new run if the finding's run cannot lead to a loss", async () => {
     const loss = await continued(createAdapter("unsaved-vote"), "votedFor", async (run) => {
       await rolesIn(run).first.campaign()
       await run.restart(1)

@@ -36,7 +36,7 @@ describe.each(transports)("followers with slow disks, over %s", (transport) => {
     expect(await reaches(withSlowFollowers(example()))).toBe(await reaches(example()))
   })
 
-  test("old-replies loses a write of a leader that counts them", async () => {
+  test("old-replies shows a lost write if the leader counts old replies", async () => {
     const adapter = withSlowFollowers(exampleWith({ bug: "old-reply", traits: { transport } }))
     expect(await stepsToLoss("old-replies", adapter, 5)).toBeLessThan(300)
   })

@@ -1,4 +1,5 @@
-// Goal: a folder may have more histories than a process may have open files. Method: the command, with few of them allowed.
+// Goal: a directory may have more histories than a process may have open files.
+// Method: run the command with a low limit on open files.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
@@ -11,7 +12,7 @@ const history = `{"client":1,"op":"put","key":"k","value":"a","call":1,"return":
 {"client":1,"op":"get","key":"k","value":null,"call":3,"return":4,"output":"a"}\n`
 
 test.for(["jsonl", "jsonl.gz"])(
-  "each of 300 files named *.%s is closed when its beginning has been looked at",
+  "each of 300 files named *.%s is closed after its first bytes are read",
   (extension) => {
     const folder = temporaryDirectory()
     for (let n = 0; n < 300; n++)

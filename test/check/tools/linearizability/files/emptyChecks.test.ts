@@ -1,4 +1,4 @@
-// Goal: `verify` drops no answer, rounds no number, and passes no history that shows nothing. Method: small logs and
+// Goal: `verify` drops no reply, rounds no number, and passes no history that shows nothing. Method: small logs and
 // EDN files of each model.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -38,21 +38,21 @@ describe("a collection that is read as nil is empty", () => {
     expect((await verify(`${update} | ${full} | ${nil}`, { model, nil: "anything" })).verdict).toBe("ok")
   })
 
-  test("under a key, and in JSON lines", async () => {
+  test("nil is empty under a key and in JSON lines too", async () => {
     expect((await verify("add; [7 4]; ok | read; [7 nil]; ok")).verdict).toBe("illegal")
     const lines = [{ op: "add", value: 4, call: 0, return: 1 }, { op: "read", value: null, call: 2, return: 3 }]
       .map((x) => JSON.stringify({ client: 0, key: "k", output: null, ...x }))
     expect((await verifyText(lines.join("\n"))).verdict).toBe("illegal")
   })
 
-  test("a drain", async () => {
+  test("a drain that returns nil has found the queue empty", async () => {
     expect(await verify("enqueue; 4; ok | drain; nil; ok")).toMatchObject({
       verdict: "illegal",
       outcomes: { succeeded: 2, failed: 0, unknown: 0 }
     })
   })
 
-  test("a bank without accounts has lost its money", async () => {
+  test("a read of nil violates a bank's total", async () => {
     const empty = "transfer; {}; ok | read; nil; ok | read; nil; ok"
     expect((await verify(`${empty} | read; nil; ok; [3 4]`)).bad[0]!.reason).toContain("a total of 0, not 7")
     expect(await verify(empty)).toMatchObject({ verdict: "unknown", nothing: "no read returned an account" })
@@ -85,7 +85,7 @@ describe("a history is undecided until an update succeeds or is seen", () => {
     expect((await run(after)).verdict).toBe("ok")
   })
 
-  test("a custom model, unless it has no updates", async () => {
+  test("with a custom model too, unless the model has no updates", async () => {
     const model = join(directory, "model.mjs")
     const step = '(n, x) => x.op === "bump" ? n + 1 : x.return === null || x.output === n ? n : undefined'
     writeFileSync(model, `export default { name: "bumps", init: 0, step: ${step} }`)

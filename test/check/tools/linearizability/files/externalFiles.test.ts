@@ -41,8 +41,8 @@ const edn = (...events: ReadonlyArray<string>) =>
     "\n"
   )
 
-describe("what checked nothing is never ok", () => {
-  test("without an operation, or an answer", async () => {
+describe("missing or unreadable operations never give the verdict ok", () => {
+  test("a history without operations or without replies is undecided", async () => {
     expect(await found("")).toBe("unknown register there is no operation to check")
     const timeouts = edn("0 invoke write 1", "0 info write 1", "1 invoke read nil", "1 info read nil")
     expect(await found(timeouts)).toBe("unknown register no operation was answered, so there is nothing to check")
@@ -52,7 +52,7 @@ describe("what checked nothing is never ok", () => {
     expect((await verifyFiles([join(folder, "history")])).exitCode).toBe(3)
   })
 
-  test("logs are read whatever the logger is called, and whatever stands before the operation", async () => {
+  test("a log is read with any logger name and any prefix before the operation", async () => {
     for (const before of ["jepsen.util: ", "jepsen.util - ", "jepsen.print: ", "jepsen.util: [ 2109497754 ] "]) {
       const log = ["1\t:invoke\t:read\tnil", "1\t:ok\t:read\t2"].map((event) =>
         `2024-08-10 07:24:20,100{GMT}\tINFO\t[jepsen worker 1] ${before}${event}`
@@ -94,13 +94,13 @@ describe("what checked nothing is never ok", () => {
     }
   })
 
-  test("comments alone are no operations, and an answer that isn't there is none", async () => {
+  test("a file of comments is undecided, and a completed read without a value is refused", async () => {
     expect(await found("; nothing\n;; here")).toBe("unknown register there is no operation to check")
     expect(await found('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","result":5}'))
       .toMatch(/^2:1: this read is ok, but has no value/)
   })
 
-  test("events that were sorted otherwise than by time have no order", async () => {
+  test("events that are not sorted by time are refused", async () => {
     const at = (time: number, event: string) => edn(event).replace("}", `, :time ${time}}`)
     const [write, read] = [["0 invoke write 1", "0 ok write 1"], ["1 invoke read nil", "1 ok read nil"]] as const
     const byProcess = (from: number) =>
@@ -110,10 +110,10 @@ describe("what checked nothing is never ok", () => {
   })
 })
 
-describe("values mean what their program means, or the guess is said", () => {
+describe("values are read as their tool means them, and a guess is reported", () => {
   const ok = async (events: string, options?: VerifyOptions) => expect(await found(events, options)).toMatch(/^ok/)
 
-  test("a compare-and-set that was refused with a reason has compared nothing", async () => {
+  test("a compare-and-set that fails with an error does not count as a failed comparison", async () => {
     const log = (reason: string) =>
       ["2 :invoke :write 3", "2 :ok :write 3", "1 :invoke :cas [3 5]", `1 :fail :cas [3 5] ${reason}`].map((event) =>
         `INFO  jepsen.util - ${event}`
@@ -126,7 +126,7 @@ describe("values mean what their program means, or the guess is said", () => {
     expect(await found(more.replace(", :error :refused", ""), { fail: "answered-no" })).toMatch(/^illegal cas/)
   })
 
-  test("micro-operations are transactions, whatever they are called", async () => {
+  test("micro-operations are recognized as transactions under any operation name", async () => {
     for (const value of ["[[:w 9 2]]", "[:w 9 2]", "[1 [[:w 9 2]]]"]) {
       expect(await found(edn(`2 invoke write ${value}`, `2 ok write ${value}`))).toMatch(
         /^1:1: micro-operations .* verifyTransactions is for them$/
@@ -135,7 +135,7 @@ describe("values mean what their program means, or the guess is said", () => {
     await ok(edn('2 invoke cas ["w" nil 2]', '2 ok cas ["w" nil 2]'))
   })
 
-  test("registers with versions, alone and by key", async () => {
+  test("versioned registers are recognized, with and without keys", async () => {
     const events = (key: (value: string) => string, last: string) =>
       edn(
         `0 invoke write ${key("[nil 3]")}`,
@@ -154,7 +154,7 @@ describe("values mean what their program means, or the guess is said", () => {
     }
   })
 
-  test("versions may be left out where nothing is asked for, or by a model without; a compare-and-set from nil has none", async () => {
+  test("a read is invoked without a version, register ignores versions, and cas [nil 1] has none", async () => {
     const events = (read: string) =>
       edn("0 invoke write [nil 3]", "0 ok write [1 3]", "1 invoke read nil", `1 ok read ${read}`)
     expect(await found(events("[1 3]"))).toBe("ok versioned")
@@ -164,7 +164,7 @@ describe("values mean what their program means, or the guess is said", () => {
       .toMatch(/^illegal cas/)
   })
 
-  test("what is given to an operation that needs nothing may be its key, and is not passed over", async () => {
+  test("an argument of an operation that takes none is refused, with a hint on keys", async () => {
     const locks = edn("0 invoke acquire :a", "0 ok acquire :a", "1 invoke acquire :b", "1 ok acquire :b")
     expect(await found(locks)).toBe(
       '1: the value of acquire must be null, and is ":a": keys are written [key value], or as the event\'s :key'
@@ -189,7 +189,7 @@ describe("values mean what their program means, or the guess is said", () => {
     )
   })
 
-  test("where invocations have their answers already, [1 5] may be a key with its value, or all a value", async () => {
+  test("if invocations contain their results, an ambiguous pair such as [1 5] needs --keys", async () => {
     const completed = edn(
       "0 invoke write [1 5]",
       "0 ok write [1 5]",
@@ -208,7 +208,7 @@ describe("values mean what their program means, or the guess is said", () => {
     expect(await found(`${completed}\n${edn("1 invoke cas [1 5]", "1 ok cas [1 5]")}`)).toMatch(/^illegal cas/)
   })
 
-  test("a log means the same locks as the history beside it", async () => {
+  test("lock operations mean the same in a log as in EDN", async () => {
     const events = ["0 :invoke :acquire nil", "0 :ok :acquire nil", "1 :invoke :release nil", "1 :ok :release nil"]
     await ok(edn(...events.map((event) => event.replaceAll(" :", " "))))
     await ok(events.join("\n"))
@@ -223,7 +223,7 @@ describe("values mean what their program means, or the guess is said", () => {
     expect(await found(fences.join("\n"))).toMatch(/^illegal fenced-lock/)
   })
 
-  test("a set of two elements is no key with a value; a counter's answer is", async () => {
+  test("a read of [0 1] is a set of two elements by default, and a key with its value for a counter", async () => {
     const events = (...values: ReadonlyArray<string>) =>
       edn(
         ...values.flatMap((value) => [`0 invoke add ${value}`, `0 ok add ${value}`]),
@@ -238,7 +238,7 @@ describe("values mean what their program means, or the guess is said", () => {
     expect(await found(events("[0 3]", "[0 -2]"))).toBe("ok counter")
   })
 
-  test("a read of nil may have read anything, unless somebody says that nothing was there", async () => {
+  test("a read of nil matches any value, except with --nil absent", async () => {
     const events = edn(
       "0 invoke write 1",
       "0 ok write 1",
@@ -255,8 +255,8 @@ describe("values mean what their program means, or the guess is said", () => {
   })
 })
 
-describe("what an :ok brings back", () => {
-  test("is there for an own model, in the order of the file", async () => {
+describe("the value of an :ok event", () => {
+  test("is passed to a custom model, with its fields in the file's order", async () => {
     const seen: Array<unknown> = []
     const own = join(folder, "own.mjs")
     writeFileSync(
@@ -278,7 +278,7 @@ describe("what an :ok brings back", () => {
     )
   })
 
-  test("is checked by the models that know it: fences, and a counter's new value", async () => {
+  test("is checked if it is a fencing token or a counter's new value", async () => {
     const fences = (second: number) =>
       edn(
         "0 invoke acquire nil",
@@ -295,7 +295,7 @@ describe("what an :ok brings back", () => {
     )
   })
 
-  test("is passed over by those that don't", async () => {
+  test("is ignored by a model that expects no output, but false is refused", async () => {
     expect(await found(edn("0 invoke write 3", '0 ok write "done"', "0 invoke read nil", "0 ok read 3"))).toBe(
       "ok register"
     )
@@ -308,7 +308,7 @@ describe("what an :ok brings back", () => {
   })
 })
 
-describe("runs of Jepsen and programs of others are read as they are", () => {
+describe("files of Jepsen and other tools are read without conversion", () => {
   const events = [
     "2\t:invoke\t:write\t3",
     "2\t:ok\t:write\t3",
@@ -330,7 +330,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found([...settings, ...logged].join("\n"))).toMatch(/^illegal cas/)
   })
 
-  test("the folder of a run is one history", async () => {
+  test("the directory of a run is one history", async () => {
     const run = join(folder, "run")
     mkdirSync(run)
     writeFileSync(join(run, "history.edn"), edn("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read 1"))
@@ -400,7 +400,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found(keyed("v0"))).toMatch(/^illegal cas/)
   })
 
-  test("an own model that begins otherwise than the built-in one that it is made of", async () => {
+  test("a custom model that is derived from a built-in one keeps its own initial state", async () => {
     const library = fileURLToPath(new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url))
     const model = join(folder, "from0.ts")
     writeFileSync(
@@ -422,7 +422,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found(events("nil"), { model, nil: "absent" })).toMatch(/^illegal register from 0/)
   })
 
-  test("locks by their other names, and queues that are drained", async () => {
+  test("other names for lock operations, and the drain of a queue", async () => {
     expect(await found(edn("0 invoke lock nil", "0 ok lock nil", "1 invoke lock nil", "1 ok lock nil"))).toMatch(
       /^illegal mutex/
     )
@@ -472,7 +472,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found(events.map((event, i) => `     ${i + 1}\t${event}`).join("\n"))).toMatch(/^illegal cas/)
   })
 
-  test("a table of a spreadsheet is refused with what to do", async () => {
+  test("a spreadsheet's table is refused with advice", async () => {
     for (const by of [",", ";", "\t"]) {
       const rows = [["client", "op", "key", "value", "call", "return", "output"], [
         "1",
@@ -489,7 +489,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     }
   })
 
-  test("what is too large is refused with its line", async () => {
+  test("a file with over 65,536 operation names is refused with its line", async () => {
     const names = Array.from(
       { length: 2 ** 16 + 1 },
       (_, i) => `{"client":1,"op":"w${i}","key":"x","value":1,"call":${i},"return":${i},"output":null}`
@@ -501,7 +501,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     for (const end of ["\r", "\r\n"]) expect(await found(events.join(end))).toMatch(/^illegal cas/)
   })
 
-  test("UTF-16, with and without a mark", async () => {
+  test("UTF-16, with and without a byte order mark", async () => {
     const text = edn("0 invoke read nil", '0 ok read "ü"')
     const swapped = (bytes: Buffer) => bytes.swap16()
     for (
@@ -517,10 +517,10 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   })
 })
 
-describe("what may mend a verdict is named", () => {
+describe("a report names the likely cause of a violation or an error", () => {
   const notes = async () => (await verifyFiles([join(folder, "history")])).histories[0]!.notes
 
-  test("a value that was there at first", async () => {
+  test("an initial value gets a hint on --init", async () => {
     const events = edn("0 invoke read nil", "0 ok read 0", "0 invoke write 72", "0 ok write 72")
     expect(await found(events)).toMatch(/^illegal/)
     expect(await notes()).toEqual([expect.stringContaining("with --init 0 ")])
@@ -529,7 +529,7 @@ describe("what may mend a verdict is named", () => {
     expect(await found(events, { init: 1, model: "mutex" })).toContain("model mutex can't begin with 1")
   })
 
-  test("values that were there at first, another one of each key", async () => {
+  test("different initial values get a hint for each key", async () => {
     const events = edn('0 invoke read ["a" nil]', '0 ok read ["a" 7]', '0 invoke read ["b" nil]', '0 ok read ["b" 8]')
     expect(await found(events)).toMatch(/^illegal/)
     expect(await notes()).toEqual([
@@ -540,7 +540,7 @@ describe("what may mend a verdict is named", () => {
       expect(await found(events, { key, init })).toMatch(/^unknown register no update/)
   })
 
-  test("an operation that an own model calls otherwise", async () => {
+  test("a note says that a custom model receives enqueue as enq", async () => {
     const model = join(folder, "stack.mjs")
     const stack = (push: string) =>
       `export default { name: "stack", init: [], step: (all, x) => x.op === "${push}" ? [...all, x.value] : x.op === "deq" && (x.return === null || x.output === (all.at(-1) ?? null)) ? all.slice(0, -1) : undefined }`
@@ -554,7 +554,7 @@ describe("what may mend a verdict is named", () => {
     expect(await found(events, { model: model.replace(".mjs", "2.mjs") })).toBe("ok stack")
   })
 
-  test("a string that was read where a number was written", async () => {
+  test("a note says that a string was read where a number was written", async () => {
     expect(await found(edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", '1 ok read "1"'))).toMatch(
       /^illegal/
     )
@@ -566,7 +566,7 @@ describe("what may mend a verdict is named", () => {
     expect(await notes()).toBeUndefined()
   })
 
-  test("what a log's failed compare-and-sets and reads of nil mean", async () => {
+  test("a log's failed compare-and-sets and reads of nil get hints on --fail and --nil", async () => {
     const log = [
       "0 :invoke :write 3",
       "0 :ok :write 3",
@@ -590,7 +590,7 @@ describe("what may mend a verdict is named", () => {
     expect(await found(counted, { nil: "anything" })).toBe("ok counter")
   })
 
-  test("a write that failed and was seen, and a queue that needn't be in order", async () => {
+  test("a failed write that was read is named, and a reordering queue gets a hint on unordered-queue", async () => {
     expect(await found(edn("0 invoke write 638", "0 fail write 638", "1 invoke read nil", "1 ok read 638"))).toMatch(
       /client 0's write\(638\) failed \(line 1\)$/
     )
@@ -609,7 +609,7 @@ describe("what may mend a verdict is named", () => {
     expect(await notes()).toEqual([expect.stringContaining("--model unordered-queue")])
   })
 
-  test("a mistake in an own model is named with the model", async () => {
+  test("the error for a bug in a custom model names the model and its file", async () => {
     const model = join(folder, "changing.mjs")
     writeFileSync(
       model,
@@ -620,7 +620,7 @@ describe("what may mend a verdict is named", () => {
     )
   })
 
-  test("the library refuses what is no operation, and a state that the model can't have", () => {
+  test("the library refuses a malformed operation and an invalid initial state", () => {
     const x = { client: 0, op: "read", key: "x", value: null, call: 0, return: 1, output: 0 }
     const wrong = [{ return: undefined }, { return: -1 }, { call: "0" }, { client: "a" }, { output: undefined }, {
       output: new Map([[1, 2]])
@@ -650,7 +650,7 @@ describe("what may mend a verdict is named", () => {
     expect(checkLinearizable([x], beginningWith(strict, 0)!).verdict).toBe("illegal")
   })
 
-  test("the library refuses a wrong shape in a sentence, and knows other beginnings", () => {
+  test("the library says why an operation does not fit its model, and `from` sets the initial value", () => {
     const x = (
       op: string,
       value: Json,

@@ -73,7 +73,7 @@ const mistakeIn = (text: string, cut: number, sink: Sink<Event>, onFast?: () => 
 
 const RUNS = 1500
 
-test("the fast path gives the events, lines and mistakes of the general reader", () => {
+test("the fast path gives the events, lines and errors of the general reader", () => {
   const random = new Random(1)
   let [fast, refused] = [0, 0]
   for (let run = 0; run < RUNS; run++) {
@@ -92,7 +92,7 @@ test("the fast path gives the events, lines and mistakes of the general reader",
   expect(refused).toBeGreaterThan(RUNS / 10)
 })
 
-test("the fast path gives the transactions, notes and mistakes of the general reader", () => {
+test("the fast path gives the transactions, notes and errors of the general reader", () => {
   const random = new Random(2)
   let [scanned, accepted] = [0, 0]
   for (let run = 0; run < RUNS; run++) {
@@ -121,7 +121,7 @@ test("the fast path gives the transactions, notes and mistakes of the general re
   expect(accepted).toBeGreaterThan(RUNS / 3)
 })
 
-test("lists have their canonical texts, and pairs have their parts", () => {
+test("the fast path gives a list its canonical text, and splits a pair into key and value", () => {
   const random = new Random(3)
   const scalars = [null, 0, -0, 9, 10, -1, 1.5, 2 ** 31 - 1, 2 ** 31, true, "a,b", "]", {}, { b: 1, a: 2 }]
   const valueOf = (depth: number): Json =>

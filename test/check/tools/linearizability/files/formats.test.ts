@@ -1,5 +1,5 @@
-// Goal: what others record is read as they mean it. Method: generated histories, written in each of their formats, are read
-// back as they were, and have the same verdict.
+// Goal: the formats of other tools are read correctly. Method: write generated histories in each format, read them
+// back, and compare the operations and the verdicts.
 import { describe, expect, test } from "vitest"
 import { eventFormats, inFormat } from "../../../../../check/runs/histories/eventFormats.ts"
 import type { EventFormat } from "../../../../../check/runs/histories/eventFormats.ts"
@@ -43,8 +43,8 @@ const written: ReadonlyArray<
   ])
 ]
 
-describe("a generated history, written in the format of others, is read as it was", () => {
-  test("in all of them", () => {
+describe("a generated history is read back unchanged from another tool's format", () => {
+  test("the cases cover every such format", () => {
     expect(new Set(written.map(({ format }) => format))).toEqual(new Set(eventFormats))
   })
 

@@ -9,7 +9,7 @@ import { transactionsAt } from "../../../../../check/tools/transactions/verify.t
 const folder = fileURLToPath(new URL("../../../../../../shared/histories/public", import.meta.url))
 
 describe.skipIf(!existsSync(folder))("public histories (../shared/histories/public)", () => {
-  test("have the verdicts that are known for them", async () => {
+  test("have their known verdicts", async () => {
     const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) =>
       line.split("\t")
     )

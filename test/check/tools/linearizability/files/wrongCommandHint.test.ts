@@ -1,4 +1,4 @@
-// Goal: a file that was given to the wrong command is told which one it is for. Method: a sample of each kind, given to all.
+// Goal: a command that gets another command's file names that command. Method: give a sample of each kind to each.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
@@ -11,7 +11,7 @@ const samples = {
 } as const
 const commands = Object.keys(samples) as ReadonlyArray<keyof typeof samples>
 
-it.for(commands)("what is for %s is told so, whatever it is given to", (command) => {
+it.for(commands)("the other commands recognize a file for %s, and name that command", (command) => {
   const [first] = readFileSync(join(import.meta.dirname, "../../../../..", samples[command]), "utf8").split("\n")
   for (const given of commands) {
     const said = whose(JSON.parse(first!), given)
@@ -20,6 +20,6 @@ it.for(commands)("what is for %s is told so, whatever it is given to", (command)
   }
 })
 
-it("nothing is said of what no command reads", () => {
+it("a line that no command reads gets no hint", () => {
   for (const line of [null, 1, [], {}, { node: "s1" }]) expect(whose(line, "verify")).toBe("")
 })

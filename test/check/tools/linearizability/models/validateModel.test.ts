@@ -1,5 +1,5 @@
-// Goal: a mistake in an own model is named, and no verdict is given. Method: each kind in a register, on a history that is
-// right and on one that isn't; and models that do the like for a reason.
+// Goal: a custom model with a bug is refused with the reason. Method: a register with each kind of bug, on a legal and
+// an illegal history; and correct models that resemble these bugs.
 import { describe, expect, test } from "vitest"
 import { checkLinearizable, checkSequential } from "../../../../../check/tools/linearizability/index.ts"
 import type { Json, Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
@@ -51,8 +51,8 @@ describe("a model is refused", () => {
       /^the step of model mine answers null where an operation isn't allowed/,
       own(saying(null))
     ],
-    ["that says no by false", /answers false where an operation isn't allowed/, own(saying(false))],
-    ["that says no by null where null is a state", /answers null where/, own(saying(null), { init: null })],
+    ["that rejects by returning false", /answers false where an operation isn't allowed/, own(saying(false))],
+    ["that rejects by returning null, which is also a state", /answers null where/, own(saying(null), { init: null })],
     [
       "that answers whether, and no state",
       /answers false where/,
@@ -119,7 +119,7 @@ describe("a model is refused", () => {
     expect(() => checkSequential(right, model)).toThrow(reason)
   })
 
-  test("a lock that is free when it may not be taken", () => {
+  test("that is a lock, and rejects an acquire by returning null, its free state", () => {
     const taken = inTurn(["acquire", null, true, 1], ["acquire", null, true, 2], ["release", null, true, 1])
     const lock = (no: null | undefined) =>
       own((holder, x) => (x.op === "release" ? (holder === x.client ? null : no) : holder === null ? x.client : no), {
@@ -130,7 +130,7 @@ describe("a model is refused", () => {
   })
 })
 
-describe("a model is taken as it is", () => {
+describe("a correct model is accepted", () => {
   const absent = (x: Operation, state: Json) => x.output === (state !== null)
   test.each<readonly [what: string, model: Model, more: ReadonlyArray<Call>]>([
     ["whose states are null now and then", own(step), [["write", null, null], ["read", null, null]]],
@@ -190,7 +190,7 @@ describe("a model is taken as it is", () => {
   })
 })
 
-test("a model that allows whatever is answered is named beside its ok", () => {
+test("a model that allows every output gets a note beside its verdict ok", () => {
   const said = (model: Model) =>
     modelNotes(History.of(wrong), "jsonl", model, {
       promise: "linearizability",

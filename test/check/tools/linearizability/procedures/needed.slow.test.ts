@@ -1,4 +1,5 @@
-// Each engine has a history that the checker decides, and that its fallback does not decide with the same work.
+// Goal: every specialized procedure is needed. Method: for each, a history that the checker decides, and that the
+// fallback search does not decide with the same work.
 import { afterEach, expect, test, vi } from "vitest"
 import { simulate } from "../../../../../check/runs/histories/objects/simulate.ts"
 import { checkLinearizable, History, models } from "../../../../../check/tools/linearizability/index.ts"

@@ -202,7 +202,7 @@ test("an operation that the workload does not have is a TypeError", () => {
 describe("subset sums", () => {
   const budget = { deadline: Infinity, bytes: 2 ** 20 }
 
-  test("are those that enumeration finds", () => {
+  test("equal the sums that brute force finds", () => {
     const random = new Random(3)
     for (let i = 0; i < 300; i++) {
       const unit = random.of([1, 1, 3])

@@ -206,7 +206,7 @@ test("a client may poll again after a crash, a new assignment or a subscription"
   expect((await verify(send(0, 3, 7), again, ...changes, [2, "poll", "[[:poll]]", "[[:poll nil]]"])).verdict).toBe("ok")
 })
 
-test("transactions of sends and polls are kafka's, also with integers as keys", async () => {
+test("transactions of sends and polls are recognized as kafka, also with integer keys", async () => {
   const first: Written = [0, "txn", "[[:send 1 7] [:send 2 7]]", "[[:send 1 [0 7]] [:send 2 [nil 7]]]"]
   const second: Written = [1, "txn", "[[:poll] [:poll]]", "[[:poll {1 [[0 7]]}] [:poll {2 [[4 7]]}]]"]
   expect(await verify(first, second)).toMatchObject({ model: "kafka", verdict: "ok" })

@@ -37,7 +37,7 @@ const generated = async (shape: Partial<Shape>) => {
   return events.history
 }
 
-describe("circles", () => {
+describe("dependency cycles", () => {
   test.each([
     ["G0", "none", "append x 1, append y 1\nappend x 2, append y 2\nr x [1 2], r y [2 1]"],
     ["G0", "none", "append x 1, append x 2\nappend x 3\nr x [1 3 2]"],
@@ -54,7 +54,7 @@ describe("circles", () => {
     ["G-single-realtime", "serializable", "w x 1\n> r x nil"],
     ["G0-realtime", "serializable", "append x 1\n> append x 2\n> r x [2 1]"],
     ["G1c-realtime", "serializable", "r x [1]\n> append x 1"]
-  ])("%s leaves %s", (name, strongest, history) => {
+  ])("%s is found, and the strongest level that holds is %s", (name, strongest, history) => {
     expect(found(history)).toBe(`${strongest} ${name}`)
   })
 
@@ -66,14 +66,14 @@ describe("circles", () => {
     }
   })
 
-  test("each client's own order has a name of its own", () => {
+  test("a cycle through one client's order has the suffix -process", () => {
     const [first, second] = fromNotation("append x 1\n> r x []")
     const { anomalies } = checkTransactions(transactionsOf([first!, { ...second!, client: first!.client }]))
     expect(anomalies.map(({ name }) => name)).toEqual(["G-single-process"])
   })
 })
 
-describe("reads that nothing can mend", () => {
+describe("reads that no order of transactions explains", () => {
   test.each([
     ["G1a", "none", "aborted append x 1\nr x [1]"],
     ["G1a", "none", "aborted w x 1\nr x 1"],
@@ -88,13 +88,13 @@ describe("reads that nothing can mend", () => {
     ["internal", "none", "append x 1, r x []"],
     ["internal", "none", "w x 1, r x nil"],
     ["internal", "read-committed", "append x 1\nr x [], r x [1]"]
-  ])("%s leaves %s", (name, strongest, history) => {
+  ])("%s is found, and the strongest level that holds is %s", (name, strongest, history) => {
     expect(found(history)).toBe(`${strongest} ${name}`)
   })
 })
 
 describe("outcomes", () => {
-  test("of unknown ones only those count whose writes were read, and then all of their writes", () => {
+  test("a transaction of unknown outcome counts, with all its writes, only if one of them was read", () => {
     expect(found("open append x 1, append y 1\nr x [], r y []")).toBe("strict-serializable")
     expect(found("open append x 1, append y 1\nr x [1]\nr y []")).toBe("strict-serializable")
     expect(found("open append x 1, append y 1\nr x [1], r y []")).toBe("read-committed G-single")
@@ -102,7 +102,7 @@ describe("outcomes", () => {
     expect(found("open append x 1\n> r x []\n> r x [1]")).toBe("strict-serializable")
   })
 
-  test("who was aborted may write the same again", () => {
+  test("a retry may write the same value as its aborted attempt", () => {
     for (
       const history of ["aborted append x 1\n> append x 1\nr x [1]", "aborted w x 1\n> aborted w x 1\n> w x 1\nr x 1"]
     ) expect(found(history)).toBe("strict-serializable")
@@ -112,7 +112,7 @@ describe("outcomes", () => {
     expect(found("aborted append x 1\n> aborted append x 1\n> r x [1]")).toBe("none G1a")
   })
 
-  test("what checked nothing is never ok", () => {
+  test("a history with nothing to check is never ok", () => {
     expect(found("append x 1")).toBe(
       "unknown: no committed transaction has read anything, so there is nothing to check"
     )
@@ -210,13 +210,13 @@ test("a weak level is decided although no time is left for stronger ones, which 
   })
 })
 
-test("only what breaks the level that is asked for is told", () => {
+test("only anomalies that violate the requested level are reported", () => {
   const writeSkew = "r x [], append y 1\nr y [], append x 1"
   expect(found(writeSkew, "snapshot-isolation")).toBe("snapshot-isolation")
   expect(found(writeSkew, "serializable")).toBe("snapshot-isolation G2-item")
 })
 
-test("a circle is told with its transactions, its objects, and why each must come before the next", () => {
+test("a cycle is reported with its transactions, its keys, and the reason for each step", () => {
   const { anomalies: [cycle], placement } = checkTransactions(
     transactionsOf(fromNotation("append x 1, append y 1\nr x [1], r y []"))
   )
@@ -231,7 +231,7 @@ test("a circle is told with its transactions, its objects, and why each must com
   ])
 })
 
-describe("late in a long history", () => {
+describe("an anomaly late in a long history", () => {
   const strongest: Readonly<Record<string, Level | undefined>> = {
     "lost-update": "read-committed",
     "G-single": "read-committed",
@@ -244,7 +244,7 @@ describe("late in a long history", () => {
     (["append", "register"] as const).map((workload) => [name, workload] as const)
   )
   test.each(cases.filter((one) => planted(...one).length > 0))(
-    "%s on %s is found, with nothing else and no more than it takes",
+    "%s on %s is the only anomaly found, and any cycle is short",
     async (plant, workload) => {
       const { anomalies, strongest: found, verdict } = checkTransactions(
         await generated({ workload, plant, transactions: 2_000, clients: 20, open: 0.01 })
@@ -259,12 +259,12 @@ describe("late in a long history", () => {
   )
 })
 
-describe("registers that many write blindly", () => {
+describe("registers with many blind writes", () => {
   /** Of a database that reads old snapshots now and then, or never. */
   const contended = (stale: number, seed: number) =>
     generated({ workload: "register", transactions: 200, clients: 20, keys: 4, writes: 1_000, open: 0.02, stale, seed })
 
-  test("an order is found where there is one, and otherwise it is known that there is none", async () => {
+  test("correct histories pass, stale reads are found, and no history is undecided", async () => {
     const verdicts = await Promise.all(
       [1, 2, 3, 4, 5, 6].map(async (seed) =>
         checkTransactions(await contended(seed % 2 === 0 ? 0.05 : 0, seed)).verdict
@@ -275,12 +275,12 @@ describe("registers that many write blindly", () => {
     expect(verdicts).not.toContain("unknown")
   })
 
-  test("what takes more memory than is allowed isn't begun", async () => {
+  test("a check that would exceed the memory limit is undecided", async () => {
     const { reason, verdict } = checkTransactions(await contended(0, 1), "serializable", Infinity, 1_000)
     expect([verdict, reason]).toEqual(["unknown", "it takes about 1 MiB to decide, and only 0 are allowed"])
   })
 
-  test("when time is over, nothing is decided", async () => {
+  test("a check whose deadline has passed is undecided", async () => {
     const { reason, verdict } = checkTransactions(await contended(0, 1), "serializable", 0)
     expect([verdict, reason]).toEqual(["unknown", "time ran out"])
   })

@@ -1,5 +1,5 @@
 // Goal: an explanation is true, and shows the cause. Method: small histories with the text that a user must see; and
-// random ones, whose explanations are looked up in the history and held to brute force.
+// random ones, whose explanations are checked against the history and by brute force.
 import { describe, expect, test } from "vitest"
 import { anomalyLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
 import { checkTransactions } from "../../../../../check/tools/transactions/decide/check.ts"
@@ -128,7 +128,7 @@ describe("abbreviations keep what matters", () => {
   })
 })
 
-test("a step that the history does not bear out is not stated as a fact", () => {
+test("a step that the history does not confirm is not stated as a fact", () => {
   const history = transactionsOf(fromNotation("r x [], append y 1\nr y [], append x 2"))
   const { anomalies: [found], placement } = checkTransactions(history)
   const cycle = found as Cycle
@@ -145,7 +145,7 @@ describe("against brute force", () => {
     expect(assuming).toBeLessThan(explanations / 100)
   })
 
-  test("a false step, and a missing witness, are found out", () => {
+  test("the audit detects a false step and a missing witness", () => {
     const history = fromNotation("r x 1, r y nil\nw x 1, w y 2")
     const [anomaly] = verifyTransactions(history).anomalies
     const steps = anomaly!.steps.map((step) => ({ ...step, reason: "T1 read x as 1, without the 1 that T2 wrote" }))

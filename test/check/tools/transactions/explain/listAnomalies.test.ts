@@ -1,4 +1,4 @@
-// Goal: a report names each kind of anomaly truly, counts it, and says when there may be more. Method: small histories
+// Goal: a report names each anomaly correctly, counts it, and says when there may be more. Method: small histories
 // of known anomalies, alone and side by side on separate keys.
 import { describe, expect, test } from "vitest"
 import { summaryLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
@@ -23,7 +23,7 @@ const counts = (text: string, level?: Level): Record<string, string> => {
 const beside = (...parts: ReadonlyArray<string>): string =>
   parts.map((part, n) => part.replaceAll(/\b[xy]\b/g, `$&${n}`)).join("\n")
 
-describe("a name is true", () => {
+describe("an anomaly has the correct name", () => {
   test.each<[string, Level, string, string]>([
     ["G-single", "read-committed", "rw wr", "w x 1, w y 1\nw x 2, w y 2\nr x 1, r y 2"],
     ["G-single", "read-committed", "rw wr", "append x 1, append y 1\nr x [], append x 2, r y [1]"],
@@ -113,12 +113,12 @@ describe("every kind is counted", () => {
     })
   })
 
-  test("behind an aborted element", () => {
+  test("in a list that contains an aborted element", () => {
     const history = "aborted append x 9\nappend x 1, append y 1\nr x [9 1], r y []"
     expect(counts(history)).toEqual({ G1a: "1 reads", "G-single": "1 groups" })
   })
 
-  test("through real time", () => {
+  test("in cycles through real time", () => {
     const history = `${beside(abortedRead, writeSkew)}\nappend a 1\n> r a []\n> append b 1\n> r b []`
     expect(counts(history)).toEqual({ G1a: "2 reads", "G2-item": "1 groups", "G-single-realtime": "2 groups" })
   })

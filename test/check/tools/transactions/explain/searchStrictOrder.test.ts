@@ -42,7 +42,7 @@ test("keys that no transaction joins are searched separately", () => {
   expect(verifyTransactions([...fromNotation(`${writes}\nw x 1\nw x 1\n> w x 2\n> r x 1`)]).verdict).toBe("illegal")
 })
 
-test("a transaction that reads only its own repeated writes is no pass", () => {
+test("a transaction that reads only its own repeated writes does not make a history pass", () => {
   expect(verifyTransactions(fromNotation("w x 1, w x 1, r x 1")).verdict).toBe("unknown")
 })
 

@@ -32,14 +32,17 @@ const randomHistory = (random: Random): Transactions => {
   return history
 }
 
-it.each(["read-committed", "strong-session-read-committed"] as const)("agrees with the graph of %s", (level) => {
-  const [random, rung] = [new Random(1), rungOf(level)]
-  const answers = Array.from({ length: 2_000 }, () => {
-    const placement = placeAgain(randomHistory(random), new Deadline(Infinity))
-    const hasOrder = hasOrderOfReads(placement, rung.time === "processes")
-    expect(hasOrder).toBe(cycleIn(placement, concluded(placement, placement.chains), rung) === undefined)
-    return hasOrder
-  })
-  expect(answers.filter((hasOrder) => hasOrder).length).toBeGreaterThan(300)
-  expect(answers.filter((hasOrder) => !hasOrder).length).toBeGreaterThan(300)
-})
+it.each(["read-committed", "strong-session-read-committed"] as const)(
+  "the check without a graph agrees with the dependency graph of %s",
+  (level) => {
+    const [random, rung] = [new Random(1), rungOf(level)]
+    const answers = Array.from({ length: 2_000 }, () => {
+      const placement = placeAgain(randomHistory(random), new Deadline(Infinity))
+      const hasOrder = hasOrderOfReads(placement, rung.time === "processes")
+      expect(hasOrder).toBe(cycleIn(placement, concluded(placement, placement.chains), rung) === undefined)
+      return hasOrder
+    })
+    expect(answers.filter((hasOrder) => hasOrder).length).toBeGreaterThan(300)
+    expect(answers.filter((hasOrder) => !hasOrder).length).toBeGreaterThan(300)
+  }
+)

@@ -1,5 +1,5 @@
-// Goal: running a history once more finds an order exactly where there is one, also where many write the same few objects blindly.
-// Method: random small histories, decided by brute force; and those of a database with many clients.
+// Goal: the replay finds a serial order exactly if one exists. Method: small random histories, compared with brute
+// force.
 import { expect, test } from "vitest"
 import { faultsIn } from "../../../../../check/tools/transactions/graph/readAnomalies.ts"
 import type { Level } from "../../../../../check/tools/transactions/history/levels.ts"
@@ -22,7 +22,7 @@ test.each<["append" | "register", Level, (placement: Placement) => ReturnType<ty
   ["append", "serializable", (placement) => replay(placement, "none")],
   ["register", "serializable", (placement) => replay(placement, "none")]
 ])(
-  "%s, %s: an order is found exactly where there is one; else it is known who can't be put in order",
+  "%s, %s: the replay finds an order exactly if brute force does",
   (workload, level, rerun) => {
     const random = new Random(4)
     const found = { yes: 0, no: 0 }

@@ -1,4 +1,4 @@
-// Goal: whatever way a history of transactions is written, it is read as what it is, or refused with its place.
+// Goal: a history of transactions is read correctly in every notation, or refused with the position of the error.
 import { Buffer } from "node:buffer"
 import { expect, test } from "vitest"
 import { readHistories } from "../../../../../check/tools/linearizability/index.ts"
@@ -38,14 +38,14 @@ test.each(["append", "register"] as const)(
   }
 )
 
-test("names of objects and elements may be anything", async () => {
+test("keys and elements may have any type", async () => {
   const history = await read(
     '{:process "a" :type :invoke :f :txn :value [[:append :x "one"] [:r [1 2] nil]]}\n{:process "a" :type :ok :f :txn :value [[:append :x "one"] [:r [1 2] ["two" -3]]]}'
   )
   expect([history.keyName(0), history.keyName(1), history.versions.length]).toEqual([":x", "[1,2]", 3])
 })
 
-test("independent tests in one, as [key transaction], have objects of their own", async () => {
+test("values of the form [key transaction] give each independent key its own objects", async () => {
   const lines = (
     key: number
   ) => [
@@ -65,7 +65,7 @@ test("independent tests in one, as [key transaction], have objects of their own"
   )
 })
 
-test("plain operations among transactions are transactions of one step, whatever comes first", async () => {
+test("plain operations among transactions are transactions of one step, whichever kind comes first", async () => {
   const plain = [
     "{:process 0, :type :invoke, :f :write, :value [5 1]}",
     "{:process 1, :type :invoke, :f :read, :value [5 nil]}",
@@ -115,7 +115,7 @@ test("the library takes the initial value of registers", () => {
   expect(verdicts.map(({ verdict }) => verdict)).toEqual(["illegal", "ok"])
 })
 
-test("each mistake is named with its line", async () => {
+test("each input error is reported with its line", async () => {
   const error = (...lines: ReadonlyArray<string>) => read(lines.join("\n")).catch((thrown: Error) => thrown.message)
   const event = (type: string, value: string, more = "") =>
     `{:process 0, :type :${type}, :f :txn, :value ${value}${more}}`

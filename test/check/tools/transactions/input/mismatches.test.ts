@@ -1,4 +1,4 @@
-// Goal: among transactions, a compare-and-set that answers false is illegal only if it must have found its value.
+// Goal: among transactions, a compare-and-set that returns false is illegal only if it must have found its value.
 // Method: small histories; and random ones, compared with the linearizability of the same plain operations.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -26,7 +26,7 @@ const txn = (process: number, steps: string, end = "ok") => pair(process, "txn",
 const mismatch = (process: number, from: number | "nil") => pair(process, "cas", `[7 [${from} 99]]`, "ok", "[7 false]")
 const sequential = [...txn(0, "[:w 7 4]"), ...mismatch(1, 4), ...txn(2, "[:r 7 4]")]
 
-test("a false answer is illegal if the register held the expected value during the whole call", async () => {
+test("a result of false is illegal if the register held the expected value during the whole call", async () => {
   const { anomalies: [anomaly], strongest, verdict } = await verify(sequential)
   expect([verdict, strongest, anomaly?.transactions.map(({ line }) => line)]).toEqual(["illegal", undefined, [3, 1]])
   expect(anomaly?.reason).toContain("T2 wrote 4 and ended before T1 began")
@@ -35,13 +35,13 @@ test("a false answer is illegal if the register held the expected value during t
     .toBe("illegal")
 })
 
-test("a false answer is not illegal without real time, or after an open write of another value", async () => {
+test("a result of false is not illegal without real time, or after an open write of another value", async () => {
   expect((await verify(sequential, "serializable")).verdict).toBe("unknown")
   expect((await verify(sequential.slice(1))).verdict).toBe("unknown")
   expect((await verify([...txn(3, "[:w 7 5]", "info"), ...sequential])).verdict).toBe("unknown")
 })
 
-test("a decided verdict is that of the plain operations", async () => {
+test("a decided verdict agrees with the linearizability of the same plain operations", async () => {
   const ends = fc.array(fc.constantFrom("ok", "ok", "fail", "info"), { minLength: 1, maxLength: 4 })
   const times = fc.array(fc.nat(30), { minLength: 6, maxLength: 6 })
   let refuted = 0

@@ -1,4 +1,4 @@
-// Goal: what is inferred about the order of writes is so in every order, and lets one be found where hundreds write blindly at once.
+// Goal: an inferred order of two writes holds in every valid order, and inference decides hundreds of blind writers.
 // Method: random small histories, decided by brute force; and one of a database with 300 clients.
 import { Buffer } from "node:buffer"
 import { expect, test } from "vitest"

@@ -1,5 +1,5 @@
-// Goal: the search that learns finds a way exactly where there is one. Method: random clauses and random arrows between a few
-// nodes, small enough to try everything.
+// Goal: the SAT solver and the incremental topological order are correct. Method: random clauses and random graphs,
+// small enough for brute force.
 import { expect, test } from "vitest"
 import { Deadline } from "../../../../../check/tools/transactions/history/Deadline.ts"
 import { contraryOf, satisfy } from "../../../../../check/tools/transactions/search/satSolver.ts"
@@ -36,7 +36,7 @@ const isSatisfiable = (variables: number, wrong: ReadonlyArray<ReadonlyArray<Lit
   return false
 }
 
-test("clauses are satisfied exactly where they can be", () => {
+test("the solver finds an assignment exactly if the clauses are satisfiable", () => {
   const random = new Random(1)
   const found = { yes: 0, no: 0 }
   for (let n = 0; n < 500; n++) {
@@ -52,7 +52,7 @@ test("clauses are satisfied exactly where they can be", () => {
   expect(Math.min(found.yes, found.no)).toBeGreaterThan(50)
 })
 
-test("the order of nodes keeps all edges forward, and refuses just those that close a circle", () => {
+test("the topological order keeps all edges forward, and refuses exactly those that close a cycle", () => {
   const random = new Random(2)
   const size = 12
   const order = new TopologicalOrder({

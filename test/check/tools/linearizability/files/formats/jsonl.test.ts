@@ -26,12 +26,12 @@ const expectAgreement = async (lines: ReadonlyArray<string>): Promise<void> =>
 const write = (key: string, value: string): string =>
   `{"client": 1, "op": "write", "key": ${key}, "value": ${value}, "call": 1, "return": 2}`
 
-test.each(["client", "key", "return"])("lines without %s", async (field) => {
+test.each(["client", "key", "return"])("both readers agree on lines without %s", async (field) => {
   const line = JSON.stringify({ ...JSON.parse(write('"k"', "1")), [field]: undefined })
   await expectAgreement([line, line])
 })
 
-test("escapes in keys and values, and spaces in arrays", async () => {
+test("both readers agree on escapes in keys and values, and on spaces in arrays", async () => {
   const codes = "0000 000a 0022 005c 007f 0080 00e9 00E9 07ff 0800 2028 d7ff d83d de00 dfff e000 ffff".split(" ")
   const parts = ["", "é", ", ", "\\n", "\\/", '\\"', "\\\\", "u00e9", ...codes.map((code) => `\\u${code}`)]
   for (const first of [...parts, "\\u4e2d".repeat(1400)]) {
