@@ -3,6 +3,7 @@ import type { NodeServices } from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { loadModels } from "../models/table/load.ts"
 import type { ModelSpec, RaftSpec } from "../models/table/Table.ts"
+import { leastRuns as leastSystemRuns } from "../runs/simulation/system/EventCoverage.ts"
 import type { Trace } from "../runs/trace/Format.ts"
 import { solversOf } from "../tools/support/lanes.ts"
 import type { Scheduled } from "./inLanes.ts"
@@ -83,7 +84,7 @@ export const planOf = (
       quick(inThread("recorded")),
       ...executions,
       ...simulations,
-      inThread({ row: "system", runs: scaled(options, 30, 60, 3_000) }),
+      inThread({ row: "system", runs: scaled(options, leastSystemRuns, 60, 3_000) }),
       ...(["replicas", "rules", "statistic", "recovery", "refinement", "crash"] as const).map(inThread),
       ...(["bruteForce", "transactions", "watched"] as const).map(inThread),
       inThread({ row: "progress", models: liveness.alone }),

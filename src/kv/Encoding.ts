@@ -1,5 +1,5 @@
 /**
- * Requests as the opaque values of log entries, and the state as the opaque pieces of a snapshot. Both are words (`Words.ts`).
+ * Requests as the opaque values of log entries, and the state as the opaque pieces of a snapshot. Both are words (`Netstrings.ts`).
  *
  *     request   = time "open" timeout
  *               | time operation session seq first key text*     the operation's texts (cas: to, and from unless it is null;

@@ -1,10 +1,9 @@
 // Goal: imports point one way, so that a reader of one directory need not know those above it. Method: read every import.
-import { globSync, readFileSync } from "node:fs"
-import { dirname, join, posix, sep } from "node:path"
-import { fileURLToPath } from "node:url"
+import { dirname, posix } from "node:path"
 import { expect, it } from "vitest"
-
-const root = fileURLToPath(new URL("../../", import.meta.url))
+import { crossesParts, guideOf, importedFrom, partOf, parts, publicFilesIn, publicFilesOf, shared } from "./parts.ts"
+import { allImports as all, files, importsOf, isIn, read, tops } from "./readImports.ts"
+import type { Import } from "./readImports.ts"
 
 const pure = ["src/raft", "src/kv", "src/shards"]
 const tools = ["check/tools"]
@@ -34,22 +33,8 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "bench": { rooms: [...checks, "cli", "test/support"], packages: true },
   "test": { rooms: [...checks, "cli", "examples", "bench"], packages: true }
 }
-const tops = ["src", "check", "cli", "examples", "bench", "test"]
 
-const isIn = (file: string, room: string): boolean => `${file}/`.startsWith(`${room}/`)
 const isOurs = (target: string): boolean => tops.some((top) => isIn(target, top))
-
-interface Import {
-  readonly file: string
-  /** A file of the project, or the name of a package. */
-  readonly target: string
-}
-
-const importsOf = (file: string, text: string): ReadonlyArray<Import> =>
-  [...text.matchAll(/(?:^(?:import|export)[^"'`;]*? from |^import |import\()"([^"]+)"/gm)].map(([, name]) => ({
-    file,
-    target: name!.startsWith(".") ? posix.join(posix.dirname(file), name!).replace(/\?.*/, "") : name!
-  }))
 
 const isWrong = ({ file, target }: Import): boolean => {
   const from = Object.keys(rooms).find((room) => isIn(file, room))
@@ -82,10 +67,6 @@ const circles = (imports: ReadonlyArray<Import>): ReadonlyArray<string> => {
   return found
 }
 
-const files = globSync(`{${tops.join(",")}}/**/*.{ts,tsx}`, { cwd: root }).map((name) => name.split(sep).join("/"))
-const read = (file: string): string => readFileSync(join(root, file), "utf8")
-const all: ReadonlyArray<Import> = files.flatMap((file) => importsOf(file, read(file)))
-
 /** The entry points that a file starts or bundles by a path that is not relative to that file. */
 const started: Readonly<Record<string, ReadonlyArray<string>>> = {
   "check/playground/build/bundles.ts": [
@@ -113,6 +94,36 @@ it("imports point one way, and the pure rooms import no package", () => {
   expect(all.length).toBeGreaterThan(1000)
   expect(all.filter(isWrong).map(({ file, target }) => `${file}: ${target}`)).toEqual([])
   expect(files.filter((file) => file.endsWith(".test.ts") && !isIn(file, "test") && !isIn(file, "examples"))).toEqual([])
+})
+
+const privateImports = (imports: ReadonlyArray<Import>, allowed: ReadonlyArray<string>): ReadonlyArray<string> =>
+  imports.filter((one) => crossesParts(one) && !allowed.includes(one.target))
+    .map(({ file, target }) => `${file} imports ${target}, which ${guideOf(partOf(target)!)} does not list as public`)
+
+it("a part imports only those files of another part that the other's guide lists", () => {
+  expect(privateImports(all, Object.keys(parts).flatMap(publicFilesOf))).toEqual([])
+})
+
+it.for(Object.keys(parts))("the guide of the part '%s' lists only files that another part imports", (part) => {
+  const imported = importedFrom(part)
+  expect(publicFilesOf(part).filter((file) => !imported.includes(file))).toEqual([])
+})
+
+it("each file in src and check belongs to a part, or is a shared helper", () => {
+  const sources = files.filter((file) => isIn(file, "src") || isIn(file, "check"))
+  expect(sources.filter((file) => partOf(file) === undefined && !shared.some((path) => isIn(file, path)))).toEqual([])
+})
+
+it("an import of another part's private file is noticed, except in a test", () => {
+  const allowed = publicFilesIn("```text public\nsrc/shell: A.ts\n    B.ts\nsrc/shell/resp: C.ts\n```\n")
+  expect(allowed).toEqual(["src/shell/A.ts", "src/shell/B.ts", "src/shell/resp/C.ts"])
+  const isRefused = (file: string, target: string) => privateImports([{ file, target }], allowed).length > 0
+  expect(isRefused("src/replica/X.ts", "src/shell/B.ts")).toBe(false)
+  expect(isRefused("src/replica/X.ts", "src/shell/C.ts")).toBe(true)
+  expect(isRefused("cli/X.ts", "src/shell/C.ts")).toBe(true)
+  expect(isRefused("check/models/X.ts", "check/models/proof/Y.ts")).toBe(true)
+  expect(isRefused("src/shell/resp/X.ts", "src/shell/C.ts")).toBe(false)
+  expect(isRefused("test/X.ts", "src/shell/C.ts")).toBe(false)
 })
 
 it("no folders import each other in a circle", () => {

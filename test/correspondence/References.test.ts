@@ -1,10 +1,11 @@
 // Goal: whoever follows a reference of a page or a comment arrives. Method: find references in the texts, and look.
-import { globSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, expect, test } from "vitest"
 import { helpNotes } from "../../cli/helpNotes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 import { root, texts, thisProject } from "./dangling.ts"
+import { guideOf, parts } from "./parts.ts"
 import { findDangling } from "./References.ts"
 import type { Project } from "./References.ts"
 
@@ -48,16 +49,12 @@ test("a reference to what isn't there is noticed, with its line", () => {
   ])
 })
 
-test("docs/README.md lists every page, architecture.md every directory, and tla.md every module", () => {
+test("docs/README.md lists every page, and tla.md every module", () => {
   const missing = (page: string, names: ReadonlyArray<string>) => {
     const text = readFileSync(join(root, page), "utf8")
     return names.filter((name) => !text.includes(name))
   }
   expect(missing("docs/README.md", globSync("*/*.md", { cwd: join(root, "docs") }))).toEqual([])
-  for (const top of ["src", "check", "check/tools", "check/models", "check/playground", "check/runs"]) {
-    const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
-    expect(missing("docs/internals/architecture.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
-  }
   const guide = readFileSync(join(root, "docs/learn/tla.md"), "utf8").split(/^## /m).find((part) =>
     part.startsWith("Reading order")
   )!
@@ -65,6 +62,20 @@ test("docs/README.md lists every page, architecture.md every directory, and tla.
   expect(modules).toEqual(
     readdirSync(join(root, "spec")).filter((name) => name.endsWith(".tla")).map((name) => name.slice(0, -4)).sort()
   )
+})
+
+test("architecture.md links to the guide of each part, and the guides name every directory", () => {
+  const read = (page: string) => readFileSync(join(root, page), "utf8")
+  const architecture = read("docs/internals/architecture.md")
+  expect(Object.keys(parts).map(guideOf).filter((guide) => !architecture.includes(`(../../${guide})`))).toEqual([])
+  const tops = ["src", "src/shell", "check", "check/tools", "check/models", "check/playground", "check/runs"]
+  const unnamed = tops.flatMap((top) => {
+    const text = architecture + (existsSync(join(root, top, "README.md")) ? read(`${top}/README.md`) : "")
+    return readdirSync(join(root, top), { withFileTypes: true })
+      .filter((one) => one.isDirectory() && !new RegExp(`\`(${top}/)?${one.name}[/\`]`).test(text))
+      .map(({ name }) => `${top}/${name}`)
+  })
+  expect(unnamed).toEqual([])
 })
 
 test("docs/reference/commands.md lists every command", () => {

@@ -19,6 +19,12 @@ export const root = fileURLToPath(new URL("../../", import.meta.url))
 export const guides: ReadonlyArray<string> = globSync(["README.md", "docs/learn/*.md"], { cwd: root })
   .sort()
 
+/** The manual, and the guides beside the source. */
+export const pages: ReadonlyArray<string> = globSync(
+  ["README.md", "docs/**/*.md", "{check,cli,spec,src,test}/**/README.md"],
+  { cwd: root }
+).sort()
+
 export interface Block {
   /** The page's path in the project. */
   readonly page: string

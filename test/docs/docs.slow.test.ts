@@ -1,11 +1,20 @@
 // Goal: the manual's examples work as shown. Method: type-check and run their examples (Page.ts).
-import { globSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
-import { blocksIn, blocksOf, commandLines, folder, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
+import {
+  blocksIn,
+  blocksOf,
+  commandLines,
+  folder,
+  pages,
+  promised,
+  root,
+  runCommand,
+  runModule,
+  typeErrors
+} from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 
-const pages = ["README.md", ...globSync("docs/**/*.md", { cwd: root }).sort()]
 const modules = pages.flatMap(blocksOf).filter(({ language }) => language === "ts")
 const commands = pages.flatMap(blocksOf).filter(({ info, language }) => language === "sh" && info === "")
 

@@ -1,8 +1,8 @@
 // Goal: the manual has one spelling, Oxford's: behaviour and modelled, but recognize.
-import { globSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { root } from "./Page.ts"
+import { pages, root } from "./Page.ts"
 
 const otherSpellings = [
   "(behavi|col|neighb|hon|fav|flav)or(s|ed|ing|al|ite)?",
@@ -18,8 +18,7 @@ const misspelledIn = (page: string): ReadonlyArray<string> =>
   page.replace(/```.*?```|`[^`]*`|\]\([^)]*\)/gs, " ").match(misspelled) ?? []
 
 test("the pages have Oxford spelling", () => {
-  const pages = ["README.md", "CONTRIBUTING.md", ...globSync("docs/**/*.md", { cwd: root })]
-  const found = pages.flatMap((page) =>
+  const found = [...pages, "CONTRIBUTING.md"].flatMap((page) =>
     misspelledIn(readFileSync(join(root, page), "utf8")).map((word) => `${page}: ${word}`)
   )
   expect(found).toEqual([])

@@ -1,6 +1,6 @@
 // Goal: a pin never outlives a change to what the proof reads. Method: change one input at a time.
 import { expect, test } from "vitest"
-import { inputsDigest } from "../../../../check/models/proof/pin.ts"
+import { inputsDigest, loadPin } from "../../../../check/models/proof/pin.ts"
 import { projectSources } from "../../../../check/models/proof/projectSources.ts"
 
 const digestWith = (file: string, line: string) =>
@@ -18,4 +18,8 @@ test.for([
 test("the digest covers Z3's version, and no comment of the specification", () => {
   expect(inputsDigest(projectSources, "0.0.0")).not.toBe(inputsDigest())
   expect(digestWith("spec/Commit.tla", "\\* a comment\n")).toBe(inputsDigest())
+})
+
+test("the committed pin was made for the current sources", () => {
+  expect(loadPin()?.inputs, "the proof's pin is stale: run `lockstep prove --pin`").toBe(inputsDigest())
 })
