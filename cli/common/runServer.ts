@@ -180,7 +180,10 @@ export const serving = (flags: ServingFlags) =>
           return
         if (how.type === "removed")
           return yield* new Ending({ ending: "removed", message: `${id} was removed from the cluster` })
-        yield* log(how.id, `${how.id} replaces ${id}`)
+        yield* log(
+          how.id,
+          how.id === id ? `${id} restarts, because its log has lost its end` : `${how.id} replaces ${id}`
+        )
         id = how.id
       }
     }).pipe(Effect.provide(logs))

@@ -49,6 +49,15 @@ export interface Durable extends Omit<Persistent, "snapshot"> {
   readonly snapshot: Snapshot | null
 }
 
+/** Where the durable records end. All numbers are 0 before the first record. */
+export interface StoredEnd {
+  /** The last record's. */
+  readonly sequence: number
+  /** The current term, and the last index of the log or its snapshot. */
+  readonly term: Term
+  readonly index: Index
+}
+
 export interface Fault {
   /**
    * `corrupt`: what is stored isn't what was written. `foreign`: it isn't ours, or of another version.
@@ -79,4 +88,11 @@ export class Storage extends Context.Service<Storage, {
    * needn't wait for a large state then. It promises nothing, and a record may have a snapshot that was never staged.
    */
   readonly stage: (data: Snapshot["data"]) => Effect.Effect<void, StorageError>
+  /** Never ahead of what is durable, and never behind a save that has succeeded. It does not wait for the disk. */
+  readonly end: Effect.Effect<StoredEnd>
+  /**
+   * Completes once a save has begun a new part of the storage since the last call, of which there is one at a time: the
+   * first save after opening, a save with a snapshot, the save after that, or the first save in a segment.
+   */
+  readonly newSegment: Effect.Effect<void>
 }>()("lockstep/shell/Storage") {}

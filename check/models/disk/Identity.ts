@@ -7,15 +7,19 @@ import {
   Begin,
   Blank,
   CanVouch,
+  Confront,
   Enough,
+  IsOutdated,
   KnownOf,
   markLength,
   MayHaveForgotten,
+  RecordEnd,
+  Renew,
   Unknown,
   Used,
   WriteDown
 } from "../../../src/shell/identity/DiskIdentity.ts"
-import type { Folder, Known } from "../../../src/shell/identity/DiskIdentity.ts"
+import type { Folder, Known, Position } from "../../../src/shell/identity/DiskIdentity.ts"
 import type { Predicate } from "../../tools/explorer/Model.ts"
 
 /** The fields are explained in `InitSeat` of the specification. */
@@ -23,6 +27,10 @@ export interface Seat {
   readonly up: boolean
   readonly folder: Folder
   readonly promises: number
+  readonly heard: number
+  readonly found: number
+  readonly told: number
+  readonly exposed: number
   readonly vouched: ReadonlyArray<ServerId>
   readonly starts: number
   readonly promised: number
@@ -37,7 +45,18 @@ export interface IdentityWorld {
   readonly copy: Copy
 }
 
-export const InitSeat: Seat = { up: false, folder: Blank, promises: 0, vouched: [], starts: 0, promised: 0 }
+export const InitSeat: Seat = {
+  up: false,
+  folder: Blank,
+  promises: 0,
+  heard: 0,
+  found: 0,
+  told: 0,
+  exposed: 0,
+  vouched: [],
+  starts: 0,
+  promised: 0
+}
 
 export const NoCopy: Copy = { of: "", folder: Blank, promises: 0 }
 
@@ -74,38 +93,55 @@ const othersOf = (w: IdentityWorld, s: ServerId): ReadonlyArray<ServerId> =>
 const isKnown = (known: Known | undefined, of: Folder): boolean =>
   known?.starts === of.starts && known.mark === KnownOf(of).mark
 
+const talks = ({ folder, promises, up }: Seat): boolean => up && !IsOutdated(folder, promises)
+
+const positionAt = (n: number): Position => ({ term: 1 + Math.floor(n / 2), index: 1 + n % 2 })
+
+/** Whether a peer that can be reached has recorded this start. */
+const isHeard = (w: IdentityWorld, s: ServerId): boolean =>
+  othersOf(w, s).some((j) => talks(w.servers[j]!) && isKnown(w.servers[j]!.folder.book[s], w.servers[s]!.folder))
+
+const down: Partial<Seat> = { up: false, vouched: [], found: 0, told: 0 }
+
 const StartAction: Action = (w, s) => {
-  const { folder, starts, up } = w.servers[s]!
-  return up
-    ? []
-    : [withSeat(w, s, { up: true, starts: starts + 1, vouched: [], folder: Begin(folder, markOf(starts + 1)) })]
+  const { folder, heard, promises, starts, up } = w.servers[s]!
+  if (up) return []
+  return [withSeat(w, s, {
+    up: true,
+    starts: starts + 1,
+    vouched: [],
+    found: promises,
+    told: heard,
+    exposed: 0,
+    folder: RecordEnd(Begin(folder, markOf(starts + 1)), promises)
+  })]
 }
 
 const StopAction: Action = (w, s) => {
-  const { folder, up } = w.servers[s]!
-  return up ? [withSeat(w, s, { up: false, vouched: [], folder: { ...folder, stopped: true } })] : []
+  const { folder, promises, up } = w.servers[s]!
+  return up ? [withSeat(w, s, { ...down, exposed: 0, folder: { ...RecordEnd(folder, promises), stopped: true } })] : []
 }
 
-const KillAction: Action = (w, s) => w.servers[s]!.up ? [withSeat(w, s, { up: false, vouched: [] })] : []
+const KillAction: Action = (w, s) => w.servers[s]!.up ? [withSeat(w, s, down)] : []
 
 const MeetAction: Action = (w, s) => {
-  const { folder, up } = w.servers[s]!
-  if (!up) return []
+  const { folder } = w.servers[s]!
+  if (!talks(w.servers[s]!)) return []
   return othersOf(w, s).flatMap((j) => {
     const other = w.servers[j]!
     const known = other.folder.book[s] ?? Unknown
-    if (!other.up || isKnown(known, folder) || MayHaveForgotten(folder, known) || !CanVouch(other.folder, known))
+    if (!talks(other) || isKnown(known, folder) || MayHaveForgotten(folder, known) || !CanVouch(other.folder, known))
       return []
     return [withSeat(w, j, { folder: WriteDown(other.folder, s, KnownOf(folder)) })]
   })
 }
 
 const WelcomeAction: Action = (w, s) => {
-  const { folder, up, vouched } = w.servers[s]!
-  if (!up || folder.standing === "counts") return []
+  const { folder, vouched } = w.servers[s]!
+  if (!talks(w.servers[s]!) || folder.standing === "counts") return []
   return othersOf(w, s).flatMap((j) => {
     const other = w.servers[j]!
-    if (!other.up || vouched.includes(j) || !isKnown(other.folder.book[s], folder)) return []
+    if (!talks(other) || vouched.includes(j) || !isKnown(other.folder.book[s], folder)) return []
     const known = folder.book[j] ?? Unknown
     if (MayHaveForgotten(other.folder, known) || !CanVouch(folder, known)) return []
     const all = [...vouched, j].sort()
@@ -117,17 +153,40 @@ const WelcomeAction: Action = (w, s) => {
   })
 }
 
+const TellAction: Action = (w, s) => {
+  const seat = w.servers[s]!
+  if (!talks(seat) || !isHeard(w, s)) return []
+  const folder = Confront(seat.folder, positionAt(seat.found), positionAt(seat.told))
+  const promised = seat.found < seat.told ? seat.promises + 1 : seat.promised
+  return folder === seat.folder && promised === seat.promised ? [] : [withSeat(w, s, { folder, promised })]
+}
+
 const PromiseAction: Action = (w, s) => {
-  const { folder, promised, promises, up } = w.servers[s]!
-  const isHeard = othersOf(w, s).some((j) => w.servers[j]!.up && isKnown(w.servers[j]!.folder.book[s], folder))
-  return up && folder.standing === "counts" && isHeard
-    ? [withSeat(w, s, { promised: promised + 1, promises: promises + 1 })]
-    : []
+  const { exposed, folder, heard, promised, promises } = w.servers[s]!
+  if (!talks(w.servers[s]!) || folder.standing !== "counts" || !isHeard(w, s)) return []
+  return [withSeat(w, s, {
+    promised: promised + 1,
+    promises: promises + 1,
+    exposed: exposed + 1,
+    heard: Math.max(heard, promises + 1)
+  })]
+}
+
+const SegmentAction: Action = (w, s) => {
+  const { exposed, folder, promises, up } = w.servers[s]!
+  return up && exposed > 0 ? [withSeat(w, s, { exposed: 0, folder: RecordEnd(folder, promises) })] : []
+}
+
+const CutAction: Action = (w, s) => {
+  const { exposed, promised, promises, up } = w.servers[s]!
+  return Array.from({ length: up ? 0 : promises }, (_, n) => n + 1).map((lost) =>
+    withSeat(w, s, { promises: promises - lost, promised: promised - (lost <= exposed ? lost : 0), exposed: 0 })
+  )
 }
 
 const WipeAction: Action = (w, s) => {
   const { folder, up } = w.servers[s]!
-  return up || folder.starts === 0 ? [] : [withSeat(w, s, { folder: Blank, promises: 0 })]
+  return up || folder.starts === 0 ? [] : [withSeat(w, s, { folder: Blank, promises: 0, heard: 0, exposed: 0 })]
 }
 
 const CopyAction: Action = (w, s) => {
@@ -137,16 +196,18 @@ const CopyAction: Action = (w, s) => {
 
 const PutBackAction: Action = (w, s) => {
   const { folder, of, promises } = w.copy
-  return w.servers[s]!.up || of !== s ? [] : [{ ...withSeat(w, s, { folder, promises }), copy: NoCopy }]
+  return w.servers[s]!.up || of !== s
+    ? []
+    : [{ ...withSeat(w, s, { folder, promises, heard: 0, exposed: 0 }), copy: NoCopy }]
 }
 
 const ReplaceAction: Action = (w, s) => {
   const { folder, up } = w.servers[s]!
-  if (!up || folder.standing === "counts") return []
+  if (!up || (folder.standing === "counts" && talks(w.servers[s]!))) return []
   const used = Object.fromEntries(othersOf(w, s).map((j) => [j, Used]))
   const seats = Object.fromEntries(
     Object.entries(w.servers).map(([j, seat]): [ServerId, Seat] => {
-      if (j === s) return [j, { ...seat, promises: 0, promised: 0, vouched: [], folder: { ...folder, book: used } }]
+      if (j === s) return [j, { ...InitSeat, up, starts: seat.starts, folder: { ...Renew(folder), book: used } }]
       const { [s]: _, ...book } = seat.folder.book
       return [j, { ...seat, folder: { ...seat.folder, book } }]
     })
@@ -176,7 +237,10 @@ export const Actions: ReadonlyArray<{
   { name: "KillAction", restless: true, outcomes: KillAction },
   { name: "MeetAction", outcomes: MeetAction },
   { name: "WelcomeAction", outcomes: WelcomeAction },
+  { name: "TellAction", restless: true, outcomes: TellAction },
   { name: "PromiseAction", spends: "promises", restless: true, outcomes: PromiseAction },
+  { name: "SegmentAction", restless: true, outcomes: SegmentAction },
+  { name: "CutAction", spends: "wipes", restless: true, outcomes: CutAction },
   { name: "WipeAction", spends: "wipes", restless: true, outcomes: WipeAction },
   { name: "CopyAction", spends: "clones", restless: true, outcomes: CopyAction },
   { name: "PutBackAction", outcomes: PutBackAction },
@@ -198,18 +262,21 @@ export const properties = (budgets: Left): ReadonlyArray<Property> => [
   state(
     "NothingIsForgotten",
     ({ servers }) =>
-      Object.values(servers).every(({ folder, promised, promises, up }) =>
-        !up || folder.standing !== "counts" || promises === promised
+      Object.values(servers).every((seat) =>
+        !talks(seat) || seat.folder.standing !== "counts" || seat.promises === seat.promised
       )
   ),
   {
     name: "OnlyLossIsRefused",
     reads: "world",
-    holds: ({ actors: [w], left }) =>
-      (["wipes", "clones", "replacements"] as const).some((budget) => left[budget] !== budgets[budget])
-      || Object.entries(w!.servers).every(([s, { folder, up }]) =>
-        !up || Object.values(w!.servers).every((other) => !MayHaveForgotten(folder, other.folder.book[s] ?? Unknown))
-      )
+    holds: ({ actors: [w], left }) => {
+      if (left["wipes"] !== budgets.wipes) return true
+      if (Object.values(w!.servers).some(({ folder, promises }) => IsOutdated(folder, promises))) return false
+      return (["clones", "replacements"] as const).some((budget) => left[budget] !== budgets[budget])
+        || Object.entries(w!.servers).every(([s, { folder, up }]) =>
+          !up || Object.values(w!.servers).every((other) => !MayHaveForgotten(folder, other.folder.book[s] ?? Unknown))
+        )
+    }
   }
 ]
 
@@ -223,6 +290,16 @@ export const sometimes: ReadonlyMap<string, Property> = new Map(([
         up && promised > 0 && folder.starts === 1
         && Object.values(servers).some((other) => MayHaveForgotten(folder, other.folder.book[s] ?? Unknown))
       )
+  ),
+  state(
+    "ShortenedIsRefused",
+    ({ servers }) => Object.values(servers).some((seat) => seat.up && !talks(seat) && !seat.folder.outdated)
+  ),
+  state("PeerShowsLoss", ({ servers }) => Object.values(servers).some(({ folder }) => folder.outdated)),
+  state(
+    "LossGoesUnnoticed",
+    ({ servers }) =>
+      Object.values(servers).some((seat) => talks(seat) && seat.found < seat.told && seat.promises > seat.found)
   ),
   {
     name: "MovedCounts",

@@ -74,7 +74,7 @@ export const identity: Family<IdentitySpec, IdentityWorld> = {
   bounds: {
     starts: budget("starts", "server starts"),
     promises: budget("promises", "promises made by servers"),
-    wipes: budget("wipes", "wiped data directories"),
+    wipes: budget("wipes", "wiped data directories and shortened logs"),
     clones: budget("clones", "copies of data directories"),
     replacements: budget("replacements", "server replacements")
   },

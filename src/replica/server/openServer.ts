@@ -13,6 +13,7 @@ import { presentId } from "../../shell/startup/Identity.ts"
 import { logStart } from "../../shell/startup/Ports.ts"
 import { layerProcessHealth } from "../../shell/monitoring/ProcessHealth.ts"
 import { Mail } from "../../shell/Transport.ts"
+import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
 import { problemOf } from "../machine/problemOf.ts"
 import { replayGuard } from "../replay/replayGuard.ts"
@@ -51,8 +52,15 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
   const started = Effect.gen(function*() {
     for (let life = first;;) {
       const next = yield* Effect.raceFirst(life.replica.started, life.adopted)
-      if (typeof next !== "string") return next
-      yield* Effect.annotateLogs(Effect.logInfo(`${next} replaces ${life.replica.id}`), { server: next })
+      const { id } = life.replica
+      if (typeof next !== "string") {
+        // A replica starts at most once, so the program must restart. The server then waits for its replacement.
+        const reason = `its log has lost its end. Restart it, and run lockstep admin replace ${serverNameOf(id)}`
+        yield* Effect.forkIn(Effect.map(life.adopted, () => next.fail(new Error(reason))), life.scope)
+        return next
+      }
+      const news = next === id ? `${id} restarts, because its log has lost its end` : `${next} replaces ${id}`
+      yield* Effect.annotateLogs(Effect.logInfo(news), { server: next })
       yield* Scope.close(life.scope, Exit.void)
       life = yield* Effect.orDie(begin(next))
       lasting.restart(life)

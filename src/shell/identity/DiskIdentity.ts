@@ -1,9 +1,10 @@
 /**
  * The rules of disk identity. A server's promises are stored on its disk, so no other disk may count for that server.
  * Each start appends a random token (a mark) to the disk, and peers record the latest token. A disk that lacks this
- * token is a different disk or an older copy. Twin of the first part of spec/Identity.tla.
+ * token is a different disk or an older copy. The end of the log belongs to the identity too: a disk whose log is
+ * shorter than it was is outdated. Twin of the first part of spec/Identity.tla.
  */
-import type { ServerId } from "../../raft/Server.ts"
+import type { Index, ServerId, Term } from "../../raft/Server.ts"
 
 /** A server's record of a peer's disk. */
 export interface Known {
@@ -12,6 +13,12 @@ export interface Known {
   /** The number and the mark of the peer's last known start; 0 and "" if none is known. */
   readonly starts: number
   readonly mark: string
+}
+
+/** A server's current term, and an index of its log. */
+export interface Position {
+  readonly term: Term
+  readonly index: Index
 }
 
 /** The identity state of a data directory: its own disk identity, and its records of peers. */
@@ -28,6 +35,10 @@ export interface Folder {
   readonly stopped: boolean
   /** The files are a copy of those that the server wrote. */
   readonly copied: boolean
+  /** The `sequence` of a record that the directory's log has durably had; 0 if none is recorded. */
+  readonly end: number
+  /** A peer has shown that the log lacks an acknowledged entry. */
+  readonly outdated: boolean
   /** The records of peers, by id. Nothing is known about a peer without a record. */
   readonly book: Readonly<Record<ServerId, Known>>
 }
@@ -37,7 +48,16 @@ export const Unknown: Known = { used: false, starts: 0, mark: "" }
 /** The record of a peer that has used a disk which this server has never seen. */
 export const Used: Known = { used: true, starts: 0, mark: "" }
 
-export const Blank: Folder = { starts: 0, marks: "", standing: "new", stopped: false, copied: false, book: {} }
+export const Blank: Folder = {
+  starts: 0,
+  marks: "",
+  standing: "new",
+  stopped: false,
+  copied: false,
+  end: 0,
+  outdated: false,
+  book: {}
+}
 
 /** The length of a mark, in characters. */
 export const markLength = 4
@@ -58,7 +78,7 @@ const markAt = ({ marks, starts }: Pick<Folder, "marks" | "starts">, n: number):
  */
 export const Begin = (f: Folder, mark: string): Folder =>
   f.copied && !f.stopped
-    ? { ...f, starts: 1, marks: mark, standing: "new", copied: false }
+    ? { ...f, starts: 1, marks: mark, standing: "new", copied: false, end: 0, outdated: false }
     : {
       ...f,
       starts: f.starts + 1,
@@ -101,3 +121,27 @@ export const WriteDown = (f: Folder, j: ServerId, known: Known): Folder => ({ ..
  */
 export const Enough = ({ standing }: Pick<Folder, "standing">, many: number, others: number): boolean =>
   standing === "moved" ? others === many - 1 : 2 * others >= many - 1 + Math.floor((many - 1) / 2)
+
+/**
+ * Whether the directory's log, whose last record has the number `end`, has lost its end. The numbers of records only
+ * grow, also when a record truncates a conflicting suffix or installs a snapshot.
+ */
+export const IsOutdated = (f: Folder, end: number): boolean => f.outdated || end < f.end
+
+/** The state once the record with this number is durable. A shorter log never erases the evidence against it. */
+export const RecordEnd = (f: Folder, end: number): Folder => IsOutdated(f, end) ? f : { ...f, end }
+
+/**
+ * Whether a log with this current term and last index can be that of a follower which has acknowledged that index in
+ * that term. Only the leader of a later term may truncate the entry, and the follower saves that term with the
+ * truncation.
+ */
+export const Reaches = (log: Position, acknowledged: Position): boolean =>
+  log.term > acknowledged.term || (log.term === acknowledged.term && log.index >= acknowledged.index)
+
+/** The state of a directory that started with `log`, once a peer has said what it acknowledged before that start. */
+export const Confront = (f: Folder, log: Position, acknowledged: Position): Folder =>
+  Reaches(log, acknowledged) ? f : { ...f, outdated: true }
+
+/** The state under a new id, which has promised nothing. */
+export const Renew = (f: Folder): Folder => ({ ...f, standing: "new", end: 0, outdated: false })

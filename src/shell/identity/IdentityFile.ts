@@ -32,6 +32,9 @@ const Stored = Schema.Struct({
     marks: Schema.String,
     standing: Schema.Literals(["new", "counts", "moved"]),
     stopped: Schema.Boolean,
+    /** Older versions ignore these two fields, and drop them at their next start. */
+    end: Schema.optionalKey(Count),
+    outdated: Schema.optionalKey(Schema.Boolean),
     /** The file system's identity of this file, which differs for a copy. */
     file: Schema.String,
     book: Schema.Record(Schema.String, Schema.Struct({ used: Schema.Boolean, starts: Count, mark: Schema.String }))

@@ -7,6 +7,8 @@ import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
+import type { GroupId } from "../Transport.ts"
+import type { Position } from "./DiskIdentity.ts"
 
 /** The disk identity that each side sends in the handshake. */
 export interface Disk {
@@ -21,9 +23,14 @@ export interface Disk {
   readonly blank: boolean
 }
 
+/** For each group, the latest entry that a follower has acknowledged, and the term in which it did. */
+export type Acknowledged = ReadonlyArray<readonly [GroupId, Position]>
+
 /** A peer's id and disk identity. Older versions send no disk identity. */
 export interface Introduction extends Partial<Disk> {
   readonly id: ServerId
+  /** In a welcome: what this server acknowledged to the peer before its present start. */
+  readonly acknowledged?: Acknowledged
 }
 
 /** The part of the membership that admission depends on. */
@@ -65,7 +72,10 @@ export class Admission extends Context.Service<Admission, {
   readonly counts: Effect.Effect<void>
   /** The peers that have yet to record this disk. Admission may need only some of them. */
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
-  /** Completes with the id that this server has adopted. The server must restart under that id. */
+  /**
+   * Completes with the id under which the server must restart: one that it has adopted, or its own once a peer has
+   * shown that its log has lost its end.
+   */
   readonly adopted: Effect.Effect<ServerId>
 }>()("lockstep/shell/Standing") {}
 

@@ -9,9 +9,10 @@ import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import type { ServerId } from "../../raft/Server.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
-import type { StorageError } from "../Storage.ts"
+import { StorageError } from "../Storage.ts"
 import { replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
+import { defaultGroup } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName, Owned } from "./IdentityFile.ts"
@@ -19,17 +20,24 @@ import {
   Begin,
   Blank,
   CanVouch,
+  Confront,
   Enough,
   Follows,
+  IsOutdated,
   KnownOf,
   markLength,
   MayHaveForgotten,
+  Reaches,
+  RecordEnd,
+  Renew,
   Unknown,
   Used,
   WriteDown
 } from "./DiskIdentity.ts"
-import type { Folder } from "./DiskIdentity.ts"
-import type { Admission, Introduction, Participants } from "./IdentityService.ts"
+import type { Folder, Position } from "./DiskIdentity.ts"
+import type { Acknowledged, Admission, Introduction, Participants } from "./IdentityService.ts"
+import { lossOf, noLog, recordEnds } from "./RecordedEnd.ts"
+import type { Log, Update } from "./RecordedEnd.ts"
 
 export interface IdentityStoreOptions {
   readonly id: ServerId
@@ -39,6 +47,8 @@ export interface IdentityStoreOptions {
   readonly groups?: Participants["voters"]
   /** Whether the directory has data, which an older version may have left. */
   readonly hasData: boolean
+  /** The log in this directory. Absent for a server with several groups. */
+  readonly log?: Log
 }
 
 /**
@@ -50,7 +60,12 @@ export type IdentityStore = Admission["Service"] & {
    * Registers a start with a group's directory, until the scope closes. The disk must be admitted first. The result is
    * false if the directory lacks promises that the server made in that group; it must not be used then.
    */
-  readonly holds: (group: GroupId, part: Disk, fileName: FileName) => Effect.Effect<boolean, StorageError, Scope.Scope>
+  readonly holds: (
+    group: GroupId,
+    part: Disk,
+    fileName: FileName,
+    log: Log
+  ) => Effect.Effect<boolean, StorageError, Scope.Scope>
 }
 
 /** A server that is not admitted after this time logs the reason. */
@@ -83,19 +98,26 @@ export const keep = Effect.fnUntraced(function*(
   fileName: FileName,
   options: IdentityStoreOptions
 ): Effect.fn.Return<IdentityStore, StorageError, Scope.Scope> {
-  const { first, groups = [first], id } = options
+  const { first, groups = [first], id, log = noLog } = options
   const found = yield* readIdentity(disk, fileName)
   // The caller that opened the directory has already set aside the data of an earlier disk.
   const { earlier: _, ...known } = found?.owner ?? {}
   let owner: Owned = known
-  let folder = Begin(found?.folder ?? unmarked(options), yield* newMark)
+  const endAtStart = yield* log.end
+  let folder = RecordEnd(Begin(found?.folder ?? unmarked(options), yield* newMark), endAtStart.sequence)
+  /** The evidence, if the log has lost its end. The server then refuses every handshake until it has a new id. */
+  let loss = IsOutdated(folder, endAtStart.sequence) ? lossOf(folder, endAtStart.sequence) : undefined
+  /** The logs in use, with their ends at the start. */
+  const logs = new Map<GroupId, { readonly end: Position; readonly update: Update }>()
+  /** The latest acknowledgement that any peer has reported for each group, also before the group has started. */
+  const reported = new Map<GroupId, Position>()
   let participants: Participants = { voters: groups }
   const confirmedBy = new Set<ServerId>()
   /** Includes the data of groups that the server has joined since it started. */
   let hasData = options.hasData
   /** The groups whose directories lack promises. */
   const lost = new Set<GroupId>()
-  /** The adopted id. The server accepts a later id only after it has restarted under this one. */
+  /** The id of the next start. The server accepts a later id only after it has restarted under this one. */
   let successor: ServerId | undefined
   const counts = Deferred.makeUnsafe<void>()
   const adopted = Deferred.makeUnsafe<ServerId>()
@@ -115,6 +137,9 @@ export const keep = Effect.fnUntraced(function*(
       )
     }))
 
+  const update: Update = (rule) => change(() => [rule(folder), undefined])
+  const isAdmitted = (): boolean => folder.standing === "counts" && loss === undefined
+
   /** Whether the membership is still that of the cluster file. */
   const isInitialMembership = () => {
     const { places, voters } = participants
@@ -130,10 +155,16 @@ export const keep = Effect.fnUntraced(function*(
     folder.book[j] ?? (first.length === 0 && isInitialMembership() || usedByLog(j) ? Used : Unknown)
   /** The peers among these ids. The disk that this one replaces is gone, so admission cannot wait for it. */
   const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
-  const waitingFor = () =>
-    folder.standing === "counts"
-      ? []
-      : othersIn([...new Set(participants.voters.flat())]).filter((j) => !confirmedBy.has(j))
+  const waitingFor = () => {
+    if (isAdmitted()) return []
+    const voters = othersIn([...new Set(participants.voters.flat())])
+    // An outdated log is not read, so only the book has the peers of a server that joined, or that began alone.
+    if (loss !== undefined) return voters.length > 0 ? voters : othersIn(Object.keys(folder.book))
+    return voters.filter((j) => !confirmedBy.has(j))
+  }
+  const lossText = (evidence: string, group: GroupId = defaultGroup): string =>
+    `the log of ${group === defaultGroup ? id : `group ${group} on ${id}`} has lost its end: ${evidence}. `
+    + `Run lockstep admin replace ${serverNameOf(id)}`
   const isEnough = () =>
     participants.voters.every((ids) => {
       const others = othersIn(ids)
@@ -142,6 +173,7 @@ export const keep = Effect.fnUntraced(function*(
 
   /** The state with the peer's disk recorded, the reason for a refusal, or `undefined` if nothing is new. */
   const checkPeer = ({ blank, disk: marks, id: j, starts }: Introduction): Folder | string | undefined => {
+    if (loss !== undefined) return lossText(loss)
     // The peer runs an older version without disk identities.
     if (marks === undefined || starts === undefined) return undefined
     const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
@@ -164,7 +196,7 @@ export const keep = Effect.fnUntraced(function*(
       return typeof next === "string" ? [undefined, next] : [next, undefined]
     })
   const countIfEnough = Effect.suspend(() =>
-    folder.standing === "counts" || !isEnough() ? Effect.void : Effect.tap(
+    folder.standing === "counts" || loss !== undefined || !isEnough() ? Effect.void : Effect.tap(
       change(() => [{ ...folder, standing: "counts" }, undefined]),
       () =>
         Effect.andThen(
@@ -174,25 +206,47 @@ export const keep = Effect.fnUntraced(function*(
     )
   )
 
+  /** Marks each log that lacks what a peer reports, and restarts the server. Returns the reason for a refusal. */
+  const confront = Effect.fnUntraced(function*(acknowledged: Acknowledged) {
+    for (const [group, position] of acknowledged) {
+      if (Reaches(position, reported.get(group) ?? position)) reported.set(group, position)
+      const used = logs.get(group)
+      if (used === undefined || Reaches(used.end, position)) continue
+      yield* used.update((f) => Confront(f, used.end, position))
+      const evidence = `it had acknowledged index ${position.index} in term ${position.term}, but started with `
+        + `index ${used.end.index} in term ${used.end.term}`
+      if (group === defaultGroup) loss = evidence
+      if ((successor ??= id) === id) yield* Deferred.succeed(adopted, id)
+      return lossText(evidence, group)
+    }
+    return undefined
+  })
+
+  if (loss !== undefined && waitingFor().length === 0) {
+    const reason = `the log has lost its end: ${loss}, and no peer has a copy. Put the missing files back, or run `
+      + `lockstep admin backup FILE --data ${disk.folder}, and restore what is left from that file`
+    return yield* new StorageError({ kind: "corrupt", file: disk.folder, reason })
+  }
   // This start gives the copy a new disk identity. The old identity file is kept, so nothing is destroyed.
   if (found?.folder?.copied === true && !found.folder.stopped) {
     yield* disk.truncate(`${rejectedFile}.new`, 0)
     yield* replaceFile(disk, rejectedFile, yield* disk.read(identityFile))
   }
   yield* change(() => [folder, undefined])
-  if (folder.standing === "counts") yield* Deferred.succeed(counts, undefined)
-  // The server makes no more promises by the time this finalizer runs.
-  yield* Effect.addFinalizer(() => Effect.ignore(change(() => [{ ...folder, stopped: true }, undefined])))
+  if (isAdmitted()) yield* Deferred.succeed(counts, undefined)
+  if (loss !== undefined) yield* Effect.logWarning(lossText(loss) + recoveryHint(disk.folder))
+  if (log !== noLog) logs.set(defaultGroup, { end: endAtStart, update })
+  yield* recordEnds(log, update)
   yield* countIfEnough
   yield* Effect.suspend(() => {
     const waiting = waitingFor()
-    return waiting.length === 0 ? Effect.void : Effect.logWarning(
+    return waiting.length === 0 || loss !== undefined ? Effect.void : Effect.logWarning(
       `${id} does not vote until more peers have recorded its disk: waiting for ${waiting.join(", ")}`
         + (options.hasData ? recoveryHint(disk.folder) : "")
     )
   }).pipe(Effect.delay(warningDelayMs), Effect.forkScoped)
 
-  const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart) {
+  const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart, partLog) {
     const place = `groups/${group}`
     const stored = yield* readIdentity(part, nameOfPart)
     const begun = Begin(stored?.folder ?? Blank, yield* newMark)
@@ -205,34 +259,49 @@ export const keep = Effect.fnUntraced(function*(
       return false
     }
     hasData = true
-    const own: Folder = { ...begun, standing: "counts" }
-    const write = (stopped: boolean) => writeIdentity(part, nameOfPart, stored?.owner ?? {}, { ...own, stopped })
-    yield* write(false)
+    const end = yield* partLog.end
+    let own: Folder = { ...begun, standing: "counts" }
+    // Each group writes by itself, so that a hung disk delays no other group.
+    const writingPart = yield* Semaphore.make(1)
+    const updatePart: Update = (rule) =>
+      writingPart.withPermit(Effect.suspend(() => {
+        own = rule(own)
+        return writeIdentity(part, nameOfPart, stored?.owner ?? {}, own)
+      }))
+    const earlier = reported.get(group) ?? end
+    logs.set(group, { end, update: updatePart })
+    yield* Effect.addFinalizer(() => Effect.sync(() => logs.delete(group)))
+    yield* updatePart((f) => RecordEnd(Confront(f, end, earlier), end.sequence))
     yield* change(() => [WriteDown(folder, place, KnownOf(own)), undefined])
-    yield* Effect.addFinalizer(() => Effect.ignore(write(true)))
-    return true
+    yield* recordEnds(partLog, updatePart)
+    if (!IsOutdated(own, end.sequence)) return true
+    lost.add(group)
+    yield* Effect.logWarning(lossText(lossOf(own, end.sequence), group) + recoveryHint(disk.folder))
+    return false
   })
 
   return {
     get own() {
-      return { disk: folder.marks, starts: folder.starts, blank: folder.standing !== "counts" }
+      return { disk: folder.marks, starts: folder.starts, blank: !isAdmitted() }
     },
     meet,
-    welcomed: (peer) =>
-      Effect.tap(meet(peer), (refused) => {
-        if (refused !== undefined || peer.disk === undefined) return Effect.void
-        confirmedBy.add(peer.id)
-        return countIfEnough
-      }),
+    welcomed: Effect.fnUntraced(function*(peer) {
+      // Both sides have accepted each other's disks by now, so the peer's report is about this disk.
+      const refused = (yield* meet(peer)) ?? (yield* confront(peer.acknowledged ?? []))
+      if (refused !== undefined || peer.disk === undefined) return refused
+      confirmedBy.add(peer.id)
+      yield* countIfEnough
+      return undefined
+    }),
     adopt: (next) => {
-      if ((folder.standing === "counts" && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id))
+      if ((isAdmitted() && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id))
         return Effect.succeed(false)
       if ((successor ??= next) !== next) return Effect.succeed(false)
       return Effect.as(
         Effect.tap(
           change(() => {
             owner = { ...owner, id: next, ...hasData ? { earlier: id } : {} }
-            return [{ ...folder, standing: "new", book: {} }, undefined]
+            return [{ ...Renew(folder), book: {} }, undefined]
           }),
           () => Deferred.succeed(adopted, next)
         ),

@@ -24,6 +24,6 @@ export const layerStanding = (
       // The storage is already open, so this process has exclusive access to the directory.
       const storage = yield* Storage
       const hasData = (yield* storage.load) !== undefined
-      return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData })
+      return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData, log: storage })
     })
   )

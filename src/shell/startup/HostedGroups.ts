@@ -28,6 +28,7 @@ import { controllerName } from "../GroupMembership.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
 import type { Shards } from "../shards/Shards.ts"
+import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import type { GroupId as GroupName, SharedTransport } from "../Transport.ts"
 import { watchConnectivity } from "../monitoring/Connectivity.ts"
@@ -151,7 +152,8 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   const startGroup = Effect.fnUntraced(function*(name: GroupName) {
     const own = opened.get(name) ?? (yield* open(name))
     opened.delete(name)
-    if (!(yield* Scope.provide(standing.holds(name, own.disk, own.fileName), own.scope))) {
+    const log = Context.get(own.storage, Storage)
+    if (!(yield* Scope.provide(standing.holds(name, own.disk, own.fileName, log), own.scope))) {
       lost.add(name)
       return yield* Scope.close(own.scope, Exit.void)
     }

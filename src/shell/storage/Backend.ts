@@ -14,12 +14,13 @@
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import type { Snapshot } from "../../raft/Server.ts"
 import { Storage, StorageError } from "../Storage.ts"
 import type { StorageRecord } from "../Storage.ts"
-import { advance, durable } from "./Image.ts"
+import { advance, durable, endOf } from "./Image.ts"
 import type { Image } from "./Image.ts"
 
 export interface Backend {
@@ -31,11 +32,13 @@ export interface Backend {
   readonly commit: (record: StorageRecord, image: Image) => Effect.Effect<void, StorageError>
   /** Runs beside commits. Absent: a snapshot is written with its record. */
   readonly stage?: (data: Snapshot["data"]) => Effect.Effect<unknown, StorageError>
+  /** The number of the segment that has the last commit. Absent: the engine has no segments. */
+  readonly segment?: () => number
 }
 
 /** When the scope closes, a commit in progress completes, and later ones are refused. */
 export const storageOf = Effect.fnUntraced(function*(
-  { commit, found: image, stage = () => Effect.void, where }: Backend
+  { commit, found: image, segment = () => 0, stage = () => Effect.void, where }: Backend
 ): Effect.fn.Return<Storage["Service"], never, Scope.Scope> {
   const lock = Semaphore.makeUnsafe(1)
   let stopped: StorageError | undefined
@@ -47,6 +50,16 @@ export const storageOf = Effect.fnUntraced(function*(
   }
   const unlessStopped = <A>(work: () => Effect.Effect<A, StorageError>): Effect.Effect<A, StorageError> =>
     Effect.suspend(() => stopped === undefined ? work() : Effect.fail(stopped))
+  // The image is ahead of the disk during a commit, and after one that has failed.
+  let end = endOf(image)
+  let lastSegment: number | undefined
+  const begun = Latch.makeUnsafe(false)
+  const committed = ({ snapshot }: StorageRecord): void => {
+    end = endOf(image)
+    if (snapshot === undefined && segment() === lastSegment) return
+    lastSegment = snapshot === undefined ? segment() : undefined
+    begun.openUnsafe()
+  }
 
   yield* Effect.addFinalizer(() => Effect.andThen(stop("closed"), lock.withPermit(Effect.void)))
   return Storage.of({
@@ -54,8 +67,11 @@ export const storageOf = Effect.fnUntraced(function*(
     save: (record) =>
       lock.withPermit(Effect.uninterruptible(unlessStopped(() => {
         const wrong = advance(image, record)
-        return wrong === undefined ? Effect.tapCause(commit(record, image), stopAfter) : Effect.die(new Error(wrong))
+        if (wrong !== undefined) return Effect.die(new Error(wrong))
+        return Effect.map(Effect.tapCause(commit(record, image), stopAfter), () => committed(record))
       }))),
-    stage: (data) => unlessStopped(() => Effect.asVoid(stage(data)))
+    stage: (data) => unlessStopped(() => Effect.asVoid(stage(data))),
+    end: Effect.sync(() => end),
+    newSegment: Effect.map(begun.await, () => void begun.closeUnsafe())
   })
 })

@@ -1,7 +1,7 @@
 /** What the records so far amount to, kept up to date in place: a log of any length takes a record in the record's time. */
 import { replaceAfter } from "../../raft/Server.ts"
 import type { Entry, Index, ServerId, Snapshot, Term } from "../../raft/Server.ts"
-import type { Durable, StorageRecord } from "../Storage.ts"
+import type { Durable, StorageRecord, StoredEnd } from "../Storage.ts"
 
 export interface Image {
   /** 0 before the first record. */
@@ -30,6 +30,12 @@ export const durable = (image: Image): Durable | undefined => {
   if (image.sequence === 0) return undefined
   return { ...rest, log: replaceAfter({ lastIncludedIndex, lastIncludedTerm, pages: [] }, lastIncludedIndex, entries) }
 }
+
+export const endOf = ({ currentTerm, entries, lastIncludedIndex, sequence }: Image): StoredEnd => ({
+  sequence,
+  term: currentTerm,
+  index: lastIncludedIndex + entries.length
+})
 
 /** Whether the cluster's members are others here than those that it began with, or are to be. */
 export const isChanging = (entries: ReadonlyArray<Entry>, snapshot?: Snapshot | null): boolean =>
@@ -60,7 +66,8 @@ const whyNot = (image: Image, record: StorageRecord): string | undefined => {
   const base = snapshot?.lastIncludedIndex ?? image.lastIncludedIndex
   const end = Math.max(base, image.lastIncludedIndex + image.entries.length)
   if (record.sequence <= image.sequence) return `comes after record ${image.sequence}`
-  if (record.currentTerm < image.currentTerm) return `has term ${record.currentTerm}, the one before ${image.currentTerm}`
+  if (record.currentTerm < image.currentTerm)
+    return `has term ${record.currentTerm}, the one before ${image.currentTerm}`
   if (snapshot !== undefined && base <= image.lastIncludedIndex) {
     return `has a snapshot up to ${base}, though one up to ${image.lastIncludedIndex} is stored`
   }

@@ -14,6 +14,7 @@ import { isServerId, serverNameOf } from "../../wire/ServerAddresses.ts"
 import { Budget } from "../Budget.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import type { Parcel } from "../Transport.ts"
+import { Acknowledgements } from "./Acknowledgements.ts"
 import { failedHandshakes } from "./failedHandshakes.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
 import {
@@ -87,6 +88,7 @@ export const accept = Effect.fnUntraced(function*(
   const budget = yield* Budget
   const run = Effect.runForkWith(yield* Effect.context())
   const { id: own } = self()
+  const acknowledgements = new Acknowledgements()
   const sockets = new Set<net.Socket>()
   /** The connection of each peer, and what it said first; and the starts of it that are known: the latest, and the one before. */
   const current = new Map<ServerId, { readonly socket: net.Socket; readonly hello: Hello; isTold: boolean }>()
@@ -132,7 +134,9 @@ export const accept = Effect.fnUntraced(function*(
       if (typeof hello === "string") return drop(hello)
       const { id, incarnation } = hello
       const refused = refusal(self(), peers, hello) ?? notCertified(socket, id)
-        ?? (starts.get(id)?.before === incarnation ? { reason: `a newer process of ${id} has already connected` } : undefined)
+        ?? (starts.get(id)?.before === incarnation
+          ? { reason: `a newer process of ${id} has already connected` }
+          : undefined)
       if (refused !== undefined) return refuse(id, refused)
       meeting = true
       run(Effect.map(Effect.catch(meet(standing, own, hello), ({ message }) => Effect.succeed(message)), (reason) => {
@@ -157,7 +161,7 @@ export const accept = Effect.fnUntraced(function*(
       way = { source: id, dest: own }
       line = notes(id, socket)
       splitter.longest = longestFrame
-      socket.write(frame(encodeWelcome(standing.own)))
+      socket.write(frame(encodeWelcome(standing.own, acknowledgements.welcome(id, hello.starts))))
       called(hello)
     }
 
@@ -174,7 +178,10 @@ export const accept = Effect.fnUntraced(function*(
       const parcels = decodeParcels(from, body)
       if (typeof parcels === "string") return drop(parcels)
       count.messages += parcels.length
-      for (const parcel of parcels) deliver(parcel)
+      for (const parcel of parcels) {
+        acknowledgements.record(parcel)
+        deliver(parcel)
+      }
     }
 
     const join = (from: Way, part: Buffer): void => {
@@ -219,7 +226,11 @@ export const accept = Effect.fnUntraced(function*(
 
   const server = files === undefined
     ? net.createServer(connected)
-    : followRenewals(tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected), files, tlsOptions)
+    : followRenewals(
+      tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected),
+      files,
+      tlsOptions
+    )
   const pending = new ConnectionPool(server, maxPending)
   // With TLS, before it is agreed upon: a close must not wait for that.
   server.on("connection", (socket: net.Socket) => {

@@ -65,13 +65,13 @@ export class IdentifiedWorld extends World implements Identified {
       )
       const first = id === machine ? this.configuration.servers : []
       const hasData = (yield* storage.load) !== undefined
-      const standing = yield* Scope.provide(keep(disk, fileName, { id, first, hasData }), life.scope)
+      const standing = yield* Scope.provide(keep(disk, fileName, { id, first, hasData, log: storage }), life.scope)
       const peers = new Peers(id, first, new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])))
       yield* Effect.forkIn(this.introductions.begin({ id, machine, life, standing, peers }), life.scope)
       const adopted = yield* Effect.raceFirst(Effect.as(standing.counts, undefined), standing.adopted)
       if (adopted !== undefined) return yield* this.introductions.startsAnew(machine, adopted)
       const { observer, transport } = this.surroundings(machine, life, this.member(machine))
-      const introduced = { ...transport, ...this.#goingBy(id, peers, standing) }
+      const introduced = { ...this.introductions.noting(machine, transport), ...this.#goingBy(id, peers, standing) }
       return yield* Effect.provideService(
         this.replicate(machine, life, Layer.succeed(Storage, storage), introduced),
         Observer,

@@ -5,8 +5,10 @@
  */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import type { Standing } from "../../../../src/shell/identity/IdentityService.ts"
+import type { Acknowledged, Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
+import type { Transport } from "../../../../src/shell/Transport.ts"
+import { Acknowledgements } from "../../../../src/shell/transport/Acknowledgements.ts"
 import { meet, protocolVersion, refusal } from "../../../../src/shell/transport/Handshake.ts"
 import type { Hello } from "../../../../src/shell/transport/Handshake.ts"
 import { Beginning, isLater } from "../../../../src/shell/transport/Peers.ts"
@@ -28,6 +30,7 @@ export interface Party<Program> {
   readonly reaches: Map<ServerId, Party<Program>>
   /** Why it wasn't let in: each is told once. */
   readonly refused: Set<string>
+  readonly acknowledgements: Acknowledgements
 }
 
 export const cluster = "simulated"
@@ -116,6 +119,16 @@ export class IdentityHandshakes<Program extends Serving> {
     return this.#parties.get(serverNameOf(source))?.reaches.get(dest)
   }
 
+  /** The transport of a group's replica, whose server notes the acknowledgements that it receives. */
+  noting(machine: ServerId, transport: Transport["Service"], group?: string): Transport["Service"] {
+    const listen: Transport["Service"]["listen"] = (listener) =>
+      transport.listen((parcel) => {
+        this.#parties.get(machine)?.acknowledgements.record(group === undefined ? parcel : { ...parcel, group })
+        listener(parcel)
+      })
+    return { ...transport, listen }
+  }
+
   /** Those who wouldn't be let in any more by this server are cut off from it. */
   review({ id, peers }: Pick<Party<Program>, "id" | "peers">): void {
     for (const other of this.#parties.values()) {
@@ -144,7 +157,13 @@ export class IdentityHandshakes<Program extends Serving> {
 
   /** The life has begun: it calls everybody who hasn't let it in, for as long as that runs. */
   begin(newcomer: Pick<Party<Program>, "id" | "life" | "machine" | "peers" | "standing">): Effect.Effect<never> {
-    const party: Party<Program> = { ...newcomer, called: new Map(), reaches: new Map(), refused: new Set() }
+    const party: Party<Program> = {
+      ...newcomer,
+      called: new Map(),
+      reaches: new Map(),
+      refused: new Set(),
+      acknowledgements: new Acknowledgements()
+    }
     this.#parties.set(party.machine, party)
     return Effect.forever(this.#call(party))
   }
@@ -177,7 +196,8 @@ export class IdentityHandshakes<Program extends Serving> {
       Effect.map(met, (reason) => {
         if (life.over) return
         if (reason === undefined) this.#welcome(to, hello)
-        this.#world.network.connection(machine, from.machine, () => this.#isAnswered(from, to, dest, reason), () => {})
+        const answer = reason ?? to.acknowledgements.welcome(hello.id, hello.starts)
+        this.#world.network.connection(machine, from.machine, () => this.#isAnswered(from, to, dest, answer), () => {})
       })
     )
   }
@@ -191,14 +211,14 @@ export class IdentityHandshakes<Program extends Serving> {
       this.#does(machine, life, standing.goBy({ voters, places: {} }))
   }
 
-  #isAnswered(from: Party<Program>, to: Party<Program>, dest: ServerId, refused: string | undefined): void {
+  #isAnswered(from: Party<Program>, to: Party<Program>, dest: ServerId, answer: Acknowledged | string): void {
     const { life, machine, standing } = from
     from.called.delete(dest)
-    if (refused !== undefined) return this.#isRefused(from, refused)
+    if (typeof answer === "string") return this.#isRefused(from, answer)
     this.#does(
       machine,
       life,
-      Effect.map(orWhyNot(standing.welcomed({ ...to.standing.own, id: dest })), (reason) => {
+      Effect.map(orWhyNot(standing.welcomed({ ...to.standing.own, id: dest, acknowledged: answer })), (reason) => {
         if (reason === undefined) from.reaches.set(dest, to)
         else this.#isRefused(from, reason)
       })
@@ -207,6 +227,8 @@ export class IdentityHandshakes<Program extends Serving> {
 
   #isRefused({ machine, refused }: Party<Program>, reason: string): void {
     if (refused.has(reason)) return
+    // No fault of these runs shortens a log.
+    if (reason.includes("has lost its end")) this.#world.violate("OnlyLossIsRefused", reason)
     if (refused.size === 0 && /may lack votes|moved data directory/.test(reason)) this.#world.happens("disksRefused")
     refused.add(reason)
     this.#world.tell(machine, `is refused: ${reason}`)

@@ -571,10 +571,10 @@ export abstract class Machines<Program extends Serving> {
       Random.withSeed(fileLog(this.diskOf(machine, life, group), longest), id),
       (storage) =>
         Storage.of({
+          ...storage,
           load: Effect.tap(storage.load, (found) => Effect.sync(() => life.over || observed.loaded(id, found))),
           save: (record) =>
-            Effect.tap(storage.save(record), () => Effect.sync(() => life.over || observed.saved(id, record))),
-          stage: storage.stage
+            Effect.tap(storage.save(record), () => Effect.sync(() => life.over || observed.saved(id, record)))
         })
     )
   }

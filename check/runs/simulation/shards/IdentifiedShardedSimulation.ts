@@ -138,7 +138,7 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
       const transport = SharedTransport.of({
         of: (group) =>
           Effect.sync(() => ({
-            ...this.#around(machine, life, group).transport,
+            ...introductions.noting(machine, this.#around(machine, life, group).transport, group),
             mail: mail.of(group),
             goBy: () => Effect.void
           }))

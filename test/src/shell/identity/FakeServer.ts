@@ -2,6 +2,8 @@
 import { Effect, Exit, References, Scope } from "effect"
 import { keep } from "../../../../src/shell/identity/IdentityStore.ts"
 import type { IdentityStore, IdentityStoreOptions } from "../../../../src/shell/identity/IdentityStore.ts"
+import { noLog } from "../../../../src/shell/identity/RecordedEnd.ts"
+import type { Log } from "../../../../src/shell/identity/RecordedEnd.ts"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 
 export const three = ["s1", "s2", "s3"]
@@ -45,8 +47,8 @@ export class FakeServer {
   }
 
   /** Starts with this folder of one of its groups, whose files have such a name: whether it may be used. */
-  holds(group: string, part: ForgetfulDisk, file = "its own"): Promise<boolean> {
-    return silently(Scope.provide(this.standing.holds(group, part, () => Effect.succeed(file)), this.#scope))
+  holds(group: string, part: ForgetfulDisk, file = "its own", log: Log = noLog): Promise<boolean> {
+    return silently(Scope.provide(this.standing.holds(group, part, () => Effect.succeed(file), log), this.#scope))
   }
 
   stop(): Promise<void> {
