@@ -68,6 +68,30 @@ describe("a property detects the injected bug", () => {
     expect(await violatedIn("identity-five", "WelcomeAction", welcome)).toContain("NothingIsForgotten")
   })
 
+  test.each(["StartAction", "StopAction", "SegmentAction"])("%s does not record the end of the log", async (name) => {
+    const forgetful = (w: IdentityWorld, s: string) =>
+      outcomes(name)(w, s).map((next) => withFolder(next, s, { end: w.servers[s]!.folder.end }))
+    expect(await violatedIn("identity-log", name, forgetful)).toContain("NothingIsForgotten")
+  })
+
+  test("a start records the end of a shorter log", async () => {
+    const start = (w: IdentityWorld, s: string) =>
+      outcomes("StartAction")(w, s).map((next) => withFolder(next, s, { end: w.servers[s]!.promises }))
+    expect(await violatedIn("identity-log", "StartAction", start)).toContain("NothingIsForgotten")
+  })
+
+  test("a server ignores what a leader reports", async () => {
+    const tell = (w: IdentityWorld, s: string) =>
+      outcomes("TellAction")(w, s).map((next) => withFolder(next, s, { outdated: false }))
+    expect(await violatedIn("identity-log", "TellAction", tell)).toContain("NothingIsForgotten")
+  })
+
+  test("an end is recorded before its record is durable", async () => {
+    const segment = (w: IdentityWorld, s: string) =>
+      outcomes("SegmentAction")(w, s).map((next) => withFolder(next, s, { end: w.servers[s]!.promises + 1 }))
+    expect(await violatedIn("identity-log", "SegmentAction", segment)).toContain("OnlyLossIsRefused")
+  })
+
   test("a restarted server is mistaken for one with another disk", async () => {
     const start = (w: IdentityWorld, s: string) =>
       outcomes("StartAction")(w, s).map((next) =>

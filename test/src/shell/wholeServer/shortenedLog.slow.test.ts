@@ -1,0 +1,99 @@
+// Goal: a server whose log has lost its end waits for `admin replace`, and no acknowledged write is lost. Method: real
+// processes with both engines. The files of s2 are shortened while it is down.
+import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { until } from "../../../../check/tools/support/until.ts"
+import type { Client } from "../../../../src/client/index.ts"
+import { ServedCluster } from "../../../support/ServedCluster.ts"
+
+type Three = readonly [ServerProcess, ServerProcess, ServerProcess]
+
+const keys = Array.from({ length: 40 }, (_, n) => `key${n}`)
+
+const started = async (fields: object): Promise<readonly [ServedCluster, Client, Three]> => {
+  const cluster = await ServedCluster.make(fields)
+  onTestFinished(() => cluster.remove())
+  cluster.start()
+  const client = cluster.client()
+  onTestFinished(() => client.close())
+  return [cluster, client, cluster.processes as unknown as Three]
+}
+
+/** On a busy machine a session may be over before its reply: the same write again does no harm. */
+const writeAll = async (client: Client): Promise<void> => {
+  for (const key of keys) while (!await client.put(key, "paid").then(() => true, () => false));
+}
+
+/** Cuts off the second half of the bytes in use. */
+const halve = (file: string): void =>
+  truncateSync(file, Math.floor(readFileSync(file).findLastIndex((byte) => byte !== 0) / 2))
+
+const replaceAndRead = async (cluster: ServedCluster, client: Client): Promise<void> => {
+  for (let code = -1; code !== 0;) ({ code } = await cluster.admin("replace", "s2"))
+  await cluster.processes[0]!.kill()
+  for (const key of keys) expect(await client.get(key)).toBe("paid")
+}
+
+const waits = async (cluster: ServedCluster): Promise<boolean> => "waitsFor" in (await cluster.statusOf("s2") ?? {})
+
+test.each(["file", "sqlite"])("%s: a server notices at its start that its log is shorter", async (storage) => {
+  const [cluster, client, [s1, s2, s3]] = await started({ storage })
+  const folder = cluster.folderOf("s2")
+  await cluster.leader()
+  await s3.end()
+  await s2.end()
+  const database = storage === "sqlite" ? readFileSync(join(folder, "raft.sqlite")) : undefined
+  s2.start()
+  await writeAll(client)
+  await s2.end()
+  await s1.end()
+  // Without its write-ahead log, a database is what it was at the start.
+  if (database === undefined) halve(join(folder, "log-1"))
+  else writeFileSync(join(folder, "raft.sqlite"), database)
+
+  s2.start()
+  s3.start()
+  await until("s2 to respond", async () => await cluster.statusOf("s2") !== undefined)
+  expect(await waits(cluster)).toBe(true)
+  await until("s3 to be refused", () => cluster.logOf("s3").includes("the log of s2 has lost its end"))
+  s1.start()
+  await cluster.leader(["s1", "s3"])
+  expect((await cluster.admin("status")).stdout).toContain("lockstep admin replace s2")
+  await replaceAndRead(cluster, client)
+})
+
+test.each(["file", "sqlite"])("%s: after a crash, the leader tells a server what its log lacks", async (storage) => {
+  const [cluster, client, [, s2, s3]] = await started({ storage })
+  while (await cluster.leader() !== "s1") await cluster.admin("transfer", "s1")
+  // s1 needs the acknowledgements of s2.
+  await s3.end()
+  await writeAll(client)
+  await s2.kill()
+  halve(join(cluster.folderOf("s2"), storage === "file" ? "log-1" : "raft.sqlite-wal"))
+
+  s2.start()
+  await until("s2 to wait", () => waits(cluster))
+  expect(cluster.logOf("s2")).toContain("s2 restarts, because its log has lost its end")
+  s3.start()
+  await replaceAndRead(cluster, client)
+})
+
+test("a sharded server loses only the group whose log was deleted", async () => {
+  const [cluster, client, [, s2, s3]] = await started({ shards: 4, groups: { 1: ["s1", "s2", "s3"] } })
+  const config = async () =>
+    (await cluster.statusOf("s1") as { config?: { groups: Array<unknown> } } | undefined)?.config
+  while ((await config())?.groups.length !== 1) await cluster.admin("join", "1")
+  await s3.end()
+  await writeAll(client)
+  await s2.kill()
+  rmSync(join(cluster.folderOf("s2"), "groups", "1", "log-1"))
+
+  s2.start()
+  s3.start()
+  await until("s2 to respond", async () => await cluster.statusOf("s2") !== undefined)
+  expect(await cluster.statusOf("s2")).toMatchObject({ lost: ["1"] })
+  expect(cluster.logOf("s2")).toContain("the log of group 1 on s2 has lost its end")
+  await replaceAndRead(cluster, client)
+})
