@@ -10,6 +10,7 @@ import * as Scope from "effect/Scope"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"
 import { own, presentIdOn } from "../../../../src/shell/identity/Owner.ts"
+import { refuseOutdated } from "../../../../src/shell/identity/RecordedEnd.ts"
 import { openData } from "../../../../src/shell/startup/GroupData.ts"
 import type { ServerFolder } from "../../../../src/shell/startup/GroupData.ts"
 import { hostGroups } from "../../../../src/shell/startup/HostedGroups.ts"
@@ -194,6 +195,13 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
         yield* own(part, fileName, { cluster, id: machine, group }).pipe(
           Effect.provideService(Storage, storage),
           Effect.tapError((error) => introductions.judge(life, error))
+        )
+        // No fault of these runs shortens a log.
+        yield* refuseOutdated(part, fileName).pipe(
+          Effect.provideService(Storage, storage),
+          Effect.catch(({ kind, message }) =>
+            Effect.sync(() => kind === "corrupt" && this.violate("OnlyLossIsRefused", message))
+          )
         )
         return { disk: part, fileName, storage: Context.make(Storage, storage) }
       })
