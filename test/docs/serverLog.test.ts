@@ -16,6 +16,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
   ],
   "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason", "Hasher.ts"],
   "Connectivity.ts: Effect.logWarning(problem)": ["Connectivity.ts#connectivityProblem"],
+  "IdentityStore.ts: Effect.logWarning(text + recoveryHint(disk.folder))": ["IdentityStore.ts#lossText"],
   "MigrationDriver.ts: Effect.logError(refusal)": ["TenureClaims.ts"],
   "ProcessHealth.ts: defects.map(warning)": [
     "CertificateChecks.ts#defects",

@@ -162,9 +162,10 @@ export const keep = Effect.fnUntraced(function*(
     if (loss !== undefined) return voters.length > 0 ? voters : othersIn(Object.keys(folder.book))
     return voters.filter((j) => !confirmedBy.has(j))
   }
+  const nameOfLog = (group: GroupId): string => group === defaultGroup ? id : `group ${group} on ${id}`
   const lossText = (evidence: string, group: GroupId = defaultGroup): string =>
-    `the log of ${group === defaultGroup ? id : `group ${group} on ${id}`} has lost its end: ${evidence}. `
-    + `Run lockstep admin replace ${serverNameOf(id)}`
+    `the log of ${nameOfLog(group)} has lost its end: ${evidence}. Run lockstep admin replace ${serverNameOf(id)}`
+  const warnOfLoss = (text: string): Effect.Effect<void> => Effect.logWarning(text + recoveryHint(disk.folder))
   const isEnough = () =>
     participants.voters.every((ids) => {
       const others = othersIn(ids)
@@ -234,7 +235,7 @@ export const keep = Effect.fnUntraced(function*(
   }
   yield* change(() => [folder, undefined])
   if (isAdmitted()) yield* Deferred.succeed(counts, undefined)
-  if (loss !== undefined) yield* Effect.logWarning(lossText(loss) + recoveryHint(disk.folder))
+  if (loss !== undefined) yield* warnOfLoss(lossText(loss))
   if (log !== noLog) logs.set(defaultGroup, { end: endAtStart, update })
   yield* recordEnds(log, update)
   yield* countIfEnough
@@ -268,15 +269,17 @@ export const keep = Effect.fnUntraced(function*(
         own = rule(own)
         return writeIdentity(part, nameOfPart, stored?.owner ?? {}, own)
       }))
-    const earlier = reported.get(group) ?? end
-    logs.set(group, { end, update: updatePart })
+    own = RecordEnd(Confront(own, end, reported.get(group) ?? end), end.sequence)
+    const isIntact = !IsOutdated(own, end.sequence)
+    // A report about a log that is already refused must not restart the server again.
+    if (isIntact) logs.set(group, { end, update: updatePart })
     yield* Effect.addFinalizer(() => Effect.sync(() => logs.delete(group)))
-    yield* updatePart((f) => RecordEnd(Confront(f, end, earlier), end.sequence))
+    yield* updatePart((f) => f)
     yield* change(() => [WriteDown(folder, place, KnownOf(own)), undefined])
     yield* recordEnds(partLog, updatePart)
-    if (!IsOutdated(own, end.sequence)) return true
+    if (isIntact) return true
     lost.add(group)
-    yield* Effect.logWarning(lossText(lossOf(own, end.sequence), group) + recoveryHint(disk.folder))
+    yield* warnOfLoss(lossText(lossOf(own, end.sequence), group))
     return false
   })
 

@@ -247,6 +247,15 @@ describe("the log of a group", () => {
     expect(results).toEqual([true, false, false, true, true, false])
   })
 
+  test("does not restart the server once it is refused", async () => {
+    const [disk, part] = [new ForgetfulDisk(), new ForgetfulDisk()]
+    expect(await holds(disk, part, 5)).toBe(true)
+    const server = await FakeServer.begin("s2", disk, undefined, alone)
+    expect(await server.holds("1", part, undefined, logAt(4))).toBe(false)
+    expect(await told(server.standing, { term: 1, index: 5 }, "1")).toBeUndefined()
+    expect(await silently(server.standing.adopt("s2.2"))).toBe(true)
+  })
+
   test.each(["before", "after"])("is refused for good if a leader reports more %s the group starts", async (when) => {
     const [disk, part] = [new ForgetfulDisk(), new ForgetfulDisk()]
     const server = await FakeServer.begin("s2", disk, undefined, alone)
