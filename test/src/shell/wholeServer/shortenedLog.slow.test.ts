@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Client } from "../../../../src/client/index.ts"
+import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 type Three = readonly [ServerProcess, ServerProcess, ServerProcess]
@@ -80,20 +81,25 @@ test.each(["file", "sqlite"])("%s: after a crash, the leader tells a server what
   await replaceAndRead(cluster, client)
 })
 
-test("a sharded server loses only the group whose log was deleted", async () => {
-  const [cluster, client, [, s2, s3]] = await started({ shards: 4, groups: { 1: ["s1", "s2", "s3"] } })
-  const config = async () =>
-    (await cluster.statusOf("s1") as { config?: { groups: Array<unknown> } } | undefined)?.config
-  while ((await config())?.groups.length !== 1) await cluster.admin("join", "1")
-  await s3.end()
-  await writeAll(client)
-  await s2.kill()
-  rmSync(join(cluster.folderOf("s2"), "groups", "1", "log-1"))
+test.each(["deleted", "halved"])(
+  "a sharded server loses only the group whose log was %s after a crash",
+  async (how) => {
+    const [cluster, client, [, s2, s3]] = await started({ shards: 4, groups: { 1: ["s1", "s2", "s3"] } })
+    const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as ShardedStatus | undefined
+    while ((await statusOf("s1"))?.config?.groups.length !== 1) await cluster.admin("join", "1")
+    await s3.end()
+    while ((await statusOf("s1"))?.groups[1]?.role !== "leader") await cluster.admin("transfer", "s1", "--group", "1")
+    await writeAll(client)
+    await s2.kill()
+    const file = join(cluster.folderOf("s2"), "groups", "1", "log-1")
+    if (how === "deleted") rmSync(file)
+    else halve(file)
 
-  s2.start()
-  s3.start()
-  await until("s2 to respond", async () => await cluster.statusOf("s2") !== undefined)
-  expect(await cluster.statusOf("s2")).toMatchObject({ lost: ["1"] })
-  expect(cluster.logOf("s2")).toContain("the log of group 1 on s2 has lost its end")
-  await replaceAndRead(cluster, client)
-})
+    s2.start()
+    await until("s2 to lose a group", async () => (await statusOf("s2"))?.lost !== undefined)
+    expect(await statusOf("s2")).toMatchObject({ lost: ["1"] })
+    expect(cluster.logOf("s2")).toContain("the log of group 1 on s2 has lost its end")
+    s3.start()
+    await replaceAndRead(cluster, client)
+  }
+)
