@@ -39,13 +39,10 @@ const room = new Uint8Array(2 ** 16)
 
 /** Storage in a folder of its own. Fails with `locked`, `foreign`, `corrupt` or `failed`. */
 export const layerFile = (folder: string) =>
-  Layer.effect(
-    Storage,
-    claim(folder, (name) => name.endsWith(".sqlite")).pipe(
-      Effect.andThen(realDisk(folder)),
-      Effect.flatMap((disk) => fileLog(disk, segmentLength))
-    )
-  )
+  Layer.effect(Storage, claim(folder, (name) => name.endsWith(".sqlite")).pipe(
+    Effect.andThen(realDisk(folder)),
+    Effect.flatMap((disk) => fileLog(disk, segmentLength))
+  ))
 
 /** Storage on any disk, which must be ours alone. */
 export const fileLog = (disk: Disk, longest: number): Effect.Effect<Storage["Service"], StorageError, Scope.Scope> =>
@@ -78,15 +75,11 @@ const openLog = Effect.fnUntraced(function*(disk: Disk, longest: number): Effect
   // Where the next commit goes. None while one is under way, nor after one has failed: nothing is ever written behind it.
   let open: Open | undefined = last
   yield* Effect.addFinalizer(() =>
-    Effect.suspend(() => open === undefined || open.settled ? Effect.void : append(disk, open, empty)).pipe(
-      Effect.ignore
-    )
+    Effect.suspend(() => open === undefined || open.settled ? Effect.void : append(disk, open, empty)).pipe(Effect.ignore)
   )
   // By the chance of this disk, whoever asks.
   const newCheckpoint = Effect.provideService(newFile(0), Random.Random, yield* Random.Random)
-  const staging = new Staging((data, isWanted) =>
-    Effect.flatMap(newCheckpoint, (file) => begin(disk, file, pieceParts(data), isWanted))
-  )
+  const staging = new Staging((data, isWanted) => Effect.flatMap(newCheckpoint, (file) => begin(disk, file, pieceParts(data), isWanted)))
   return {
     where: disk.folder,
     found,
@@ -128,13 +121,11 @@ const append = Effect.fnUntraced(function*(
 export const newFile = (number: number): Effect.Effect<FileId> =>
   Effect.map(Random.nextIntBetween(0, 2 ** 32 - 1), (salt) => ({ number, salt }))
 
-const newSegment = Effect.fnUntraced(
-  function*(disk: Disk, n: number, written = version): Effect.fn.Return<Open, StorageError> {
-    const file = yield* newFile(n)
-    yield* replaceFile(disk, segment(n), fileHeader(file, written))
-    return { ...file, end: fileHeaderLength, length: fileHeaderLength, settled: true, blank: true, version: written }
-  }
-)
+const newSegment = Effect.fnUntraced(function*(disk: Disk, n: number, written = version): Effect.fn.Return<Open, StorageError> {
+  const file = yield* newFile(n)
+  yield* replaceFile(disk, segment(n), fileHeader(file, written))
+  return { ...file, end: fileHeaderLength, length: fileHeaderLength, settled: true, blank: true, version: written }
+})
 
 /**
  * A segment that another one follows has frames to its end: so none is missing there without being missed. It is cut also if it
@@ -173,19 +164,12 @@ const recover = Effect.fnUntraced(function*(disk: Disk) {
   // By number: by name, log-10 would come before log-9.
   const numbers = names.map(number).filter((n) => n >= first).sort((a, b) => a - b)
   for (const [k, n] of numbers.entries()) {
-    if (n !== first + k)
-      return yield* bad(segment(first + k), {
-        kind: "corrupt",
-        reason: `the file is missing, although ${segment(n)} exists`
-      })
+    if (n !== first + k) return yield* bad(segment(first + k), { kind: "corrupt", reason: `the file is missing, although ${segment(n)} exists` })
   }
 
   // The segments that a checkpoint makes superfluous go only when the next one is there.
   if (first > 1 && numbers.length === 0 && !names.includes(segment(first - 1))) {
-    return yield* bad(segment(first), {
-      kind: "corrupt",
-      reason: "the file is missing, although the checkpoint refers to it"
-    })
+    return yield* bad(segment(first), { kind: "corrupt", reason: "the file is missing, although the checkpoint refers to it" })
   }
 
   let last: Open | undefined

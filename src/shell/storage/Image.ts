@@ -66,8 +66,7 @@ const whyNot = (image: Image, record: StorageRecord): string | undefined => {
   const base = snapshot?.lastIncludedIndex ?? image.lastIncludedIndex
   const end = Math.max(base, image.lastIncludedIndex + image.entries.length)
   if (record.sequence <= image.sequence) return `comes after record ${image.sequence}`
-  if (record.currentTerm < image.currentTerm)
-    return `has term ${record.currentTerm}, the one before ${image.currentTerm}`
+  if (record.currentTerm < image.currentTerm) return `has term ${record.currentTerm}, the one before ${image.currentTerm}`
   if (snapshot !== undefined && base <= image.lastIncludedIndex) {
     return `has a snapshot up to ${base}, though one up to ${image.lastIncludedIndex} is stored`
   }

@@ -89,20 +89,16 @@ export const decodeHello = (body: Buffer): Hello | string => {
 }
 
 /** Whether the call is for a later disk of this server: it may have the one that is meant, and not know it yet. */
-const isForLaterDisk = (own: ServerId, dest: ServerId): boolean =>
-  serverNameOf(dest) === serverNameOf(own) && diskOf(dest) > diskOf(own)
+const isForLaterDisk = (own: ServerId, dest: ServerId): boolean => serverNameOf(dest) === serverNameOf(own) && diskOf(dest) > diskOf(own)
 
-const misdirected = (dest: ServerId, own: ServerId): string =>
-  `the connection is meant for ${quote(dest)}, but reached ${own}`
+const misdirected = (dest: ServerId, own: ServerId): string => `the connection is meant for ${quote(dest)}, but reached ${own}`
 
 /** Why `self`, who knows these `peers`, doesn't take messages from this one; `undefined`: it does. */
 export const refusal = (self: Identity, peers: Pick<PeerDirectory, "refusal">, hello: Hello): Refusal | undefined => {
   const { agreement, blank = false, cluster, configuration, dest, id, point = Beginning, version } = hello
   const because = (reason: string): Refusal => ({ reason })
   const mismatch = (field: string, theirs: unknown, ours: unknown, ourField = field): string =>
-    `configuration mismatch: the caller has ${field} ${JSON.stringify(theirs)}, ${self.id} has ${ourField} ${
-      JSON.stringify(ours)
-    }`
+    `configuration mismatch: the caller has ${field} ${JSON.stringify(theirs)}, ${self.id} has ${ourField} ${JSON.stringify(ours)}`
   if (version !== protocolVersion) return because(mismatch("protocol version", version, protocolVersion))
   if (cluster !== self.cluster) return because(mismatch("cluster", cluster, self.cluster))
   if (id === self.id) return because(`both servers have the id ${id}`)
@@ -121,30 +117,16 @@ export const refusal = (self: Identity, peers: Pick<PeerDirectory, "refusal">, h
 }
 
 /** What comes of a call that `refusal` has nothing against: the caller's disk is written down, and it is let in (`undefined`), or why not. */
-export const meet = (
-  standing: Standing["Service"],
-  own: ServerId,
-  hello: Hello
-): Effect.Effect<string | undefined, StorageError> =>
+export const meet = (standing: Standing["Service"], own: ServerId, hello: Hello): Effect.Effect<string | undefined, StorageError> =>
   isForLaterDisk(own, hello.dest)
-    ? Effect.map(standing.adopt(hello.dest), (adopted) =>
-      adopted ? `${own} is restarting as ${hello.dest}` : misdirected(hello.dest, own))
+    ? Effect.map(standing.adopt(hello.dest), (adopted) => adopted ? `${own} is restarting as ${hello.dest}` : misdirected(hello.dest, own))
     : standing.meet(hello)
 
 /** What a stranger says stands in a log line as one word. */
 export const quote = (text: string): string => JSON.stringify(text)
 
 /** A peer is sent these only if its welcome says that it takes them. */
-const extensions: ReadonlyArray<Extension> = [
-  "mail",
-  "parts",
-  "members",
-  "groups",
-  "until",
-  "notes",
-  "intents",
-  "identity"
-]
+const extensions: ReadonlyArray<Extension> = ["mail", "parts", "members", "groups", "until", "notes", "intents", "identity"]
 
 /** What an acceptor says of itself, and what of the extensions it takes. */
 export interface Welcome extends Partial<Disk> {
@@ -158,14 +140,7 @@ export const encodeWelcome = (disk: Disk, acknowledged: Acknowledged = []): stri
   const rows = acknowledged.map(([group, { index, term }]) => [group, term, index])
   for (;; rows.pop()) {
     const known = rows.length === 0 ? {} : { acknowledged: rows }
-    const text = JSON.stringify({
-      protocol,
-      version: protocolVersion,
-      welcome: true,
-      takes: extensions,
-      ...disk,
-      ...known
-    })
+    const text = JSON.stringify({ protocol, version: protocolVersion, welcome: true, takes: extensions, ...disk, ...known })
     if (rows.length === 0 || Buffer.byteLength(text) <= longestHello) return text
   }
 }
@@ -174,9 +149,7 @@ const isAcknowledgement = (row: unknown): row is readonly [string, number, numbe
   Array.isArray(row) && isGroupId(row[0]) && Number.isSafeInteger(row[1]) && Number.isSafeInteger(row[2])
 
 const acknowledgedIn = (rows: unknown): Pick<Welcome, "acknowledged"> =>
-  Array.isArray(rows)
-    ? { acknowledged: rows.filter(isAcknowledgement).map(([group, term, index]) => [group, { term, index }]) }
-    : {}
+  Array.isArray(rows) ? { acknowledged: rows.filter(isAcknowledgement).map(([group, term, index]) => [group, { term, index }]) } : {}
 
 export const encodeRefusal = (refusal: Refusal): string =>
   JSON.stringify({ protocol, version: protocolVersion, welcome: false, ...refusal })
@@ -206,8 +179,7 @@ const isPoint = (value: unknown): value is Point =>
 
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, "?")
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null
 
 const objectIn = (body: Buffer): Readonly<Record<string, unknown>> | undefined => {
   try {

@@ -13,14 +13,7 @@ import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { logOf } from "../../../../check/models/raft/Log.ts"
-import {
-  command,
-  commands,
-  compaction,
-  eventful,
-  recordsArbitrary,
-  states
-} from "../../../../check/runs/simulation/disk/records.ts"
+import { command, commands, compaction, eventful, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const temporary = temporaryDirectory()
@@ -61,11 +54,7 @@ const layers: ReadonlyArray<readonly [name: string, place: () => Place, runs: nu
 describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
   test("nothing is loaded where nothing was saved", async () => {
     const here = place()
-    expect([await loaded(here), await loaded(here), await loaded(here.crash())]).toEqual([
-      undefined,
-      undefined,
-      undefined
-    ])
+    expect([await loaded(here), await loaded(here), await loaded(here.crash())]).toEqual([undefined, undefined, undefined])
   })
 
   test("the end follows the saves, and is the same after a crash", async () => {
@@ -81,49 +70,33 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
           if (waiting.pollUnsafe() !== undefined) begun.push(record.sequence)
           yield* Fiber.interrupt(waiting)
         }
-        expect(ends).toEqual(
-          states(eventful).map((state) => ({
-            sequence: state?.sequence ?? 0,
-            term: state?.currentTerm ?? 0,
-            index: state === undefined ? 0 : lastIndex(state.log)
-          }))
-        )
+        expect(ends).toEqual(states(eventful).map((state) =>
+          ({ sequence: state?.sequence ?? 0, term: state?.currentTerm ?? 0, index: state === undefined ? 0 : lastIndex(state.log) })))
         expect(begun).toEqual([1, 8, 9, 10, 11])
         return here.crash()
       }))
-    expect(Result.getOrThrow(await withStorage(Result.getOrThrow(crashed), ({ end }) => end))).toEqual({
-      sequence: 12,
-      term: 5,
-      index: 10
-    })
+    expect(Result.getOrThrow(await withStorage(Result.getOrThrow(crashed), ({ end }) => end))).toEqual({ sequence: 12, term: 5, index: 10 })
   })
 
   test("what was saved is loaded, at once and after a crash, and goes on from there", async () => {
-    await fc.assert(
-      fc.asyncProperty(
-        recordsArbitrary(12),
-        fc.array(fc.integer({ min: 2, max: 8 }), { minLength: 12, maxLength: 12 }),
-        async (records, sizes) => {
-          let here = place()
-          let saved = 0
-          for (const size of sizes) {
-            const group = records.slice(saved, saved + size)
-            if (group.length === 0) break
-            const crashed = await withStorage(here, ({ load, save }) =>
-              Effect.gen(function*() {
-                expect(yield* load).toEqual(states(records)[saved])
-                yield* Effect.all(group.map(save))
-                saved += group.length
-                expect(yield* load).toEqual(states(records)[saved])
-                return here.crash()
-              }))
-            here = Result.getOrThrow(crashed)
-          }
-          expect(await loaded(here)).toEqual(states(records)[saved])
-        }
-      ),
-      { numRuns, examples: [[eventful, [3, 9]], [eventful, eventful.map(() => 1)]] }
-    )
+    await fc.assert(fc.asyncProperty(recordsArbitrary(12), fc.array(fc.integer({ min: 2, max: 8 }), { minLength: 12, maxLength: 12 }), async (records, sizes) => {
+      let here = place()
+      let saved = 0
+      for (const size of sizes) {
+        const group = records.slice(saved, saved + size)
+        if (group.length === 0) break
+        const crashed = await withStorage(here, ({ load, save }) =>
+          Effect.gen(function*() {
+            expect(yield* load).toEqual(states(records)[saved])
+            yield* Effect.all(group.map(save))
+            saved += group.length
+            expect(yield* load).toEqual(states(records)[saved])
+            return here.crash()
+          }))
+        here = Result.getOrThrow(crashed)
+      }
+      expect(await loaded(here)).toEqual(states(records)[saved])
+    }), { numRuns, examples: [[eventful, [3, 9]], [eventful, eventful.map(() => 1)]] })
   })
 
   test("a record that doesn't follow is a defect, and neither it nor what is stored does harm", async () => {
@@ -142,10 +115,7 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
     await withStorage(here, ({ save }) =>
       Effect.gen(function*() {
         const exits = yield* Effect.all([...wrong, good].map((record) => Effect.exit(save(record))))
-        expect(exits.map((exit) => Exit.isFailure(exit) && Exit.hasDies(exit))).toEqual([
-          ...wrong.map(() => true),
-          false
-        ])
+        expect(exits.map((exit) => Exit.isFailure(exit) && Exit.hasDies(exit))).toEqual([...wrong.map(() => true), false])
       }))
     expect(await loaded(here)).toEqual(states([...commands(3), compaction(4, 2), good]).at(-1))
   })
@@ -154,26 +124,12 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
     const here = place()
     const records: ReadonlyArray<StorageRecord> = [
       ...commands(3),
-      {
-        sequence: 9,
-        currentTerm: 4,
-        votedFor: null,
-        log: { keep: 7, append: [] },
-        snapshot: { lastIncludedIndex: 7, lastIncludedTerm: 3, members: ["s1", "s2"], data: ["sev", "en"] }
-      },
-      {
-        sequence: 10,
-        currentTerm: 4,
-        votedFor: "s2",
-        log: { keep: 7, append: [{ term: 4, type: "command", value: "eight" }] }
-      }
+      { sequence: 9, currentTerm: 4, votedFor: null, log: { keep: 7, append: [] }, snapshot: { lastIncludedIndex: 7, lastIncludedTerm: 3, members: ["s1", "s2"], data: ["sev", "en"] } },
+      { sequence: 10, currentTerm: 4, votedFor: "s2", log: { keep: 7, append: [{ term: 4, type: "command", value: "eight" }] } }
     ]
     await withStorage(here, ({ save }) => Effect.all(records.map(save)))
     expect(await loaded(here.crash())).toEqual({
-      sequence: 10,
-      currentTerm: 4,
-      votedFor: "s2",
-      snapshot: { members: ["s1", "s2"], data: ["sev", "en"] },
+      sequence: 10, currentTerm: 4, votedFor: "s2", snapshot: { members: ["s1", "s2"], data: ["sev", "en"] },
       log: logOf(7, 3, [{ term: 4, type: "command", value: "eight" }])
     })
   })
@@ -183,9 +139,7 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
     await Effect.runPromise(Effect.gen(function*() {
       const scope = yield* Scope.make()
       const storage = yield* Storage.pipe(Effect.provide(yield* Layer.buildWithScope(here.layer, scope)))
-      const waiting = yield* Effect.all(
-        commands(20).map((record) => Effect.forkChild(Effect.result(storage.save(record)), { startImmediately: true }))
-      )
+      const waiting = yield* Effect.all(commands(20).map((record) => Effect.forkChild(Effect.result(storage.save(record)), { startImmediately: true })))
       yield* Scope.close(scope, Exit.void)
       // Longer than any answer takes, however busy the machine: who waits for ever is an assertion that fails, not a test that hangs.
       const answered = yield* Effect.timeoutOption(Effect.all(waiting.map(Fiber.join)), "5 minutes")
@@ -200,18 +154,13 @@ describe.each(layers)("Contract Storage.%s:", (_, place, numRuns) => {
   })
 })
 
-const kinds: ReadonlyArray<readonly [string, typeof layerFile]> = [["layerFile", layerFile], [
-  "layerSqlite",
-  layerSqlite
-]]
+const kinds: ReadonlyArray<readonly [string, typeof layerFile]> = [["layerFile", layerFile], ["layerSqlite", layerSqlite]]
 
 describe.each(kinds)("Contract Storage.%s: a folder belongs to one server", (_, layer) => {
   test("a second one is refused, until the first has closed", async () => {
     const folder = newFolder()
     const place = inFolder(layer, folder)
-    const second = Result.getOrThrow(
-      await withStorage(place, () => Effect.promise(() => withStorage(place, ({ load }) => load)))
-    )
+    const second = Result.getOrThrow(await withStorage(place, () => Effect.promise(() => withStorage(place, ({ load }) => load))))
     expect(Result.isFailure(second) && second.failure.message).toBe(`${folder}: another process uses this directory`)
     expect(await loaded(place)).toBe(undefined)
   })
@@ -228,10 +177,7 @@ describe.each(kinds)("Contract Storage.%s: a folder belongs to one server", (_, 
 test("a process that was killed leaves its folder free, with all that was saved", async () => {
   const folder = newFolder()
   const url = (file: string) => JSON.stringify(new URL(`../../../../src/shell/${file}`, import.meta.url).href)
-  const child = spawn(process.execPath, [
-    "--input-type=module",
-    "--eval",
-    `
+  const child = spawn(process.execPath, ["--input-type=module", "--eval", `
     import { Effect } from "effect"
     import { Storage } from ${url("Storage.ts")}
     import { layerFile } from ${url("storage/FileLog.ts")}
@@ -239,8 +185,7 @@ test("a process that was killed leaves its folder free, with all that was saved"
       Effect.andThen(Effect.sync(() => console.log("saved"))), Effect.andThen(Effect.never)
     )).pipe(Effect.provide(layerFile(${JSON.stringify(folder)}))))
     setInterval(() => {}, 1000)
-  `
-  ], { stdio: ["ignore", "pipe", "inherit"] })
+  `], { stdio: ["ignore", "pipe", "inherit"] })
   onTestFinished(() => void child.kill("SIGKILL"))
   const exited = once(child, "exit")
   await once(child.stdout, "data")
