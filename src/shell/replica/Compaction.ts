@@ -15,7 +15,8 @@ export const snapshotIsDue = (s: Server, maxRaftStateBytes: number, size?: numbe
   maxRaftStateBytes >= 0 && s.lastApplied > s.log.lastIncludedIndex && (size ?? logSize(s.log)) >= maxRaftStateBytes
 
 /** The size of a snapshot in bytes. */
-export const snapshotSize = ({ data }: Pick<Snapshot, "data">): number => data.reduce((size, piece) => size + piece.length, 0)
+export const snapshotSize = ({ data }: Pick<Snapshot, "data">): number =>
+  data.reduce((size, piece) => size + piece.length, 0)
 
 /**
  * The log size up to which a leader postpones a snapshot for a follower that receives the previous one. The log grows
@@ -26,6 +27,10 @@ export const postponedLogLimit = (maxRaftStateBytes: number, snapshot: Snapshot)
 
 /** By how much sooner the last of many members takes a snapshot than the first. */
 const spread = 0.2
+
+/** The fraction of a limit at which this member takes its snapshot. */
+export const staggerOf = ({ id, members }: Pick<Server, "id" | "members">): number =>
+  1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length)
 
 /**
  * What the log measures when a snapshot is due: `maxRaftStateBytes`, or `snapshotRatio` times the latest snapshot if that is
@@ -39,7 +44,7 @@ export const logLimit = (
 ): number => {
   if (maxRaftStateBytes < 0 || snapshotRatio === 0) return maxRaftStateBytes
   const most = Math.max(maxRaftStateBytes, snapshotRatio * snapshotSize(snapshot))
-  return most * (1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length))
+  return most * staggerOf({ id, members })
 }
 
 /** Bytes of a log that is applied in no time. */

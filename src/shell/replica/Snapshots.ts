@@ -19,7 +19,7 @@ import {
   postponedLogLimit,
   snapshotIsDue,
   snapshotPays,
-  snapshotSize
+  staggerOf
 } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { PreparedReply } from "./Requests.ts"
@@ -33,26 +33,23 @@ export const snapshotRetryMs = 10_000
 /** A log that takes this long to apply is compacted, whatever its size. */
 const maxReplayMs = 2000
 
-/** Such a log must also take this many times as long as a snapshot. */
+/** Such a log must also take this many times as long as a snapshot, which limits the share of time for snapshots. */
 const replayRatio = 4
-
-/** The assumed speed of saving a snapshot, in bytes per millisecond. */
-const savingSpeed = 10_000
 
 interface LogLimits {
   readonly snapshot: Snapshot
   readonly bytes: number
   /** The limit while a follower receives the snapshot. */
   readonly postponed: number
-  /** The estimated time to save a snapshot of this size. */
-  readonly savingMs: number
+  /** This member's fraction of the limit on the replay time. */
+  readonly stagger: number
 }
 
 const logLimits = (configuration: Configuration, server: Server): LogLimits => ({
   snapshot: server.snapshot,
   bytes: logLimit(configuration, server),
   postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot),
-  savingMs: snapshotSize(server.snapshot) / savingSpeed
+  stagger: staggerOf(server)
 })
 
 export class Snapshots<State> {
@@ -73,8 +70,8 @@ export class Snapshots<State> {
   isPaused = false
   /** The time spent on applying entries since the latest snapshot began. A restart would spend it again. */
   replayMs = 0
-  /** The time spent on encoding that snapshot. */
-  #encodingMs = 0
+  /** The time spent on encoding and writing this server's latest snapshot; 0 before its first one since the start. */
+  #costMs = 0
 
   constructor(
     machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
@@ -93,10 +90,10 @@ export class Snapshots<State> {
     return this.#meter.measure(log)
   }
 
-  /** The store's machines, which have a `size`, go by bytes alone: their entries take time in proportion to those. */
+  /** Bytes do not bound a replay: many small entries take far longer than a few large ones. */
   get #isSlowToReplay(): boolean {
-    return this.#machine.size === undefined && this.#configuration.maxRaftStateBytes >= 0
-      && this.replayMs >= Math.max(maxReplayMs, replayRatio * (this.#encodingMs + this.#limit.savingMs))
+    return this.#configuration.maxRaftStateBytes >= 0
+      && this.replayMs >= this.#limit.stagger * Math.max(maxReplayMs, replayRatio * this.#costMs)
   }
 
   isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
@@ -116,7 +113,7 @@ export class Snapshots<State> {
   begin({ lastApplied, log }: Server, state: State): boolean {
     if (this.#source === undefined && lastApplied > log.lastIncludedIndex) {
       this.#source = { index: lastApplied, state }
-      this.replayMs = this.#encodingMs = 0
+      this.replayMs = this.#costMs = 0
       this.#started.openUnsafe()
     }
     return this.#source !== undefined
@@ -155,7 +152,7 @@ export class Snapshots<State> {
           let resumed = now(clock)
           for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
             chunks.push(chunk)
-            this.#encodingMs += now(clock) - resumed
+            this.#costMs += now(clock) - resumed
             yield* Effect.yieldNow
             resumed = now(clock)
           }
@@ -163,7 +160,9 @@ export class Snapshots<State> {
           return yield* this.#giveUp(error, () => onBuilt(index, undefined))
         }
         this.error = undefined
+        const encodedAt = now(clock)
         yield* stage(chunks)
+        this.#costMs += now(clock) - encodedAt
         onBuilt(index, chunks)
       })),
       Effect.forever

@@ -9,7 +9,9 @@ interface Burst {
   readonly commands: number
   readonly applyMs: number
   readonly snapshotMs?: number
-  readonly snapshotBytes?: number
+  readonly stageMs?: number
+  /** Whether the machine has a size in bytes, as those of the store do. */
+  readonly hasSize?: boolean
   readonly maxRaftStateBytes?: number
 }
 
@@ -21,11 +23,14 @@ interface Outcome {
   readonly statuses: ReadonlyArray<ReplicaStatus>
 }
 
-const burst = ({ applyMs, commands, maxRaftStateBytes = 4e6, snapshotBytes = 0, snapshotMs = 0 }: Burst): Outcome => {
+const burst = (
+  { applyMs, commands, hasSize = false, maxRaftStateBytes = 4e6, snapshotMs = 0, stageMs = 1 }: Burst
+): Outcome => {
   let block: ((ms: number) => void) | undefined
   let snapshots = 0
   const machine: typeof counter = {
     ...counter,
+    ...hasSize && { size: { bytes: () => 8, grows: () => false } },
     apply: (...input) => {
       block?.(applyMs)
       return counter.apply(...input)
@@ -36,13 +41,14 @@ const burst = ({ applyMs, commands, maxRaftStateBytes = 4e6, snapshotBytes = 0, 
         block?.(5)
         yield " "
       }
-      yield String(sum).padStart(snapshotBytes)
+      yield String(sum)
     }
   }
   return onVirtualCluster(machine, { maxRaftStateBytes }, function*(cluster) {
     const { replica } = yield* cluster.leader()
     const { term } = yield* replica.status
     block = cluster.block
+    for (const member of cluster.members) member.stageMs = stageMs
     let longestPauseMs = 0
     yield* Effect.gen(function*() {
       const before = cluster.now()
@@ -68,14 +74,20 @@ test("an entry that outlasts the election timeout is still applied once", () => 
   expect(burst({ commands: 1, applyMs: 1000 }).longestPauseMs).toBeGreaterThanOrEqual(1000)
 })
 
-test("a small log is compacted once its replay would take two seconds", () => {
-  const { snapshotsPerServer, statuses } = burst({ commands: 1000, applyMs: 5 })
+test.each([false, true])("a small log is compacted once its replay would take two seconds (size: %s)", (hasSize) => {
+  const { snapshotsPerServer, statuses } = burst({ commands: 1000, applyMs: 5, hasSize })
   expect(snapshotsPerServer).toBe(2)
   for (const { lastApplied, snapshotIndex } of statuses) expect(5 * (lastApplied - snapshotIndex)).toBeLessThan(2000)
 })
 
-test.each([{ snapshotMs: 1000 }, { snapshotBytes: 1e7 }])("a costly snapshot is taken less often: %o", (cost) => {
+test.each([{ snapshotMs: 1000 }, { stageMs: 1100 }])("a costly snapshot is taken less often: %o", (cost) => {
   expect(burst({ commands: 1000, applyMs: 5, ...cost }).snapshotsPerServer).toBe(1)
+})
+
+test("the members of a group reach the limit on the replay time one after the other", () => {
+  const indexes = burst({ commands: 500, applyMs: 5 }).statuses.map(({ snapshotIndex }) => snapshotIndex)
+  expect(indexes[0]! - indexes[1]!).toBeGreaterThan(20)
+  expect(indexes[1]! - indexes[2]!).toBeGreaterThan(20)
 })
 
 test("a server that never compacts takes no snapshot for a slow log", () => {
