@@ -50,6 +50,7 @@ const replica = {
   changing: Schema.optionalKey(Schema.Boolean),
   caughtUp: Schema.optionalKey(Names),
   unresponsive: Schema.optionalKey(Names),
+  replayingFollowers: Schema.optionalKey(Names),
   stalledMs: Schema.optionalKey(Schema.Number),
   writesRefused: Schema.optionalKey(Schema.String)
 }

@@ -13,6 +13,7 @@ import type { Answered } from "../../src/shell/admin/MembersHttp.ts"
 import { meant, nextStep } from "../../src/shell/admin/MembershipPlan.ts"
 import type { Aim } from "../../src/shell/admin/MembershipPlan.ts"
 import type { Wish } from "../../src/shell/replica/MembershipStatus.ts"
+import { awaitedSuccessors, preferredOf } from "../../src/shell/replica/successors.ts"
 import type { ServerStatus } from "../../src/shell/admin/AwaitingAdmission.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
@@ -122,11 +123,11 @@ const silenceOf = (id: ServerId, { addresses, configuration }: Led): string | un
     ? `${id} has no http port: see the server's log for what it is waiting for`
     : undefined
 
-/** Who can lead when this leader loses its vote; `undefined`: it keeps it, or nobody is known to be there who has one, too, and keeps it. */
-const heirOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wish): ServerId | undefined =>
+/** The reachable servers that have a vote and keep it, if the leader loses its own. */
+const heirsOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wish): ReadonlyArray<ServerId> =>
   voters.includes(id)
-    ? undefined
-    : voters.find((one) =>
+    ? []
+    : voters.filter((one) =>
       configuration.voters[0]!.includes(one)
       && servers.some((server) => server.id === one && !("unreachable" in server))
     )
@@ -166,8 +167,15 @@ export const changeMembership = Effect.fnUntraced(
           break
         }
         case "change": {
+          const heirs = heirsOf(found, next.wish)
+          const awaited = force === true ? [] : awaitedSuccessors(leader, heirs)
+          if (awaited.length > 0) {
+            yield* say(`waits until ${awaited.join(" or ")} has replayed the log`)
+            yield* Effect.sleep(pause)
+            break
+          }
           // Otherwise nobody would lead for an election timeout, once it is gone.
-          const heir = hasHandedOn ? undefined : heirOf(found, next.wish)
+          const heir = hasHandedOn ? undefined : preferredOf(heirs, leader)[0]
           if (heir !== undefined) {
             hasHandedOn = true
             yield* say(`${leader.id} lets ${heir} lead`)

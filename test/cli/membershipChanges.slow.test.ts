@@ -4,6 +4,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
+import type { IncomingMessage, ServerResponse } from "node:http"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
@@ -25,19 +26,20 @@ let said = ""
 
 const admin = (args: ReadonlyArray<string>, ...says: ReadonlyArray<Says>) => adminOf(status.configuration, args, says)
 
-/** The leader of these; another voter, if there is one, follows it. */
+/** The leader of these; the other voters follow it. `replaying`: the followers that it reports as replaying. */
 const adminOf = async (
   first: Configuration,
   args: ReadonlyArray<string>,
   says: ReadonlyArray<Says>,
-  isOlder = false
+  isOlder = false,
+  replaying: () => ReadonlyArray<string> = () => []
 ) => {
   const asked: Array<string> = []
   let configuration = first
-  const server = createServer((request, response) => {
+  const serve = (id: string) => (request: IncomingMessage, response: ServerResponse) => {
     const say = (answer: object) =>
       void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
-    const who = request.headers.host?.startsWith("localhost") === true ? { id: "s2", role: "follower" } : {}
+    const who = id === "s1" ? { replayingFollowers: replaying() } : { id, role: "follower" }
     const members = isOlder ? { configuration: undefined } : { configuration, caughtUp: configuration.learners }
     if (request.url === "/status") return say({ ...status, ...members, ...who })
     let body = ""
@@ -55,19 +57,19 @@ const adminOf = async (
       if (next === "lost") request.socket.destroy()
       else say({ type: "done", configuration })
     })
-  }).listen(0, "127.0.0.1")
-  await once(server, "listening")
+  }
+  const listeners = first.voters[0]!.map((id) => createServer(serve(id)).listen(0, "127.0.0.1"))
+  await Promise.all(listeners.map((server) => once(server, "listening")))
   const folder = temporaryDirectory()
-  onTestFinished(() => void server.close())
+  onTestFinished(() => listeners.forEach((server) => server.close()))
   const file = join(folder, "cluster.json")
-  const { port } = server.address() as AddressInfo
   const servers = first.voters[0]!.map((
     id,
     n
   ) => [id, {
     peers: `127.0.0.1:${2 * n + 1}`,
     clients: `127.0.0.1:${2 * n + 2}`,
-    http: `${["127.0.0.1", "localhost"][n]}:${port}`
+    http: `127.0.0.1:${(listeners[n]!.address() as AddressInfo).port}`
   }])
   writeFileSync(file, JSON.stringify({ cluster: "c", servers: Object.fromEntries(servers) }))
   const child = spawn(process.execPath, [main(), "admin", ...args, "--cluster", file])
@@ -153,6 +155,27 @@ test("a leader transfers leadership before it is removed", async () => {
     stderr: "s1 lets s2 lead\ns1 goes\n",
     asked: [`/transfer ${JSON.stringify({ to: "s2" })}`, `/members ${JSON.stringify({ voters: ["s2"], learners: [] })}`]
   })
+})
+
+test("a leader that is removed passes over a successor that replays", async () => {
+  const three: Configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
+  expect(await adminOf(three, ["remove", "s1"], [{ type: "done", configuration: three }, "done"], false, () => ["s2"]))
+    .toMatchObject({ code: 0, stderr: "s1 lets s3 lead\ns1 goes\n" })
+})
+
+test("the removal of a leader waits while every successor replays, unless it is forced", async () => {
+  const two: Configuration = { voters: [["s1", "s2"]], learners: [] }
+  const remove = (...flags: ReadonlyArray<string>) =>
+    adminOf(
+      two,
+      ["remove", "s1", ...flags],
+      [{ type: "done", configuration: two }, "done"],
+      false,
+      () => said.includes("waits") ? [] : ["s2"]
+    )
+  expect(await remove())
+    .toMatchObject({ code: 0, stderr: "waits until s2 has replayed the log\ns1 lets s2 lead\ns1 goes\n" })
+  expect(await remove("--force")).toMatchObject({ code: 0, stderr: "s1 lets s2 lead\ns1 goes\n" })
 })
 
 test("a transfer with an unknown outcome exits with 3, and names the current leader", async () => {

@@ -14,6 +14,7 @@ import { isServerId, placeOf, placeText, serverNameOf } from "../../wire/ServerA
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { Changed } from "../replica/MembershipStatus.ts"
 import type { Replicated } from "../replica/Replica.ts"
+import { awaitedSuccessors } from "../replica/successors.ts"
 
 /** The reply to an admin request. `outdated`: the request was made for other members, and nothing was changed. */
 export type Answered = Changed | { readonly type: "outdated"; readonly configuration: Configuration }
@@ -106,12 +107,13 @@ export const changesOf = (
         return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
       }),
     transfer: (to: ServerId | undefined) =>
-      Effect.flatMap(status, ({ configuration }) =>
-        transfer(
-          to === undefined
-            ? undefined
-            : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to
-        ))
+      Effect.flatMap(status, (found): Effect.Effect<Changed> => {
+        if (to !== undefined)
+          return transfer(Members(found.configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to)
+        const awaited = awaitedSuccessors(found)
+        const reason = `every successor is replaying the log (${awaited.join(", ")}): retry later, or name one`
+        return awaited.length === 0 ? transfer(undefined) : Effect.succeed({ type: "refused", reason })
+      })
   }
 }
 

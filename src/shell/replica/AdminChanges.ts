@@ -11,13 +11,15 @@ import { TransferLeadership } from "../../raft/Transfer.ts"
 import { membersStatus, riskOf } from "./MembershipStatus.ts"
 import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
+import type { ReplayNotices } from "./ReplayNotices.ts"
 import { tell } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
+import { preferredOf } from "./successors.ts"
 
 type Caller = Deferred.Deferred<ChangeResult>
 
 interface Transfer {
-  /** The target. Absent: any voter that has the whole log. */
+  /** The target. Absent: the leader chooses one. */
   readonly to?: ServerId
   /** The members whose version does not support leadership transfer. */
   readonly older: ReadonlyArray<ServerId>
@@ -42,7 +44,8 @@ interface Proposal {
 const probeTimeoutMs = 5000
 
 export interface ChangesOptions {
-  readonly contact: Pick<PeerContact, "responding">
+  readonly contact: Pick<PeerContact, "responding" | "unresponsive">
+  readonly replayNotices: Pick<ReplayNotices, "followers">
   readonly steps: Pick<Steps<unknown>, "aside" | "expect" | "leader" | "server" | "take">
   /** A monotonic clock, in milliseconds. */
   readonly now: () => number
@@ -196,7 +199,7 @@ export class Changes {
       )
       return
     }
-    const next = to ?? successor(server, older)
+    const next = to ?? this.#successor(server, older)
     if (
       next !== undefined && transfer.sent?.round !== server.round
       && steps.take("TransferAction", TransferLeadership(server, next))
@@ -223,10 +226,13 @@ export class Changes {
       )
     }
   }
-}
 
-/** Of the voters that have the whole log, the one that has replied most recently. */
-const successor = (s: Server, older: ReadonlyArray<ServerId>): ServerId | undefined =>
-  Electors(s)
-    .filter((j) => s.matchIndex[j] === lastIndex(s.log) && !older.includes(j))
-    .sort((a, b) => (s.answered[b] ?? 0) - (s.answered[a] ?? 0))[0]
+  /** Of the preferred voters that have the whole log, the one that has replied most recently. */
+  #successor(s: Server, older: ReadonlyArray<ServerId>): ServerId | undefined {
+    const { contact, replayNotices } = this.#options
+    const followers = { replayingFollowers: replayNotices.followers, unresponsive: contact.unresponsive(s) }
+    return preferredOf(Electors(s).filter((j) => !older.includes(j)), followers)
+      .filter((j) => s.matchIndex[j] === lastIndex(s.log))
+      .sort((a, b) => (s.answered[b] ?? 0) - (s.answered[a] ?? 0))[0]
+  }
+}

@@ -39,6 +39,8 @@ import { PeerContact } from "./PeerContact.ts"
 import { persistent } from "./Perform.ts"
 import { readIndexSender } from "./ReadIndexMessages.ts"
 import { Reads } from "./Reads.ts"
+import { Replay } from "./Replay.ts"
+import { ReplayNotices } from "./ReplayNotices.ts"
 import { ReplicaMetrics } from "./ReplicaMetrics.ts"
 import { approximateSize, Requests } from "./Requests.ts"
 import { Snapshots } from "./Snapshots.ts"
@@ -102,6 +104,8 @@ export class Group {
   readonly disk: DiskWatch
   readonly contact: PeerContact
   readonly catchUp: CatchUp
+  readonly replay: Replay
+  readonly replayNotices: ReplayNotices
   readonly heartbeats: Heartbeats = new Heartbeats()
 
   readonly failure: Deferred.Deferred<never, StorageError> = Deferred.makeUnsafe()
@@ -157,7 +161,11 @@ export class Group {
     this.reads = new Reads({ steps, elapsed: this.elapsed, patience, saved, asksLeader: mail !== undefined })
     this.commitNotices = new CommitNotices(steps, mail, time)
     this.contact = new PeerContact(time, 2 * patience)
-    this.changes = new Changes({ contact: this.contact, steps, now: time, patience })
+    this.replay = new Replay(steps, time, configuration.electionTimeout.min)
+    const renewalMs = configuration.heartbeatInterval
+    const replayNotices = new ReplayNotices({ steps, mail, now: time, renewalMs, lapseMs: 2 * patience })
+    this.replayNotices = replayNotices
+    this.changes = new Changes({ contact: this.contact, replayNotices, steps, now: time, patience })
     this.snapshots = new Snapshots(machine, configuration, server)
     this.metrics = new ReplicaMetrics(configuration.maxStateBytes)
     const onStall = (): void => this.#dismissAll(this.toOther, this.unavailable)
@@ -263,6 +271,7 @@ export class Group {
   #installed(): void {
     const { server: { id, log, snapshot }, state } = this.steps
     this.clock.installed(state)
+    this.snapshots.replayMs = 0
     const line = `${id} has installed a snapshot of ${
       snapshotSize(snapshot)
     } bytes, up to index ${log.lastIncludedIndex}`

@@ -109,11 +109,12 @@ const step = (group: Group): void => {
   changes.proceed()
 }
 
-const receive = ({ catchUp, contact, reads, steps }: Group, parcel: Parcel): void => {
+const receive = ({ catchUp, contact, reads, replay, steps }: Group, parcel: Parcel): void => {
   const { message } = parcel
   steps.take(receiveAction(message), Handle(steps.server, message), [], parcel)
   contact.record(steps.server, message)
   catchUp.record(steps.server, message)
+  replay.record(parcel)
   if (steps.isRestoring) steps.aside(...reads.end())
 }
 
@@ -218,7 +219,7 @@ const flush = ({ transport }: Group): void => transport.flush?.()
 
 /** Stage 5 (Fig2.A1): the state machine applies the committed entries. Reads, watches and snapshots see the result. */
 const apply = (group: Group, budgetMs: number): void => {
-  const { clock, machine, requests, snapshots, steps, subscriptions, sweeper } = group
+  const { clock, machine, replay, replayNotices, requests, snapshots, steps, subscriptions, sweeper } = group
   steps.restore()
   sweeper.beginTurn()
   const began = steps.server.lastApplied < steps.server.commitIndex ? clock.now() : 0
@@ -237,6 +238,8 @@ const apply = (group: Group, budgetMs: number): void => {
     for (const listener of group.onApplied) listener(index, state)
   }
   snapshots.replayMs += time - began
+  replay.proceed()
+  replayNotices.proceed(replay.isInProgress)
   group.proceedReads()
   if (steps.isRestoring) return
   if (!subscriptions.isEmpty) steps.report(...subscriptions.notices(appliedOf(steps)))

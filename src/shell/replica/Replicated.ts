@@ -30,6 +30,10 @@ export interface ReplicaStatus extends MembersStatus {
   readonly lagging?: ReadonlyArray<ServerId>
   /** Present on a follower that hears its leader but does not catch up. */
   readonly catchingUp?: boolean
+  /** Present while the server applies the entries that it had before its start, or that it has missed. */
+  readonly replaying?: boolean
+  /** On a leader: the members that report such a replay. Absent if there are none. */
+  readonly replayingFollowers?: ReadonlyArray<ServerId>
   /** Present while the disk is stalled: the milliseconds for which a write has been pending. */
   readonly stalledMs?: number
   /** Present while the latest attempt at a snapshot has failed: the error that encoding the state threw. */
@@ -63,7 +67,7 @@ export interface Replicated<Request, Reply, Gauges extends string = never> {
   readonly snapshot: Effect.Effect<Index>
   /** Changes the membership. The reply comes when the change is complete, or this server can no longer guarantee it. */
   readonly reconfigure: (membership: MembershipRequest) => Effect.Effect<ChangeResult>
-  /** Transfers leadership to this voter or, by default, to any voter that has the whole log. */
+  /** Transfers leadership to this voter or, by default, to one with the whole log, preferably not replaying it. */
   readonly transfer: (to?: ServerId) => Effect.Effect<ChangeResult>
   /** Completes once this server has been removed from the cluster. */
   readonly removed: Effect.Effect<void>

@@ -6,8 +6,9 @@ import type { ReplicaStatus } from "./Replicated.ts"
 
 /** The result also has a field for each gauge of the machine. */
 export const statusOf = (group: Group): ReplicaStatus => {
-  const { admission, catchUp, contact, disk, machine, metrics, requests, snapshots } = group
+  const { admission, catchUp, contact, disk, machine, metrics, replay, replayNotices, requests, snapshots } = group
   const { leader, number, server, state } = group.steps
+  const replayingFollowers = server.role === "leader" ? replayNotices.followers : []
   return {
     id: server.id,
     role: server.role,
@@ -23,6 +24,8 @@ export const statusOf = (group: Group): ReplicaStatus => {
     unresponsive: server.role === "leader" ? contact.unresponsive(server) : [],
     matchIndex: server.role === "leader" ? server.matchIndex : {},
     ...catchUp.status(server),
+    ...replay.isInProgress ? { replaying: true } : {},
+    ...replayingFollowers.length === 0 ? {} : { replayingFollowers },
     ...disk.stalledMs === undefined ? {} : { stalledMs: disk.stalledMs },
     ...snapshots.error === undefined ? {} : { snapshotError: snapshots.error },
     ...admission.closed === undefined ? {} : { writesRefused: admission.closed },

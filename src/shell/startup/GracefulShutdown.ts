@@ -9,10 +9,11 @@ import type { Configuration } from "../Configuration.ts"
 import { snapshotPays } from "../replica/Compaction.ts"
 import { isCaughtUp } from "../replica/MembershipStatus.ts"
 import type { ReplicaStatus, Replicated } from "../replica/Replica.ts"
+import { awaitedSuccessors } from "../replica/successors.ts"
 
 /**
  * How long a leader waits for lagging followers, as after a restart. Until they catch up, nothing could be committed
- * without this server.
+ * without this server. It waits equally long for a successor that does not replay, and serves clients meanwhile.
  */
 const catchUpTimeout = "5 seconds"
 
@@ -24,17 +25,21 @@ export const OnClosing = Context.Reference<(milliseconds: number) => void>("lock
   defaultValue: () => () => {}
 })
 
-type ReplicationProgress = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
+type ReplicationProgress = Pick<
+  ReplicaStatus,
+  "configuration" | "id" | "lastIndex" | "matchIndex" | "replayingFollowers" | "role" | "unresponsive"
+>
 
-/** Whether the other servers can continue without delay, as far as they could before. */
-export const canShutDown = (
-  { configuration: { voters }, id, lastIndex, matchIndex, role }: ReplicationProgress
-): boolean =>
-  role !== "leader" || voters.every((ids) => {
+const othersHaveLog = ({ configuration: { voters }, id, lastIndex, matchIndex }: ReplicationProgress): boolean =>
+  voters.every((ids) => {
     const others = ids.filter((j) => j !== id)
     const ready = others.filter((j) => isCaughtUp(matchIndex[j], lastIndex))
     return ready.length === others.length || 2 * ready.length > ids.length
   })
+
+/** Whether the other servers can continue without delay, as far as they could before. */
+export const canShutDown = (status: ReplicationProgress): boolean =>
+  status.role !== "leader" || (othersHaveLog(status) && awaitedSuccessors(status).length === 0)
 
 type StoppingReplica = Pick<Replicated<never, unknown>, "failed" | "snapshot" | "transfer"> & {
   readonly status: Effect.Effect<ReplicaStatus & { readonly bytes?: number }>

@@ -14,11 +14,12 @@ const s1 = '{"peers":"127.0.0.1:1","clients":"127.0.0.1:2"}'
 const s2 = '{"peers":"127.0.0.1:3","clients":"127.0.0.1:4"}'
 
 /** Posts it; what is answered, and the wishes that the replica had. */
-const post = async (path: string, body: string, type = json) => {
+const post = async (path: string, body: string, type = json, changes: Partial<typeof status> = {}) => {
   const wishes: Array<Wish | string | undefined> = []
   const { configuration } = status
   const replica = Replica.of({
     ...memoryReplica(),
+    status: Effect.succeed({ ...status, ...changes }),
     reconfigure: (wish) =>
       Effect.sync(() => {
         wishes.push(wish)
@@ -57,6 +58,19 @@ test("a change that starts from another configuration than the current one is re
   const from = { voters: [["s1", "s2"]], learners: [] }
   expect(await post("/members", JSON.stringify({ voters: ["s1"], learners: [], from })))
     .toMatchObject({ code: 409, answer: { type: "outdated", configuration: { voters: [["s1"]] } }, wishes: [] })
+})
+
+test("a transfer without a name is refused while every successor replays, and one with a name is not", async () => {
+  const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
+  const transfer = (body: string, ...replayingFollowers: ReadonlyArray<string>) =>
+    post("/transfer", body, json, { configuration, replayingFollowers })
+  expect(await transfer("{}", "s2", "s3")).toEqual({
+    code: 409,
+    answer: { type: "refused", reason: "every successor is replaying the log (s2, s3): retry later, or name one" },
+    wishes: []
+  })
+  expect((await transfer("{}", "s2")).wishes).toEqual([undefined])
+  expect((await transfer('{"to":"s2"}', "s2", "s3")).wishes).toEqual(["s2"])
 })
 
 test("a server that is not the leader names the leader", async () => {

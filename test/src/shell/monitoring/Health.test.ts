@@ -20,6 +20,8 @@ const authority = (to: number) => ({ ...figures, validities: [{ certificate: "au
 test.each<[string, number, ReadonlyArray<Problem>]>([
   ["the disk is stalled", 503, replicaProblems({ stalledMs: 1500 })],
   ["does not catch up with the leader", 503, replicaProblems({ catchingUp: true })],
+  ["is replaying the log", 503, replicaProblems({ replaying: true })],
+  ["group 2: this server is replaying", 503, replicaProblems({ replaying: true }, "2")],
   ["responds, but does not catch up", 200, replicaProblems({ lagging: ["s2"] })],
   ["of its quota", 200, replicaProblems({ bytes: 800, measurements })],
   ["of its memory limit", 200, replicaProblems(withMemory(80))],

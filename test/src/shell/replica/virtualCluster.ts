@@ -27,6 +27,8 @@ export interface Member<State> {
   readonly replica: RunningReplica<State, number, number>
   /** The orderly stop of the replica. */
   readonly stop: Effect.Effect<void>
+  /** Starts a stopped replica again on its disk. `replica` and `stop` are new afterwards. */
+  readonly start: Effect.Effect<void>
   /** While it is closed, no write completes. */
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
@@ -38,6 +40,8 @@ export interface Member<State> {
   onSave: () => void
   /** Milliseconds that a message takes to this server. `Infinity` loses it, and with 0 it needs no virtual time. */
   delay: (parcel: Parcel) => number
+  /** Whether a control message to this server is lost. */
+  loses: (letter: Letter) => boolean
   readonly lines: Array<string>
 }
 
@@ -81,8 +85,6 @@ export const onVirtualCluster = <State, A>(
   }
 
   const start = Effect.fnUntraced(function*(id: string) {
-    const inbox = new Port<Parcel>()
-    inboxes.set(id, inbox)
     const member = {
       id,
       disk: Latch.makeUnsafe(true),
@@ -90,6 +92,7 @@ export const onVirtualCluster = <State, A>(
       budget: new ByteBudget(budgetBytes),
       onSave() {},
       delay: () => 1,
+      loses: () => false,
       lines: [] as Array<string>
     }
     const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
@@ -103,9 +106,19 @@ export const onVirtualCluster = <State, A>(
       after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
     }
     const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
-    const scope = yield* Scope.fork(yield* Effect.scope)
-    const replica = yield* replicate(machine, id, own).pipe(
-      Scope.provide(scope),
+    const post = (to: string, text: string): void => {
+      const letter = { source: id, text }
+      if (members.find((one) => one.id === to)?.loses(letter) === true) return
+      after(1, () => listeners.get(to)!.forEach((listener) => listener(letter)))
+    }
+    const parent = yield* Effect.scope
+    const life = Effect.gen(function*() {
+      inboxes.set(id, new Port<Parcel>())
+      listeners.set(id, [])
+      const scope = yield* Scope.fork(parent)
+      const replica = yield* Scope.provide(replicate(machine, id, own), scope)
+      return Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) })
+    }).pipe(
       Effect.provideService(Storage, {
         ...storage,
         save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
@@ -114,9 +127,9 @@ export const onVirtualCluster = <State, A>(
       Effect.provideService(Budget, member.budget),
       Effect.provideService(Transport, {
         send: (parcels) => parcels.forEach(deliver),
-        listen: inbox.listen,
+        listen: (listener) => inboxes.get(id)!.listen(listener),
         mail: {
-          post: (to, text) => after(1, () => listeners.get(to)!.forEach((listener) => listener({ source: id, text }))),
+          post,
           listen: (listener) => void listeners.get(id)!.push(listener)
         } as NonNullable<Transport["Service"]["mail"]>
       }),
@@ -125,7 +138,7 @@ export const onVirtualCluster = <State, A>(
         new Set([Logger.make(({ message }) => void member.lines.push(String(message)))])
       )
     )
-    members.push(Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) }))
+    members.push(Object.assign(yield* life, { start: Effect.asVoid(Effect.orDie(life)) }))
   })
 
   const leader = Effect.fnUntraced(function*(among: ReadonlyArray<Member<State>> = members) {

@@ -23,6 +23,21 @@ test("a leader may stop once its caught-up followers are a majority, or all its 
   ).toBe(true)
 })
 
+test("a leader waits to stop while every follower that responds is replaying", () => {
+  const leader = (replayingFollowers: ReadonlyArray<string>, unresponsive: ReadonlyArray<string>) =>
+    canShutDown({
+      id: "s1",
+      role: "leader",
+      configuration: { voters: [["s1", "s2", "s3"]], learners: ["s4"] },
+      lastIndex: 9,
+      matchIndex: { s1: 9, s2: 9, s3: 9, s4: 9 },
+      replayingFollowers,
+      unresponsive
+    })
+  expect([leader(["s2"], []), leader(["s4"], ["s2", "s3"])]).toEqual([true, true])
+  expect([leader(["s2", "s3"], []), leader(["s2"], ["s3"])]).toEqual([false, false])
+})
+
 test("when a leader exits after a graceful shutdown, another server already leads", async () => {
   // Longer than any handover takes on a busy machine, so that no election can have done it.
   const cluster = await ServedCluster.make({ electionTimeout: { min: 8_000, max: 9_000 } })
