@@ -33,7 +33,10 @@ export const snapshotRetryMs = 10_000
 /** A log that takes this long to apply is compacted, whatever its size. */
 const maxReplayMs = 2000
 
-/** Such a log must also take this many times as long as a snapshot, which limits the share of time for snapshots. */
+/**
+ * Such a log must also take this many times as long as encoding a snapshot, plus the time to write one. Writing counts
+ * only once: most of it is waiting, during which the server applies entries.
+ */
 const replayRatio = 4
 
 interface LogLimits {
@@ -70,8 +73,9 @@ export class Snapshots<State> {
   isPaused = false
   /** The time spent on applying entries since the latest snapshot began. A restart would spend it again. */
   replayMs = 0
-  /** The time spent on encoding and writing this server's latest snapshot; 0 before its first one since the start. */
-  #costMs = 0
+  /** The times spent on encoding and on writing this server's latest snapshot; 0 until its first since the start. */
+  #encodingMs = 0
+  #writingMs = 0
 
   constructor(
     machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
@@ -93,7 +97,7 @@ export class Snapshots<State> {
   /** Bytes do not bound a replay: many small entries take far longer than a few large ones. */
   get #isSlowToReplay(): boolean {
     return this.#configuration.maxRaftStateBytes >= 0
-      && this.replayMs >= this.#limit.stagger * Math.max(maxReplayMs, replayRatio * this.#costMs)
+      && this.replayMs >= this.#limit.stagger * Math.max(maxReplayMs, replayRatio * this.#encodingMs + this.#writingMs)
   }
 
   isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
@@ -113,7 +117,7 @@ export class Snapshots<State> {
   begin({ lastApplied, log }: Server, state: State): boolean {
     if (this.#source === undefined && lastApplied > log.lastIncludedIndex) {
       this.#source = { index: lastApplied, state }
-      this.replayMs = this.#costMs = 0
+      this.replayMs = this.#encodingMs = 0
       this.#started.openUnsafe()
     }
     return this.#source !== undefined
@@ -152,7 +156,7 @@ export class Snapshots<State> {
           let resumed = now(clock)
           for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
             chunks.push(chunk)
-            this.#costMs += now(clock) - resumed
+            this.#encodingMs += now(clock) - resumed
             yield* Effect.yieldNow
             resumed = now(clock)
           }
@@ -162,7 +166,7 @@ export class Snapshots<State> {
         this.error = undefined
         const encodedAt = now(clock)
         yield* stage(chunks)
-        this.#costMs += now(clock) - encodedAt
+        this.#writingMs = now(clock) - encodedAt
         onBuilt(index, chunks)
       })),
       Effect.forever

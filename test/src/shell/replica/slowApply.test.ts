@@ -28,6 +28,8 @@ const burst = (
 ): Outcome => {
   let block: ((ms: number) => void) | undefined
   let snapshots = 0
+  // A write that outlasts two election timeouts would be a stalled disk.
+  const electionTimeout = { min: 300, max: Math.max(600, stageMs) }
   const machine: typeof counter = {
     ...counter,
     ...hasSize && { size: { bytes: () => 8, grows: () => false } },
@@ -44,7 +46,7 @@ const burst = (
       yield String(sum)
     }
   }
-  return onVirtualCluster(machine, { maxRaftStateBytes }, function*(cluster) {
+  return onVirtualCluster(machine, { maxRaftStateBytes, electionTimeout }, function*(cluster) {
     const { replica } = yield* cluster.leader()
     const { term } = yield* replica.status
     block = cluster.block
@@ -80,8 +82,12 @@ test.each([false, true])("a small log is compacted once its replay would take tw
   for (const { lastApplied, snapshotIndex } of statuses) expect(5 * (lastApplied - snapshotIndex)).toBeLessThan(2000)
 })
 
-test.each([{ snapshotMs: 1000 }, { stageMs: 1100 }])("a costly snapshot is taken less often: %o", (cost) => {
+test.each([{ snapshotMs: 1000 }, { stageMs: 4000 }])("a costly snapshot is taken less often: %o", (cost) => {
   expect(burst({ commands: 1000, applyMs: 5, ...cost }).snapshotsPerServer).toBe(1)
+})
+
+test("the wait for the disk does not multiply the limit on the replay time", () => {
+  expect(burst({ commands: 1000, applyMs: 5, stageMs: 1100 }).snapshotsPerServer).toBe(2)
 })
 
 test("the members of a group reach the limit on the replay time one after the other", () => {
