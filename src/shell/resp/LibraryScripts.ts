@@ -1,5 +1,5 @@
 /**
- * The multi-command Lua scripts of client libraries: rate limiters and some locks. Each runs as a transaction of the
+ * The Lua scripts of client libraries for rate limits, counters and some locks. Each runs as a transaction of the
  * commands that it calls. Scripts are recognized by their tokens: see `Scripts.ts`.
  */
 import { expiryCommands } from "./ExpiryCommands.ts"
@@ -102,7 +102,13 @@ const extend: LibraryScript = {
   }
 }
 
-/** The known scripts, by fingerprint. */
+/** Increments a key only if it exists. */
+const incrementExisting: LibraryScript = {
+  arguments: 1,
+  does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!)
+}
+
+/** The known scripts, by fingerprint. The list is closed: see `Scripts.ts`. */
 export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string, LibraryScript>([
   ["929af6b5d6bbcaa6809b36652641093dcda56a38", consume],
   ["25c3c60e3952eebe3191872eb4e947642502c4e0", {
@@ -126,11 +132,11 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
       return sum
     }
   }],
-  // The documentation of go-redis: increments a key only if it exists.
-  ["350853a41e3940b47f29a6d14b7e3792dd506b6e", {
-    arguments: 1,
-    does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!)
-  }],
+  // The documentation of go-redis.
+  ["350853a41e3940b47f29a6d14b7e3792dd506b6e", incrementExisting],
+  // django-redis: `incr` and `decr`, without and with `ignore_key_check`.
+  ["b547dcb8ff8d81cffc47456a3d6d53498f815adc", incrementExisting],
+  ["42f906b2cfa5868b7f07deef39428ecebe04d1c6", { arguments: 1, does: (call, key, by) => call("INCRBY", key, by!) }],
   ["dd83194a6cb2db0fcb18a15891cadafcc3653a9e", extend],
   // redsync: releases a lock, and distinguishes an expired lock from another owner's; extends or reacquires a lock.
   ["d4c2f7344baa4e058328158f12738c9f9d895a11", {

@@ -4,6 +4,9 @@
  * script is recognized by its tokens, and an unknown script is refused before it has any effect.
  *
  * A client that can acquire a lock must be able to release it: `SET key token NX` looks like any other SET.
+ *
+ * The list of scripts is closed. Each one is a second implementation of another project's code, and holds only for the
+ * versions that docs/reference/redis.md names.
  */
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"

@@ -16,6 +16,8 @@ const scripts: Readonly<Record<string, string>> = {
   "rate-limit-redis, to look": "ac9716023b63afc9e096020120083f27bf028f6e",
   limits: "401a7cf754c29da17850c13a3ae3908cc09dfea0",
   "go-redis, to add to what is there": "350853a41e3940b47f29a6d14b7e3792dd506b6e",
+  "django-redis, to increment a key that exists": "b547dcb8ff8d81cffc47456a3d6d53498f815adc",
+  "django-redis, with ignore_key_check": "42f906b2cfa5868b7f07deef39428ecebe04d1c6",
   "redis-py, to extend": "dd83194a6cb2db0fcb18a15891cadafcc3653a9e",
   "redsync, to release": "d4c2f7344baa4e058328158f12738c9f9d895a11",
   "redsync, to keep or take": "3fbda6690336b23d5563b916310efc5925882de2",
@@ -60,6 +62,24 @@ const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
     "EVALSHA X 1 k 2",
     ":42"
   ]],
+  "django-redis, to increment a key that exists": [
+    ["EVALSHA X 1 k 2", "$-1"],
+    ["EXISTS k", ":0"],
+    ["SET k 40 PX 100", "+OK"],
+    30,
+    ["EVALSHA X 1 k -2", ":38"],
+    ["PTTL k", ":70"],
+    71,
+    ["EVALSHA X 1 k 1", "$-1"],
+    ["SET k 9223372036854775807", "+OK"],
+    ["EVALSHA X 1 k 1", "-ERR increment or decrement would overflow"]
+  ],
+  "django-redis, with ignore_key_check": [
+    ["EVALSHA X 1 k 2", ":2"],
+    ["EVALSHA X 1 k -5", ":-3"],
+    ["SET k a", "+OK"],
+    ["EVALSHA X 1 k 1", "-ERR value is not an integer or out of range"]
+  ],
   "redis-py, to extend": [
     ["EVALSHA X 1 k a 50 0", ":0"],
     ["SET k a PX 100", "+OK"],

@@ -76,7 +76,7 @@ describe.each(redisClients.map((client) => [client.name, client] as const))("%s"
 
 const locks: Readonly<Record<string, ReadonlyArray<string>>> = {
   "of npm": ["redlock", "redis-semaphore", "rate-limiter-flexible"],
-  "of PyPI": ["redis-py, also extend and reacquire", "redlock-py", "pottery", "limits"]
+  "of PyPI": ["redis-py, also extend and reacquire", "redlock-py", "pottery", "limits", "django-redis"]
 }
 
 describe("locks", () => {

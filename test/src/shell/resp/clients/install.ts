@@ -25,7 +25,8 @@ const versions = {
   "rate-limiter-flexible": "11.6.2",
   "redlock-py": "1.0.8",
   pottery: "3.0.1",
-  limits: "5.8.0"
+  limits: "5.8.0",
+  "django-redis": "7.0.0"
 }
 
 export interface RedisClient {
@@ -123,7 +124,7 @@ export const lockLibraries: ReadonlyArray<RedisClient> = [
   },
   {
     name: "of PyPI",
-    needs: join(folder, "python/limits"),
+    needs: join(folder, "python/bin/django-admin"),
     command: [join(folder, "python/bin/python"), join(here, "locks.py")],
     install: [
       [
@@ -133,9 +134,9 @@ export const lockLibraries: ReadonlyArray<RedisClient> = [
         `redis==${versions["redis-py"]}`,
         `redlock-py==${versions["redlock-py"]}`,
         `pottery==${versions.pottery}`,
-        `limits==${versions.limits}`
-      ],
-      ["mkdir", "-p", "python/limits"]
+        `limits==${versions.limits}`,
+        `django-redis==${versions["django-redis"]}`
+      ]
     ]
   }
 ]

@@ -50,8 +50,20 @@ def limits():
     return [limiter.hit(limit, "somebody") for _ in range(3)] == [True, True, False] and limiter.hit(limit, "somebody else")
 
 
+def django_redis():
+    from concurrent.futures import ThreadPoolExecutor
+    from django.conf import settings
+    settings.configure(CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{port}/0"}})
+    from django.core.cache import cache
+    cache.set("hits", 0, 600)
+    with ThreadPoolExecutor(8) as pool:
+        sums = sorted(pool.map(lambda _: cache.incr("hits"), range(40)))
+    return sums == list(range(1, 41)) and cache.ttl("hits") > 0 and cache.incr("new", 2, ignore_key_check=True) == 2
+
+
 check("redis-py, also extend and reacquire", own)
 check("redlock-py", redlock_py)
 check("pottery", pottery)
 check("limits", limits)
+check("django-redis", django_redis)
 print("end")
