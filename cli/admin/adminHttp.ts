@@ -103,9 +103,12 @@ const exchange = async (file: ClusterFile | undefined, http: Address, question: 
   }
 }
 
+/** Why a server was not asked. */
+export const noHttpAddress = "no http address is known"
+
 /** The server's decoded reply, and its status code. A malformed reply counts as a lost one. */
 export const request = <A>({ http }: Pick<Place, "http">, question: Question, decode: ReplyDecoder<A>) => {
-  if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
+  if (http === undefined) return Effect.fail(new Unanswered({ message: noHttpAddress, isUnsent: true }))
   return Effect.flatMap(Effect.all([CurrentCluster, ReplyTimeout]), ([{ file }, timeoutMs]) =>
     Effect.tryPromise({
       try: async () => {

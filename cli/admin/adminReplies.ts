@@ -68,6 +68,7 @@ const server = {
   machine: Schema.optionalKey(Schema.String),
   version: Schema.optionalKey(Schema.String),
   build: Schema.optionalKey(Schema.String),
+  addresses: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
   problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
   waitsFor: Schema.optionalKey(Names),
   lost: Schema.optionalKey(Names)

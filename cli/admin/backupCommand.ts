@@ -19,7 +19,8 @@ import { clusterFlag } from "../common/clusterFlag.ts"
 import { download } from "./download.ts"
 import { badInput } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
-import { findServers, placeIn } from "./discovery.ts"
+import { findServers, placeIn, placeOfReply } from "./discovery.ts"
+import { unreachableLeaderIn } from "./status.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
 import { saveBackup } from "./saveBackup.ts"
@@ -83,13 +84,18 @@ interface Written {
 
 /** The backup of an unsharded cluster, from the server `from`, or else from the leader. */
 const backupOfServer = Effect.fnUntraced(function*({ addresses }: ClusterFile, from: string | undefined, file: string) {
-  const { configuration, leader } = yield* findServers(addresses)
+  const { configuration, leader, servers } = yield* findServers(addresses)
   const members = configuration === undefined ? [] : Members(configuration)
   const server = from === undefined ? leader?.id : meant(from, members).at(-1) ?? from
   if (server === undefined) {
-    return yield* badInput("no server leads: name a survivor with --from, or a data directory with --data")
+    const trouble = unreachableLeaderIn(servers)
+    return yield* badInput(
+      trouble === undefined
+        ? "no server leads: name a survivor with --from, or a data directory with --data"
+        : `no backup: ${trouble}`
+    )
   }
-  const http = placeIn(server, configuration, addresses)?.http
+  const http = (placeOfReply(server, servers) ?? placeIn(server, configuration, addresses))?.http
   if (http === undefined) return yield* badInput(`the http address of ${server} is unknown`)
   const { about } = yield* fetched(http, "/backup", server, file)
   if (about.unconfirmed === true && from === undefined) {

@@ -9,7 +9,7 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
 import { badInput, Ending } from "../common/Ending.ts"
-import { findServers, placeIn } from "./discovery.ts"
+import { findServers, placeOfReply } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
 import { controllerReply } from "./adminReplies.ts"
@@ -26,9 +26,9 @@ const askLeader = Effect.fnUntraced(
       return yield* badInput("no server in the cluster file has an http address")
     const deadline = (yield* Clock.currentTimeMillis) + findingTime
     for (let trouble = "the controller has no leader";;) {
-      const { configuration, leader } = yield* findServers(addresses, controllerName)
+      const { leader, servers } = yield* findServers(addresses, controllerName)
       if (leader !== undefined) {
-        const place = placeIn(leader.id, configuration, addresses) ?? {}
+        const place = placeOfReply(leader.id, servers) ?? {}
         const outcome = yield* request(place, { ...question, patience: answerTime }, controllerReply).pipe(
           Effect.map(({ answer }) => answer),
           Effect.catch(({ isUnsent, message }) =>

@@ -1,6 +1,7 @@
 /**
  * Server discovery. The servers that reply name the other members, so discovery finds all servers even if the
- * membership has changed since the cluster file was written.
+ * membership has changed since the cluster file was written, or the file lists only one of them. Further requests go to
+ * the address at which a server has replied.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -10,7 +11,7 @@ import { textOf } from "../../src/wire/Address.ts"
 import { ofAnotherCluster } from "../../src/wire/clusterName.ts"
 import { placeOf, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
-import type { Addresses, ClusterFile } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ShardedStatus } from "../../src/shell/admin/ShardedHttp.ts"
 import { blank } from "../../src/shell/admin/AwaitingAdmission.ts"
 import type { ServerStatus } from "../../src/shell/admin/AwaitingAdmission.ts"
@@ -19,15 +20,20 @@ import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { badInput } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
-import { askAll } from "./adminHttp.ts"
-import type { Asked } from "./adminHttp.ts"
+import { askAll, noHttpAddress } from "./adminHttp.ts"
 import { shardedStatusReply, statusReply } from "./adminReplies.ts"
 import type { ReplyDecoder } from "./adminReplies.ts"
 import { leaderOf } from "./status.ts"
 
+/** A server's reply with the address at which it was asked, or the reason for its silence. */
+export type Discovered<A> = { readonly id: ServerId; readonly answer: A; readonly place?: Place } | {
+  readonly id: ServerId
+  readonly unreachable: string
+}
+
 export interface Found {
   /** Those of the configuration, and then others that answer. */
-  readonly servers: ReadonlyArray<Asked<ServerStatus>>
+  readonly servers: ReadonlyArray<Discovered<ServerStatus>>
   /** Of whoever knows most; absent: nobody answers, or only programs that have none. */
   readonly configuration?: Configuration
   readonly leader?: ServerStatus
@@ -40,6 +46,12 @@ export const placeIn = (
   addresses: ClusterFile["addresses"]
 ): Place | undefined =>
   placeOf(configuration?.places?.[id] ?? "") ?? addresses.get(id) ?? addresses.get(serverNameOf(id))
+
+/** Where the server with this id has replied. */
+export const placeOfReply = (
+  id: ServerId,
+  servers: ReadonlyArray<Discovered<{ readonly id: ServerId }>>
+): Place | undefined => servers.flatMap((one) => "answer" in one && one.answer.id === id ? one.place ?? [] : []).at(-1)
 
 /** Of whoever knows most. */
 const latestIn = (answers: ReadonlyArray<ReplicaStatus>): Configuration | undefined =>
@@ -69,24 +81,37 @@ export const discoverUntil = Effect.fnUntraced(
   }
 )
 
+/** A server's addresses in the cluster file of one of these servers. */
+const reportedPlace = (id: ServerId, replies: ReadonlyArray<Pick<ServerStatus, "addresses">>): Place | undefined =>
+  replies.flatMap(({ addresses }) => placeOf(addresses?.[serverNameOf(id)] ?? "") ?? [])[0]
+
 /** Asks the servers of the file, and then all whom these name. Fails if only another cluster replies. */
-const askEverybody = Effect.fnUntraced(function*<A>(
+const askEverybody = Effect.fnUntraced(function*<A extends Pick<ServerStatus, "addresses">>(
   addresses: ClusterFile["addresses"],
   decode: ReplyDecoder<A>,
   latest: (answers: ReadonlyArray<A>) => ReadonlyArray<Configuration | undefined>
-): Effect.fn.Return<ReadonlyArray<Asked<A>>, Ending> {
+): Effect.fn.Return<ReadonlyArray<Discovered<A>>, Ending> {
   const asked = new Set<string>()
-  let answers: ReadonlyArray<Asked<A>> = []
-  for (let next = new Map<ServerId, Addresses>(addresses); next.size > 0;) {
+  const answers: Array<Discovered<A>> = []
+  const withoutAddress = new Set<ServerId>()
+  for (let next = new Map<ServerId, Place>(addresses); next.size > 0;) {
     for (const { http } of next.values()) if (http !== undefined) asked.add(textOf(http))
-    answers = [...answers, ...yield* askAll(next, { method: "GET", path: "/status" }, decode)]
+    for (const one of yield* askAll(next, { method: "GET", path: "/status" }, decode)) {
+      answers.push("answer" in one ? { ...one, place: next.get(one.id)! } : one)
+    }
     next = new Map()
-    for (const configuration of latest(answers.flatMap((one) => "answer" in one ? [one.answer] : []))) {
+    const replies = answers.flatMap((one) => "answer" in one ? [one.answer] : [])
+    for (const configuration of latest(replies)) {
       for (const id of configuration === undefined ? [] : Members(configuration)) {
-        const place = placeIn(id, configuration, addresses)
-        if (place?.http !== undefined && !asked.has(textOf(place.http))) next.set(id, place)
+        const place = placeIn(id, configuration, addresses) ?? reportedPlace(id, replies)
+        if (place?.http === undefined) withoutAddress.add(id)
+        else if (!asked.has(textOf(place.http))) next.set(id, place)
       }
     }
+  }
+  for (const id of withoutAddress) {
+    if (!answers.some((one) => serverNameOf(one.id) === serverNameOf(id)))
+      answers.push({ id, unreachable: noHttpAddress })
   }
   const silent = answers.filter((one) => "unreachable" in one)
   const foreign = silent.find(({ unreachable }) => unreachable.startsWith(ofAnotherCluster))
@@ -113,18 +138,19 @@ export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): Readonl
 /** Discovers all servers of a sharded cluster. */
 export const findShardedServers = (
   addresses: ClusterFile["addresses"]
-): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>, Ending> =>
+): Effect.Effect<ReadonlyArray<Discovered<ShardedStatus>>, Ending> =>
   askEverybody(addresses, shardedStatusReply, (answers) => [...configurationsIn(answers).values()])
 
 /** Who leads each group, and where it is reached. */
 export const leadersIn = (
-  answers: ReadonlyArray<ShardedStatus>,
-  addresses: ClusterFile["addresses"]
-): ReadonlyMap<GroupName, Place | undefined> =>
-  new Map([...configurationsIn(answers)].flatMap(([name, configuration]) => {
+  servers: ReadonlyArray<Discovered<ShardedStatus>>
+): ReadonlyMap<GroupName, Place | undefined> => {
+  const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
+  return new Map([...configurationsIn(answers).keys()].flatMap((name) => {
     const leader = leaderOf(answers.flatMap((one) => groupIn(one, name) ?? []))
-    return leader === undefined ? [] : [[name, placeIn(leader.id, configuration, addresses)] as const]
+    return leader === undefined ? [] : [[name, placeOfReply(leader.id, servers)] as const]
   }))
+}
 
 /** What a server says, as one that has only this group: if it isn't in it, it has no log. Who has lost that waits for a new disk. */
 const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
@@ -135,10 +161,10 @@ const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
 /** Discovers the servers. In a sharded cluster, `group` selects the group. */
 export const findServers = Effect.fnUntraced(
   function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found, Ending> {
-    const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
+    const answers: ReadonlyArray<Discovered<ServerStatus>> = group === undefined
       ? yield* askEverybody(addresses, statusReply, (answers) => [latestIn(answers)])
       : (yield* findShardedServers(addresses)).map((one) =>
-        "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one
+        "answer" in one ? { ...one, answer: asOf(one.answer, group) } : one
       )
     const told = answers.filter((one) => "answer" in one)
     const configuration = latestIn(told.map(({ answer }) => answer))
@@ -149,8 +175,8 @@ export const findServers = Effect.fnUntraced(
     return {
       servers: [
         ...members.map((id) => {
-          const own = told.find(({ answer }) => answer.id === id)
-          if (own !== undefined) return { id, answer: own.answer }
+          const own = told.findLast(({ answer }) => answer.id === id)
+          if (own !== undefined) return { ...own, id }
           const silent = answers.find((one) => "unreachable" in one && serverNameOf(one.id) === serverNameOf(id))
           const other = told.find((one) => one.id === id)?.answer.id ?? "another disk"
           return {
@@ -160,7 +186,7 @@ export const findServers = Effect.fnUntraced(
               : `${other} answers there`
           }
         }),
-        ...told.filter(({ answer }) => !members.includes(answer.id)).map(({ answer }) => ({ id: answer.id, answer }))
+        ...told.filter(({ answer }) => !members.includes(answer.id)).map((one) => ({ ...one, id: one.answer.id }))
       ],
       ...configuration === undefined ? {} : { configuration },
       ...leader === undefined ? {} : { leader }
@@ -169,20 +195,23 @@ export const findServers = Effect.fnUntraced(
 )
 
 /** Where everybody is who takes part. `shared`: in any group. */
-export const findPlaces = (
+export const findPlaces = Effect.fnUntraced(function*(
   addresses: ClusterFile["addresses"],
-  shared = false
-): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>, Ending> =>
-  Effect.map(
-    shared
-      ? Effect.map(findShardedServers(addresses), (all) => [
-        ...configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : [])).values()
-      ])
-      : Effect.map(findServers(addresses), ({ configuration }) => configuration === undefined ? [] : [configuration]),
-    (configurations) => {
-      const members = configurations.flatMap((one) =>
-        Members(one).map((id) => [id, placeIn(id, one, addresses) ?? {}] as const)
-      )
-      return members.length === 0 ? addresses : new Map(members)
-    }
-  )
+  shared: boolean = false
+): Effect.fn.Return<ReadonlyMap<ServerId, Pick<Place, "http">>, Ending> {
+  const placesOf = (
+    configurations: Iterable<Configuration>,
+    servers: ReadonlyArray<Discovered<{ readonly id: ServerId }>>
+  ): ReadonlyMap<ServerId, Pick<Place, "http">> => {
+    const members = [...configurations].flatMap((one) =>
+      Members(one).map((id) => [id, placeOfReply(id, servers) ?? placeIn(id, one, addresses) ?? {}] as const)
+    )
+    return members.length === 0 ? addresses : new Map(members)
+  }
+  if (shared) {
+    const servers = yield* findShardedServers(addresses)
+    return placesOf(configurationsIn(servers.flatMap((one) => "answer" in one ? [one.answer] : [])).values(), servers)
+  }
+  const { configuration, servers } = yield* findServers(addresses)
+  return placesOf(configuration === undefined ? [] : [configuration], servers)
+})

@@ -17,7 +17,7 @@ import type { ServerStatus } from "../../src/shell/admin/AwaitingAdmission.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { badInput, Ending } from "../common/Ending.ts"
-import { discoveryTimeoutMs, findServers, pause, placeIn, silenceIn } from "./discovery.ts"
+import { discoveryTimeoutMs, findServers, pause, placeIn, placeOfReply, silenceIn } from "./discovery.ts"
 import type { Found } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
@@ -66,7 +66,7 @@ const led = Effect.fnUntraced(function*({ addresses, group }: Whose, began: bool
     const { leader, ...found } = yield* findServers(addresses, group)
     if (leader !== undefined && found.configuration !== undefined) {
       const members = Members(leader.configuration).flatMap((id) => {
-        const place = placeIn(id, leader.configuration, addresses)
+        const place = placeOfReply(id, found.servers) ?? placeIn(id, leader.configuration, addresses)
         return place === undefined ? [] : [[id, place] as const]
       })
       return { ...found, leader, addresses: new Map([...addresses, ...members]) }
@@ -89,12 +89,11 @@ const led = Effect.fnUntraced(function*({ addresses, group }: Whose, began: bool
 
 /** What the leader says; that it can't be told is an answer, too. */
 const tellLeader = (
-  { configuration, id }: ServerStatus,
-  { addresses, group }: Whose,
+  { leader: { id }, servers }: Led,
+  { group }: Whose,
   question: Pick<Question, "body" | "path">
 ): Effect.Effect<Answered> => {
-  const place = placeIn(id, configuration, addresses)
-  if (place === undefined) return Effect.succeed({ type: "refused", reason: `the address of ${id} is unknown` })
+  const place = placeOfReply(id, servers) ?? {}
   const path = `${group === undefined ? "" : `/groups/${group}`}${question.path}`
   return request(place, { method: "POST", ...question, path, patience: answerTime }, membershipReply).pipe(
     Effect.map(({ answer }) => answer),
@@ -171,13 +170,13 @@ export const changeMembership = Effect.fnUntraced(
           if (heir !== undefined) {
             hasHandedOn = true
             yield* say(`${leader.id} lets ${heir} lead`)
-            yield* tellLeader(leader, whose, { path: "/transfer", body: { to: heir } })
+            yield* tellLeader(found, whose, { path: "/transfer", body: { to: heir } })
             break
           }
           yield* say(next.does)
           const { learners, voters } = configuration
           const body = { ...next.wish, from: { voters, learners }, ...force === true ? { force } : {} }
-          const answered: Answered = yield* tellLeader(leader, whose, { path: "/members", body })
+          const answered: Answered = yield* tellLeader(found, whose, { path: "/members", body })
           if (answered.type === "refused") return yield* refused(answered.reason)
           began ||= answered.type === "done" || answered.type === "unknown"
           if (answered.type !== "done") yield* Effect.sleep(pause)
@@ -190,7 +189,8 @@ export const changeMembership = Effect.fnUntraced(
 /** Transfers leadership to the given server, or to the one that can take over soonest. Returns the new leader. */
 export const transferLeadershipTo = Effect.fnUntraced(
   function*(whose: Whose, to: ServerId | undefined): Effect.fn.Return<ServerId, Ending> {
-    const { leader: first, addresses } = yield* led(whose, false)
+    const found = yield* led(whose, false)
+    const { leader: first, addresses } = found
     const known = { ...whose, addresses }
     const name = nameOf(whose.group)
     const wanted = to === undefined ? undefined : meant(to, Members(first.configuration)).at(-1)
@@ -198,7 +198,7 @@ export const transferLeadershipTo = Effect.fnUntraced(
       return yield* badInput(`${name}${to} is not a member (there are ${Members(first.configuration).join(", ")})`)
     const isThere = (id: ServerId) => wanted === undefined ? id !== first.id : id === wanted
     if (isThere(first.id)) return first.id
-    const answered = yield* tellLeader(first, known, {
+    const answered = yield* tellLeader(found, known, {
       path: "/transfer",
       body: wanted === undefined ? {} : { to: wanted }
     })

@@ -54,7 +54,7 @@ export const overHttp = (
   return {
     leaders: Effect.map(findShardedServers(addresses), (asked) => {
       const leaders = new Map<string, string>()
-      for (const [name, place] of leadersIn(asked.flatMap((one) => "answer" in one ? [one.answer] : []), addresses)) {
+      for (const [name, place] of leadersIn(asked)) {
         if (place?.http === undefined) continue
         known.set(textOf(place.http), place.http)
         leaders.set(name, textOf(place.http))

@@ -25,6 +25,7 @@ import {
   problemsIn,
   recoveryHint,
   summaryOf,
+  unaskedIn,
   unreachableIn,
   versionsIn
 } from "./status.ts"
@@ -235,7 +236,7 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
       ...recoveryHint(answers),
       ...problemsIn(answers),
       ...troubles,
-      ...troubles.length === 0 ? [verdict] : []
+      ...troubles.length === 0 ? [verdict] : unaskedIn(awaited)
     ].join("\n")
   }
 }

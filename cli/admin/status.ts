@@ -9,6 +9,7 @@ import { canServe, lineOf } from "../../src/shell/monitoring/Health.ts"
 import type { Problem } from "../../src/shell/monitoring/Health.ts"
 import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
 import type { Found } from "./discovery.ts"
+import { noHttpAddress } from "./adminHttp.ts"
 import type { Asked } from "./adminHttp.ts"
 
 export interface Shown {
@@ -64,6 +65,23 @@ export const summaryOf = (
 
 export const unreachableIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> =>
   servers.flatMap((one) => "answer" in one ? [] : [`${one.id} is unreachable: ${one.unreachable}`])
+
+/** Names the leader that a server follows, if the command cannot reach it. The cluster may well have a quorum then. */
+export const unreachableLeaderIn = (servers: ReadonlyArray<Asked<ReplicaStatus>>): string | undefined =>
+  servers.flatMap((one) => {
+    const leader = "answer" in one ? servers.find(({ id }) => id === one.answer.leader) : undefined
+    return leader === undefined || "answer" in leader
+      ? []
+      : [`${one.id} follows ${leader.id}, which is unreachable: ${leader.unreachable}`]
+  })[0]
+
+/** A caveat to the verdict "unavailable": servers that could not be asked may complete the quorum. */
+export const unaskedIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> => {
+  const ids = servers.flatMap((one) => "unreachable" in one && one.unreachable === noHttpAddress ? [one.id] : [])
+  return ids.length === 0
+    ? []
+    : [`this verdict may be wrong: the cluster file lacks the http address of ${ids.join(", ")}`]
+}
 
 /** A server's status. Earlier versions report no problems. */
 interface Diagnosed {
@@ -164,7 +182,8 @@ export const statusOf = (found: Found): Shown => {
       ...membersIn(found),
       ...recoveryHint(answers),
       ...problemsIn(answers),
-      outage ?? line
+      outage ?? line,
+      ...works || answers.length === 0 ? [] : unaskedIn(servers)
     ].join("\n")
   }
 }

@@ -8,6 +8,8 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import packageJson from "../../../package.json" with { type: "json" }
 import { build } from "../../wire/build.ts"
+import { placeText } from "../../wire/ServerAddresses.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { error, healthOf, replicaProblems } from "../monitoring/Health.ts"
 import type { Problem } from "../monitoring/Health.ts"
@@ -62,18 +64,24 @@ export const metricsRoute = (metrics: Effect.Effect<string>) =>
     Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" }))
   )
 
-/** The routes of an unsharded server. `machine`: the name of a user's machine. */
+/** The field `addresses` of `/status`. The log has no addresses until the first membership change. */
+export const reportedAddresses = (addresses: ClusterFile["addresses"]): Readonly<Record<string, string>> =>
+  Object.fromEntries([...addresses].map(([id, place]) => [id, placeText(place)]))
+
+/** The routes of an unsharded server. `machine`: the name of a user's machine. `listed`: the cluster file's servers. */
 export const adminRoutes = <Gauges extends string>(
   replica: Pick<Replicated<never, unknown, Gauges>, "snapshot" | "status">,
   gauges: Measured<Gauges>["gauges"],
-  machine: string | undefined
+  machine: string | undefined,
+  listed: ClusterFile["addresses"]
 ) =>
   Layer.unwrap(Effect.gen(function*() {
     const measured = [{ status: replica.status, gauges }]
     const metrics = yield* metricsOf(() => measured)
+    const addresses = reportedAddresses(listed)
 
     return Layer.mergeAll(
-      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine })), {
+      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine, addresses })), {
         problems: replicaProblems,
         outage: ({ leader }) => leader === null ? "no leader" : undefined
       }),

@@ -23,6 +23,8 @@ export interface ServerStatus extends Omit<Status, "keys"> {
   /** The version of Lockstep, and its build. Earlier versions omit the fields. */
   readonly version?: string
   readonly build?: string
+  /** The addresses in the server's cluster file, in the format of `placeText`. Earlier versions omit the field. */
+  readonly addresses?: Readonly<Record<string, string>>
   /**
    * The peers that have yet to record this server's disk; absent once the disk is admitted. A peer that knows another
    * disk may never record this one.

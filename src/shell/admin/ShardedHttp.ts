@@ -18,7 +18,7 @@ import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { MigrationDriver } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
-import { healthRoutes, metricsRoute } from "./AdminHttp.ts"
+import { healthRoutes, metricsRoute, reportedAddresses } from "./AdminHttp.ts"
 import type { Diagnosis } from "./AdminHttp.ts"
 import { replicaProblems } from "../monitoring/Health.ts"
 import type { Problem } from "../monitoring/Health.ts"
@@ -49,6 +49,8 @@ export interface ShardedStatus {
   /** The version of Lockstep, and its build. Earlier versions omit the fields. */
   readonly version?: string
   readonly build?: string
+  /** The addresses in the server's cluster file, in the format of `placeText`. Earlier versions omit the field. */
+  readonly addresses?: Readonly<Record<string, string>>
   /** Earlier versions omit the field. */
   readonly problems?: ReadonlyArray<Problem>
   readonly controller?: Status
@@ -148,6 +150,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
         id,
         groups: Object.fromEntries(own),
         config: catalogue.latest,
+        addresses: reportedAddresses(addresses),
         ...waitsFor === undefined ? {} : { waitsFor },
         ...lost.size === 0 ? {} : { lost: [...lost] },
         ...one === undefined ? {} : { controller: yield* one.status }

@@ -135,7 +135,7 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   const leader = Effect.map(replica.status, (status) => status.leader)
   yield* Effect.forkScoped(Effect.andThen(counts, scoped(watch(file, id, leader))))
   const routes = Layer.mergeAll(
-    adminRoutes(replica, machine.gauges, name),
+    adminRoutes(replica, machine.gauges, name, addresses),
     membersRoutes(addresses, replica, name === undefined),
     backupRoute(replica, machine, name === undefined ? { cluster } : { cluster, machine: name })
   )
