@@ -135,10 +135,18 @@ const membersText = (configuration: Configuration): string => {
 
 /** One group after the other: if one refuses, the same command again goes on with it. */
 const change = Effect.fnUntraced(
-  function*(flags: Common, addresses: ClusterFile["addresses"], names: ReadonlyArray<GroupName | undefined>, aim: Aim) {
+  function*(
+    flags: Common,
+    addresses: ClusterFile["addresses"],
+    names: ReadonlyArray<GroupName | undefined>,
+    aimIn: (name: GroupName | undefined) => Aim
+  ) {
     const done: Array<readonly [GroupName | undefined, Configuration]> = []
     for (const name of names)
-      done.push([name, yield* changeMembership({ ...whose(addresses, name), force: flags.force === true }, aim)])
+      done.push([
+        name,
+        yield* changeMembership({ ...whose(addresses, name), force: flags.force === true }, aimIn(name))
+      ])
     const json = names[0] === undefined ? done[0]![1] : { groups: Object.fromEntries(done) }
     yield* result(
       flags.json,
@@ -195,6 +203,11 @@ const move = Effect.fnUntraced(
   }
 )
 
+/** Whether the server is a learner with other addresses. A repeated `add` has the same ones, and so is no move. */
+const isMovingLearner = (server: ServerId, to: Place, configuration: Configuration | undefined): boolean =>
+  configuration !== undefined
+  && meant(server, configuration.learners).some((id) => configuration.places?.[id] !== placeText(to))
+
 export const add = Command.make(
   "add",
   { ...common, force, server, learner, ...ports },
@@ -214,10 +227,26 @@ export const add = Command.make(
         return yield* badInput(
           `${flags.cluster}: no server ${server}: give its addresses with ${addressFlags(addresses)}`
         )
+      const names = groups ?? [undefined]
+      const learnsIn = names.filter((name) =>
+        learner || (given !== undefined && isMovingLearner(server, given, configurations.get(name)))
+      )
+      for (const name of learner ? [] : learnsIn) {
+        yield* Console.error(
+          `${nameOf(name)}${server} stays a learner: repeat this command only with --learner, `
+            + `or run lockstep admin promote ${server}`
+        )
+      }
       if (given !== undefined)
         yield* move(server, given, configurations, addresses)
       const id = groups === undefined ? server : presentDisk(server, configurations)
-      yield* change(flags, addresses, groups ?? [undefined], { type: "add", id, place: placeText(place), learner })
+      const aimIn = (name: GroupName | undefined): Aim => ({
+        type: "add",
+        id,
+        place: placeText(place),
+        learner: learnsIn.includes(name)
+      })
+      yield* change(flags, addresses, names, aimIn)
     })
 ).pipe(
   Command.withDescription("Add a server started with serve --join: it catches up as a learner, then becomes a voter")
@@ -243,7 +272,7 @@ const changeAll =
         : all.areAll
         ? withAny(yield* present(all), servers)
         : all.groups
-      yield* change(flags, all.addresses, names, { type, ids: servers })
+      yield* change(flags, all.addresses, names, () => ({ type, ids: servers }))
     })
 
 export const promote = Command.make("promote", { ...common, force, servers }, changeAll("promote"))
@@ -306,7 +335,7 @@ export const replace = Command.make(
       }
       if (isUnderWay && elsewhere !== undefined) yield* move(latest, elsewhere, found, addresses)
       const by = isUnderWay ? latest : successorOf(disks)
-      yield* change(flags, addresses, names, { type: "replace", by, place: placeText(place) })
+      yield* change(flags, addresses, names, () => ({ type: "replace", by, place: placeText(place) }))
     })
 ).pipe(
   Command.withDescription("Replace a server's lost disk: the server rejoins all of its groups with the new disk")

@@ -121,13 +121,21 @@ test("an existing member can be added again without its addresses, which the log
     .toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 votes\n" })
 })
 
-test("adding an existing member with new addresses updates them", async () => {
-  const found = await adminOf({ voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }, ["add", "s2", ...place], [
-    "done",
-    "done"
-  ])
-  expect(found).toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 is reached elsewhere\ns2 votes\n" })
-  expect(found.asked[0]).toBe(`/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`)
+const stays = "s2 stays a learner: repeat this command only with --learner, or run lockstep admin promote s2\n"
+
+test.each([[[], stays], [["--learner"], ""]])("a learner that moves stays a learner: %j", async (flags, note) => {
+  const before: Configuration = { voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }
+  expect(await adminOf(before, ["add", "s2", ...place, ...flags], ["done", "done"])).toEqual({
+    code: 0,
+    stdout: "s1 votes; learners: s2\n",
+    stderr: `${note}s2 is reached elsewhere\n`,
+    asked: [`/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`]
+  })
+})
+
+test("repeating an interrupted add with the same addresses promotes the learner", async () => {
+  expect(await adminOf({ voters: [["s1"]], learners: ["s2"], places }, ["add", "s2", ...place], ["done"]))
+    .toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 votes\n" })
 })
 
 test("a member's address is not changed to one at which another server replies", async () => {
