@@ -47,6 +47,9 @@ export const likelyMistakes = (file: ClusterFile): ReadonlyArray<string> => {
     ...local.length < peers.length ? local.map(([field]) => `${field}: other machines cannot reach this address`) : [],
     ...file.cluster.length > 200 ? ["cluster: peers refuse a name of more than 200 characters"] : [],
     ...file.cluster === file.cluster.trim() ? [] : ["cluster: the spaces around the name are part of it"],
+    ...file.overrideAddresses === true
+      ? ["overrideAddresses: remove the field once admin add has stored every new address"]
+      : [],
     ...usualRanges
       .filter(([, value, , least, most]) => value > 0 && (value < least || value > most))
       .map(([field, value, unit]) => `${field}: ${value} is unusual, because the unit is ${unit}`),

@@ -41,6 +41,13 @@ export const placeOf = (text: string): Place | undefined => {
   return { peers, ...clients === undefined ? {} : { clients }, ...http === undefined ? {} : { http } }
 }
 
+/** The address in use: the log's, or else the cluster file's. With `overrideAddresses`, the file comes first. */
+export const addressInUse = (
+  inLog: Address | undefined,
+  inFile: Address | undefined,
+  overrideAddresses: boolean
+): Address | undefined => overrideAddresses ? inFile ?? inLog : inLog ?? inFile
+
 /**
  * The server name of an id: `s2.3` is the third disk of `s2`. Certificates and cluster files name servers. The log
  * names disks, because the Raft core treats a server with a new disk as a different server.

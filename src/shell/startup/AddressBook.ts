@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { Members } from "../../raft/Server.ts"
 import type { Configuration, Index, ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
-import { placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
+import { addressInUse, placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
 import { clientAddressesOf } from "../ClusterFile.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
@@ -13,10 +13,12 @@ export class AddressBook extends Map<ServerId, string> {
   /** The log index of the configuration that the addresses come from; 0 for the cluster file. */
   index: Index = 0
   readonly #file: ClusterFile["addresses"]
+  readonly #overrideAddresses: boolean
 
-  constructor(file: ClusterFile["addresses"]) {
+  constructor(file: ClusterFile["addresses"], overrideAddresses: boolean = false) {
     super([...clientAddressesOf(file)].map(([id, clients]) => [id, textOf(clients)]))
     this.#file = file
+    this.#overrideAddresses = overrideAddresses
   }
 
   /** Takes the addresses from the configuration that is now in force. */
@@ -39,7 +41,8 @@ export class AddressBook extends Map<ServerId, string> {
     this.clear()
     this.index = index
     for (const id of members) {
-      const clients = placeOf(addressesOf(id) ?? "")?.clients ?? this.#file.get(serverNameOf(id))?.clients
+      const inLog = placeOf(addressesOf(id) ?? "")?.clients
+      const clients = addressInUse(inLog, this.#file.get(serverNameOf(id))?.clients, this.#overrideAddresses)
       if (clients !== undefined) this.set(id, textOf(clients))
     }
   }
@@ -67,17 +70,20 @@ export const differenceFrom = (file: ClusterFile["addresses"], configuration: Co
     }`
 }
 
-/** Logs that difference once, when the first committed configuration is known. */
+/**
+ * Logs that difference once, when the first committed configuration is known. With `overrideAddresses`, the file is
+ * meant to differ, and has its own warning.
+ */
 export const logConfigDifference = (
-  file: ClusterFile["addresses"],
+  { addresses, overrideAddresses }: Pick<ClusterFile, "addresses" | "overrideAddresses">,
   id: ServerId
 ): (heeded: Heeded) => Effect.Effect<void> => {
   let isCompared = false
   return ({ committed, configuration, index }) =>
     Effect.suspend(() => {
-      if (isCompared || !committed || index === 0) return Effect.void
+      if (overrideAddresses === true || isCompared || !committed || index === 0) return Effect.void
       isCompared = true
-      const difference = differenceFrom(file, configuration)
+      const difference = differenceFrom(addresses, configuration)
       return difference === undefined ? Effect.void : Effect.annotateLogs(Effect.logInfo(difference), { server: id })
     })
 }

@@ -116,8 +116,8 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   const { counts, own, waitingFor } = Context.get(services, Standing)
   const scoped = <A, F, R>(effect: Effect.Effect<A, F, R>) => Effect.provideContext(effect, services)
 
-  const addressBook = new AddressBook(addresses)
-  const logDifference = logConfigDifference(addresses, id)
+  const addressBook = new AddressBook(addresses, file.overrideAddresses)
+  const logDifference = logConfigDifference(file, id)
   const onConfiguration = (heeded: Heeded) =>
     Effect.suspend(() => {
       addressBook.goBy(heeded.configuration, heeded.index)

@@ -113,7 +113,10 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     const observerContext = yield* Layer.build(observer(name, initialMembers))
     const logDifference = servers.length === 0
       ? () => Effect.void
-      : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
+      : logConfigDifference(
+        { ...file, addresses: new Map([...file.addresses].filter(([j]) => servers.includes(j))) },
+        id
+      )
     const onConfiguration = (change: Heeded) =>
       Effect.suspend(() => {
         const { committed, configuration, index } = change

@@ -50,6 +50,7 @@ export const peersOf = (file: ClusterFile, id: ServerId) => ({
   maxPending: budgetOf(file).pendingPeers,
   reached: file.addresses.get(serverNameOf(id))!.peers,
   peers: new Map([...file.addresses].filter(([j]) => j !== serverNameOf(id)).map(([j, { peers }]) => [j, peers])),
+  overrideAddresses: file.overrideAddresses === true,
   ...securedOf(file)
 })
 

@@ -155,7 +155,7 @@ const layerConnectivity = (file: ClusterFile, id: ServerId) => Layer.effectDisca
 /** Starts the server, or fails with a one-line reason. */
 export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
   const { file, id } = options
-  const addressBook = new AddressBook(file.addresses)
+  const addressBook = new AddressBook(file.addresses, file.overrideAddresses)
   const ports = Layer.mergeAll(
     layerLocks,
     layerConnectivity(file, id),

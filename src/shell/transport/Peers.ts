@@ -15,7 +15,7 @@ import { Configuration, Members } from "../../raft/Server.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { diskOf, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
+import { addressInUse, diskOf, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { Participants } from "../identity/IdentityService.ts"
 
 /** The log position of a configuration. */
@@ -91,6 +91,7 @@ export class Peers implements PeerDirectory {
   readonly #id: ServerId
   readonly #initialMembers: ReadonlyArray<ServerId>
   readonly #addresses: ReadonlyMap<ServerId, Address>
+  readonly #overrideAddresses: boolean
   #inForce: ConfigurationAt
   #members: ReadonlyArray<ServerId>
   #committed: ConfigurationAt
@@ -105,11 +106,17 @@ export class Peers implements PeerDirectory {
   readonly #removed = Latch.makeUnsafe(false)
 
   /** `first`: the initial members, or none for a server that waits to be added. `addresses`: their addresses. */
-  constructor(id: ServerId, first: ReadonlyArray<ServerId>, addresses: ReadonlyMap<ServerId, Address>) {
+  constructor(
+    id: ServerId,
+    first: ReadonlyArray<ServerId>,
+    addresses: ReadonlyMap<ServerId, Address>,
+    overrideAddresses: boolean = false
+  ) {
     this.#id = id
     this.#initialMembers = first
     this.#isAdmitted = first.length > 0
     this.#addresses = addresses
+    this.#overrideAddresses = overrideAddresses
     this.#inForce = this.#committed = { configuration: Configuration([first], []), point: Beginning }
     this.#members = this.#others()
   }
@@ -199,7 +206,7 @@ export class Peers implements PeerDirectory {
 
   #addressOf(j: ServerId): Address | undefined {
     const place = this.#inForce.configuration.places?.[j] ?? this.#committed.configuration.places?.[j]
-    return (place === undefined ? undefined : placeOf(place)?.peers) ?? this.#addresses.get(serverNameOf(j))
+    return addressInUse(placeOf(place ?? "")?.peers, this.#addresses.get(serverNameOf(j)), this.#overrideAddresses)
       ?? this.#callers.get(j)?.address
   }
 }

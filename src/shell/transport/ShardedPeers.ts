@@ -7,7 +7,7 @@
  */
 import type { ServerId } from "../../raft/Server.ts"
 import type { Address } from "../../wire/Address.ts"
-import { placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
+import { addressInUse, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import { Beginning, latestDisks } from "./Peers.ts"
 import type { PeerDirectory, Caller, Point, Refusal } from "./Peers.ts"
@@ -18,6 +18,7 @@ export class ShardedPeers implements PeerDirectory {
   readonly #id: ServerId
   readonly #membership: GroupMembership
   readonly #addresses: ReadonlyMap<ServerId, Address>
+  readonly #overrideAddresses: boolean
   /** Whether the server has joined the cluster. Until then it waits for a peer to connect. */
   #hasJoined: boolean
   readonly #callers = new Map<ServerId, Caller>()
@@ -27,11 +28,13 @@ export class ShardedPeers implements PeerDirectory {
     id: ServerId,
     membership: GroupMembership,
     addresses: ReadonlyMap<ServerId, Address>,
-    waitsToJoin: boolean
+    waitsToJoin: boolean,
+    overrideAddresses: boolean = false
   ) {
     this.#id = id
     this.#membership = membership
     this.#addresses = addresses
+    this.#overrideAddresses = overrideAddresses
     this.#hasJoined = !waitsToJoin
   }
 
@@ -64,7 +67,8 @@ export class ShardedPeers implements PeerDirectory {
   }
 
   #addressOf(j: ServerId): Address | undefined {
-    return placeOf(this.#membership.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j))
+    const inLog = placeOf(this.#membership.placeOf(j) ?? "")?.peers
+    return addressInUse(inLog, this.#addresses.get(serverNameOf(j)), this.#overrideAddresses)
       ?? this.#callers.get(j)?.address
   }
 }

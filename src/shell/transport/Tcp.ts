@@ -36,6 +36,8 @@ export interface TcpOptions extends Identity {
   readonly reached?: Address
   /** Everyone else, as far as their places are known without the log. */
   readonly peers: ReadonlyMap<ServerId, Address>
+  /** Whether `peers` take precedence over the addresses in the log. */
+  readonly overrideAddresses?: boolean
   /** Whom the cluster began with, sorted; none: the server waits to be added. Absent: it and its `peers`. */
   readonly first?: ReadonlyArray<ServerId>
   /** Where groups share the keys out: who takes part in each. Absent: all groups have all servers, and the log of the default group says who they are. */
@@ -62,8 +64,9 @@ export class TransportCounts extends Context.Service<
 >()("lockstep/shell/TransportCounts") {}
 
 /** Fails when it can't listen; that a peer can't be reached is no failure. */
-export const layerTcp = (options: TcpOptions): Layer.Layer<Mail | SharedTransport | TransportCounts, TransportError, Standing> =>
-  Layer.effectContext(make(options))
+export const layerTcp = (
+  options: TcpOptions
+): Layer.Layer<Mail | SharedTransport | TransportCounts, TransportError, Standing> => Layer.effectContext(make(options))
 
 const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   Context.Context<Mail | SharedTransport | TransportCounts>,
@@ -81,15 +84,25 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   const context = yield* Effect.context<Standing>()
   const run = Effect.runForkWith(context)
   const first = options.first ?? [...options.peers.keys(), id].sort()
-  const members = new Peers(id, first, options.peers)
-  const peers: PeerDirectory = roster === undefined ? members : new ShardedPeers(id, roster, options.peers, first.length === 0)
+  const members = new Peers(id, first, options.peers, options.overrideAddresses)
+  const peers: PeerDirectory = roster === undefined
+    ? members
+    : new ShardedPeers(id, roster, options.peers, first.length === 0, options.overrideAddresses)
   const { servers: _, ...lasting } = agreement ?? {}
   /** The log says who the servers are once they have changed: their files needn't agree on that any more. */
   const self = (): Identity => ({
     cluster,
     id,
     configuration,
-    ...agreement === undefined ? {} : { agreement: roster !== undefined ? lastingIn(roster, agreement) : peers.voters === undefined ? agreement : lasting }
+    ...agreement === undefined
+      ? {}
+      : {
+        agreement: roster !== undefined
+          ? lastingIn(roster, agreement)
+          : peers.voters === undefined
+          ? agreement
+          : lasting
+      }
   })
   const incarnation = randomUUID()
   const helloTo = (dest: ServerId) => (): Hello => ({
@@ -130,7 +143,10 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       if (diallers.has(dest)) continue
       const own = yield* Scope.fork(scope)
       const heard = { removed: (at: Point) => members.wasRemoved(at), welcome: () => members.wasWelcome() }
-      const dialler = yield* Scope.provide(keepDialling({ dest, hello: helloTo(dest), address, files: tls, notes, reports, ...heard }), own)
+      const dialler = yield* Scope.provide(
+        keepDialling({ dest, hello: helloTo(dest), address, files: tls, notes, reports, ...heard }),
+        own
+      )
       diallers.set(dest, { ...dialler, address, end: Scope.close(own, Exit.void) })
     }
   })).pipe(Effect.provideContext(context))
@@ -139,7 +155,9 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     const found = address === undefined ? undefined : addressOf(address)
     peers.called(j, { point, ...found === undefined ? {} : { address: found } })
     // A server without a log learns from this whom it waits for.
-    const learn = voters !== undefined && isLater(point, peers.point) ? standing.goBy({ voters, places: {} }) : Effect.void
+    const learn = voters !== undefined && isLater(point, peers.point)
+      ? standing.goBy({ voters, places: {} })
+      : Effect.void
     run(Effect.andThen(learn, dial))
     diallers.get(j)?.wake()
   }
@@ -149,7 +167,18 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   }
   const listeners = new Map<GroupId, (parcel: Parcel) => void>()
   const deliver = (parcel: Parcel) => listeners.get(parcel.group ?? defaultGroup)?.(parcel)
-  const acceptor = yield* accept({ called, deliver, left, letters, listen, maxPending: options.maxPending, notes, peers, self, files: tls })
+  const acceptor = yield* accept({
+    called,
+    deliver,
+    left,
+    letters,
+    listen,
+    maxPending: options.maxPending,
+    notes,
+    peers,
+    self,
+    files: tls
+  })
   yield* dial
   roster?.watch(() => run(dial))
 
@@ -166,7 +195,8 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     listen: letters.listen,
     poll: polling()
   })
-  const withoutIn = (ids: ReadonlyArray<ServerId>, extension: Extension) => ids.filter((j) => diallers.get(j)?.takes()?.has(extension) === false)
+  const withoutIn = (ids: ReadonlyArray<ServerId>, extension: Extension) =>
+    ids.filter((j) => diallers.get(j)?.takes()?.has(extension) === false)
   type Changing = Pick<Transport["Service"], "goBy" | "mail" | "removed" | "understood">
   /** For the group whose log says who the servers are. */
   const changing: Changing = {
@@ -189,7 +219,8 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       Effect.acquireRelease(
         Effect.sync(() => ({
           send: (parcels) => {
-            for (const parcel of parcels) diallers.get(parcel.message.dest)?.send(group === defaultGroup ? parcel : { group, ...parcel })
+            for (const parcel of parcels)
+              diallers.get(parcel.message.dest)?.send(group === defaultGroup ? parcel : { group, ...parcel })
           },
           flush,
           listen: (listener) => void listeners.set(group, listener),
@@ -199,7 +230,9 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       )
   })
   const counts = Effect.sync(() =>
-    new Map([...diallers].map(([j, { counts, takes }]) => [j, { out: counts(), in: acceptor.counts(j), takes: takes() }]))
+    new Map(
+      [...diallers].map(([j, { counts, takes }]) => [j, { out: counts(), in: acceptor.counts(j), takes: takes() }])
+    )
   )
   return Context.make(SharedTransport, transport).pipe(Context.add(Mail, mail), Context.add(TransportCounts, counts))
 })

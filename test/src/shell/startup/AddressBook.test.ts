@@ -17,6 +17,12 @@ test("an address comes from the log, or from the cluster file if the log has non
   expect([directory.index, ...directory]).toEqual([7, ["s2.2", "127.0.0.1:22"], ["s3", "127.0.0.1:23"]])
 })
 
+test("with overrideAddresses, an address comes from the log only if the cluster file has none", () => {
+  const directory = new AddressBook(file, true)
+  directory.goBy(Configuration([["s2.2", "s3"]], [], { "s2.2": placeText(placeOf(4)), s3: placeText(placeOf(3)) }), 7)
+  expect([...directory]).toEqual([["s2.2", "127.0.0.1:22"], ["s3", "127.0.0.1:23"]])
+})
+
 test.each([
   ["the same servers", Configuration([["s1", "s2"]], []), undefined],
   ["another disk", Configuration([["s1", "s2"], ["s1", "s2.2"]], [], { "s2.2": placeText(placeOf(2)) }), undefined],
