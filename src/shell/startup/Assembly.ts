@@ -116,8 +116,8 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   const { counts, own, waitingFor } = Context.get(services, Standing)
   const scoped = <A, F, R>(effect: Effect.Effect<A, F, R>) => Effect.provideContext(effect, services)
 
-  const addressBook = new AddressBook(addresses)
-  const logDifference = logConfigDifference(addresses, id)
+  const addressBook = new AddressBook(addresses, file.overrideAddresses)
+  const logDifference = logConfigDifference(file, id)
   const onConfiguration = (heeded: Heeded) =>
     Effect.suspend(() => {
       addressBook.goBy(heeded.configuration, heeded.index)
@@ -135,7 +135,7 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   const leader = Effect.map(replica.status, (status) => status.leader)
   yield* Effect.forkScoped(Effect.andThen(counts, scoped(watch(file, id, leader))))
   const routes = Layer.mergeAll(
-    adminRoutes(replica, machine.gauges, name),
+    adminRoutes(replica, machine.gauges, name, addresses),
     membersRoutes(addresses, replica, name === undefined),
     backupRoute(replica, machine, name === undefined ? { cluster } : { cluster, machine: name })
   )
