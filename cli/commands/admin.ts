@@ -20,13 +20,7 @@ import type { Asked } from "../admin/adminHttp.ts"
 import { snapshotReply } from "../admin/adminReplies.ts"
 import type { Snapshots } from "../admin/adminReplies.ts"
 import { json, result } from "../common/results.ts"
-import {
-  configText,
-  emptyControllerText,
-  isControllerEmpty,
-  lookAtShards,
-  sharedStatusOf
-} from "../admin/shardedStatus.ts"
+import { configText, emptyControllerText, isControllerEmpty, lookAtShards, sharedStatusOf } from "../admin/shardedStatus.ts"
 import { statusOf } from "../admin/status.ts"
 import type { Shown } from "../admin/status.ts"
 import { configOf, wishFor } from "../admin/controllerRequests.ts"
@@ -36,9 +30,7 @@ import type { Ending } from "../common/Ending.ts"
 const cluster = clusterFlag("cluster file with the servers' HTTP addresses")
 
 /** What the servers say, and what to make of that. */
-const look = (
-  { addresses, sharing }: ClusterFile
-): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }, Ending> =>
+const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }, Ending> =>
   sharing === undefined
     ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
     : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
@@ -81,9 +73,7 @@ const snapshotsText = (id: string, found: Snapshots): string =>
     ? `${id}: the snapshot failed: ${found.snapshotError}`
     : "index" in found
     ? `${id}: the snapshot covers the log up to ${grouped(found.index)}`
-    : `${id}: the snapshots cover the logs up to ${
-      Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")
-    }`
+    : `${id}: the snapshots cover the logs up to ${Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")}`
 
 const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
   Effect.gen(function*() {
@@ -91,16 +81,11 @@ const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
     const places = yield* findPlaces(addresses, sharing !== undefined)
     const meantBy = (name: string) => meant(name, [...places.keys()])
     const unknown = flags.id.find((name) => meantBy(name).length === 0)
-    if (unknown !== undefined)
-      return yield* badInput(`${flags.cluster}: no server ${unknown} (there are ${[...places.keys()].join(", ")})`)
-    const wanted = new Map(
-      [...places].filter(([one]) => flags.id.length === 0 || flags.id.some((name) => meantBy(name).includes(one)))
-    )
+    if (unknown !== undefined) return yield* badInput(`${flags.cluster}: no server ${unknown} (there are ${[...places.keys()].join(", ")})`)
+    const wanted = new Map([...places].filter(([one]) => flags.id.length === 0 || flags.id.some((name) => meantBy(name).includes(one))))
     const question = { method: "POST", path: "/snapshot", patience: snapshotPatience } as const
     const servers = yield* askAll(wanted, question, snapshotReply)
-    const lines = servers.map((one) =>
-      "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`
-    )
+    const lines = servers.map((one) => "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`)
     yield* result(flags.json, { servers }, lines.join("\n"))
     if (servers.some((one) => "unreachable" in one || "snapshotError" in one.answer)) return yield* violated
   })).pipe(Command.withDescription("Take a snapshot now (log compaction); exit code 1 if a server is unreachable"))
@@ -110,26 +95,20 @@ const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArr
   const { addresses, sharing } = yield* readClusterFile(file)
   if (sharing === undefined) return yield* badInput(`${file}: the cluster is not sharded`)
   const unknown = groups.find((g) => !sharing.groups.has(g))
-  if (unknown !== undefined)
-    return yield* badInput(`${file}: no group ${unknown} (there are ${[...sharing.groups.keys()].join(", ")})`)
-  if (shard < 1 || shard > sharing.shards)
-    return yield* badInput(`${file}: no shard ${shard} (there are 1 to ${sharing.shards})`)
+  if (unknown !== undefined) return yield* badInput(`${file}: no group ${unknown} (there are ${[...sharing.groups.keys()].join(", ")})`)
+  if (shard < 1 || shard > sharing.shards) return yield* badInput(`${file}: no shard ${shard} (there are 1 to ${sharing.shards})`)
   return addresses
 })
 
 /** Makes the next configuration, and shows it. */
-const change = Effect.fnUntraced(
-  function*(flags: { readonly cluster: string; readonly json: boolean; readonly force: boolean }, wish: Wish) {
-    const addresses = yield* wish.type === "move"
-      ? sharedFile(flags.cluster, [wish.group], wish.shard)
-      : sharedFile(flags.cluster, wish.groups)
-    // An empty controller would assign empty shards. One look can mislead while another command makes the first change.
-    const looksEmpty = Effect.map(findShardedServers(addresses), isControllerEmpty)
-    if ((yield* looksEmpty) && (yield* looksEmpty)) return yield* badInput(emptyControllerText)
-    const config = yield* wishFor(addresses, wish, flags.force)
-    yield* result(flags.json, config, configText(config))
-  }
-)
+const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; readonly json: boolean; readonly force: boolean }, wish: Wish) {
+  const addresses = yield* wish.type === "move" ? sharedFile(flags.cluster, [wish.group], wish.shard) : sharedFile(flags.cluster, wish.groups)
+  // An empty controller would assign empty shards. One look can mislead while another command makes the first change.
+  const looksEmpty = Effect.map(findShardedServers(addresses), isControllerEmpty)
+  if ((yield* looksEmpty) && (yield* looksEmpty)) return yield* badInput(emptyControllerText)
+  const config = yield* wishFor(addresses, wish, flags.force)
+  yield* result(flags.json, config, configText(config))
+})
 
 const force = Flag.Boolean("force").pipe(
   Flag.withDescription("make the change even if a group that receives shards is down"),
@@ -141,28 +120,16 @@ const groups = Argument.Int("group").pipe(
   Argument.variadic({ min: 1 })
 )
 
-const join = Command.make(
-  "join",
-  { cluster, json, force, groups },
-  ({ groups, ...flags }) => change(flags, { type: "join", groups })
-)
+const join = Command.make("join", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "join", groups }))
   .pipe(Command.withDescription("Add groups to a sharded cluster and rebalance the shards"))
 
-const leave = Command.make(
-  "leave",
-  { cluster, json, force, groups },
-  ({ groups, ...flags }) => change(flags, { type: "leave", groups })
-)
+const leave = Command.make("leave", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "leave", groups }))
   .pipe(Command.withDescription("Remove groups from a sharded cluster and migrate their shards to the other groups"))
 
 const shard = Argument.Int("shard").pipe(Argument.withDescription("shard number, starting at 1"))
 const group = Argument.Int("group").pipe(Argument.withDescription("number of the destination group"))
 
-const move = Command.make(
-  "move",
-  { cluster, json, force, shard, group },
-  ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group })
-)
+const move = Command.make("move", { cluster, json, force, shard, group }, ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group }))
   .pipe(Command.withDescription("Migrate a shard to a group; the next join or leave may move the shard again"))
 
 const num = Argument.Int("number").pipe(
@@ -176,21 +143,4 @@ const config = Command.make("config", { cluster, json, num }, ({ num, ...flags }
     yield* result(flags.json, found, configText(found))
   })).pipe(Command.withDescription("Show the assignment of shards to groups"))
 
-export const admin = Command.make("admin").pipe(
-  Command.withSubcommands([
-    status,
-    snapshot,
-    backup,
-    add,
-    promote,
-    remove,
-    replace,
-    alone,
-    transfer,
-    join,
-    leave,
-    move,
-    config,
-    convert
-  ])
-)
+export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config, convert]))

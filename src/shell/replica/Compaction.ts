@@ -15,8 +15,7 @@ export const snapshotIsDue = (s: Server, maxRaftStateBytes: number, size?: numbe
   maxRaftStateBytes >= 0 && s.lastApplied > s.log.lastIncludedIndex && (size ?? logSize(s.log)) >= maxRaftStateBytes
 
 /** The size of a snapshot in bytes. */
-export const snapshotSize = ({ data }: Pick<Snapshot, "data">): number =>
-  data.reduce((size, piece) => size + piece.length, 0)
+export const snapshotSize = ({ data }: Pick<Snapshot, "data">): number => data.reduce((size, piece) => size + piece.length, 0)
 
 /**
  * The log size up to which a leader postpones a snapshot for a follower that receives the previous one. The log grows
