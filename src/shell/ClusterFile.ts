@@ -173,41 +173,30 @@ const decode = Schema.decodeUnknownResult(File, { onExcessProperty: "error", err
 const problemsOf = SchemaIssue.makeFormatterStandardSchemaV1()
 
 const located = <Ports extends Readonly<Partial<Record<"peers" | "clients" | "http", string>>>>(ports: Ports) =>
-  Object.fromEntries(Object.entries(ports).map(([port, text]) => [port, addressOf(text)!])) as {
-    readonly [P in keyof Ports]: Address
-  }
+  Object.fromEntries(Object.entries(ports).map(([port, text]) => [port, addressOf(text)!])) as { readonly [P in keyof Ports]: Address }
 
 /** The text of the cluster file, or of a file that it names. */
 const readText = (file: string, name: string) =>
   Effect.try({
     try: () => decodeText(readFileSync(name)),
-    catch: (error) =>
-      new ClusterFileError({
-        file,
-        reason: `${name === file ? "" : `${name} `}cannot be read: ${(error as Error).message}`
-      })
+    catch: (error) => new ClusterFileError({ file, reason: `${name === file ? "" : `${name} `}cannot be read: ${(error as Error).message}` })
   })
 
 /** Reads the cluster file of any machine, and the certificates that it names (relative to itself). */
-export const readClusterFile = Effect.fnUntraced(
-  function*(file: string): Effect.fn.Return<ClusterFile, ClusterFileError> {
-    const text = yield* readText(file, file)
-    const input = yield* Effect.try({
-      try: () => JSON.parse(text) as unknown,
-      catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: notJson(text) })
-    })
-    const repeated = repeatedFields(text)
-    const twice = repeated.find(({ path }) => path.length === 2 && path[0] === "servers")
-    if (twice !== undefined)
-      return yield* new ClusterFileError({ file: `${file}:${twice.line}`, reason: `${twice.path[1]} is listed twice` })
-    const read = yield* clusterFrom(file, input)
-    const replaced = repeated.map(({ line, path }) =>
-      `${path.join(".")}: the field is given twice, and line ${line} replaces the earlier value`
-    )
-    const current = yield* CurrentCluster
-    return current.file = { ...read, warnings: [...replaced, ...read.warnings ?? []] }
-  }
-)
+export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect.fn.Return<ClusterFile, ClusterFileError> {
+  const text = yield* readText(file, file)
+  const input = yield* Effect.try({
+    try: () => JSON.parse(text) as unknown,
+    catch: () => new ClusterFileError({ file: `${file}:${badLine(text)}`, reason: notJson(text) })
+  })
+  const repeated = repeatedFields(text)
+  const twice = repeated.find(({ path }) => path.length === 2 && path[0] === "servers")
+  if (twice !== undefined) return yield* new ClusterFileError({ file: `${file}:${twice.line}`, reason: `${twice.path[1]} is listed twice` })
+  const read = yield* clusterFrom(file, input)
+  const replaced = repeated.map(({ line, path }) => `${path.join(".")}: the field is given twice, and line ${line} replaces the earlier value`)
+  const current = yield* CurrentCluster
+  return current.file = { ...read, warnings: [...replaced, ...read.warnings ?? []] }
+})
 
 /** The client address of each server that has one. */
 export const clientAddressesOf = (addresses: ClusterFile["addresses"]): ReadonlyMap<ServerId, Address> =>
@@ -222,82 +211,70 @@ export const readStoreFile = (file: string): Effect.Effect<ClusterFile, ClusterF
   })
 
 /** The cluster that this JSON value describes. Errors name `file`, and the paths of certificates are relative to it. */
-export const clusterFrom = Effect.fnUntraced(
-  function*(file: string, input: unknown): Effect.fn.Return<ClusterFile, ClusterFileError> {
-    const bad = (reason: string) => new ClusterFileError({ file, reason })
-    const textOf = (name: string) => readText(file, name)
-    const decoded = decode(input)
-    if (Result.isFailure(decoded)) {
-      return yield* bad(
-        problemsOf(decoded.failure.issue).issues.map(({ message, path = [] }) =>
-          [
-            path.map((step) => String(typeof step === "object" ? step.key : step)).join("."),
-            message.replace(/\s+/g, " ")
-          ]
-            .filter((part) => part !== "").join(": ")
-        ).join("; ")
-      )
-    }
-    const {
-      cluster,
-      commandTimeout = usualCommandTimeout,
-      controller,
-      groups,
-      hashTags,
-      httpHosts,
-      insecure = false,
-      overrideAddresses,
-      servers,
-      settings,
-      shards,
-      storage = "file",
-      tls,
-      ...timing
-    } = decoded.success
-    const addresses = new Map(
-      Object.entries(servers).map(([id, { listen, ...reached }]) => [id, {
-        ...located(reached),
-        ...listen === undefined ? {} : { listen: located(listen) }
-      }])
+export const clusterFrom = Effect.fnUntraced(function*(file: string, input: unknown): Effect.fn.Return<ClusterFile, ClusterFileError> {
+  const bad = (reason: string) => new ClusterFileError({ file, reason })
+  const textOf = (name: string) => readText(file, name)
+  const decoded = decode(input)
+  if (Result.isFailure(decoded)) {
+    return yield* bad(
+      problemsOf(decoded.failure.issue).issues.map(({ message, path = [] }) =>
+        [path.map((step) => String(typeof step === "object" ? step.key : step)).join("."), message.replace(/\s+/g, " ")]
+          .filter((part) => part !== "").join(": ")
+      ).join("; ")
     )
-    const problem = shardingProblem({ controller, groups, hashTags, shards }, [...addresses.keys()])
-    if (problem !== undefined) return yield* bad(problem)
-    const sharing = groups === undefined ? undefined : shardingOf({ controller, groups, hashTags, shards })
-    const configuration = readConfiguration({
-      ...usual,
-      snapshotRatio: timing.maxRaftStateBytes === undefined ? usualSnapshotRatio : 0,
-      maxStateBytes: Math.floor(usualMaxStateBytes() / maxGroupsPerProcess(sharing)),
-      heapBytes: heapShare(maxGroupsPerProcess(sharing)),
-      ...timing,
-      servers: [...addresses.keys()].sort(),
-      settings: { ...servedSettings, ...settings }
-    })
-    if (Result.isFailure(configuration))
-      return yield* bad(
-        configuration.failure.message.replace(/^configuration: /, "")
-      )
-    const given: ClusterFile = {
-      cluster,
-      addresses,
-      ...overrideAddresses === true ? { overrideAddresses } : {},
-      configuration: configuration.success,
-      ...sharing === undefined ? {} : { sharing },
-      storage,
-      commandTimeout,
-      ...httpHosts === undefined ? {} : { httpHosts },
-      insecure
-    }
-    const conflict = sharing && repeatedAddress(given)
-    if (conflict !== undefined) return yield* bad(conflict)
-    const read = { ...given, warnings: likelyMistakes(given) }
-    if (tls === undefined) return read
-    const beside = (name: string) => path.resolve(path.dirname(file), name)
-    const certificatePaths = { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) }
-    const certificates = {
-      ca: yield* textOf(certificatePaths.ca),
-      cert: yield* textOf(certificatePaths.cert),
-      key: yield* textOf(certificatePaths.key)
-    }
-    return { ...read, certificates, certificatePaths, ...tls.roles === true ? { roles: true } : {} }
   }
-)
+  const {
+    cluster,
+    commandTimeout = usualCommandTimeout,
+    controller,
+    groups,
+    hashTags,
+    httpHosts,
+    insecure = false,
+    overrideAddresses,
+    servers,
+    settings,
+    shards,
+    storage = "file",
+    tls,
+    ...timing
+  } = decoded.success
+  const addresses = new Map(
+    Object.entries(servers).map(([id, { listen, ...reached }]) => [id, {
+      ...located(reached),
+      ...listen === undefined ? {} : { listen: located(listen) }
+    }])
+  )
+  const problem = shardingProblem({ controller, groups, hashTags, shards }, [...addresses.keys()])
+  if (problem !== undefined) return yield* bad(problem)
+  const sharing = groups === undefined ? undefined : shardingOf({ controller, groups, hashTags, shards })
+  const configuration = readConfiguration({
+    ...usual,
+    snapshotRatio: timing.maxRaftStateBytes === undefined ? usualSnapshotRatio : 0,
+    maxStateBytes: Math.floor(usualMaxStateBytes() / maxGroupsPerProcess(sharing)),
+    heapBytes: heapShare(maxGroupsPerProcess(sharing)),
+    ...timing,
+    servers: [...addresses.keys()].sort(),
+    settings: { ...servedSettings, ...settings }
+  })
+  if (Result.isFailure(configuration)) return yield* bad(configuration.failure.message.replace(/^configuration: /, ""))
+  const given: ClusterFile = {
+    cluster,
+    addresses,
+    ...overrideAddresses === true ? { overrideAddresses } : {},
+    configuration: configuration.success,
+    ...sharing === undefined ? {} : { sharing },
+    storage,
+    commandTimeout,
+    ...httpHosts === undefined ? {} : { httpHosts },
+    insecure
+  }
+  const conflict = sharing && repeatedAddress(given)
+  if (conflict !== undefined) return yield* bad(conflict)
+  const read = { ...given, warnings: likelyMistakes(given) }
+  if (tls === undefined) return read
+  const beside = (name: string) => path.resolve(path.dirname(file), name)
+  const certificatePaths = { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) }
+  const certificates = { ca: yield* textOf(certificatePaths.ca), cert: yield* textOf(certificatePaths.cert), key: yield* textOf(certificatePaths.key) }
+  return { ...read, certificates, certificatePaths, ...tls.roles === true ? { roles: true } : {} }
+})
