@@ -52,7 +52,7 @@ export interface Leader<Op = Operation> {
  */
 export const attemptTimeout = 1_000
 /** Bytes that get to a majority's disks in a millisecond, at the least: on a busy machine, by way of another server. */
-const slowestTransfer = 1_000
+export const slowestTransfer = 1_000
 /** A command whose transfer may take so many milliseconds is long. */
 const longTransfer = 32
 /** Milliseconds between rounds, at first and at most; an election takes some 300. The actual ones are half to all of it. */

@@ -20,7 +20,7 @@ export interface BudgetOptions {
   readonly heapBytes?: number
   /** What a connection may always hold, so that small commands are served while the budget is full. */
   readonly smallBytes?: number
-  /** The time between two checks for stalled clients and overdue requests. */
+  /** The time between two checks for stalled clients. */
   readonly periodMs?: number
 }
 

@@ -17,6 +17,7 @@ import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
+import { Deadline } from "./Deadline.ts"
 import type { Holder } from "./Intake.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
 import { delimitsTransaction, keptBytes, resetTransaction } from "./TransactionCommands.ts"
@@ -87,6 +88,7 @@ export class Conversation implements Holder {
   readonly #fork: Fork
   readonly #limits: Limits
   readonly #parser: CommandParser
+  readonly #deadline: Deadline
   /** Answers that are not there yet, and those behind them. */
   readonly #slots: Array<Slot> = []
   /** The sum of the slots' weights. */
@@ -123,6 +125,7 @@ export class Conversation implements Holder {
     const limits = limitsFor(server.limits)
     this.#limits = { ...limits, words: Math.min(limits.words, server.intake.budget.maxWords) }
     this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command, admits: (bytes, name) => this.#admits(bytes, name) })
+    this.#deadline = new Deadline(server, fork, () => this.refuse())
     client.pushes.attach({ wake: this.wake, close: () => this.#close() })
   }
 
@@ -159,7 +162,7 @@ export class Conversation implements Holder {
     }
     this.#parser.clear()
     this.#unsent = 0
-    this.#server.intake.leave(this)
+    this.#leaveQueue()
     this.#count()
   }
 
@@ -175,6 +178,12 @@ export class Conversation implements Holder {
     this.#isRefused = true
     this.#parser.drop()
     this.wake()
+    this.#leaveQueue()
+  }
+
+  #leaveQueue(): void {
+    this.#server.intake.leave(this)
+    this.#deadline.endWait()
   }
 
   evict(): void {
@@ -212,6 +221,8 @@ export class Conversation implements Holder {
     this.#count()
     const state = this.#slots.length > 0 ? "pipelined" : begun > smallBytes ? "begun" : "new"
     this.#isBlocked = !intake.admits(this, bytes, sessionCommand.test(name), state)
+    if (!this.#isBlocked) this.#deadline.endWait()
+    else if (state !== "pipelined" && !this.#isRefused) this.#deadline.startWait(bytes)
     return !this.#isBlocked
   }
 
@@ -261,7 +272,7 @@ export class Conversation implements Holder {
     // The replies for which the next command waits have just left.
     const goesOn = wasHeldUp && this.#slots.length < slots
     if (goesOn) this.wake()
-    if (wasBlocked && !this.#isBlocked) this.#server.intake.leave(this)
+    if (wasBlocked && !this.#isBlocked) this.#leaveQueue()
     this.#count()
     const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin && !goesOn)
     if (finished && this.#slots.length === 0 && this.#out === "") return this.#end()
@@ -296,7 +307,8 @@ export class Conversation implements Holder {
       this.#client.leaving = true
       return error(`ERR ${command.message}`)
     }
-    if (this.#isRefused) {
+    const server = this.#deadline.take()
+    if (this.#isRefused || server === undefined) {
       this.#isRefused = false
       return overBudget
     }
@@ -304,7 +316,7 @@ export class Conversation implements Holder {
       return error(`ERR command of more than ${this.#limits.words} words or ${this.#limits.command} bytes`)
     }
     try {
-      return answer(command, this.#client, this.#server)
+      return answer(command, this.#client, server)
     } catch (defect) {
       return { type: "later", alone: true, answer: Effect.die(defect) }
     }

@@ -18,7 +18,7 @@ export interface Holder {
   readonly awaitsClient: boolean
   /** Schedules another call of `admits`. */
   readonly wake: () => void
-  /** Drops the request that waits, which then gets `BUSY`. */
+  /** Leaves the queue and drops the request, which then gets `BUSY`. */
   readonly refuse: () => void
   readonly evict: () => void
 }
@@ -33,24 +33,16 @@ interface Lane {
 /** `begun`: a large part of it is held already. `pipelined`: earlier replies of its connection will wake it. */
 export type RequestState = "new" | "begun" | "pipelined"
 
-/**
- * The periods for which a request waits. A refused request must be read all the same, so early refusals and their
- * retries would crowd out the work. After an eviction, though, the queue may be full of further stalled clients.
- */
-const maxPeriods = { usual: 30, afterEviction: 3 }
-
 /** Between two checks, a client that is not stalled moves a quarter of what it holds, or this much. */
 const briskBytes = 2 ** 20
 
 export class Intake {
   readonly budget: ByteBudget
   readonly #lanes: readonly [redis: Lane, sessions: Lane]
-  readonly #waiting = new Map<Holder, { readonly lane: Lane; readonly since: number }>()
+  readonly #waiting = new Map<Holder, Lane>()
   /** `moved` at the last check, for the connections that waited for their clients then. */
   #suspects = new Map<Holder, number>()
   #shortages = 0
-  #period = 0
-  #evictedIn = -1
 
   constructor(budget: ByteBudget) {
     this.budget = budget
@@ -76,18 +68,18 @@ export class Intake {
       return true
     }
     if (!this.#waiting.has(holder)) {
-      this.#waiting.set(holder, { lane, since: this.#period })
+      this.#waiting.set(holder, lane)
       lane.queue.splice(state === "begun" ? 0 : lane.queue.length, 0, holder)
     }
     if (isNext) budget.sleepers.add(holder.wake)
     // Each connection in the queue has a buffer of bytes that it has read ahead.
-    if (lane.queue.length > Math.max(16, budget.limit / sliceBytes)) this.#refuse(lane.queue.at(-1)!)
+    if (lane.queue.length > Math.max(16, budget.limit / sliceBytes)) lane.queue.at(-1)!.refuse()
     return false
   }
 
   /** Takes the connection out of its queue, if it is in one. */
   leave(holder: Holder): void {
-    const queue = this.#waiting.get(holder)?.lane.queue
+    const queue = this.#waiting.get(holder)?.queue
     if (queue === undefined) return
     this.#waiting.delete(holder)
     queue.splice(queue.indexOf(holder), 1)
@@ -112,7 +104,7 @@ export class Intake {
     lane.limit = wasSlow ? Math.max(lane.limit - bytes, most / 16) : Math.min(lane.limit + bytes / 4, most)
   }
 
-  /** Runs once in each period. It refuses overdue requests, and evicts stalled clients if others have lacked room. */
+  /** Runs once in each period. It evicts stalled clients if others have lacked room. */
   check(holders: Iterable<Holder>): void {
     const { limit, shortages, smallBytes } = this.budget
     const isShort = this.#waiting.size > 0 || shortages > this.#shortages
@@ -122,22 +114,11 @@ export class Intake {
     )
     this.#suspects = new Map(suspects.map((holder) => [holder, holder.moved]))
     this.#shortages = shortages
-    this.#period++
     // The smallest ones stay, as long as they hinder no other.
     let bytes = 0
     for (const holder of stalled.sort((a, b) => a.held - b.held)) {
       bytes += holder.held
-      if (bytes <= limit / 8 && this.#lanes.every(({ overdrawer }) => overdrawer !== holder)) continue
-      this.#evictedIn = this.#period
-      holder.evict()
+      if (bytes > limit / 8 || this.#lanes.some(({ overdrawer }) => overdrawer === holder)) holder.evict()
     }
-    for (const [holder, { since }] of this.#waiting) {
-      if (this.#period - since >= maxPeriods[this.#evictedIn > since ? "afterEviction" : "usual"]) this.#refuse(holder)
-    }
-  }
-
-  #refuse(holder: Holder): void {
-    this.leave(holder)
-    holder.refuse()
   }
 }

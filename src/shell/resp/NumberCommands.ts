@@ -37,14 +37,16 @@ const incrementCommand = (arity: 2 | 3, summary: string, byOf: (word: Bytes | un
     summary,
     example: arity === 2 ? ["k"] : ["k", "1"],
     does: ([, key, word], view) => add(view, key!, byOf(word)),
-    run: ([, key, word], _, { gateway, turns }) => {
+    run: ([, key, word], _, { commandTimeout, gateway, now, turns }) => {
       const by = byOf(word)
       if (by === null) return notInteger
-      const fallback = turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) })
+      const deadline = now() + commandTimeout
+      const fallback = (): Effect.Effect<RespValue, Refusal> =>
+        turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) }, deadline - now())
       const sum = gateway.execute({ op: "add", key: key!, value: `${by}` }) as Effect.Effect<string | null, Refusal>
       return alone(Effect.flatMap(
         Effect.catch(sum, (refusal) => isVersionRefusal(refusal) ? Effect.succeed(null) : Effect.fail(refusal)),
-        (found) => found === null ? fallback : Effect.succeed(integerReply(BigInt(found)))
+        (found) => found === null ? fallback() : Effect.succeed(integerReply(BigInt(found)))
       ))
     }
   })

@@ -83,10 +83,9 @@ export class OptimisticCommands {
   }
 
   /** Runs a job. The reply comes within one command timeout, because the client may retry after that. */
-  take(job: Job): Effect.Effect<RespValue, Refusal> {
+  take(job: Job, timeoutMs: number = this.#options.commandTimeout): Effect.Effect<RespValue, Refusal> {
     return Effect.suspend(() => {
-      const { commandTimeout, now } = this.#options
-      const deadline = now() + commandTimeout + extraTimeoutMs(job.keys.length)
+      const deadline = this.#options.now() + timeoutMs + extraTimeoutMs(job.keys.length)
       const waiting: QueuedJob = { ...job, deadline, answer: Deferred.makeUnsafe() }
       // In the common case no other job is queued, so an interruption of this client affects no other.
       const isAlone = this.#queue.length === 0 && job.keys.every((key) => !this.#busyKeys.has(key))

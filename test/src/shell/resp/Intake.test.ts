@@ -1,9 +1,11 @@
 // Goal: connections share the budget without a deadlock, starvation or a leak. Method: conversations without sockets.
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, onTestFinished, test, vi } from "vitest"
+import type { Gateway } from "../../../../src/client/Gateway.ts"
 import { ByteBudget } from "../../../../src/shell/Budget.ts"
 import { Intake } from "../../../../src/shell/resp/Intake.ts"
+import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { sliceBytes } from "../../../../src/wire/replyParts.ts"
 import { bulk, encode, encodeCommand } from "../../../../src/wire/Resp.ts"
 import { MemoryGateway, Terminal, testServer } from "./fakes.ts"
@@ -15,15 +17,29 @@ const settled = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
 }
 
-/** The store replies once `store` is open. Every test ends with the check that nothing stays in the budget. */
-const start = (now = (): number => 0) => {
+const pass = async (ms: number): Promise<void> => {
+  vi.advanceTimersByTime(ms)
+  await settled()
+}
+
+/** The store replies once `store` is open, and time moves only by `pass`. Every test ends with the check that nothing stays in the budget. */
+const start = (now = (): number => Date.now()) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
   const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
   const begun: Array<unknown> = []
   const gateway = new MemoryGateway((operation) =>
     Effect.andThen(Effect.sync(() => begun.push(operation)), store.await)
   )
+  /** The time that each write was given, if it was not the usual one. */
+  const timeouts: Array<number | undefined> = []
+  const service: Gateway["Service"] = {
+    ...gateway.service,
+    execute: (operation, timeoutMs) =>
+      Effect.andThen(Effect.sync(() => timeouts.push(timeoutMs)), gateway.service.execute(operation))
+  }
   const server = {
-    ...testServer(gateway.service),
+    ...testServer(service),
+    turns: new OptimisticCommands({ gateway: service, now, commandTimeout: 1000 }),
     limits: { key: 64, value: 2 ** 20 },
     intake: new Intake(budget),
     now
@@ -32,7 +48,9 @@ const start = (now = (): number => 0) => {
   onTestFinished(async () => {
     for (const { conversation } of all) conversation.abandon()
     await open()
-    expect(budget.held).toBe(0)
+    const timers = vi.getTimerCount()
+    vi.useRealTimers()
+    expect([budget.held, timers]).toEqual([0, 0])
   })
   const open = (): Promise<void> => {
     store.openUnsafe()
@@ -50,7 +68,7 @@ const start = (now = (): number => 0) => {
       await settled()
     }
   }
-  return { begun, budget, check, connect, open, store }
+  return { begun, budget, check, connect, open, store, timeouts }
 }
 
 test.each([
@@ -91,15 +109,69 @@ test("a forwarded command runs while Redis commands and Raft's traffic fill the 
   budget.release(limit)
 })
 
+/** Sends the start of a request, and returns a function that sends the rest. */
+const upload = (terminal: Terminal, request: string): () => void => {
+  terminal.send(request.slice(0, 1000))
+  return () => terminal.send(request.slice(1000))
+}
+
 test("an overdue request gets BUSY and aborts its transaction, and the connection goes on", async () => {
-  const { begun, check, connect } = start()
+  const { begun, connect, open } = start()
   connect(set(limit))
-  const late = connect(`MULTI\r\n${set(5000)}EXEC\r\nPING\r\n`)
-  await check(29)
-  expect(late.output).toBe("+OK\r\n")
-  await check(1)
+  const late = connect("MULTI\r\n")
+  const finish = upload(late, `${set(limit)}EXEC\r\nPING\r\n`)
+  await pass(600)
+  expect(late.paused).toBe(true)
+  await pass(1)
+  await open()
+  finish()
   expect(late.output).toBe(`+OK\r\n${busy}-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n`)
   expect(begun).toHaveLength(1)
+})
+
+test.each(["SET", "APPEND"])("%s has only the time that its wait has left, and the next command all", async (name) => {
+  const { connect, open, timeouts } = start()
+  connect(set(limit))
+  const late = connect()
+  // With its overhead, the value takes 100 ms to transfer.
+  const finish = upload(late, encodeCommand([name, "k", "v".repeat(limit - 256)]))
+  await pass(400)
+  await open()
+  await pass(60_000)
+  finish()
+  await late.hear(set(1))
+  expect([timeouts, late.output.includes("-")]).toEqual([[undefined, 700, undefined], false])
+})
+
+test("a request that gets room after its deadline, because the process was paused, never runs", async () => {
+  const { begun, connect, open } = start()
+  connect(set(limit))
+  const late = connect()
+  const finish = upload(late, set(limit))
+  vi.setSystemTime(Date.now() + 1200)
+  await open()
+  finish()
+  expect([late.output, begun.length]).toEqual([busy, 1])
+})
+
+test("an INCR that falls back to a transaction keeps its deadline", async () => {
+  let time = 0
+  const gateway = new MemoryGateway(() => Effect.sync(() => void (time += 1000)))
+  gateway.execute({ op: "put", key: "k", value: "no number" })
+  const terminal = new Terminal(testServer(gateway.service, undefined, undefined, () => time))
+  expect(await terminal.hear("INCR k\r\n")).toMatch(/^-BUSY/)
+  expect(gateway.operations.map(({ op }) => op)).toEqual(["put", "add"])
+})
+
+test("neither a slow upload nor the commands before it use up a request's time", async () => {
+  const { connect, open, timeouts } = start()
+  const client = connect(set(1))
+  const finish = upload(client, set(limit))
+  await pass(60_000)
+  await open()
+  await pass(60_000)
+  finish()
+  expect([client.output, timeouts]).toEqual(["+OK\r\n+OK\r\n", [undefined, undefined]])
 })
 
 test("fewer commands begin at once after slow replies, and more after fast ones", async () => {
@@ -119,11 +191,13 @@ test("fewer commands begin at once after slow replies, and more after fast ones"
   expect(counts).toEqual([5, 1, 2, 3, 5])
 })
 
-test("many stalled clients delay the queue by three periods", async () => {
-  const { check, connect } = start()
+test("many stalled clients do not delay a refusal", async () => {
+  const { connect } = start()
   for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
-  const last = connect(set(limit))
-  await check(3)
+  const last = connect()
+  const finish = upload(last, set(limit))
+  await pass(601)
+  finish()
   expect(last.output).toBe(busy)
 })
 
