@@ -3,10 +3,9 @@
  * replicated states and their logs have the rest of the heap (`heapShare.ts`).
  *
  * An argument counts with 256 more bytes. A connection may always hold 1/4,096 of the budget, at most 16 KiB. Redis
- * commands are admitted below half of the budget, or down to 1/32 while large commands take over a quarter of
- * `commandTimeout`. Session commands are admitted below the whole budget, and have their own queue. A queue has one
- * place for each 64 KiB of the budget. A partly read request may use a further quarter, and stalled connections may
- * keep 1/8.
+ * commands are admitted below half of the budget. Session commands are admitted below the whole budget, and have their
+ * own queue. A queue has one place for each 64 KiB of the budget. A partly read request may use a further quarter. Wholly
+ * read requests of each kind have a reserve of half the budget beyond that. Stalled connections may keep 1/8.
  *
  * Two kinds of buffer outside the heap are limited separately: a paused connection has read up to 256 KiB ahead, and
  * forwarded commands for one server take up to the size of the budget.
@@ -31,6 +30,8 @@ export class ByteBudget {
   readonly limit: number
   readonly heapBytes: number
   readonly smallBytes: number
+  /** A connection whose next command cannot begin is read until more bytes than this wait. */
+  readonly aheadBytes: number
   readonly periodMs: number
   /** The most arguments of a command or a transaction, and the most watched keys of a connection. */
   readonly maxWords: number
@@ -48,6 +49,7 @@ export class ByteBudget {
     this.limit = limit
     this.heapBytes = options.heapBytes ?? heapShare(1)
     this.smallBytes = options.smallBytes ?? Math.min(limit / 4096, 16_384)
+    this.aheadBytes = Math.min(limit / 512, 65_536)
     this.periodMs = options.periodMs ?? 2000
     this.maxWords = Math.floor(this.heapBytes / heapPerWord)
     this.maxMadeBytes = Math.min(Math.floor(this.heapBytes / 4), defaultLimits.reply)

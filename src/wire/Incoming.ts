@@ -104,6 +104,22 @@ export class Incoming {
     return n
   }
 
+  /**
+   * Whether `count` RESP strings are all here, of which the first has `length` bytes and no header. It consumes nothing,
+   * and checks no syntax.
+   */
+  hasBlocks(count: number, length: number): boolean {
+    const bytes = this.#bytes
+    let at = this.#at + length + 2
+    for (let left = count - 1; left > 0 && at < this.#end; left--) {
+      let next = 0
+      while (++at < this.#end && bytes[at]! >= zero) next = 10 * next + bytes[at]! - zero
+      at += (bytes[at] === carriageReturn ? 2 : 1) + next + 2
+      if (left === 1) return at <= this.#end
+    }
+    return count === 1 && at <= this.#end
+  }
+
   /** Drops the next bytes, `count` of them or as many as there are; how many those were. */
   skip(count: number): number {
     const skipped = Math.min(count, this.length)

@@ -141,6 +141,8 @@ export class CommandParser {
   #weight = 0
   /** The memory that is announced, and not admitted yet. */
   #owed = 0
+  /** Caches `isWhole` during one call of `next`, since it is asked for each argument. */
+  #isWhole: boolean | undefined
 
   constructor(limits: CommandLimits) {
     this.#limits = limits
@@ -154,6 +156,11 @@ export class CommandParser {
   /** The memory that was admitted for the unfinished command. */
   get weight(): number {
     return this.#weight
+  }
+
+  /** For `admits`: whether the last byte of the command has come in. */
+  get isWhole(): boolean {
+    return this.#isWhole ??= this.#missing === 0 || this.#incoming.hasBlocks(this.#missing, this.#length!)
   }
 
   push(chunk: Buffer): void {
@@ -187,6 +194,7 @@ export class CommandParser {
   next(): ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError | undefined {
     if (this.#broken !== undefined) return this.#broken
     const command = this.#next()
+    this.#isWhole = undefined
     this.#incoming.trim()
     if (command instanceof ProtocolError) this.#broken = command
     return command

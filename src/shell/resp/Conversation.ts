@@ -18,12 +18,11 @@ import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
 import { Deadline } from "./Deadline.ts"
-import type { Holder } from "./Intake.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
-import { delimitsTransaction, keptBytes, resetTransaction } from "./TransactionCommands.ts"
-import { isOverBudget } from "../../client/Servers.ts"
+import { type Connection, overBudget, type Request, RequestReader } from "./RequestReader.ts"
+import { keptBytes, resetTransaction } from "./TransactionCommands.ts"
 import { replyBytes, replyParts } from "../../wire/replyParts.ts"
-import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge, weightOf } from "../../wire/Resp.ts"
+import { type Bytes, encode, error, type Protocol, ProtocolError, type RespValue, weightOf } from "../../wire/Resp.ts"
 
 /** The way back to the client. */
 export interface Output {
@@ -43,8 +42,7 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>
 const underWayLimit = 1024
 /** The memory that they may take, about: as much as a leader has uncommitted. */
 const weightLimit = defaultLimits.frame
-/** Bytes that may wait, not understood, before nothing more is read; and bytes of answers that leave at once. */
-const heldLimit = 65_536
+/** Bytes of answers that leave at once. */
 const flushLimit = 65_536
 
 /** An answer, when it is there. */
@@ -62,11 +60,6 @@ interface Slot {
 const encoded = (said: RespValue, protocol: Protocol): NonNullable<Slot["bytes"]> =>
   replyBytes(said) > flushLimit ? replyParts(said, protocol) : encode(said, protocol)
 
-const overBudget = error(`BUSY not done: ${isOverBudget}`)
-
-/** The commands that this server never forwards. */
-const sessionCommand = /^LOCKSTEP\.(DO|OPEN|READ|TXN)$/i
-
 /** Conversations that go on in a moment. They do so together: a microtask for each would cost more than what it does. */
 let woken: Array<() => void> = []
 const soon = (go: () => void): void => {
@@ -78,7 +71,7 @@ const soon = (go: () => void): void => {
   })
 }
 
-export class Conversation implements Holder {
+export class Conversation implements Connection {
   /** Its bytes in the budget, apart from its pushes, which count themselves. */
   #counted = 0
   moved = 0
@@ -87,7 +80,7 @@ export class Conversation implements Holder {
   readonly #output: Output
   readonly #fork: Fork
   readonly #limits: Limits
-  readonly #parser: CommandParser
+  readonly #reader: RequestReader
   readonly #deadline: Deadline
   /** Answers that are not there yet, and those behind them. */
   readonly #slots: Array<Slot> = []
@@ -102,10 +95,6 @@ export class Conversation implements Holder {
   #writable = true
   /** The bytes of the write that has filled the socket. */
   #unsent = 0
-  /** The next command waits for room in the budget. */
-  #isBlocked = false
-  /** The parser drops a command for which there was no room. */
-  #isRefused = false
   #paused = false
   #woken = false
   /** Nothing comes in any more. */
@@ -124,15 +113,15 @@ export class Conversation implements Holder {
     this.#fork = fork
     const limits = limitsFor(server.limits)
     this.#limits = { ...limits, words: Math.min(limits.words, server.intake.budget.maxWords) }
-    this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command, admits: (bytes, name) => this.#admits(bytes, name) })
     this.#deadline = new Deadline(server, fork, () => this.refuse())
+    this.#reader = new RequestReader(this, client, server.intake, this.#deadline, this.#limits)
     client.pushes.attach({ wake: this.wake, close: () => this.#close() })
   }
 
   receive(chunk: Buffer): void {
     if (this.#over || this.#client.leaving) return
     this.moved += chunk.length
-    this.#parser.push(chunk)
+    this.#reader.push(chunk)
     this.#go()
   }
 
@@ -160,10 +149,9 @@ export class Conversation implements Holder {
       slot.breakOff?.()
       this.#weigh(slot, 0)
     }
-    this.#parser.clear()
+    this.#reader.clear()
     this.#unsent = 0
-    this.#leaveQueue()
-    this.#count()
+    this.count()
   }
 
   get held(): number {
@@ -171,19 +159,16 @@ export class Conversation implements Holder {
   }
 
   get awaitsClient(): boolean {
-    return !this.#over && (!this.#writable || (this.#slots.length === 0 && !this.#isBlocked))
+    return !this.#over && (!this.#writable || (this.#slots.length === 0 && !this.#reader.isBlocked))
+  }
+
+  get earlierBytes(): number | undefined {
+    return this.#slots.length > 0 ? this.#weight : undefined
   }
 
   refuse(): void {
-    this.#isRefused = true
-    this.#parser.drop()
+    this.#reader.refuse()
     this.wake()
-    this.#leaveQueue()
-  }
-
-  #leaveQueue(): void {
-    this.#server.intake.leave(this)
-    this.#deadline.endWait()
   }
 
   evict(): void {
@@ -197,33 +182,17 @@ export class Conversation implements Holder {
   }
 
   /** Brings the budget up to date. `Intake` limits separately what blocked connections have read ahead. */
-  #count(): void {
+  count(): void {
     const { intake } = this.#server
     // A WATCH may end after its client has gone.
     if (this.#over) resetTransaction(this.#client)
-    const own = this.#weight + this.#parser.weight + keptBytes(this.#client)
-    const ahead = this.#isBlocked ? 0 : Math.max(0, this.#parser.held - this.#parser.weight)
+    const own = this.#weight + this.#reader.weight + keptBytes(this.#client)
+    const ahead = this.#reader.isBlocked ? 0 : Math.max(0, this.#reader.held - this.#reader.weight)
     const change = own + ahead + this.#unsent - this.#counted
     this.#counted += change
     if (change < 0) intake.budget.release(-change)
     else intake.budget.take(change)
     intake.settle(this, own)
-  }
-
-  #admits(bytes: number, name: Bytes): boolean {
-    const { intake } = this.#server
-    const { smallBytes } = intake.budget
-    const begun = this.#parser.weight + keptBytes(this.#client)
-    if (this.#weight + begun + bytes <= smallBytes) return true
-    if (this.#parser.weight + bytes <= smallBytes && delimitsTransaction(name)) return true
-    // What was read ahead is part of `bytes`, and must not count twice.
-    this.#isBlocked = true
-    this.#count()
-    const state = this.#slots.length > 0 ? "pipelined" : begun > smallBytes ? "begun" : "new"
-    this.#isBlocked = !intake.admits(this, bytes, sessionCommand.test(name), state)
-    if (!this.#isBlocked) this.#deadline.endWait()
-    else if (state !== "pipelined" && !this.#isRefused) this.#deadline.startWait(bytes)
-    return !this.#isBlocked
   }
 
   /** Takes no more commands. Those under way are broken off, and answered as such. */
@@ -249,17 +218,17 @@ export class Conversation implements Holder {
 
   get #mayBegin(): boolean {
     return !this.#busy && this.#writable && !this.#client.leaving && this.#slots.length < underWayLimit
-      && this.#weight < weightLimit && !this.#isBlocked
+      && this.#weight < weightLimit && !this.#reader.isBlocked
   }
 
   /** Begins what may begin, and lets go what may go. */
   #go(): void {
     if (this.#over) return
-    const wasBlocked = this.#isBlocked
-    this.#isBlocked = false
+    const wasBlocked = this.#reader.isBlocked
+    this.#reader.isBlocked = false
     this.#flush()
     while (this.#mayBegin) {
-      const command = this.#parser.next()
+      const command = this.#reader.next()
       if (command === undefined) break
       this.#queuePushes()
       this.#begin(command)
@@ -272,8 +241,8 @@ export class Conversation implements Holder {
     // The replies for which the next command waits have just left.
     const goesOn = wasHeldUp && this.#slots.length < slots
     if (goesOn) this.wake()
-    if (wasBlocked && !this.#isBlocked) this.#leaveQueue()
-    this.#count()
+    if (wasBlocked && !this.#reader.isBlocked) this.#reader.leaveQueue()
+    this.count()
     const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin && !goesOn)
     if (finished && this.#slots.length === 0 && this.#out === "") return this.#end()
     this.#throttle()
@@ -286,7 +255,7 @@ export class Conversation implements Holder {
     if (bytes !== undefined) this.#slots.push({ bytes, weight: 0, hurry: undefined, breakOff: undefined })
   }
 
-  #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {
+  #begin(command: Request): void {
     const { transaction } = this.#client
     const kept = keptBytes(this.#client)
     const said = this.#answer(command)
@@ -302,19 +271,14 @@ export class Conversation implements Holder {
     if (heard) this.#put(said)
   }
 
-  #answer(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): RespValue | Later {
+  #answer(command: Request): RespValue | Later {
+    const server = this.#deadline.take()
     if (command instanceof ProtocolError) {
       this.#client.leaving = true
       return error(`ERR ${command.message}`)
     }
-    const server = this.#deadline.take()
-    if (this.#isRefused || server === undefined) {
-      this.#isRefused = false
-      return overBudget
-    }
-    if (command === tooLarge) {
-      return error(`ERR command of more than ${this.#limits.words} words or ${this.#limits.command} bytes`)
-    }
+    if ("type" in command) return command
+    if (server === undefined) return overBudget
     try {
       return answer(command, this.#client, server)
     } catch (defect) {
@@ -335,23 +299,20 @@ export class Conversation implements Holder {
 
   #expect(later: Later, heard: boolean, weight: number): void {
     const { alone } = later
-    const { commandTimeout, intake, now } = this.#server
-    const { budget } = intake
-    const slowAt = alone && weight > budget.smallBytes ? now() + commandTimeout / 4 : undefined
+    const { budget } = this.#server.intake
     const start = startTime()
     // Whatever the client changes in the meantime.
     const { protocol } = this.#client
     const slot: Slot = { bytes: undefined, weight, hurry: undefined, breakOff: undefined }
     const tell = (reply: RespValue) => {
       if (slot.bytes !== undefined) return
-      if (slowAt !== undefined) intake.pace(weight, now() > slowAt)
       const bytes = replyBytes(reply)
       // Only reads get here with so long a reply: EXEC measures its own before it writes.
       const said = reply.type === "array" && bytes > this.#limits.reply ? error(exceeded.reply(this.#limits))
         // The gateway has admitted the values of a plain read.
         : !alone && later.soon !== undefined && !budget.admitsValues(bytes) ? overBudget : reply
       this.#weigh(slot, this.#over || said !== reply ? 0 : bytes)
-      this.#count()
+      this.count()
       // A command whose client has disconnected has no reply.
       if (!this.#over) {
         requestMetrics.count(said)
@@ -430,7 +391,7 @@ export class Conversation implements Holder {
   }
 
   #throttle(): void {
-    const full = this.#isBlocked || (!this.#mayBegin && this.#parser.held > heldLimit)
+    const full = !this.#mayBegin && this.#reader.held > this.#server.intake.budget.aheadBytes
     if (full === this.#paused) return
     this.#paused = full
     if (full) this.#output.pause()

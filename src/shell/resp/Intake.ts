@@ -1,5 +1,7 @@
 /**
  * Shares the budget among the connections of the client port. A request that does not fit waits unread in a queue.
+ * One that is wholly read never waits there, because that would free nothing. It uses a reserve that uploads and
+ * replies cannot fill, and beyond that is refused.
  *
  * One connection of each lane may overdraw the budget, until its request has its reply. Partly read requests therefore
  * never deadlock, and a request larger than the budget is served. A Redis command may wait for a session command at
@@ -25,16 +27,31 @@ export interface Holder {
 
 interface Lane {
   /** The lane admits requests while the process holds at most this. */
-  limit: number
+  readonly limit: number
   readonly queue: Array<Holder>
   overdrawer: Holder | undefined
+  /** The bytes that each connection has from the reserve, and their sum. */
+  readonly borrowers: Map<Holder, number>
+  borrowed: number
 }
 
-/** `begun`: a large part of it is held already. `pipelined`: earlier replies of its connection will wake it. */
-export type RequestState = "new" | "begun" | "pipelined"
+/**
+ * `begun`: a large part of it is held already. `whole`: its last byte is read. `inTransaction`: likewise, but it may
+ * wait, since more commands follow. `pipelined`: earlier replies of its connection will wake it.
+ */
+export type RequestState = "new" | "begun" | "whole" | "inTransaction" | "pipelined"
+
+/** How much of a lane's reserve may be in use, as a part of the budget. */
+const reserve: Partial<Record<RequestState, number>> = { whole: 1 / 2, inTransaction: 1 / 4 }
 
 /** Between two checks, a client that is not stalled moves a quarter of what it holds, or this much. */
 const briskBytes = 2 ** 20
+
+const lend = (lane: Lane, holder: Holder, bytes: number): void => {
+  lane.borrowed += bytes - (lane.borrowers.get(holder) ?? 0)
+  if (bytes > 0) lane.borrowers.set(holder, bytes)
+  else lane.borrowers.delete(holder)
+}
 
 export class Intake {
   readonly budget: ByteBudget
@@ -46,7 +63,13 @@ export class Intake {
 
   constructor(budget: ByteBudget) {
     this.budget = budget
-    const lane = (limit: number): Lane => ({ limit, queue: [], overdrawer: undefined })
+    const lane = (limit: number): Lane => ({
+      limit,
+      queue: [],
+      overdrawer: undefined,
+      borrowers: new Map(),
+      borrowed: 0
+    })
     this.#lanes = [lane(budget.limit / 2), lane(budget.limit)]
   }
 
@@ -54,22 +77,29 @@ export class Intake {
   admits(holder: Holder, bytes: number, isSession: boolean, state: RequestState): boolean {
     const { budget } = this
     const lane = this.#lanes[isSession ? 1 : 0]
-    const isNext = state === "begun" || (lane.queue[0] ?? holder) === holder
+    const goesFirst = state !== "new" && state !== "pipelined"
+    const isNext = goesFirst || (lane.queue[0] ?? holder) === holder
     // New requests leave room for the short arguments that follow a long one.
-    const room = lane.limit + (state === "begun" ? budget.limit / 4 : 0)
+    const room = lane.limit + (goesFirst ? budget.limit / 4 : 0)
     const fits = isNext && budget.held + bytes <= room
     if (state === "pipelined") return fits
-    if (!fits && lane.overdrawer !== holder) {
+    const borrows = !fits && lane.borrowed + bytes <= (reserve[state] ?? 0) * budget.limit
+    if (borrows) lend(lane, holder, (lane.borrowers.get(holder) ?? 0) + bytes)
+    else if (!fits && lane.overdrawer !== holder) {
       budget.shortages++
       if (isNext) lane.overdrawer ??= holder
     }
-    if (fits || lane.overdrawer === holder) {
+    if (fits || borrows || lane.overdrawer === holder) {
       this.leave(holder)
       return true
     }
+    if (state === "whole") {
+      holder.refuse()
+      return false
+    }
     if (!this.#waiting.has(holder)) {
       this.#waiting.set(holder, lane)
-      lane.queue.splice(state === "begun" ? 0 : lane.queue.length, 0, holder)
+      lane.queue.splice(goesFirst ? 0 : lane.queue.length, 0, holder)
     }
     if (isNext) budget.sleepers.add(holder.wake)
     // Each connection in the queue has a buffer of bytes that it has read ahead.
@@ -86,22 +116,14 @@ export class Intake {
     queue[0]?.wake()
   }
 
-  /** Ends the connection's overdraft, if it is repaid. `bytes`: those of its requests and replies. */
+  /** Ends the connection's loan and its overdraft, as far as they are repaid. `bytes`: those of its requests and replies. */
   settle(holder: Holder, bytes: number): void {
     for (const lane of this.#lanes) {
+      if (bytes < (lane.borrowers.get(holder) ?? 0)) lend(lane, holder, bytes)
       if (lane.overdrawer !== holder || (bytes > this.budget.smallBytes && this.budget.held > lane.limit)) continue
       lane.overdrawer = undefined
       lane.queue[0]?.wake()
     }
-  }
-
-  /**
-   * Adapts the room for Redis commands to the latency of a large one. A slow cluster would otherwise begin more than it
-   * can finish in time, and all of them would fail.
-   */
-  pace(bytes: number, wasSlow: boolean): void {
-    const [lane, most] = [this.#lanes[0], this.budget.limit / 2]
-    lane.limit = wasSlow ? Math.max(lane.limit - bytes, most / 16) : Math.min(lane.limit + bytes / 4, most)
   }
 
   /** Runs once in each period. It evicts stalled clients if others have lacked room. */

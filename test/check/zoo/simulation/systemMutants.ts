@@ -268,7 +268,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit(
       "src/shell/resp/Conversation.ts",
       "if (transaction !== undefined &&",
-      "if (transaction !== undefined && command !== tooLarge &&"
+      "if (transaction !== undefined && Array.isArray(command) &&"
     )]
   },
   "admits-all": ofBudget(
@@ -279,7 +279,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "reads-on": ofBudget(
     "a connection that waits for the budget goes on reading",
     "BytesBounded",
-    edit("src/shell/resp/Conversation.ts", "const full = this.#isBlocked || ", "const full = ")
+    edit("src/shell/resp/Conversation.ts", "const full = ", "const full = !this.#reader.isBlocked && ")
   ),
   "no-eviction": ofBudget(
     "a stalled client keeps its part of the budget",
@@ -289,12 +289,12 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "ping-waits": ofBudget(
     "small commands wait for the budget",
     "Available",
-    edit("src/shell/resp/Conversation.ts", "this.#weight + begun + bytes <= smallBytes", "false")
+    edit("src/shell/resp/RequestReader.ts", "(earlierBytes ?? 0) + begun + bytes <= smallBytes", "false")
   ),
   "leaked-request": ofBudget(
     "a partly read request counts after its connection has closed",
     "Available",
-    edit("src/shell/resp/Conversation.ts", "this.#parser.clear()", "")
+    edit("src/shell/resp/RequestReader.ts", "this.#parser.clear()", "")
   ),
   "leaked-fetch": ofBudget(
     "fetched values count after their read",

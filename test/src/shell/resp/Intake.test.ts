@@ -23,7 +23,8 @@ const pass = async (ms: number): Promise<void> => {
 }
 
 /** The store replies once `store` is open, and time moves only by `pass`. Every test ends with the check that nothing stays in the budget. */
-const start = (now = (): number => Date.now()) => {
+const start = () => {
+  const now = (): number => Date.now()
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
   const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
   const begun: Array<unknown> = []
@@ -71,18 +72,73 @@ const start = (now = (): number => Date.now()) => {
   return { begun, budget, check, connect, open, store, timeouts }
 }
 
-test.each([
-  ["RESP", set(20_000)],
-  ["inline", `SET k ${"v".repeat(20_000)}\r\n`]
-])("%s requests beyond the budget wait unread, while small ones are served", async (_, request) => {
+/** Sends the start of a request, and returns a function that sends the rest. */
+const upload = (terminal: Terminal, request: string): () => void => {
+  terminal.send(request.slice(0, 1000))
+  return () => terminal.send(request.slice(1000))
+}
+
+test("uploads beyond the budget wait unread, while small requests are served", async () => {
   const { begun, budget, connect, open } = start()
-  const writers = Array.from({ length: 10 }, () => connect(request))
-  writers[9]!.conversation.heardAll()
+  const writers = Array.from({ length: 10 }, () => connect())
+  const rests = writers.map((writer) => upload(writer, set(20_000)))
+  for (const [n, finish] of rests.entries()) if (!writers[n]!.paused) finish()
   expect([begun.length, writers.filter(({ paused }) => paused).length]).toEqual([3, 7])
   expect(connect("PING\r\n").output).toBe("+PONG\r\n")
   await open()
+  for (const finish of rests.slice(3)) {
+    finish()
+    await settled()
+  }
   expect(writers.map(({ output }) => output)).toEqual(writers.map(() => "+OK\r\n"))
   expect(budget.held).toBe(0)
+})
+
+const keys = Array.from({ length: 80 }, (_, n) => `key:${n}`)
+
+test.each([
+  ["an MGET of 80 keys", encodeCommand(["MGET", ...keys]), /^\*80\r\n/],
+  ["an inline command", `SET k ${"v".repeat(20_000)}\r\n`, /^\+OK/],
+  ["a transaction", `MULTI\r\n${set(5000).repeat(3)}EXEC\r\n`, /\*3\r\n/]
+])("%s that is wholly read passes slow uploads and their queue", async (_, request, reply) => {
+  const { connect, open } = start()
+  await open()
+  for (const bytes of [40_000, limit, limit]) upload(connect(), set(bytes))
+  expect(await connect().hear(request)).toMatch(reply)
+})
+
+test("wholly read requests run side by side while replies fill the budget, and repay the reserve", async () => {
+  const { begun, budget, connect, open, store } = start()
+  budget.take(2 * limit)
+  for (const round of [1, 2, 3]) {
+    store.closeUnsafe()
+    for (const _ of [1, 2, 3]) connect(set(15_000))
+    expect(begun).toHaveLength(3 * round)
+    await open()
+  }
+  budget.release(2 * limit)
+})
+
+test("a request leaves the queue when its last packet is read", async () => {
+  const { connect, open } = start()
+  await open()
+  for (const bytes of [limit, limit]) upload(connect(), set(bytes))
+  const request = set(1500)
+  const client = connect(request.slice(0, 100))
+  expect([client.output, client.paused]).toEqual(["", false])
+  expect(await client.hear(request.slice(100))).toBe("+OK\r\n")
+})
+
+test.each([
+  ["RESP", set(20_000)],
+  ["inline", `SET k ${"v".repeat(20_000)}\r\n`]
+])("wholly read %s requests beyond the budget, the reserve and the overdraft get BUSY at once", async (_, request) => {
+  const { begun, connect, open } = start()
+  const writers = Array.from({ length: 10 }, () => connect(request))
+  await settled()
+  expect([begun.length, writers.map(({ output }) => output).join("")]).toEqual([6, busy.repeat(4)])
+  await open()
+  expect(await writers[9]!.hear(request)).toBe("+OK\r\n")
 })
 
 test.each([
@@ -92,11 +148,15 @@ test.each([
   const { budget, connect, open } = start()
   await open()
   const writers = Array.from({ length: 6 }, () => connect())
-  for (let at = 0; at < request.length; at += 5000) {
-    for (const writer of writers) writer.send(request.slice(at, at + 5000))
+  const sent = writers.map(() => 0)
+  for (let round = 0; round < 6 * request.length / 5000 + 6; round++) {
+    for (const [n, writer] of writers.entries()) {
+      if (writer.paused) continue
+      writer.send(request.slice(sent[n], sent[n]! += 5000))
+    }
     expect(budget.held).toBeLessThan(limit + request.length)
+    await settled()
   }
-  await settled()
   for (const { output } of writers) expect(output).toMatch(/^[^-]*\+OK\r\n$/)
 })
 
@@ -108,12 +168,6 @@ test("a forwarded command runs while Redis commands and Raft's traffic fill the 
   expect(await connect().hear(forwarded.repeat(3))).toMatch(/^(-SESSIONEXPIRED.*\r\n){3}$/)
   budget.release(limit)
 })
-
-/** Sends the start of a request, and returns a function that sends the rest. */
-const upload = (terminal: Terminal, request: string): () => void => {
-  terminal.send(request.slice(0, 1000))
-  return () => terminal.send(request.slice(1000))
-}
 
 test("an overdue request gets BUSY and aborts its transaction, and the connection goes on", async () => {
   const { begun, connect, open } = start()
@@ -174,23 +228,6 @@ test("neither a slow upload nor the commands before it use up a request's time",
   expect([client.output, timeouts]).toEqual(["+OK\r\n+OK\r\n", [undefined, undefined]])
 })
 
-test("fewer commands begin at once after slow replies, and more after fast ones", async () => {
-  let time = 0
-  const { begun, connect, open, store } = start(() => time)
-  const begunAtOnce = async (latencyMs: number): Promise<number> => {
-    store.closeUnsafe()
-    begun.length = 0
-    for (let n = 0; n < 5; n++) connect(set(10_000))
-    const count = begun.length
-    time += latencyMs
-    await open()
-    return count
-  }
-  const counts: Array<number> = []
-  for (const latencyMs of [500, 0, 0, 0, 0]) counts.push(await begunAtOnce(latencyMs))
-  expect(counts).toEqual([5, 1, 2, 3, 5])
-})
-
 test("many stalled clients do not delay a refusal", async () => {
   const { connect } = start()
   for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
@@ -212,8 +249,10 @@ test("EXEC never waits, and its commands count until it ends", () => {
 
 test("a request beyond the queue gets BUSY at once", async () => {
   const { connect } = start()
-  const writers = Array.from({ length: 18 }, () => connect(set(limit)))
+  const writers = Array.from({ length: 18 }, () => connect())
+  const rests = writers.map((writer) => upload(writer, set(limit)))
   await settled()
+  rests[17]!()
   expect(writers.map(({ output }) => output).join("")).toBe(busy)
 })
 
@@ -229,8 +268,10 @@ test.each([
   stalled.send(bytes)
   await check(5)
   expect(stalled.ended).toBe(false)
-  const other = connect(set(limit))
+  const other = connect()
+  const finish = upload(other, set(limit))
   await check(1)
+  finish()
   expect([stalled.ended, other.output]).toEqual([true, "+OK\r\n"])
 })
 
@@ -239,7 +280,7 @@ test.each([[10, true], [30_000, false]])(
   async (bytes, ends) => {
     const { check, connect } = start()
     const slow = connect(set(limit).slice(0, 100))
-    connect(set(limit))
+    upload(connect(), set(limit))
     for (const _ of [1, 2]) {
       slow.send("v".repeat(bytes))
       await check(1)
@@ -252,8 +293,11 @@ test("the request of a client that has gone counts until the store has replied",
   const { begun, connect, open } = start()
   for (let n = 0; n < 5; n++) connect(set(limit)).conversation.abandon()
   expect(begun).toHaveLength(1)
-  const next = connect(set(limit))
+  const next = connect()
+  const finish = upload(next, set(limit))
+  expect(next.paused).toBe(true)
   await open()
+  finish()
   expect(next.output).toBe("+OK\r\n")
 })
 
