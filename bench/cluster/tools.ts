@@ -6,6 +6,7 @@ const tools = {
   etcd: { command: ["etcd", "--version"], debian: "etcd-server" },
   Go: { command: ["go", "version"], debian: "golang" },
   Java: { command: ["java", "--version"], debian: "default-jre-headless" },
+  "redis-benchmark": { command: ["redis-benchmark", "--version"], debian: "redis-tools" },
   strace: { command: ["strace", "--version"], debian: "strace" }
 } as const
 

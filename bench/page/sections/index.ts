@@ -4,6 +4,7 @@ import { failover } from "./failover.ts"
 import { isolation } from "./isolation.ts"
 import { linearizability } from "./linearizability.ts"
 import { models } from "./models.ts"
+import { pipelines } from "./pipelines.ts"
 import { protocols } from "./protocols.ts"
 import { replica } from "./replica.ts"
 import type { Section } from "./Section.ts"
@@ -14,6 +15,7 @@ import { watches } from "./watches.ts"
 export const sections: ReadonlyArray<Section> = [
   writes,
   slowDisk,
+  pipelines,
   reads,
   watches,
   transactions,

@@ -70,13 +70,13 @@ const areas: ReadonlyArray<Area> = [
     sources: [
       "src/client/{RespConnection,RemoteServers}.ts",
       "src/shell/replica/{Requests,ReadIndexMessages}.ts",
-      "src/shell/resp/Conversation.ts",
+      "src/shell/resp/{Conversation,Pipeline,RequestReader}.ts",
       "src/wire/ReplyTimeouts.ts"
     ],
     tests: [
       "test/src/client/{Re*,ServerConnection.slow,ServerSideReads}.test.ts",
       "test/src/shell/replica/{Request*,Read*}.test.ts",
-      "test/src/shell/resp/{Conversation*,commandDetails,Fuzz.slow,RespServer.slow}.test.ts",
+      "test/src/shell/resp/{Conversation*,Intake,Pipeline,commandDetails,Fuzz.slow,RespServer.slow}.test.ts",
       "test/src/shell/startup/LocalRouting.test.ts",
       "test/src/wire/ReplyTimeouts.test.ts",
       ...simulations

@@ -86,7 +86,7 @@ export interface Surroundings {
   readonly cluster?: string | undefined
   readonly limits: Limits
   readonly intake: Intake
-  readonly turns: Pick<OptimisticCommands, "take">
+  readonly turns: Pick<OptimisticCommands, "take" | "tryOnce">
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout: number
   /** The scripts that it has seen, of those that it understands: by their digests, what they are known by. */

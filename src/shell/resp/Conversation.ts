@@ -16,8 +16,8 @@ import { defaultLimits, exceeded, limitsFor } from "../../kv/Limits.ts"
 import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
-import { answer } from "./Commands.ts"
 import { Deadline } from "./Deadline.ts"
+import { Pipeline } from "./Pipeline.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
 import { type Connection, overBudget, type Request, RequestReader } from "./RequestReader.ts"
 import { keptBytes, resetTransaction } from "./TransactionCommands.ts"
@@ -81,6 +81,7 @@ export class Conversation implements Connection {
   readonly #fork: Fork
   readonly #limits: Limits
   readonly #reader: RequestReader
+  readonly #pipeline: Pipeline
   readonly #deadline: Deadline
   /** Answers that are not there yet, and those behind them. */
   readonly #slots: Array<Slot> = []
@@ -115,6 +116,7 @@ export class Conversation implements Connection {
     this.#limits = { ...limits, words: Math.min(limits.words, server.intake.budget.maxWords) }
     this.#deadline = new Deadline(server, fork, () => this.refuse())
     this.#reader = new RequestReader(this, client, server.intake, this.#deadline, this.#limits)
+    this.#pipeline = new Pipeline(this.#reader, client, server)
     client.pushes.attach({ wake: this.wake, close: () => this.#close() })
   }
 
@@ -163,7 +165,12 @@ export class Conversation implements Connection {
   }
 
   get earlierBytes(): number | undefined {
-    return this.#slots.length > 0 ? this.#weight : undefined
+    return this.#slots.length > 0 || !this.#pipeline.isEmpty ? this.#weight + this.#pipeline.weight : undefined
+  }
+
+  /** The memory of the commands that have not begun. */
+  get #kept(): number {
+    return keptBytes(this.#client) + this.#pipeline.weight
   }
 
   refuse(): void {
@@ -184,9 +191,12 @@ export class Conversation implements Connection {
   /** Brings the budget up to date. `Intake` limits separately what blocked connections have read ahead. */
   count(): void {
     const { intake } = this.#server
-    // A WATCH may end after its client has gone.
-    if (this.#over) resetTransaction(this.#client)
-    const own = this.#weight + this.#reader.weight + keptBytes(this.#client)
+    // A WATCH or a batch may end after its client has gone.
+    if (this.#over) {
+      resetTransaction(this.#client)
+      this.#pipeline.clear()
+    }
+    const own = this.#weight + this.#reader.weight + this.#kept
     const ahead = this.#reader.isBlocked ? 0 : Math.max(0, this.#reader.held - this.#reader.weight)
     const change = own + ahead + this.#unsent - this.#counted
     this.#counted += change
@@ -227,8 +237,8 @@ export class Conversation implements Connection {
     const wasBlocked = this.#reader.isBlocked
     this.#reader.isBlocked = false
     this.#flush()
-    while (this.#mayBegin) {
-      const command = this.#reader.next()
+    while (this.#mayBegin || (!this.#busy && this.#pipeline.hasReply)) {
+      const command = this.#pipeline.next()
       if (command === undefined) break
       this.#queuePushes()
       this.#begin(command)
@@ -257,10 +267,10 @@ export class Conversation implements Connection {
 
   #begin(command: Request): void {
     const { transaction } = this.#client
-    const kept = keptBytes(this.#client)
+    const kept = this.#kept
     const said = this.#answer(command)
-    // EXEC takes the queued commands along.
-    const taken = Math.max(0, kept - keptBytes(this.#client))
+    // EXEC and a batch take other commands along.
+    const taken = Math.max(0, kept - this.#kept)
     // Any refusal between MULTI and EXEC aborts the transaction. So does a defect, whose reply comes later.
     if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
     if (this.#client.transaction?.isBroken === true) this.#client.transaction.commands.length = 0
@@ -280,7 +290,7 @@ export class Conversation implements Connection {
     if ("type" in command) return command
     if (server === undefined) return overBudget
     try {
-      return answer(command, this.#client, server)
+      return this.#pipeline.answer(command, server)
     } catch (defect) {
       return { type: "later", alone: true, answer: Effect.die(defect) }
     }

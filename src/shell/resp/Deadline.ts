@@ -22,7 +22,7 @@ export const withTimeLeft = (server: Surroundings, leftMs: number): Surroundings
       execute: (operation, timeoutMs = leftMs) => gateway.execute(operation, timeoutMs),
       read: (keys, timeoutMs = leftMs, mode) => gateway.read(keys, timeoutMs, mode)
     },
-    turns: { take: (job, timeoutMs = leftMs) => turns.take(job, timeoutMs) }
+    turns: { take: (job, timeoutMs = leftMs) => turns.take(job, timeoutMs), tryOnce: (...all) => turns.tryOnce(...all) }
   }
 }
 

@@ -13,6 +13,7 @@ import * as Random from "effect/Random"
 import { isVersionRefusal, notDone } from "../../client/Gateway.ts"
 import type { Gateway, KeyAccess, Refusal } from "../../client/Gateway.ts"
 import { shouldReserve } from "../../client/Reservations.ts"
+import { operationBytes } from "../../kv/Limits.ts"
 import { keysOf } from "../../kv/Map.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
@@ -60,7 +61,7 @@ const tooManyConflicts: Refusal = {
   message: "others change the key all the time; nothing was stored"
 }
 
-const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValue> | LimitExceeded => {
+const repliesOf = (jobs: ReadonlyArray<Pick<Job, "run">>, view: View): ReadonlyArray<RespValue> | LimitExceeded => {
   try {
     return jobs.map(({ run }) => run(view))
   } catch (thrown) {
@@ -94,6 +95,26 @@ export class OptimisticCommands {
       const answer = Effect.onInterrupt(Deferred.await(waiting.answer), () => Effect.sync(() => this.#dequeue(waiting)))
       return Effect.andThen(this.#startBatches, answer)
     })
+  }
+
+  /**
+   * One attempt, for a caller that has another way. It neither queues nor reserves keys, and its reads leave most of the
+   * time. A conflict, or an operation of more than `maxBytes`, fails as `Unavailable`.
+   */
+  tryOnce(run: Job["run"], timeoutMs: number, maxBytes: number): Effect.Effect<RespValue, Refusal> {
+    const { gateway, now } = this.#options
+    const once: KeyAccess = {
+      read: (keys, leftMs = timeoutMs, mode) => gateway.read(keys, leftMs / 4, mode),
+      execute: (operation, leftMs) =>
+        operationBytes(operation) > maxBytes
+          ? Effect.fail(notDone("too large an operation"))
+          : Effect.filterOrFail(gateway.execute(operation, leftMs), (done) => done !== false, () => tooManyConflicts)
+    }
+    const attempt = Effect.suspend(() => this.#try([{ run }], once, now() + timeoutMs))
+    return Effect.flatMap(
+      attempt,
+      (tried) => "contended" in tried ? Effect.fail(tooManyConflicts) : Effect.succeed(tried[0]!)
+    )
   }
 
   /** Removes an interrupted job from the queue. A batch in flight continues. */
@@ -180,7 +201,7 @@ export class OptimisticCommands {
 
   readonly #try = Effect.fnUntraced(function*(
     this: OptimisticCommands,
-    jobs: ReadonlyArray<QueuedJob>,
+    jobs: ReadonlyArray<Pick<Job, "run">>,
     gateway: KeyAccess,
     deadline: number
   ): Effect.fn.Return<AttemptResult, Refusal> {

@@ -10,6 +10,7 @@ import type { Chance } from "../rules/Chance.ts"
 import type { History, Outcome } from "./History.ts"
 import { LibraryClient } from "./LibraryClient.ts"
 import type { Words } from "./Model.ts"
+import { checkPipelineOrder } from "./PipelineOrder.ts"
 import { RedisClient } from "./RedisClient.ts"
 import { limits } from "./Server.ts"
 import { Process } from "./Sockets.ts"
@@ -28,6 +29,8 @@ export const lockKeys: ReadonlyArray<string> = [lockName, ephemeralLock, mixedLo
 const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
 
 export class Clients {
+  /** The keys of each pipeline whose order was checked. */
+  readonly pipelineKeys: Array<ReadonlyArray<string>> = []
   readonly #world: SystemWorld
   readonly #history: History
   readonly #workload: Workload
@@ -101,8 +104,16 @@ export class Clients {
         Effect.sleep(Math.min(end - this.#world.now, chance.between(400, 1000)))
       ], { concurrency: "unbounded", discard: true })
     })
+    const pipelines = Effect.suspend(() => {
+      const keys = this.#workload.probeKeys(`pipeline ${this.pipelineKeys.length}`, 2, chance.pick([1, 2]))
+      this.pipelineKeys.push(keys)
+      return Effect.andThen(
+        this.withRedis((client) => checkPipelineOrder(this.#world, client, keys)),
+        Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500)))
+      )
+    })
     return Effect.forEach(
-      [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks],
+      [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks, pipelines],
       (life) => this.#repeat(() => this.#world.now < end, () => life),
       { concurrency: "unbounded", discard: true }
     )

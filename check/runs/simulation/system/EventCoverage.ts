@@ -12,6 +12,7 @@ export const gates: ReadonlyArray<string> = [
     .map((name) => `done.${name}`),
   ...["GET", "SET", "APPEND", "DEL", "SWAP"].map((name) => `library.${name}`),
   "crossShard",
+  "pipelines",
   "watchAborts",
   "watchCommits",
   "disabledScripts",

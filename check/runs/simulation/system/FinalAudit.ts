@@ -85,6 +85,8 @@ export const readEverything = Effect.fnUntraced(function*(stage: Stage) {
   if (isConverted) yield* awaitNoneHeld(stage)
   yield* forAllFamilies(stage, (keys) => ({ commands: [["MGET", ...keys]] }))
   yield* insist(stage, "a read of the lock", (client) => client.send([["MGET", ...lockKeys]]))
+  for (const keys of stage.clients.pipelineKeys)
+    yield* insist(stage, "a read of a pipeline's keys", (client) => client.send([["MGET", ...keys]]))
   yield* compareSize(stage)
   yield* awaitNoneHeld(stage)
   checkEphemeralLock(stage)

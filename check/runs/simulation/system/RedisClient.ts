@@ -1,4 +1,5 @@
 /** A plain Redis client: it sends the workload's commands as RESP, and never retries one. */
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { connect } from "../../../../src/client/RespConnection.ts"
@@ -52,6 +53,7 @@ const jsonOf = (reply: RespValue): Json => {
 }
 
 const replyTimeoutMs = 2 * commandTimeoutMs
+const usualErrors = ["UNKNOWN", "BUSY", "OOM"]
 const oversized = "x".repeat(3 * limits.value)
 
 export class RedisClient {
@@ -82,15 +84,49 @@ export class RedisClient {
 
   /** Sends the commands in one pipeline; the outcome of the last one. `refusals`: errors that are in order. */
   send(pipeline: ReadonlyArray<Words>, ...refusals: ReadonlyArray<string>): Effect.Effect<Outcome> {
-    const expected = ["UNKNOWN", "BUSY", "OOM", ...refusals]
+    const expected = [...usualErrors, ...refusals]
     const onEarlier = (reply: RespValue | ConnectionLost): void => {
       if ("text" in reply && reply.text.includes(isOverBudget)) expected.push("EXECABORT")
     }
-    return Effect.suspend(() => {
+    const last = Effect.suspend(() => {
       for (const words of pipeline.slice(0, -1)) this.#connection.send(words, onEarlier)
       return this.#connection.command(pipeline.at(-1)!)
-    }).pipe(
-      Effect.timeout(replyTimeoutMs),
+    })
+    return this.#outcomeOf(last, replyTimeoutMs, expected, pipeline)
+  }
+
+  /** Sends the commands in one pipeline; the outcome of each. `observe` sees each command from before it is sent. */
+  pipeline(
+    commands: ReadonlyArray<Words>,
+    observe = (_: Words, outcome: Effect.Effect<Outcome>): Effect.Effect<Outcome> => outcome
+  ): Effect.Effect<ReadonlyArray<Outcome>> {
+    return Effect.suspend(() => {
+      const replies = commands.map(() => Deferred.makeUnsafe<RespValue, ConnectionLost>())
+      let observed = 0
+      const sendAfterLast = Effect.sync(() => {
+        if (++observed < commands.length) return
+        for (const [n, words] of commands.entries()) {
+          this.#connection.send(
+            words,
+            (reply) => Deferred.doneUnsafe(replies[n]!, "type" in reply ? Effect.succeed(reply) : Effect.fail(reply))
+          )
+        }
+      })
+      return Effect.forEach(commands, (words, n) => {
+        const reply = Effect.andThen(sendAfterLast, Deferred.await(replies[n]!))
+        return observe(words, this.#outcomeOf(reply, replyTimeoutMs + n * commandTimeoutMs, usualErrors, [words]))
+      }, { concurrency: "unbounded" })
+    })
+  }
+
+  #outcomeOf(
+    pending: Effect.Effect<RespValue, ConnectionLost>,
+    timeoutMs: number,
+    expected: ReadonlyArray<string>,
+    pipeline: ReadonlyArray<Words>
+  ): Effect.Effect<Outcome> {
+    return pending.pipe(
+      Effect.timeout(timeoutMs),
       Effect.match({
         onFailure: () => {
           this.isBroken = true

@@ -14,6 +14,7 @@
  * - `NoFalseAlarm`: All digests of one log at one index are equal, and no server refuses writes because of them.
  * - `Fencing`: A write under a lock fails once a later token has been granted.
  * - `AllOrNothing`: `EXEC` runs nothing if one of its commands was refused.
+ * - `PipelineOrder`: The commands of a pipeline take effect in their order, each once, and its reads see its writes.
  * - `QuotaSparesReadsAndDeletes`: No read and no deletion gets `OOM`.
  * - `RepliesFit`, `Exception`: No valid command gets `ERR` or an internal error, `KEYS` lists no internal name, and no
  *   server or client dies.

@@ -24,6 +24,7 @@ const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const pipeline = "src/shell/resp/Pipeline.ts"
 const multi = "src/shell/resp/TransactionCommands.ts"
 const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
 const comparisons = "src/shell/digests/Comparisons.ts"
@@ -271,6 +272,24 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       "if (transaction !== undefined && Array.isArray(command) &&"
     )]
   },
+  "batch-repeated": {
+    title: "the commands of a batch with an unknown outcome run again",
+    profile: "faults",
+    properties: ["PipelineOrder", ...wrongReply],
+    edits: [
+      edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (refusal !== undefined)"),
+      edit(pipeline, `refusal._tag === "Unavailable" ? runAlone()`, "true ? runAlone()")
+    ]
+  },
+  "batch-reversed": {
+    title: "the commands of a batch run in reverse order",
+    profile: "unsharded",
+    properties: ["PipelineOrder"],
+    edits: [
+      edit("src/shell/resp/Batch.ts", "array(members.map(", "array(members.toReversed().map("),
+      edit("src/shell/resp/Batch.ts", "reply.items :", "reply.items.toReversed() :")
+    ]
+  },
   "admits-all": ofBudget(
     "every request fits the budget",
     "BytesBounded",
@@ -289,7 +308,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "ping-waits": ofBudget(
     "small commands wait for the budget",
     "Available",
-    edit("src/shell/resp/RequestReader.ts", "(earlierBytes ?? 0) + begun + bytes <= smallBytes", "false")
+    edit("src/shell/resp/RequestReader.ts", "(earlierBytes ?? 0) + begun + bytes <= smallBytes", "false"),
+    edit("src/shell/resp/RequestReader.ts", "if (this.#parser.isWhole)", "if (false)")
   ),
   "leaked-request": ofBudget(
     "a partly read request counts after its connection has closed",

@@ -47,6 +47,11 @@ export type Topology = (typeof topologies)[number]
 
 export type Send = (...words: ReadonlyArray<string>) => Effect.Effect<RespValue>
 
+export interface Connection extends Send {
+  /** Sends the commands in one packet. */
+  readonly pipeline: (commands: ReadonlyArray<ReadonlyArray<string>>) => Effect.Effect<ReadonlyArray<RespValue>>
+}
+
 /** What the server has applied. */
 export interface Applied<State = unknown> {
   readonly machine: Machine<State, never, unknown>
@@ -54,12 +59,14 @@ export interface Applied<State = unknown> {
   readonly contents: () => ReadonlyArray<Content>
   /** The commands of its log; a caller may remove those that it has seen. */
   readonly entries: Array<Entry>
+  /** How often it has saved its log, each time with an fsync. */
+  readonly saves: Effect.Effect<number>
 }
 
 export interface SmallServer extends Applied {
   readonly servers: Servers["Service"]
   /** Opens a connection. */
-  readonly connect: Effect.Effect<Send, never, Scope.Scope>
+  readonly connect: Effect.Effect<Connection, never, Scope.Scope>
 }
 
 const startReplica = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string>(
@@ -80,7 +87,7 @@ const startReplica = Effect.fnUntraced(function*<State, Request, Reply, Gauges e
     Effect.provideContext(Context.add(storage, Transport, { send: () => {}, listen: () => {} }))
   )
   while ((yield* replica.status).role !== "leader") yield* Effect.sleep(100)
-  return { replica, entries, machine, state: () => latest }
+  return { replica, entries, machine, state: () => latest, saves: Effect.map(replica.status, ({ saves }) => saves) }
 })
 
 const startUnsharded = Effect.gen(function*() {
@@ -146,11 +153,13 @@ export const startSmallServer = Effect.fnUntraced(function*(
       fork
     )
     yield* Effect.addFinalizer(() => Effect.sync(() => conversation.abandon()))
-    return ((...words) =>
+    const pipeline: Connection["pipeline"] = (commands) =>
       Effect.suspend(() => {
-        conversation.receive(Buffer.from(encodeCommand(words), "latin1"))
-        return Queue.take(replies)
-      })) satisfies Send
+        conversation.receive(Buffer.from(commands.map(encodeCommand).join(""), "latin1"))
+        return Effect.forEach(commands, () => Queue.take(replies))
+      })
+    const send: Send = (...words) => Effect.map(pipeline([words]), ([reply]) => reply!)
+    return Object.assign(send, { pipeline })
   })
   return { ...started as Applied, servers, connect }
 })
