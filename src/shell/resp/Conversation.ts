@@ -16,13 +16,13 @@ import { defaultLimits, exceeded, limitsFor } from "../../kv/Limits.ts"
 import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
-import { answer } from "./Commands.ts"
-import type { Holder } from "./Intake.ts"
+import { Deadline } from "./Deadline.ts"
+import { Pipeline } from "./Pipeline.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
-import { delimitsTransaction, keptBytes, resetTransaction } from "./TransactionCommands.ts"
-import { isOverBudget } from "../../client/Servers.ts"
+import { type Connection, overBudget, type Request, RequestReader } from "./RequestReader.ts"
+import { keptBytes, resetTransaction } from "./TransactionCommands.ts"
 import { replyBytes, replyParts } from "../../wire/replyParts.ts"
-import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge, weightOf } from "../../wire/Resp.ts"
+import { type Bytes, encode, error, type Protocol, ProtocolError, type RespValue, weightOf } from "../../wire/Resp.ts"
 
 /** The way back to the client. */
 export interface Output {
@@ -42,8 +42,7 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>
 const underWayLimit = 1024
 /** The memory that they may take, about: as much as a leader has uncommitted. */
 const weightLimit = defaultLimits.frame
-/** Bytes that may wait, not understood, before nothing more is read; and bytes of answers that leave at once. */
-const heldLimit = 65_536
+/** Bytes of answers that leave at once. */
 const flushLimit = 65_536
 
 /** An answer, when it is there. */
@@ -61,11 +60,6 @@ interface Slot {
 const encoded = (said: RespValue, protocol: Protocol): NonNullable<Slot["bytes"]> =>
   replyBytes(said) > flushLimit ? replyParts(said, protocol) : encode(said, protocol)
 
-const overBudget = error(`BUSY not done: ${isOverBudget}`)
-
-/** The commands that this server never forwards. */
-const sessionCommand = /^LOCKSTEP\.(DO|OPEN|READ|TXN)$/i
-
 /** Conversations that go on in a moment. They do so together: a microtask for each would cost more than what it does. */
 let woken: Array<() => void> = []
 const soon = (go: () => void): void => {
@@ -77,7 +71,7 @@ const soon = (go: () => void): void => {
   })
 }
 
-export class Conversation implements Holder {
+export class Conversation implements Connection {
   /** Its bytes in the budget, apart from its pushes, which count themselves. */
   #counted = 0
   moved = 0
@@ -86,7 +80,9 @@ export class Conversation implements Holder {
   readonly #output: Output
   readonly #fork: Fork
   readonly #limits: Limits
-  readonly #parser: CommandParser
+  readonly #reader: RequestReader
+  readonly #pipeline: Pipeline
+  readonly #deadline: Deadline
   /** Answers that are not there yet, and those behind them. */
   readonly #slots: Array<Slot> = []
   /** The sum of the slots' weights. */
@@ -100,10 +96,6 @@ export class Conversation implements Holder {
   #writable = true
   /** The bytes of the write that has filled the socket. */
   #unsent = 0
-  /** The next command waits for room in the budget. */
-  #isBlocked = false
-  /** The parser drops a command for which there was no room. */
-  #isRefused = false
   #paused = false
   #woken = false
   /** Nothing comes in any more. */
@@ -122,14 +114,16 @@ export class Conversation implements Holder {
     this.#fork = fork
     const limits = limitsFor(server.limits)
     this.#limits = { ...limits, words: Math.min(limits.words, server.intake.budget.maxWords) }
-    this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command, admits: (bytes, name) => this.#admits(bytes, name) })
+    this.#deadline = new Deadline(server, fork, () => this.refuse())
+    this.#reader = new RequestReader(this, client, server.intake, this.#deadline, this.#limits)
+    this.#pipeline = new Pipeline(this.#reader, client, server)
     client.pushes.attach({ wake: this.wake, close: () => this.#close() })
   }
 
   receive(chunk: Buffer): void {
     if (this.#over || this.#client.leaving) return
     this.moved += chunk.length
-    this.#parser.push(chunk)
+    this.#reader.push(chunk)
     this.#go()
   }
 
@@ -157,10 +151,9 @@ export class Conversation implements Holder {
       slot.breakOff?.()
       this.#weigh(slot, 0)
     }
-    this.#parser.clear()
+    this.#reader.clear()
     this.#unsent = 0
-    this.#server.intake.leave(this)
-    this.#count()
+    this.count()
   }
 
   get held(): number {
@@ -168,12 +161,20 @@ export class Conversation implements Holder {
   }
 
   get awaitsClient(): boolean {
-    return !this.#over && (!this.#writable || (this.#slots.length === 0 && !this.#isBlocked))
+    return !this.#over && (!this.#writable || (this.#slots.length === 0 && !this.#reader.isBlocked))
+  }
+
+  get earlierBytes(): number | undefined {
+    return this.#slots.length > 0 || !this.#pipeline.isEmpty ? this.#weight + this.#pipeline.weight : undefined
+  }
+
+  /** The memory of the commands that have not begun. */
+  get #kept(): number {
+    return keptBytes(this.#client) + this.#pipeline.weight
   }
 
   refuse(): void {
-    this.#isRefused = true
-    this.#parser.drop()
+    this.#reader.refuse()
     this.wake()
   }
 
@@ -188,31 +189,20 @@ export class Conversation implements Holder {
   }
 
   /** Brings the budget up to date. `Intake` limits separately what blocked connections have read ahead. */
-  #count(): void {
+  count(): void {
     const { intake } = this.#server
-    // A WATCH may end after its client has gone.
-    if (this.#over) resetTransaction(this.#client)
-    const own = this.#weight + this.#parser.weight + keptBytes(this.#client)
-    const ahead = this.#isBlocked ? 0 : Math.max(0, this.#parser.held - this.#parser.weight)
+    // A WATCH or a batch may end after its client has gone.
+    if (this.#over) {
+      resetTransaction(this.#client)
+      this.#pipeline.clear()
+    }
+    const own = this.#weight + this.#reader.weight + this.#kept
+    const ahead = this.#reader.isBlocked ? 0 : Math.max(0, this.#reader.held - this.#reader.weight)
     const change = own + ahead + this.#unsent - this.#counted
     this.#counted += change
     if (change < 0) intake.budget.release(-change)
     else intake.budget.take(change)
     intake.settle(this, own)
-  }
-
-  #admits(bytes: number, name: Bytes): boolean {
-    const { intake } = this.#server
-    const { smallBytes } = intake.budget
-    const begun = this.#parser.weight + keptBytes(this.#client)
-    if (this.#weight + begun + bytes <= smallBytes) return true
-    if (this.#parser.weight + bytes <= smallBytes && delimitsTransaction(name)) return true
-    // What was read ahead is part of `bytes`, and must not count twice.
-    this.#isBlocked = true
-    this.#count()
-    const state = this.#slots.length > 0 ? "pipelined" : begun > smallBytes ? "begun" : "new"
-    this.#isBlocked = !intake.admits(this, bytes, sessionCommand.test(name), state)
-    return !this.#isBlocked
   }
 
   /** Takes no more commands. Those under way are broken off, and answered as such. */
@@ -238,17 +228,17 @@ export class Conversation implements Holder {
 
   get #mayBegin(): boolean {
     return !this.#busy && this.#writable && !this.#client.leaving && this.#slots.length < underWayLimit
-      && this.#weight < weightLimit && !this.#isBlocked
+      && this.#weight < weightLimit && !this.#reader.isBlocked
   }
 
   /** Begins what may begin, and lets go what may go. */
   #go(): void {
     if (this.#over) return
-    const wasBlocked = this.#isBlocked
-    this.#isBlocked = false
+    const wasBlocked = this.#reader.isBlocked
+    this.#reader.isBlocked = false
     this.#flush()
-    while (this.#mayBegin) {
-      const command = this.#parser.next()
+    while (this.#mayBegin || (!this.#busy && this.#pipeline.hasReply)) {
+      const command = this.#pipeline.next()
       if (command === undefined) break
       this.#queuePushes()
       this.#begin(command)
@@ -261,8 +251,8 @@ export class Conversation implements Holder {
     // The replies for which the next command waits have just left.
     const goesOn = wasHeldUp && this.#slots.length < slots
     if (goesOn) this.wake()
-    if (wasBlocked && !this.#isBlocked) this.#server.intake.leave(this)
-    this.#count()
+    if (wasBlocked && !this.#reader.isBlocked) this.#reader.leaveQueue()
+    this.count()
     const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin && !goesOn)
     if (finished && this.#slots.length === 0 && this.#out === "") return this.#end()
     this.#throttle()
@@ -275,12 +265,12 @@ export class Conversation implements Holder {
     if (bytes !== undefined) this.#slots.push({ bytes, weight: 0, hurry: undefined, breakOff: undefined })
   }
 
-  #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {
+  #begin(command: Request): void {
     const { transaction } = this.#client
-    const kept = keptBytes(this.#client)
+    const kept = this.#kept
     const said = this.#answer(command)
-    // EXEC takes the queued commands along.
-    const taken = Math.max(0, kept - keptBytes(this.#client))
+    // EXEC and a batch take other commands along.
+    const taken = Math.max(0, kept - this.#kept)
     // Any refusal between MULTI and EXEC aborts the transaction. So does a defect, whose reply comes later.
     if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
     if (this.#client.transaction?.isBroken === true) this.#client.transaction.commands.length = 0
@@ -291,20 +281,16 @@ export class Conversation implements Holder {
     if (heard) this.#put(said)
   }
 
-  #answer(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): RespValue | Later {
+  #answer(command: Request): RespValue | Later {
+    const server = this.#deadline.take()
     if (command instanceof ProtocolError) {
       this.#client.leaving = true
       return error(`ERR ${command.message}`)
     }
-    if (this.#isRefused) {
-      this.#isRefused = false
-      return overBudget
-    }
-    if (command === tooLarge) {
-      return error(`ERR command of more than ${this.#limits.words} words or ${this.#limits.command} bytes`)
-    }
+    if ("type" in command) return command
+    if (server === undefined) return overBudget
     try {
-      return answer(command, this.#client, this.#server)
+      return this.#pipeline.answer(command, server)
     } catch (defect) {
       return { type: "later", alone: true, answer: Effect.die(defect) }
     }
@@ -323,23 +309,20 @@ export class Conversation implements Holder {
 
   #expect(later: Later, heard: boolean, weight: number): void {
     const { alone } = later
-    const { commandTimeout, intake, now } = this.#server
-    const { budget } = intake
-    const slowAt = alone && weight > budget.smallBytes ? now() + commandTimeout / 4 : undefined
+    const { budget } = this.#server.intake
     const start = startTime()
     // Whatever the client changes in the meantime.
     const { protocol } = this.#client
     const slot: Slot = { bytes: undefined, weight, hurry: undefined, breakOff: undefined }
     const tell = (reply: RespValue) => {
       if (slot.bytes !== undefined) return
-      if (slowAt !== undefined) intake.pace(weight, now() > slowAt)
       const bytes = replyBytes(reply)
       // Only reads get here with so long a reply: EXEC measures its own before it writes.
       const said = reply.type === "array" && bytes > this.#limits.reply ? error(exceeded.reply(this.#limits))
         // The gateway has admitted the values of a plain read.
         : !alone && later.soon !== undefined && !budget.admitsValues(bytes) ? overBudget : reply
       this.#weigh(slot, this.#over || said !== reply ? 0 : bytes)
-      this.#count()
+      this.count()
       // A command whose client has disconnected has no reply.
       if (!this.#over) {
         requestMetrics.count(said)
@@ -418,7 +401,7 @@ export class Conversation implements Holder {
   }
 
   #throttle(): void {
-    const full = this.#isBlocked || (!this.#mayBegin && this.#parser.held > heldLimit)
+    const full = !this.#mayBegin && this.#reader.held > this.#server.intake.budget.aheadBytes
     if (full === this.#paused) return
     this.#paused = full
     if (full) this.#output.pause()

@@ -24,6 +24,7 @@ const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
 const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const pipeline = "src/shell/resp/Pipeline.ts"
 const multi = "src/shell/resp/TransactionCommands.ts"
 const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
 const comparisons = "src/shell/digests/Comparisons.ts"
@@ -268,8 +269,26 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit(
       "src/shell/resp/Conversation.ts",
       "if (transaction !== undefined &&",
-      "if (transaction !== undefined && command !== tooLarge &&"
+      "if (transaction !== undefined && Array.isArray(command) &&"
     )]
+  },
+  "batch-repeated": {
+    title: "the commands of a batch with an unknown outcome run again",
+    profile: "faults",
+    properties: ["PipelineOrder", ...wrongReply],
+    edits: [
+      edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (refusal !== undefined)"),
+      edit(pipeline, `refusal._tag === "Unavailable" ? runAlone()`, "true ? runAlone()")
+    ]
+  },
+  "batch-reversed": {
+    title: "the commands of a batch run in reverse order",
+    profile: "unsharded",
+    properties: ["PipelineOrder"],
+    edits: [
+      edit("src/shell/resp/Batch.ts", "array(members.map(", "array(members.toReversed().map("),
+      edit("src/shell/resp/Batch.ts", "reply.items :", "reply.items.toReversed() :")
+    ]
   },
   "admits-all": ofBudget(
     "every request fits the budget",
@@ -279,7 +298,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "reads-on": ofBudget(
     "a connection that waits for the budget goes on reading",
     "BytesBounded",
-    edit("src/shell/resp/Conversation.ts", "const full = this.#isBlocked || ", "const full = ")
+    edit("src/shell/resp/Conversation.ts", "const full = ", "const full = !this.#reader.isBlocked && ")
   ),
   "no-eviction": ofBudget(
     "a stalled client keeps its part of the budget",
@@ -289,12 +308,13 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "ping-waits": ofBudget(
     "small commands wait for the budget",
     "Available",
-    edit("src/shell/resp/Conversation.ts", "this.#weight + begun + bytes <= smallBytes", "false")
+    edit("src/shell/resp/RequestReader.ts", "(earlierBytes ?? 0) + begun + bytes <= smallBytes", "false"),
+    edit("src/shell/resp/RequestReader.ts", "if (this.#parser.isWhole)", "if (false)")
   ),
   "leaked-request": ofBudget(
     "a partly read request counts after its connection has closed",
     "Available",
-    edit("src/shell/resp/Conversation.ts", "this.#parser.clear()", "")
+    edit("src/shell/resp/RequestReader.ts", "this.#parser.clear()", "")
   ),
   "leaked-fetch": ofBudget(
     "fetched values count after their read",

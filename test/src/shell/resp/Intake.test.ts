@@ -1,9 +1,11 @@
 // Goal: connections share the budget without a deadlock, starvation or a leak. Method: conversations without sockets.
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, onTestFinished, test, vi } from "vitest"
+import type { Gateway } from "../../../../src/client/Gateway.ts"
 import { ByteBudget } from "../../../../src/shell/Budget.ts"
 import { Intake } from "../../../../src/shell/resp/Intake.ts"
+import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { sliceBytes } from "../../../../src/wire/replyParts.ts"
 import { bulk, encode, encodeCommand } from "../../../../src/wire/Resp.ts"
 import { MemoryGateway, Terminal, testServer } from "./fakes.ts"
@@ -15,15 +17,30 @@ const settled = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
 }
 
-/** The store replies once `store` is open. Every test ends with the check that nothing stays in the budget. */
-const start = (now = (): number => 0) => {
+const pass = async (ms: number): Promise<void> => {
+  vi.advanceTimersByTime(ms)
+  await settled()
+}
+
+/** The store replies once `store` is open, and time moves only by `pass`. Every test ends with the check that nothing stays in the budget. */
+const start = () => {
+  const now = (): number => Date.now()
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] })
   const [budget, store] = [new ByteBudget(limit, { smallBytes: 2000 }), Latch.makeUnsafe(false)]
   const begun: Array<unknown> = []
   const gateway = new MemoryGateway((operation) =>
     Effect.andThen(Effect.sync(() => begun.push(operation)), store.await)
   )
+  /** The time that each write was given, if it was not the usual one. */
+  const timeouts: Array<number | undefined> = []
+  const service: Gateway["Service"] = {
+    ...gateway.service,
+    execute: (operation, timeoutMs) =>
+      Effect.andThen(Effect.sync(() => timeouts.push(timeoutMs)), gateway.service.execute(operation))
+  }
   const server = {
-    ...testServer(gateway.service),
+    ...testServer(service),
+    turns: new OptimisticCommands({ gateway: service, now, commandTimeout: 1000 }),
     limits: { key: 64, value: 2 ** 20 },
     intake: new Intake(budget),
     now
@@ -32,7 +49,9 @@ const start = (now = (): number => 0) => {
   onTestFinished(async () => {
     for (const { conversation } of all) conversation.abandon()
     await open()
-    expect(budget.held).toBe(0)
+    const timers = vi.getTimerCount()
+    vi.useRealTimers()
+    expect([budget.held, timers]).toEqual([0, 0])
   })
   const open = (): Promise<void> => {
     store.openUnsafe()
@@ -50,21 +69,76 @@ const start = (now = (): number => 0) => {
       await settled()
     }
   }
-  return { begun, budget, check, connect, open, store }
+  return { begun, budget, check, connect, open, store, timeouts }
 }
+
+/** Sends the start of a request, and returns a function that sends the rest. */
+const upload = (terminal: Terminal, request: string): () => void => {
+  terminal.send(request.slice(0, 1000))
+  return () => terminal.send(request.slice(1000))
+}
+
+test("uploads beyond the budget wait unread, while small requests are served", async () => {
+  const { begun, budget, connect, open } = start()
+  const writers = Array.from({ length: 10 }, () => connect())
+  const rests = writers.map((writer) => upload(writer, set(20_000)))
+  for (const [n, finish] of rests.entries()) if (!writers[n]!.paused) finish()
+  expect([begun.length, writers.filter(({ paused }) => paused).length]).toEqual([3, 7])
+  expect(connect("PING\r\n").output).toBe("+PONG\r\n")
+  await open()
+  for (const finish of rests.slice(3)) {
+    finish()
+    await settled()
+  }
+  expect(writers.map(({ output }) => output)).toEqual(writers.map(() => "+OK\r\n"))
+  expect(budget.held).toBe(0)
+})
+
+const keys = Array.from({ length: 80 }, (_, n) => `key:${n}`)
+
+test.each([
+  ["an MGET of 80 keys", encodeCommand(["MGET", ...keys]), /^\*80\r\n/],
+  ["an inline command", `SET k ${"v".repeat(20_000)}\r\n`, /^\+OK/],
+  ["a transaction", `MULTI\r\n${set(5000).repeat(3)}EXEC\r\n`, /\*3\r\n/]
+])("%s that is wholly read passes slow uploads and their queue", async (_, request, reply) => {
+  const { connect, open } = start()
+  await open()
+  for (const bytes of [40_000, limit, limit]) upload(connect(), set(bytes))
+  expect(await connect().hear(request)).toMatch(reply)
+})
+
+test("wholly read requests run side by side while replies fill the budget, and repay the reserve", async () => {
+  const { begun, budget, connect, open, store } = start()
+  budget.take(2 * limit)
+  for (const round of [1, 2, 3]) {
+    store.closeUnsafe()
+    for (const _ of [1, 2, 3]) connect(set(15_000))
+    expect(begun).toHaveLength(3 * round)
+    await open()
+  }
+  budget.release(2 * limit)
+})
+
+test("a request leaves the queue when its last packet is read", async () => {
+  const { connect, open } = start()
+  await open()
+  for (const bytes of [limit, limit]) upload(connect(), set(bytes))
+  const request = set(1500)
+  const client = connect(request.slice(0, 100))
+  expect([client.output, client.paused]).toEqual(["", false])
+  expect(await client.hear(request.slice(100))).toBe("+OK\r\n")
+})
 
 test.each([
   ["RESP", set(20_000)],
   ["inline", `SET k ${"v".repeat(20_000)}\r\n`]
-])("%s requests beyond the budget wait unread, while small ones are served", async (_, request) => {
-  const { begun, budget, connect, open } = start()
+])("wholly read %s requests beyond the budget, the reserve and the overdraft get BUSY at once", async (_, request) => {
+  const { begun, connect, open } = start()
   const writers = Array.from({ length: 10 }, () => connect(request))
-  writers[9]!.conversation.heardAll()
-  expect([begun.length, writers.filter(({ paused }) => paused).length]).toEqual([3, 7])
-  expect(connect("PING\r\n").output).toBe("+PONG\r\n")
+  await settled()
+  expect([begun.length, writers.map(({ output }) => output).join("")]).toEqual([6, busy.repeat(4)])
   await open()
-  expect(writers.map(({ output }) => output)).toEqual(writers.map(() => "+OK\r\n"))
-  expect(budget.held).toBe(0)
+  expect(await writers[9]!.hear(request)).toBe("+OK\r\n")
 })
 
 test.each([
@@ -74,11 +148,15 @@ test.each([
   const { budget, connect, open } = start()
   await open()
   const writers = Array.from({ length: 6 }, () => connect())
-  for (let at = 0; at < request.length; at += 5000) {
-    for (const writer of writers) writer.send(request.slice(at, at + 5000))
+  const sent = writers.map(() => 0)
+  for (let round = 0; round < 6 * request.length / 5000 + 6; round++) {
+    for (const [n, writer] of writers.entries()) {
+      if (writer.paused) continue
+      writer.send(request.slice(sent[n], sent[n]! += 5000))
+    }
     expect(budget.held).toBeLessThan(limit + request.length)
+    await settled()
   }
-  await settled()
   for (const { output } of writers) expect(output).toMatch(/^[^-]*\+OK\r\n$/)
 })
 
@@ -92,38 +170,71 @@ test("a forwarded command runs while Redis commands and Raft's traffic fill the 
 })
 
 test("an overdue request gets BUSY and aborts its transaction, and the connection goes on", async () => {
-  const { begun, check, connect } = start()
+  const { begun, connect, open } = start()
   connect(set(limit))
-  const late = connect(`MULTI\r\n${set(5000)}EXEC\r\nPING\r\n`)
-  await check(29)
-  expect(late.output).toBe("+OK\r\n")
-  await check(1)
+  const late = connect("MULTI\r\n")
+  const finish = upload(late, `${set(limit)}EXEC\r\nPING\r\n`)
+  await pass(600)
+  expect(late.paused).toBe(true)
+  await pass(1)
+  await open()
+  finish()
   expect(late.output).toBe(`+OK\r\n${busy}-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n`)
   expect(begun).toHaveLength(1)
 })
 
-test("fewer commands begin at once after slow replies, and more after fast ones", async () => {
-  let time = 0
-  const { begun, connect, open, store } = start(() => time)
-  const begunAtOnce = async (latencyMs: number): Promise<number> => {
-    store.closeUnsafe()
-    begun.length = 0
-    for (let n = 0; n < 5; n++) connect(set(10_000))
-    const count = begun.length
-    time += latencyMs
-    await open()
-    return count
-  }
-  const counts: Array<number> = []
-  for (const latencyMs of [500, 0, 0, 0, 0]) counts.push(await begunAtOnce(latencyMs))
-  expect(counts).toEqual([5, 1, 2, 3, 5])
+test.each(["SET", "APPEND"])("%s has only the time that its wait has left, and the next command all", async (name) => {
+  const { connect, open, timeouts } = start()
+  connect(set(limit))
+  const late = connect()
+  // With its overhead, the value takes 100 ms to transfer.
+  const finish = upload(late, encodeCommand([name, "k", "v".repeat(limit - 256)]))
+  await pass(400)
+  await open()
+  await pass(60_000)
+  finish()
+  await late.hear(set(1))
+  expect([timeouts, late.output.includes("-")]).toEqual([[undefined, 700, undefined], false])
 })
 
-test("many stalled clients delay the queue by three periods", async () => {
-  const { check, connect } = start()
+test("a request that gets room after its deadline, because the process was paused, never runs", async () => {
+  const { begun, connect, open } = start()
+  connect(set(limit))
+  const late = connect()
+  const finish = upload(late, set(limit))
+  vi.setSystemTime(Date.now() + 1200)
+  await open()
+  finish()
+  expect([late.output, begun.length]).toEqual([busy, 1])
+})
+
+test("an INCR that falls back to a transaction keeps its deadline", async () => {
+  let time = 0
+  const gateway = new MemoryGateway(() => Effect.sync(() => void (time += 1000)))
+  gateway.execute({ op: "put", key: "k", value: "no number" })
+  const terminal = new Terminal(testServer(gateway.service, undefined, undefined, () => time))
+  expect(await terminal.hear("INCR k\r\n")).toMatch(/^-BUSY/)
+  expect(gateway.operations.map(({ op }) => op)).toEqual(["put", "add"])
+})
+
+test("neither a slow upload nor the commands before it use up a request's time", async () => {
+  const { connect, open, timeouts } = start()
+  const client = connect(set(1))
+  const finish = upload(client, set(limit))
+  await pass(60_000)
+  await open()
+  await pass(60_000)
+  finish()
+  expect([client.output, timeouts]).toEqual(["+OK\r\n+OK\r\n", [undefined, undefined]])
+})
+
+test("many stalled clients do not delay a refusal", async () => {
+  const { connect } = start()
   for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
-  const last = connect(set(limit))
-  await check(3)
+  const last = connect()
+  const finish = upload(last, set(limit))
+  await pass(601)
+  finish()
   expect(last.output).toBe(busy)
 })
 
@@ -138,8 +249,10 @@ test("EXEC never waits, and its commands count until it ends", () => {
 
 test("a request beyond the queue gets BUSY at once", async () => {
   const { connect } = start()
-  const writers = Array.from({ length: 18 }, () => connect(set(limit)))
+  const writers = Array.from({ length: 18 }, () => connect())
+  const rests = writers.map((writer) => upload(writer, set(limit)))
   await settled()
+  rests[17]!()
   expect(writers.map(({ output }) => output).join("")).toBe(busy)
 })
 
@@ -155,8 +268,10 @@ test.each([
   stalled.send(bytes)
   await check(5)
   expect(stalled.ended).toBe(false)
-  const other = connect(set(limit))
+  const other = connect()
+  const finish = upload(other, set(limit))
   await check(1)
+  finish()
   expect([stalled.ended, other.output]).toEqual([true, "+OK\r\n"])
 })
 
@@ -165,7 +280,7 @@ test.each([[10, true], [30_000, false]])(
   async (bytes, ends) => {
     const { check, connect } = start()
     const slow = connect(set(limit).slice(0, 100))
-    connect(set(limit))
+    upload(connect(), set(limit))
     for (const _ of [1, 2]) {
       slow.send("v".repeat(bytes))
       await check(1)
@@ -178,8 +293,11 @@ test("the request of a client that has gone counts until the store has replied",
   const { begun, connect, open } = start()
   for (let n = 0; n < 5; n++) connect(set(limit)).conversation.abandon()
   expect(begun).toHaveLength(1)
-  const next = connect(set(limit))
+  const next = connect()
+  const finish = upload(next, set(limit))
+  expect(next.paused).toBe(true)
   await open()
+  finish()
   expect(next.output).toBe("+OK\r\n")
 })
 
