@@ -3,9 +3,10 @@
  * replicated states and their logs have the rest of the heap (`heapShare.ts`).
  *
  * An argument counts with 256 more bytes. A connection may always hold 1/4,096 of the budget, at most 16 KiB. Redis
- * commands are admitted below half of the budget. Session commands are admitted below the whole budget, and have their
- * own queue. A queue has one place for each 64 KiB of the budget. A partly read request may use a further quarter. Wholly
- * read requests of each kind have a reserve of half the budget beyond that. Stalled connections may keep 1/8.
+ * commands are admitted below half of the budget, or down to 1/32 while large commands take over a quarter of
+ * `commandTimeout`. Session commands are admitted below the whole budget, and have their own queue. A queue has one
+ * place for each 64 KiB of the budget. A partly read request may use a further quarter. Wholly read requests of each
+ * kind have a reserve of half the budget beyond that. Stalled connections may keep 1/8.
  *
  * Two kinds of buffer outside the heap are limited separately: a paused connection has read up to 256 KiB ahead, and
  * forwarded commands for one server take up to the size of the budget.

@@ -27,7 +27,7 @@ export interface Holder {
 
 interface Lane {
   /** The lane admits requests while the process holds at most this. */
-  readonly limit: number
+  limit: number
   readonly queue: Array<Holder>
   overdrawer: Holder | undefined
   /** The bytes that each connection has from the reserve, and their sum. */
@@ -124,6 +124,15 @@ export class Intake {
       lane.overdrawer = undefined
       lane.queue[0]?.wake()
     }
+  }
+
+  /**
+   * Adapts the room for Redis commands to the latency of a large one. A slow cluster would otherwise begin more than it
+   * can finish in time, and all of them would fail.
+   */
+  pace(bytes: number, wasSlow: boolean): void {
+    const [lane, most] = [this.#lanes[0], this.budget.limit / 2]
+    lane.limit = wasSlow ? Math.max(lane.limit - bytes, most / 16) : Math.min(lane.limit + bytes / 4, most)
   }
 
   /** Runs once in each period. It evicts stalled clients if others have lacked room. */

@@ -238,6 +238,23 @@ test("many stalled clients do not delay a refusal", async () => {
   expect(last.output).toBe(busy)
 })
 
+test("fewer uploads are admitted at once after slow replies, and more after fast ones", async () => {
+  const { connect, open, store } = start()
+  const admittedAtOnce = async (latencyMs: number): Promise<number> => {
+    store.closeUnsafe()
+    const writers = Array.from({ length: 5 }, () => connect())
+    const rests = writers.map((writer) => upload(writer, set(10_000)))
+    const count = writers.filter(({ paused }) => !paused).length
+    for (const finish of rests) finish()
+    await pass(latencyMs)
+    await open()
+    return count
+  }
+  const counts: Array<number> = []
+  for (const latencyMs of [500, 0, 0, 0, 0]) counts.push(await admittedAtOnce(latencyMs))
+  expect(counts).toEqual([5, 1, 2, 3, 5])
+})
+
 test("EXEC never waits, and its commands count until it ends", () => {
   const { begun, budget, connect } = start()
   const client = connect(`MULTI\r\n${set(20_000)}`)
