@@ -199,7 +199,7 @@ export class Changes {
       )
       return
     }
-    const next = to ?? this.#successor(server, older)
+    const next = to ?? this.#successor(server, older, deadline - now() < timeoutMs / 2)
     if (
       next !== undefined && transfer.sent?.round !== server.round
       && steps.take("TransferAction", TransferLeadership(server, next))
@@ -227,11 +227,15 @@ export class Changes {
     }
   }
 
-  /** Of the preferred voters that have the whole log, the one that has replied most recently. */
-  #successor(s: Server, older: ReadonlyArray<ServerId>): ServerId | undefined {
+  /**
+   * Of the preferred voters that have the whole log, the one that has replied most recently. When time runs short, any
+   * voter will do, because the preferred one may lag or may just have stopped.
+   */
+  #successor(s: Server, older: ReadonlyArray<ServerId>, isLate: boolean): ServerId | undefined {
     const { contact, replayNotices } = this.#options
     const followers = { replayingFollowers: replayNotices.followers, unresponsive: contact.unresponsive(s) }
-    return preferredOf(Electors(s).filter((j) => !older.includes(j)), followers)
+    const voters = Electors(s).filter((j) => !older.includes(j))
+    return (isLate ? voters : preferredOf(voters, followers))
       .filter((j) => s.matchIndex[j] === lastIndex(s.log))
       .sort((a, b) => (s.answered[b] ?? 0) - (s.answered[a] ?? 0))[0]
   }

@@ -3,7 +3,8 @@
  * committed entries. A follower that only lags behind a busy leader does neither. No Raft rule reads this state.
  *
  * The leader commits more entries meanwhile, so a replay has rounds (diss. 4.2.1). Each round applies what was
- * committed when it began. The replay ends when nothing is left, or with a short round, during which little arrived.
+ * committed when it began. The replay ends when nothing is left, or with a short round, during which little arrived. It
+ * also ends with a round that is no shorter than the previous one: the server then only lags, as any follower may.
  */
 import { lastIndex, termAt } from "../../raft/Server.ts"
 import type { Index } from "../../raft/Server.ts"
@@ -16,10 +17,11 @@ type Progress = Pick<Steps<never>, "isRestoring" | "leader" | "server">
 interface Round {
   readonly target: Index
   readonly since: number
+  readonly previousMs: number
 }
 
 /** This round lasts until the server knows a target, and never counts as short. */
-const firstRound: Round = { target: 0, since: -Infinity }
+const firstRound: Round = { target: 0, since: -Infinity, previousMs: 0 }
 
 export class Replay {
   readonly #steps: Progress
@@ -66,7 +68,9 @@ export class Replay {
     const knowsTarget = leader !== null && this.#commit.isCurrent && termAt(log, lastApplied) === currentTerm
     if (!knowsTarget || isRestoring || lastApplied < this.#round.target) return
     const time = this.#now()
-    const hasEnded = lastApplied >= this.#commit.index || time - this.#round.since <= this.#shortRoundMs
-    this.#round = hasEnded ? undefined : { target: this.#commit.index, since: time }
+    const tookMs = time - this.#round.since
+    const hasStoppedGaining = this.#round !== firstRound && tookMs >= this.#round.previousMs
+    const hasEnded = lastApplied >= this.#commit.index || tookMs <= this.#shortRoundMs || hasStoppedGaining
+    this.#round = hasEnded ? undefined : { target: this.#commit.index, since: time, previousMs: tookMs }
   }
 }

@@ -94,6 +94,16 @@ test("a replay ends under a load that never lets the follower apply everything",
     expect((yield* first.replica.status).commitIndex - lastApplied).toBeLessThan(60)
   }))
 
+test("a replay ends when the follower keeps a steady distance of more than a short round", () =>
+  withLog(function*({ applyMs, first, follower }) {
+    yield* follower.stop
+    applyMs.later = 5
+    for (let n = 0; n < 100; n++) yield* Effect.forkChild(Effect.forever(Effect.suspend(() => write(first, 1))))
+    yield* follower.start
+    yield* Effect.sleep(20_000)
+    expect((yield* follower.replica.status).replaying).toBeUndefined()
+  }))
+
 test("a follower that lags behind a busy leader does not replay", () =>
   withLog(function*({ applyMs, first, members }) {
     applyMs.later = 5
@@ -180,6 +190,24 @@ test.each(["is named", "is the only one that responds"])(
         type: "done"
       })
       expect(yield* follower.replica.status).toMatchObject({ role: "leader", replaying: true })
+    })
+)
+
+test.each(["lacks entries", "has just stopped"])(
+  "a follower that replays takes over if the other one %s",
+  (trouble) =>
+    withLog(function*({ applyMs, first, follower, other }) {
+      applyMs.initial = 10
+      yield* restart(follower)
+      yield* Effect.sleep(500)
+      if (trouble === "has just stopped") yield* other.stop
+      else {
+        other.delay = ({ message }) => "entries" in message && message.entries.length > 0 ? Infinity : 1
+        yield* write(first, 5)
+      }
+      yield* Effect.sleep(300)
+      expect(yield* first.replica.transfer()).toMatchObject({ type: "done" })
+      expect((yield* first.replica.status).leader).toBe(follower.id)
     })
 )
 
