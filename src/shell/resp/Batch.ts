@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { replyBytes } from "../../wire/replyParts.ts"
-import { array } from "../../wire/Resp.ts"
+import { array, weightOf } from "../../wire/Resp.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { keysIn, shardOfKeys } from "./Command.ts"
 import type { Command, Surroundings } from "./Command.ts"
@@ -48,5 +48,8 @@ export const runBatch = (
       throw thrown instanceof LimitExceeded ? thrown : new LimitExceeded(String(thrown))
     }
   }
-  return Effect.map(turns.tryOnce(run, commandTimeout, mostBytes), (reply) => reply.type === "array" ? reply.items : [])
+  // The entry repeats each value that the batch has read, even one that DEL alone would never read.
+  const entryBytes = Math.min(mostBytes, members.reduce((sum, { words }) => sum + 2 * weightOf(words), 0))
+  const attempt = turns.tryOnce(run, commandTimeout, entryBytes)
+  return Effect.map(attempt, (reply) => reply.type === "array" ? reply.items : [])
 }

@@ -121,6 +121,15 @@ test("at the quota only the writes get OOM, and deletions and reads succeed", as
   )
 })
 
+test("pipelined deletions do not copy large old values into the log", async () => {
+  const { gateway, terminal } = start()
+  const keys = times(50, (n) => `k${n}`)
+  for (const key of keys) gateway.execute({ op: "put", key, value: "v".repeat(3000) })
+  const before = gateway.operations.length
+  expect(await terminal.hear(lines(...keys.map((key) => `DEL ${key}`)))).toBe(lines(":1").repeat(50))
+  expect(gateway.operations.slice(before).reduce((sum, one) => sum + operationBytes(one), 0)).toBeLessThan(30_000)
+})
+
 test("after a conflict the commands run alone, as do the next ones, and later ones share an entry again", async () => {
   let conflicts = 1
   const { gateway, terminal, written } = start(({ op }) =>
