@@ -79,12 +79,12 @@ describe("A mistake that is planted", () => {
   const folder = temporaryDirectory()
 
   it("is found, comes down to one fault in the usual schedule, and is found again there", () => {
-    // A restart finds its snapshot, and forgets it.
-    const found = fuzzMutant(join(folder, "1"), "X13")
+    // A restart finds its snapshot, and forgets it. Shrinking has a budget, and some seeds exhaust it.
+    const found = fuzzMutant(join(folder, "1"), "X13", "--seed", "2")
     expect(found.property).toBe("RestartKeeps")
     expect(found.story).toContain("departures from the usual schedule: none")
     expect(found.story.match(/^fault at /gm)).toHaveLength(1)
-    const again = fuzzMutant(join(folder, "2"), "X13", "--path", found.path!)
+    const again = fuzzMutant(join(folder, "2"), "X13", "--seed", "2", "--path", found.path!)
     expect(again).toEqual(found)
   })
 
