@@ -27,10 +27,6 @@ export const postponedLogLimit = (maxRaftStateBytes: number, snapshot: Snapshot)
 /** By how much sooner the last of many members takes a snapshot than the first. */
 const spread = 0.2
 
-/** The fraction of a limit at which this member takes its snapshot. */
-export const staggerOf = ({ id, members }: Pick<Server, "id" | "members">): number =>
-  1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length)
-
 /**
  * What the log measures when a snapshot is due: `maxRaftStateBytes`, or `snapshotRatio` times the latest snapshot if that is
  * more. A snapshot has all of the state, so with a fixed limit each byte taken in would cost more the larger the state is.
@@ -43,7 +39,7 @@ export const logLimit = (
 ): number => {
   if (maxRaftStateBytes < 0 || snapshotRatio === 0) return maxRaftStateBytes
   const most = Math.max(maxRaftStateBytes, snapshotRatio * snapshotSize(snapshot))
-  return most * staggerOf({ id, members })
+  return most * (1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length))
 }
 
 /** Bytes of a log that is applied in no time. */

@@ -271,7 +271,6 @@ export class Group {
   #installed(): void {
     const { server: { id, log, snapshot }, state } = this.steps
     this.clock.installed(state)
-    this.snapshots.replayMs = 0
     const line = `${id} has installed a snapshot of ${
       snapshotSize(snapshot)
     } bytes, up to index ${log.lastIncludedIndex}`

@@ -19,7 +19,7 @@ import {
   postponedLogLimit,
   snapshotIsDue,
   snapshotPays,
-  staggerOf
+  snapshotSize
 } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { PreparedReply } from "./Requests.ts"
@@ -33,26 +33,26 @@ export const snapshotRetryMs = 10_000
 /** A log that takes this long to apply is compacted, whatever its size. */
 const maxReplayMs = 2000
 
-/**
- * Such a log must also take this many times as long as encoding a snapshot, plus the time to write one. Writing counts
- * only once: most of it is waiting, during which the server applies entries.
- */
+/** Such a log must also take this many times as long as a snapshot. */
 const replayRatio = 4
+
+/** The assumed speed of saving a snapshot, in bytes per millisecond. */
+const savingSpeed = 10_000
 
 interface LogLimits {
   readonly snapshot: Snapshot
   readonly bytes: number
   /** The limit while a follower receives the snapshot. */
   readonly postponed: number
-  /** This member's fraction of the limit on the replay time. */
-  readonly stagger: number
+  /** The estimated time to save a snapshot of this size. */
+  readonly savingMs: number
 }
 
 const logLimits = (configuration: Configuration, server: Server): LogLimits => ({
   snapshot: server.snapshot,
   bytes: logLimit(configuration, server),
   postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot),
-  stagger: staggerOf(server)
+  savingMs: snapshotSize(server.snapshot) / savingSpeed
 })
 
 export class Snapshots<State> {
@@ -73,9 +73,8 @@ export class Snapshots<State> {
   isPaused = false
   /** The time spent on applying entries since the latest snapshot began. A restart would spend it again. */
   replayMs = 0
-  /** The times spent on encoding and on writing this server's latest snapshot; 0 until its first since the start. */
+  /** The time spent on encoding that snapshot. */
   #encodingMs = 0
-  #writingMs = 0
 
   constructor(
     machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
@@ -94,10 +93,10 @@ export class Snapshots<State> {
     return this.#meter.measure(log)
   }
 
-  /** Bytes do not bound a replay: many small entries take far longer than a few large ones. */
+  /** The store's machines, which have a `size`, go by bytes alone: their entries take time in proportion to those. */
   get #isSlowToReplay(): boolean {
-    return this.#configuration.maxRaftStateBytes >= 0
-      && this.replayMs >= this.#limit.stagger * Math.max(maxReplayMs, replayRatio * this.#encodingMs + this.#writingMs)
+    return this.#machine.size === undefined && this.#configuration.maxRaftStateBytes >= 0
+      && this.replayMs >= Math.max(maxReplayMs, replayRatio * (this.#encodingMs + this.#limit.savingMs))
   }
 
   isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
@@ -164,9 +163,7 @@ export class Snapshots<State> {
           return yield* this.#giveUp(error, () => onBuilt(index, undefined))
         }
         this.error = undefined
-        const encodedAt = now(clock)
         yield* stage(chunks)
-        this.#writingMs = now(clock) - encodedAt
         onBuilt(index, chunks)
       })),
       Effect.forever

@@ -9,9 +9,7 @@ interface Burst {
   readonly commands: number
   readonly applyMs: number
   readonly snapshotMs?: number
-  readonly stageMs?: number
-  /** Whether the machine has a size in bytes, as those of the store do. */
-  readonly hasSize?: boolean
+  readonly snapshotBytes?: number
   readonly maxRaftStateBytes?: number
 }
 
@@ -23,16 +21,11 @@ interface Outcome {
   readonly statuses: ReadonlyArray<ReplicaStatus>
 }
 
-const burst = (
-  { applyMs, commands, hasSize = false, maxRaftStateBytes = 4e6, snapshotMs = 0, stageMs = 1 }: Burst
-): Outcome => {
+const burst = ({ applyMs, commands, maxRaftStateBytes = 4e6, snapshotBytes = 0, snapshotMs = 0 }: Burst): Outcome => {
   let block: ((ms: number) => void) | undefined
   let snapshots = 0
-  // A write that outlasts two election timeouts would be a stalled disk.
-  const electionTimeout = { min: 300, max: Math.max(600, stageMs) }
   const machine: typeof counter = {
     ...counter,
-    ...hasSize && { size: { bytes: () => 8, grows: () => false } },
     apply: (...input) => {
       block?.(applyMs)
       return counter.apply(...input)
@@ -43,14 +36,13 @@ const burst = (
         block?.(5)
         yield " "
       }
-      yield String(sum)
+      yield String(sum).padStart(snapshotBytes)
     }
   }
-  return onVirtualCluster(machine, { maxRaftStateBytes, electionTimeout }, function*(cluster) {
+  return onVirtualCluster(machine, { maxRaftStateBytes }, function*(cluster) {
     const { replica } = yield* cluster.leader()
     const { term } = yield* replica.status
     block = cluster.block
-    for (const member of cluster.members) member.stageMs = stageMs
     let longestPauseMs = 0
     yield* Effect.gen(function*() {
       const before = cluster.now()
@@ -76,24 +68,14 @@ test("an entry that outlasts the election timeout is still applied once", () => 
   expect(burst({ commands: 1, applyMs: 1000 }).longestPauseMs).toBeGreaterThanOrEqual(1000)
 })
 
-test.each([false, true])("a small log is compacted once its replay would take two seconds (size: %s)", (hasSize) => {
-  const { snapshotsPerServer, statuses } = burst({ commands: 1000, applyMs: 5, hasSize })
+test("a small log is compacted once its replay would take two seconds", () => {
+  const { snapshotsPerServer, statuses } = burst({ commands: 1000, applyMs: 5 })
   expect(snapshotsPerServer).toBe(2)
   for (const { lastApplied, snapshotIndex } of statuses) expect(5 * (lastApplied - snapshotIndex)).toBeLessThan(2000)
 })
 
-test.each([{ snapshotMs: 1000 }, { stageMs: 4000 }])("a costly snapshot is taken less often: %o", (cost) => {
+test.each([{ snapshotMs: 1000 }, { snapshotBytes: 1e7 }])("a costly snapshot is taken less often: %o", (cost) => {
   expect(burst({ commands: 1000, applyMs: 5, ...cost }).snapshotsPerServer).toBe(1)
-})
-
-test("the wait for the disk does not multiply the limit on the replay time", () => {
-  expect(burst({ commands: 1000, applyMs: 5, stageMs: 1100 }).snapshotsPerServer).toBe(2)
-})
-
-test("the members of a group reach the limit on the replay time one after the other", () => {
-  const indexes = burst({ commands: 500, applyMs: 5 }).statuses.map(({ snapshotIndex }) => snapshotIndex)
-  expect(indexes[0]! - indexes[1]!).toBeGreaterThan(20)
-  expect(indexes[1]! - indexes[2]!).toBeGreaterThan(20)
 })
 
 test("a server that never compacts takes no snapshot for a slow log", () => {
