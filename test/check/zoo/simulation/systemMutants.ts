@@ -277,7 +277,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "faults",
     properties: ["PipelineOrder", ...wrongReply],
     edits: [
-      edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (refusal !== undefined)"),
+      edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (Boolean(refusal) === true)"),
       edit(pipeline, `refusal._tag === "Unavailable" ? runAlone()`, "true ? runAlone()")
     ]
   },
