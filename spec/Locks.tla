@@ -17,7 +17,7 @@ CONSTANTS Client,  \* ids
 \* The counter is shared by the ephemeral locks of many names.
 ASSUME Key = {"lock", "token", "owner", "counter", "guarded"}
 
-\* No counter reaches this number. The code has 10^15, which is too large for TLC.
+\* No counter reaches this number. The code has 10^14, which is too large for TLC.
 tokenRange == 1000
 ASSUME Budgets.takes < tokenRange
 
@@ -38,16 +38,27 @@ Renew(token) == [op |-> "swap", from |-> <<<<"lock", token>>>>, to |-> <<>>, liv
 \* It is free, if it still was this one (Lock.Mine).
 Release(token) == [op |-> "swap", from |-> <<<<"lock", token>>>>, to |-> <<<<"lock", Nil>>>>]
 
-\* An ephemeral token is negative, so the first token of Take exceeds it without any record of it (Lock.Below).
-ephemeralAfter(count) == tokenAfter(count) - tokenRange
+\* An ephemeral token is below the epoch, so the first ordinary token exceeds it without any record of it (Lock.Below).
+\* This module has epoch 0, like a cluster that an old version has begun, so its ephemeral tokens are negative.
+ephemeralToken(count, epoch) == IF epoch < tokenRange THEN count - tokenRange ELSE count
 
-\* The value of the key that has issued this token.
+isEphemeral(token) == token < 0 \/ (token > tokenRange \div 10 /\ token < tokenRange)
+
+\* The value of the counter that has issued this token.
 countOf(token) == IF token < 0 THEN token + tokenRange ELSE token
 
 \* Takes the lock with a token from the counter, unless Take has ever issued a token for it (Lock.Ephemeral).
 TakeEphemeral(count, token) ==
   [op |-> "swap", from |-> <<<<"lock", Nil>>, <<"token", Nil>>, <<"counter", count>>>>,
    to |-> <<<<"lock", token>>, <<"counter", countOf(token)>>>>, lives |-> <<<<"lock", Lease>>>>]
+
+\* Takes an ephemeral lock without a token yet. The ticket is a number that is no token.
+Reserve(ticket) ==
+  [op |-> "swap", from |-> <<<<"lock", Nil>>, <<"token", Nil>>>>, to |-> <<<<"lock", ticket>>>>, lives |-> <<<<"lock", Lease>>>>]
+
+\* Replaces the ticket by a token that was drawn after Reserve, if the reservation still holds (Lock.Reserved).
+Confirm(ticket, token) ==
+  [op |-> "swap", from |-> <<<<"lock", ticket>>>>, to |-> <<<<"lock", token>>>>, lives |-> <<<<"lock", Lease>>>>]
 
 \* The swap that takes the lock with this token also records the owner (Lock.Owner).
 Owned(owner, token, swap) ==
@@ -61,7 +72,7 @@ Keep(owner, greatest) ==
    lives |-> <<<<"lock", Lease>>, <<"owner", Lease>>>>]
 
 \* The key that holds a token for as long as the token is valid.
-fenceKey(token) == IF token < 0 THEN "lock" ELSE "token"
+fenceKey(token) == IF isEphemeral(token) THEN "lock" ELSE "token"
 
 \* The swap, unless somebody has taken the lock since (Lock.Fence).
 Guarded(token, swap) == [swap EXCEPT !.from = <<<<fenceKey(token), token>>>> \o @]
@@ -76,9 +87,10 @@ VARIABLES kv,       \* the map, and when its keys end
 vars == <<kv, clients, writes, latest, left>>
 
 InitHolder ==
-  [seen  |-> <<>>,  \* the greatest token or the counter, as it has seen it to take the lock
-   token |-> 0,     \* by which it has the lock, as far as it knows; 0: it hasn't
-   value |-> <<>>]  \* what it has read under the lock
+  [seen     |-> <<>>,  \* the greatest token or the counter, as it has seen it to take the lock
+   reserved |-> <<>>,  \* its ticket, and then also the token that it has drawn
+   token    |-> 0,     \* by which it has the lock, as far as it knows; 0: it hasn't
+   value    |-> <<>>]  \* what it has read under the lock
 
 Holds(c) == clients[c].token # 0
 Become(c, client) == clients' = [clients EXCEPT ![c] = client]
@@ -89,7 +101,7 @@ after(operation) ==
   IN [kv |-> [kv EXCEPT !.data = done.data, !.ends = endsAfter(@, kv.data, operation, kv.time)], isDone |-> done.response]
 
 Look(c, key) ==
-  /\ ~ Holds(c) /\ clients[c].seen = <<>>
+  /\ clients[c] = InitHolder
   /\ Become(c, [clients[c] EXCEPT !.seen = <<kv.data[key]>>])
   /\ UNCHANGED <<kv, writes, latest, left>>
 
@@ -97,13 +109,13 @@ Look(c, key) ==
 LookAction(c) == Look(c, "token")
 LookEphemeralAction(c) == Look(c, "counter")
 
-Try(c, take, token) ==
-  /\ left.takes > 0
+Acquire(c, take, token) ==
   /\ LET done == after(take)
      IN /\ kv' = done.kv /\ Become(c, IF done.isDone THEN [InitHolder EXCEPT !.token = token] ELSE InitHolder)
         /\ latest' = IF done.isDone THEN token ELSE latest
-  /\ left' = [left EXCEPT !.takes = @ - 1]
   /\ UNCHANGED writes
+
+Try(c, take, token) == left.takes > 0 /\ Acquire(c, take, token) /\ left' = [left EXCEPT !.takes = @ - 1]
 
 \* It tries to take the lock. If that is refused, it looks again.
 TakeAction(c) ==
@@ -112,7 +124,34 @@ TakeAction(c) ==
 
 TakeEphemeralAction(c) ==
   /\ clients[c].seen # <<>>
-  /\ LET count == clients[c].seen[1] IN Try(c, TakeEphemeral(count, ephemeralAfter(count)), ephemeralAfter(count))
+  /\ LET count == clients[c].seen[1]
+         token == ephemeralToken(tokenAfter(count), 0)
+     IN Try(c, TakeEphemeral(count, token), token)
+
+\* Tickets are random in the code. Here each acquisition takes the least one that no client has.
+Tickets == {clients[c].reserved[1] : c \in {d \in Client : clients[d].reserved # <<>>}}
+FreshTicket == CHOOSE t \in tokenRange..(2 * tokenRange) : t \notin Tickets /\ tokenRange..(t - 1) \subseteq Tickets
+
+\* The client does this when other names have used the counter. The model allows it at any time.
+ReserveAction(c) ==
+  /\ left.takes > 0 /\ clients[c] = InitHolder
+  /\ LET done == after(Reserve(FreshTicket))
+     IN kv' = done.kv /\ Become(c, IF done.isDone THEN [InitHolder EXCEPT !.reserved = <<FreshTicket>>] ELSE InitHolder)
+  /\ left' = [left EXCEPT !.takes = @ - 1]
+  /\ UNCHANGED <<writes, latest>>
+
+\* Draw of the code is the operation add. Map's add works on texts, and this module stores numbers.
+DrawAction(c) ==
+  /\ Len(clients[c].reserved) = 1
+  /\ LET count == tokenAfter(kv.data["counter"])
+     IN /\ kv' = [kv EXCEPT !.data["counter"] = count]
+        /\ Become(c, [clients[c] EXCEPT !.reserved = Append(@, ephemeralToken(count, 0))])
+  /\ UNCHANGED <<writes, latest, left>>
+
+ConfirmAction(c) ==
+  /\ Len(clients[c].reserved) = 2
+  /\ Acquire(c, Confirm(clients[c].reserved[1], clients[c].reserved[2]), clients[c].reserved[2])
+  /\ UNCHANGED left
 
 Ask(c, held, take, next) ==
   /\ left.takes > 0
@@ -131,7 +170,7 @@ AskAction(c) == LET greatest == kv.data["token"] IN Ask(c, greatest, TakeFor(c, 
 
 AskEphemeralAction(c) ==
   LET count == kv.data["counter"]
-      token == ephemeralAfter(count)
+      token == ephemeralToken(tokenAfter(count), 0)
   IN Ask(c, kv.data["lock"], Owned(c, token, TakeEphemeral(count, token)), token)
 
 \* The answer is lost, or it starts anew: it doesn't know that it has the lock.
@@ -190,6 +229,9 @@ Next ==
        \/ LookEphemeralAction(c)
        \/ TakeAction(c)
        \/ TakeEphemeralAction(c)
+       \/ ReserveAction(c)
+       \/ DrawAction(c)
+       \/ ConfirmAction(c)
        \/ AskAction(c)
        \/ AskEphemeralAction(c)
        \/ ForgetAction(c)
@@ -201,6 +243,9 @@ Next ==
        \/ PassAction(pause)
 
 Spec == Init /\ [][Next]_vars
+
+\* The lock's value is this client's token, or its ticket.
+Has(client, value) == client.token = value \/ (client.reserved # <<>> /\ client.reserved[1] = value)
 
 (* What must hold. *)
 
@@ -223,7 +268,7 @@ TokensGrow == [][/\ kv'.data["token"] # kv.data["token"] => kv'.data["token"] = 
 \* Until its time is over, only its holder ends it.
 KeptUntilItsTime == [][LET token == kv.data["lock"]
                        IN token # Nil /\ kv'.data["lock"] # token =>
-                            kv'.time > kv.ends["lock"] \/ \E c \in Client : clients[c].token = token /\ clients'[c].token = 0]_vars
+                            kv'.time > kv.ends["lock"] \/ \E c \in Client : Has(clients[c], token) /\ ~ Has(clients'[c], token)]_vars
 
 \* Who asks while the lock is its own has it by the same token, even if it doesn't know.
 AskedAgainIsTheSame == [][\A c \in Client : LET token == kv.data["lock"]

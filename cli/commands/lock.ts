@@ -64,7 +64,7 @@ const grace = Flag.Finite("grace").pipe(
   Flag.withDefault(defaultGrace)
 )
 const ephemeral = Flag.Boolean("ephemeral").pipe(
-  Flag.withDescription("leave no key behind; the fencing token is then negative"),
+  Flag.withDescription("leave no key behind; the fencing token is then valid only while the lock is held"),
   Flag.withDefault(false)
 )
 const { cluster, servers } = flags

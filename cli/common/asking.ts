@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { isUtf8 } from "node:buffer"
 import { existsSync } from "node:fs"
-import { Guarded } from "../../src/kv/Locks.ts"
+import { Guarded, isEphemeral } from "../../src/kv/Locks.ts"
 import type { KeyOperation, Response, Swap } from "../../src/kv/Map.ts"
 import { addressOf } from "../../src/wire/Address.ts"
 import { makeClerk } from "../../src/client/Clerk.ts"
@@ -66,8 +66,8 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
 
 /** What a "no" means; `undefined`: it isn't one. */
 const no = (operation: KeyOperation | Swap, response: Response): string | undefined => {
-  const isEphemeral = operation.op === "swap" && Number(operation.from[0]?.[1]) < 0
-  if (isEphemeral && response !== true) return "refused: the lock is no longer held with this token"
+  const isUnderEphemeralLock = operation.op === "swap" && isEphemeral(Number(operation.from[0]?.[1]))
+  if (isUnderEphemeralLock && response !== true) return "refused: the lock is no longer held with this token"
   if (operation.op === "swap") return response === true ? undefined : "refused: another client has taken the lock"
   const { key } = operation
   switch (operation.op) {

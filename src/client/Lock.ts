@@ -13,31 +13,37 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
+import { Buffer } from "node:buffer"
 import { epochFrom, epochKey, isCurrent, TakeAbove, tokenFloor } from "../kv/Epochs.ts"
 import { maxDurationMs } from "../kv/Limits.ts"
 import {
+  Confirm,
+  counterFloor,
   counterKey,
   countOf,
-  ephemeralAfter,
+  Draw,
+  ephemeralToken,
   fenceKey,
   Guarded,
   isCount,
+  isEphemeral,
   isToken,
   Release,
   Renew,
+  Reserve,
   Take,
   TakeEphemeral,
   tokenAfter,
   tokenKey
 } from "../kv/Locks.ts"
-import type { Said } from "../kv/Map.ts"
+import type { Said, Swap } from "../kv/Map.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
 /** Another client has acquired the lock since, or an ephemeral lock has ended. The write had no effect, and never will. */
 export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: string; readonly token: number }> {
-  override readonly message = this.token < 0
+  override readonly message = isEphemeral(this.token)
     ? `not done: the lock ${this.name} is no longer held with token ${this.token}`
     : `not done: another client has taken the lock ${this.name} since token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
@@ -52,8 +58,8 @@ export interface LockOptions {
   /** Milliseconds to wait until the lock is free; default 10,000. */
   readonly patience?: number | undefined
   /**
-   * Whether the lock leaves no key behind. Its token is then negative, and valid only while the lock is held. The option
-   * has no effect on a name that was ever locked without it.
+   * Whether the lock leaves no key behind. Its token is then valid only while the lock is held. The option has no
+   * effect on a name that was ever locked without it.
    */
   readonly ephemeral?: boolean | undefined
 }
@@ -80,6 +86,15 @@ const maxPollIntervalMs = 250
 /** The fraction of the lease after which the lock is renewed. One renewal can therefore fail. */
 const renewalFraction = 1 / 3
 
+/** A random number of 16 digits, which is no token. */
+const newTicket = Random.nextIntBetween(10 ** 15, Number.MAX_SAFE_INTEGER)
+
+/** A token, and the time until which the lock is certain to be held with it. */
+interface Acquired {
+  readonly token: number
+  readonly until: number
+}
+
 /**
  * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` means that another client held
  * the lock throughout. After any other error, the lock may stay acquired without a holder until its lease expires.
@@ -98,24 +113,17 @@ export const lock = Effect.fnUntraced(function*(
 
   const currentEpoch = Effect.map(clerk.get(epochKey(name)), epochFrom)
 
+  const release = (value: number): Effect.Effect<void> => Effect.ignore(clerk.execute(Release(name, value), lease))
+
   /**
-   * Tries to acquire the lock. The result is the token, and the time until which the lock is certain to be held. A
-   * caller that is interrupted meanwhile releases the lock if possible.
+   * Executes a swap that acquires the lock with this token. A caller that is interrupted meanwhile releases the lock if
+   * possible. `isOfEpoch` is checked afterwards, because the cluster may have been restored since the token was computed.
    */
-  const tryAcquire = Effect.fnUntraced(function*(greatest: string | null, isEphemeral: boolean) {
-    const epoch = yield* currentEpoch
-    const until = now(clock) + lease
-    const token = (isEphemeral ? ephemeralAfter : tokenAfter)(tokenFloor(greatest, epoch))
-    const release = Effect.ignore(clerk.execute(Release(name, token), lease))
-    const done = yield* Effect.acquireRelease(
-      clerk.execute(
-        isEphemeral ? TakeEphemeral(name, greatest, token, lease) : TakeAbove(name, greatest, epoch, lease)
-      ),
-      (isTaken) => isTaken === true ? release : Effect.void
-    )
+  const acquireBy = Effect.fnUntraced(function*(swap: Swap, token: number, isOfEpoch: (epoch: number) => boolean) {
+    const acquired: Acquired = { token, until: now(clock) + lease }
+    const done = yield* Effect.acquireRelease(clerk.execute(swap), (isTaken) => isTaken ? release(token) : Effect.void)
     if (done !== true) return undefined
-    // The cluster may have been restored since the token was computed.
-    return isCurrent(countOf(token), yield* currentEpoch) ? { token, until } : yield* Effect.as(release, undefined)
+    return isOfEpoch(yield* currentEpoch) ? acquired : yield* Effect.as(release(token), undefined)
   })
 
   const unavailable = (greatest: string | null, reason: string): Unavailable =>
@@ -124,18 +132,41 @@ export const lock = Effect.fnUntraced(function*(
   const greatestIn = (key: string, isValid: typeof isToken): Effect.Effect<string | null, ClerkError> =>
     Effect.filterOrFail(clerk.get(key), isValid, () => unavailable(null, `${key} has a value that is no token`))
 
+  const tryOrdinary = Effect.fnUntraced(function*(greatest: string | null) {
+    const epoch = yield* currentEpoch
+    const token = tokenAfter(tokenFloor(greatest, epoch))
+    return yield* acquireBy(TakeAbove(name, greatest, epoch, lease), token, (later) => isCurrent(token, later))
+  })
+
+  const tryEphemeral = Effect.gen(function*() {
+    const counter = counterKey(Buffer.from(name).toString("latin1"))
+    const [count, epoch] = [yield* greatestIn(counter, isCount), yield* currentEpoch]
+    const acquireWith = (token: number, swap: Swap): ReturnType<typeof acquireBy> =>
+      acquireBy(swap, token, (later) => isCurrent(countOf(token), counterFloor(later)))
+    const next = ephemeralToken(tokenAfter(tokenFloor(count, counterFloor(epoch))), epoch)
+    const atOnce = yield* acquireWith(next, TakeEphemeral(name, count, next, lease, counter))
+    if (atOnce !== undefined || (yield* clerk.get(name)) !== null) return atOnce
+    // The lock is still free, so another name has used the counter. The following steps cannot conflict with that name.
+    const ticket = yield* newTicket
+    let confirmed: Acquired | undefined
+    return yield* Effect.acquireUseRelease(
+      clerk.execute(Reserve(name, ticket, lease)),
+      Effect.fnUntraced(function*(isReserved) {
+        const drawn = isReserved ? yield* clerk.execute(Draw(counter)) : null
+        if (typeof drawn !== "string" || !isCount(drawn)) return undefined
+        const token = ephemeralToken(Number(drawn), epoch)
+        return confirmed = yield* acquireWith(token, Confirm(name, ticket, token, lease))
+      }),
+      (isReserved) => isReserved && confirmed === undefined ? release(ticket) : Effect.void
+    )
+  })
+
   const acquire = Effect.gen(function*() {
     while (true) {
       const greatest = yield* greatestIn(tokenKey(name), isToken)
-      const isEphemeral = ephemeral && greatest === null
       if ((yield* clerk.get(name)) === null) {
-        const found = yield* tryAcquire(
-          isEphemeral ? yield* greatestIn(counterKey(name), isCount) : greatest,
-          isEphemeral
-        )
+        const found = yield* ephemeral && greatest === null ? tryEphemeral : tryOrdinary(greatest)
         if (found !== undefined) return found
-        // The lock may still be free, if another name has used the counter. That retry is no wait for a holder.
-        if (isEphemeral && now(clock) < deadline + usualPatience) continue
       }
       if (now(clock) >= deadline) return yield* unavailable(greatest, `another client holds the lock ${name}`)
       yield* Effect.sleep(

@@ -122,8 +122,8 @@ describe("Operators and exported functions correspond one to one", () => {
     const [before, clients] = text.split("(* Clients that count") as [string, string]
     const [model, claims] = clients.split("(* What must hold. *)").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
     // The specification has one lock, and tokens that are numbers.
-    const ofOne = functions(read("src/kv/Locks.ts")).map((d) => ({ ...d, parameters: d.parameters.filter((p) => p !== "name" && p !== "lease") }))
-    expect(core(ofOne, ["tokenKey", "ownerKey", "counters", "counterKey", "tokenRange", "isToken", "isCount"])).toEqual(core(operators(before), ["tokenRange"]))
+    const ofOne = functions(read("src/kv/Locks.ts")).map((d) => ({ ...d, parameters: d.parameters.filter((p) => !["name", "lease", "counter"].includes(p)) }))
+    expect(core(ofOne, ["tokenKey", "ownerKey", "counters", "counterKey", "tokenRange", "isToken", "isCount", "counterFloor", "Draw"])).toEqual(core(operators(before), ["tokenRange"]))
     expect(ruleIds(read("src/kv/Locks.ts"))).toEqual(ruleIds(text))
     expect(model.filter((name) => name.endsWith("Action"))).toEqual([...clientActions, ...timeActions].map(({ name }) => name))
     expect(claims).toEqual(locksProperties({ clients: [], lease: 0, pause: [] }).map(({ name }) => name))

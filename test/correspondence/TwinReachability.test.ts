@@ -19,6 +19,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
     "src/kv/Locks.ts#isMine",
     "src/kv/Locks.ts#Renew",
     "src/kv/Locks.ts#Release",
+    ...["isEphemeral", "Reserve", "Draw", "Confirm"].map((name) => `src/kv/Locks.ts#${name}`),
     "src/kv/Locks.ts#fenceKey",
     "src/kv/Locks.ts#Guarded",
     "src/shards/shardOf.ts#bytesOf",

@@ -179,7 +179,9 @@ export const topics: ReadonlyArray<Topic> = [
       "Lock.Ephemeral":
         "An [ephemeral lock](../run/locks.md#ephemeral-locks) draws its token from a shared counter, and so leaves no key of its own behind. A name that was ever an ordinary lock stays one.",
       "Lock.Below":
-        "Ephemeral tokens are negative, and ordinary ones positive. Tokens therefore still grow when an ephemeral lock becomes an ordinary one."
+        "Ephemeral tokens are below the epoch, and ordinary ones above it. Tokens therefore still grow when an ephemeral lock becomes an ordinary one.",
+      "Lock.Reserved":
+        "If other names have used the counter meanwhile, the client first reserves the lock, and then lets the store advance the counter. The new value becomes its token only if the reservation has not expired, so no other holder can have come between."
     }
   },
   {

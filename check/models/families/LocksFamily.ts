@@ -3,7 +3,7 @@ import { withEnds } from "../../../src/kv/expiringKeys.ts"
 import { tokenRange } from "../../../src/kv/Locks.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
-import { actionsOf, InitWorld, keys, properties, sometimes, timeActions } from "../kv/Locks.ts"
+import { actionsOf, InitWorld, keys, properties, sometimes, specifiedRange, timeActions } from "../kv/Locks.ts"
 import type { Holder, LocksWorld } from "../kv/Locks.ts"
 import { toTla } from "../table/Encode.ts"
 import { stringSet } from "../table/Module.ts"
@@ -21,9 +21,6 @@ const movesOf = (spec: LocksSpec): ReadonlyArray<Move<LocksWorld>> => [
   )
 ]
 
-/** `tokenRange` in the specification. */
-const specifiedRange = 1000
-
 const rescaled = <A>(value: A): A | number =>
   typeof value === "number" && value < 0 ? value + specifiedRange - tokenRange : value
 
@@ -34,8 +31,13 @@ const textOf = (value: unknown): string | null => value === null ? null : [value
 const entriesOf = <A>(table: Table.Table<string, A>): ReadonlyArray<readonly [string, A]> =>
   Table.entries(table).map(([key, value]) => [keys[key]!, value])
 
-const holderOf = ({ seen, token, value }: Holder): Holder =>
-  ({ seen: seen.map(textOf), token: rescaled(token), value: value.map(textOf) }) as unknown as Holder
+const holderOf = ({ reserved, seen, token, value }: Holder): Holder =>
+  ({
+    seen: seen.map(textOf),
+    reserved: reserved.map(rescaled),
+    token: rescaled(token),
+    value: value.map(textOf)
+  }) as unknown as Holder
 
 const decode = (variables: Variables): LocksWorld => {
   const { clients, kv, latest, writes } = fieldsOf<LocksWorld>(variables, ["kv", "clients", "writes", "latest"])

@@ -5,14 +5,17 @@
  */
 import { isDeepStrictEqual } from "node:util"
 import {
+  Confirm,
   counterKey,
-  ephemeralAfter,
+  Draw,
+  ephemeralToken,
   Guarded,
   Keep,
   Owned,
   ownerKey,
   Release,
   Renew,
+  Reserve,
   Take,
   TakeEphemeral,
   TakeFor,
@@ -29,24 +32,26 @@ import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 
 const name = "lock"
 const guarded = "guarded"
+const counter = counterKey(name)
 
 /** All keys that there are, by the names that they have in the specification. */
 export const keys: Readonly<Record<string, string>> = {
   lock: name,
   token: tokenKey(name),
   owner: ownerKey(name),
-  counter: counterKey(name),
+  counter,
   guarded
 }
 
 /** The fields are explained in `InitHolder` of the specification. */
 export interface Holder {
   readonly seen: readonly [] | readonly [string | null]
+  readonly reserved: readonly [ticket?: number, token?: number]
   readonly token: number
   readonly value: readonly [] | readonly [string | null]
 }
 
-export const InitHolder: Holder = { seen: [], token: 0, value: [] }
+export const InitHolder: Holder = { seen: [], reserved: [], token: 0, value: [] }
 
 export interface LocksWorld {
   readonly kv: KV
@@ -80,6 +85,10 @@ const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld 
 
 const Holds = ({ token }: Holder): boolean => token !== 0
 
+const isIdle = (client: Holder): boolean => isDeepStrictEqual(client, InitHolder)
+
+const Has = ({ reserved: [ticket], token }: Holder, value: string): boolean => [token, ticket].includes(Number(value))
+
 interface After {
   readonly kv: KV
   readonly isDone: boolean
@@ -97,11 +106,11 @@ const after = (kv: KV, operation: Swap): After => {
 type Action<Of> = (bounds: Bounds, w: LocksWorld, of: Of) => LocksWorld | undefined
 
 const Look = (w: LocksWorld, c: string, key: string): LocksWorld | undefined =>
-  Holds(w.clients[c]!) || w.clients[c]!.seen.length > 0 ? undefined : Become(w, c, { seen: [valueOf(w.kv.data, key)] })
+  isIdle(w.clients[c]!) ? Become(w, c, { seen: [valueOf(w.kv.data, key)] }) : undefined
 
 const LookAction: Action<string> = (_, w, c) => Look(w, c, tokenKey(name))
 
-const LookEphemeralAction: Action<string> = (_, w, c) => Look(w, c, counterKey(name))
+const LookEphemeralAction: Action<string> = (_, w, c) => Look(w, c, counter)
 
 const Try = (w: LocksWorld, c: string, take: Swap, token: number): LocksWorld => {
   const { isDone, kv } = after(w.kv, take)
@@ -116,7 +125,35 @@ const TakeAction: Action<string> = ({ lease }, w, c) => {
 const TakeEphemeralAction: Action<string> = ({ lease }, w, c) => {
   const [count] = w.clients[c]!.seen
   if (count === undefined) return undefined
-  return Try(w, c, TakeEphemeral(name, count, ephemeralAfter(count), lease), ephemeralAfter(count))
+  const token = ephemeralToken(tokenAfter(count), 0)
+  return Try(w, c, TakeEphemeral(name, count, token, lease, counter), token)
+}
+
+/** `tokenRange` in the specification, whose tickets begin there. */
+export const specifiedRange = 1000
+
+const FreshTicket = ({ clients }: LocksWorld): number => {
+  let ticket = specifiedRange
+  while (Object.values(clients).some(({ reserved }) => reserved[0] === ticket)) ticket++
+  return ticket
+}
+
+const ReserveAction: Action<string> = ({ lease }, w, c) => {
+  if (!isIdle(w.clients[c]!)) return undefined
+  const { isDone, kv } = after(w.kv, Reserve(name, FreshTicket(w), lease))
+  return { ...Become(w, c, isDone ? { reserved: [FreshTicket(w)] } : {}), kv }
+}
+
+const DrawAction: Action<string> = (_, w, c) => {
+  const [ticket, token] = w.clients[c]!.reserved
+  if (ticket === undefined || token !== undefined) return undefined
+  const { data, response } = execute(w.kv.data, Draw(counter))
+  return { ...Become(w, c, { reserved: [ticket, ephemeralToken(Number(response), 0)] }), kv: { ...w.kv, data } }
+}
+
+const ConfirmAction: Action<string> = ({ lease }, w, c) => {
+  const [ticket, token] = w.clients[c]!.reserved
+  return token === undefined ? undefined : Try(w, c, Confirm(name, ticket!, token, lease), token)
 }
 
 const Ask = (lease: number, w: LocksWorld, c: string, held: string | null, take: Swap, next: number): LocksWorld => {
@@ -135,9 +172,9 @@ const AskAction: Action<string> = ({ lease }, w, c) => {
 }
 
 const AskEphemeralAction: Action<string> = ({ lease }, w, c) => {
-  const count = valueOf(w.kv.data, counterKey(name))
-  const token = ephemeralAfter(count)
-  const take = Owned(name, c, token, TakeEphemeral(name, count, token, lease), lease)
+  const count = valueOf(w.kv.data, counter)
+  const token = ephemeralToken(tokenAfter(count), 0)
+  const take = Owned(name, c, token, TakeEphemeral(name, count, token, lease, counter), lease)
   return Ask(lease, w, c, valueOf(w.kv.data, name), take, token)
 }
 
@@ -180,6 +217,9 @@ export const clientActions: ReadonlyArray<{
   { name: "LookEphemeralAction", asking: false, ephemeral: true, outcome: LookEphemeralAction },
   { name: "TakeAction", asking: false, spends: "takes", outcome: TakeAction },
   { name: "TakeEphemeralAction", asking: false, ephemeral: true, spends: "takes", outcome: TakeEphemeralAction },
+  { name: "ReserveAction", asking: false, ephemeral: true, spends: "takes", outcome: ReserveAction },
+  { name: "DrawAction", asking: false, ephemeral: true, outcome: DrawAction },
+  { name: "ConfirmAction", asking: false, ephemeral: true, outcome: ConfirmAction },
   { name: "AskAction", asking: true, spends: "takes", outcome: AskAction },
   { name: "AskEphemeralAction", asking: true, ephemeral: true, spends: "takes", outcome: AskEphemeralAction },
   { name: "ForgetAction", asking: true, outcome: ForgetAction },
@@ -255,9 +295,7 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
       const token = valueOf(before.kv.data, name)
       return token === null || valueOf(after.kv.data, name) === token
         || after.kv.time > Table.get<string, number>(before.kv.ends ?? Table.empty, name)!
-        || Object.entries(before.clients).some(([c, client]) =>
-          `${client.token}` === token && after.clients[c]!.token === 0
-        )
+        || Object.entries(before.clients).some(([c, client]) => Has(client, token) && !Has(after.clients[c]!, token))
     }
   },
   {
@@ -314,6 +352,10 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
     ({ after, before, label }) =>
       label.startsWith("AskAction") && !Object.values(before.clients).some(Holds)
       && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)
+  ),
+  step(
+    "ReservationExpired",
+    ({ after, before, label }) => label.startsWith("ConfirmAction") && after.latest === before.latest
   ),
   step("OrdinaryAfterEphemeral", ({ after, before }) => before.latest < 0 && after.latest > 0),
   step("EphemeralWrite", ({ after, before }) => before.latest < 0 && after.writes > before.writes),

@@ -96,9 +96,9 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK8",
     rule: "Lock.Below",
-    title: "ephemeral tokens are positive, so an ordinary acquisition repeats one",
-    edits: [{ file: rules, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
-    spec: [{ file: spec, from: "tokenAfter(count) - tokenRange", to: "tokenAfter(count)" }],
+    title: "ephemeral tokens are not below the epoch, so an ordinary acquisition repeats one",
+    edits: [{ file: rules, from: "? count - tokenRange", to: "? count" }],
+    spec: [{ file: spec, from: "THEN count - tokenRange", to: "THEN count" }],
     expected: [{ model: ephemeral, name: "OneHolder" }]
   },
   {
@@ -108,5 +108,13 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: rules, from: "`${greatest} ${owner}`", to: "owner" }],
     spec: [{ file: spec, from: "<<greatest, owner>>", to: "<<owner>>" }],
     expected: [{ model: "locks-asked", name: "AskedAgainIsTheSame" }]
+  },
+  {
+    id: "LK10",
+    rule: "Lock.Reserved",
+    title: "a token is confirmed after its reservation has expired, so it follows a greater one",
+    edits: [{ file: rules, from: "from: [isMine(name, ticket)]", to: "from: [[name, null]]" }],
+    spec: [{ file: spec, from: 'from |-> <<<<"lock", ticket>>>>', to: 'from |-> <<<<"lock", Nil>>>>' }],
+    expected: [{ model: ephemeral, name: "TokensGrow" }]
   }
 ]

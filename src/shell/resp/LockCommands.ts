@@ -2,15 +2,18 @@
 import { Claims, epochFrom, epochKey, isCurrent, tokenFloor } from "../../kv/Epochs.ts"
 import { exceeded } from "../../kv/Limits.ts"
 import {
+  counterFloor,
   counterKey,
   countOf,
-  ephemeralAfter,
+  ephemeralToken,
   isCount,
   isToken,
   Keep,
   Owned,
   TakeEphemeral,
-  tokenKey
+  tokenAfter,
+  tokenKey,
+  tokenRange
 } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import { syntaxError, wrongNumber } from "./Command.ts"
@@ -33,18 +36,23 @@ const trySwap = (view: View, { from, lives = [], to }: Swap): boolean => {
 
 const noToken = (key: string): RespValue => error(`ERR ${key} has a value that is no token`)
 
+/** Whether this ephemeral token was issued in this epoch. Version 0.3.0 issued a count above the epoch, minus 10^15. */
+const isOfEpoch = (token: number, epoch: number): boolean =>
+  token < -tokenRange ? isCurrent(token + 10 ** 15, epoch) : isCurrent(countOf(token), counterFloor(epoch))
+
 const lockEphemeral = (view: View, name: string, owner: string, epoch: number, ttlMs: number): RespValue => {
   const held = view.get(name)
   if (held !== null) {
     if (!trySwap(view, Keep(name, owner, held, ttlMs))) return nil
-    if (isCurrent(countOf(Number(held)), epoch)) return integer(Number(held))
+    if (isOfEpoch(Number(held), epoch)) return integer(Number(held))
   }
-  const count = view.get(counterKey(name))
-  if (!isCount(count)) return noToken(counterKey(name))
+  const counter = counterKey(name)
+  const count = view.get(counter)
+  if (!isCount(count)) return noToken(counter)
   // An owner that has held the lock since before a restore gets a new token, as in `Claims`.
   view.set(name, null)
-  const token = ephemeralAfter(tokenFloor(count, epoch))
-  return trySwap(view, Owned(name, owner, token, TakeEphemeral(name, count, token, ttlMs), ttlMs))
+  const token = ephemeralToken(tokenAfter(tokenFloor(count, counterFloor(epoch))), epoch)
+  return trySwap(view, Owned(name, owner, token, TakeEphemeral(name, count, token, ttlMs, counter), ttlMs))
     ? integer(token)
     : nil
 }

@@ -11,8 +11,8 @@ import { makeClerk } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
 import type { Lock } from "../../../src/client/Lock.ts"
 import type { Servers } from "../../../src/client/Servers.ts"
-import { BeginEpoch } from "../../../src/kv/Epochs.ts"
-import { counterKey, counters, countOf } from "../../../src/kv/Locks.ts"
+import { BeginEpoch, epochAt } from "../../../src/kv/Epochs.ts"
+import { counterKey, counters } from "../../../src/kv/Locks.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { plans } from "./Plans.ts"
@@ -33,6 +33,14 @@ const outcome = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A
   Effect.map(Effect.result(effect), (r) => Result.isSuccess(r) ? r.success : r.failure._tag)
 
 const lease = 5_000
+const epoch = epochAt(Date.UTC(2026, 0, 1))
+const bytesOf = (text: string): string => Buffer.from(text).toString("latin1")
+
+const newCluster = (): ScriptedServers => {
+  const servers = new ScriptedServers()
+  servers.kv = BeginEpoch(servers.kv, 0, epoch)
+  return servers
+}
 
 describe("a lock", () => {
   test("has one holder at a time, and each holder gets a greater token", () => {
@@ -145,9 +153,88 @@ describe("an ephemeral lock", () => {
     expect(servers.kv.data.size).toBeLessThanOrEqual(counters)
   })
 
-  test("has the same counter in every version, for a text and for its bytes", () => {
-    const names = ["order:42", "größe:😀1", Buffer.from("größe:😀1").toString("latin1")]
-    expect(names.map(counterKey)).toEqual([47, 57, 57].map((n) => `lockstep:tokens:${n}`))
+  test("has the counter that a server computes from the bytes of its name", () => {
+    const servers = newCluster()
+    const names = ["order:42", "用户:张", "用户:李"]
+    run(
+      Effect.flatMap(
+        makeClerk(),
+        (clerk) => Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)))
+      ),
+      servers
+    )
+    expect(new Set(Table.keys(servers.kv.data))).toEqual(new Set(names.map(bytesOf).map(counterKey)))
+    expect(names.map(bytesOf).map(counterKey)).toEqual([47, 43, 5].map((n) => `lockstep:counter:${n}`))
+  })
+
+  test("has positive tokens, which an ordinary acquisition exceeds", () => {
+    const take = (clerk) =>
+      Effect.forEach([true, true, false], (ephemeral) => Effect.scoped(lock(clerk, "l", { ephemeral })))
+    expect(run(Effect.flatMap(makeClerk(), take), newCluster()).map(({ token }) => token))
+      .toEqual([epoch / 10 + 1, epoch / 10 + 2, epoch + 1])
+  })
+
+  test("costs at most five entries, however many names use its counter at the same time", () => {
+    const servers = newCluster()
+    const names = Array.from({ length: 9_000 }, (_, n) => `order:${n}`).filter((name) =>
+      counterKey(name) === counterKey("l")
+    )
+      .slice(0, 60)
+    const take = (clerk) =>
+      Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)), { concurrency: "unbounded" })
+    const tokens = run(Effect.flatMap(makeClerk(), take), servers).map(({ token }) => token - epoch / 10)
+    expect(tokens.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, n) => n + 1))
+    const writes = servers.decided.filter(({ request }) => request.type === "command" && request.operation.op !== "get")
+    expect(writes.length).toBe(2 + 59 * 5)
+    expect([...Table.keys(servers.kv.data)]).toEqual([counterKey("l")])
+  })
+
+  test("gives up a token whose reservation has expired, because another holder has come between", () => {
+    const servers = newCluster()
+    const tokens = run(
+      Effect.gen(function*() {
+        const [slow, other] = [yield* makeClerk(), yield* makeClerk()]
+        const granted = []
+        const take = (clerk) =>
+          Effect.scoped(
+            Effect.map(lock(clerk, "l", { ...options, patience: lease }), ({ token }) => granted.push(token))
+          )
+        const interference = [
+          other.put(counterKey("l"), `${epoch / 10 + 1}`),
+          Effect.void,
+          Effect.void,
+          Effect.andThen(
+            Effect.sync(() => servers.script.push({ passes: 2 * lease })),
+            Effect.andThen(other.put("k", "v"), take(other))
+          )
+        ]
+        yield* take({
+          ...slow,
+          execute: (operation) => Effect.andThen(interference.shift() ?? Effect.void, slow.execute(operation))
+        })
+        return granted.map((token) => token - epoch / 10)
+      }),
+      servers
+    )
+    expect(tokens).toEqual([3, 4])
+  })
+
+  test("excludes a holder with a token of version 0.3.0, and follows it with a greater token", () => {
+    run(
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        const old = epoch + 1 - 10 ** 15
+        const counter = "lockstep:tokens:44"
+        yield* clerk.swap([["l", null], ["l:token", null], [counter, null]], [["l", `${old}`], [
+          counter,
+          `${epoch + 1}`
+        ]])
+        expect(yield* outcome(Effect.scoped(lock(clerk, "l", options)))).toBe("Unavailable")
+        yield* clerk.delete("l")
+        expect((yield* Effect.scoped(lock(clerk, "l", options))).token).toBeGreaterThan(old)
+      }),
+      newCluster()
+    )
   })
 
   test.each([false, true])(
@@ -171,28 +258,28 @@ describe("an ephemeral lock", () => {
         }),
         isSharded ? Object.assign(new ShardedServers(4), { looks: true }) : new ScriptedServers()
       )
-      expect(tokens).toEqual([-999_999_999_999_999, -999_999_999_999_998, 1, 2])
+      expect(tokens).toEqual([-99_999_999_999_999, -99_999_999_999_998, 1, 2])
     }
   )
 
   test("continues above the epoch after a restore, which also undoes an ordinary acquisition", () => {
-    const servers = new ScriptedServers()
+    const servers = newCluster()
     run(
       Effect.scoped(Effect.gen(function*() {
         const clerk = yield* makeClerk()
         yield* clerk.put("session", "opened")
         const backup = servers.kv
         const lost = [yield* Effect.scoped(lock(clerk, "l", options)), yield* Effect.scoped(lock(clerk, "l"))]
-        servers.kv = BeginEpoch(backup, servers.decided.length, 5000)
+        servers.kv = BeginEpoch(backup, servers.decided.length, epoch + 5000)
         const { token } = yield* lock(clerk, "l", options)
-        expect([token < 0, countOf(token)]).toEqual([true, 5001])
+        expect(token).toBe(epoch / 10 + 501)
         for (const { put } of lost) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
       })),
       servers
     )
   })
 
-  test.each(["x", "999999999999999"])("is refused if its counter holds %s", (count) => {
+  test.each(["x", "99999999999999"])("is refused if its counter holds %s", (count) => {
     const take = Effect.flatMap(
       makeClerk(),
       (clerk) => Effect.andThen(clerk.put(counterKey("l"), count), lock(clerk, "l", options))

@@ -1,4 +1,5 @@
 /** Checks the client history of a run. */
+import { isEphemeral } from "../../../../src/kv/Locks.ts"
 import { checkLinearizable } from "../../../tools/linearizability/index.ts"
 import type { Operation, Verdict } from "../../../tools/linearizability/index.ts"
 import { searchGivenUp } from "../../fuzz/Run.ts"
@@ -91,7 +92,8 @@ export const judgeLocks = (
       if (a.name !== b.name) continue
       const detail = `${a.name}: ${text(a)} and ${text(b)}`
       // A restore can undo the first ordinary acquisition of a lock, which is then ephemeral again.
-      const isUndone = a.token > 0 && b.token < 0 && restores.some((at) => a.askedAt <= at && at <= b.grantedAt)
+      const isUndone = !isEphemeral(a.token) && isEphemeral(b.token)
+        && restores.some((at) => a.askedAt <= at && at <= b.grantedAt)
       const hasFallen = a.grantedAt < b.askedAt && a.token > b.token && !isUndone
       if (a.token === b.token || hasFallen) return { property: "NeverAgain", detail }
       const [older, newer] = a.token < b.token ? [a, b] : [b, a]

@@ -102,7 +102,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "an ephemeral lock does not advance its counter",
     profile: "contention",
     properties: ["NeverAgain"],
-    edits: [edit("src/kv/Locks.ts", ", [counterKey(name), `${countOf(token)}`]", "")]
+    edits: [edit("src/kv/Locks.ts", ", [counter, `${countOf(token)}`]", "")]
   },
   "keepttl-locks": {
     title: "the lock protocol treats an absent key with KEEPTTL as expired",
