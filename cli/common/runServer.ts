@@ -11,14 +11,15 @@ import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readStoreFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { portConflict } from "../../src/shell/clusterFileChecks.ts"
-import { Standing } from "../../src/shell/identity/IdentityService.ts"
+import type { Standing } from "../../src/shell/identity/IdentityService.ts"
 import { reloadCertificates } from "../../src/shell/startup/CertificateReload.ts"
 import { closingMs, OnClosing } from "../../src/shell/startup/GracefulShutdown.ts"
-import { presentId } from "../../src/shell/startup/Identity.ts"
 import { logStart } from "../../src/shell/startup/Ports.ts"
+import { serverEnd, withRestarts } from "../../src/shell/startup/restarts.ts"
+import type { ServerEnd } from "../../src/shell/startup/restarts.ts"
 import { layerServer } from "../../src/shell/startup/Server.ts"
 import type { ShardedServerOptions } from "../../src/shell/startup/ShardedServer.ts"
-import { Replica } from "../../src/shell/replica/Replica.ts"
+import type { Replica } from "../../src/shell/replica/Replica.ts"
 import { RenewableCertificates } from "../../src/shell/transport/RenewableCertificates.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
@@ -93,11 +94,6 @@ const fileFor = Effect.fnUntraced(
   }
 )
 
-type How = { readonly type: "stopped" } | { readonly type: "removed" } | {
-  readonly type: "adopted"
-  readonly id: ServerId
-}
-
 /** Returns the cluster file with certificates that each SIGHUP renews, until the scope closes. */
 const reloadOnHangUp = Effect.fnUntraced(function*(
   file: ClusterFile,
@@ -148,22 +144,15 @@ export const serving = (flags: ServingFlags) =>
     const live = (id: ServerId) => {
       const stopped = Fiber.join(signal).pipe(
         Effect.tap((name) => log(id, `${id} is shutting down after ${name}`)),
-        Effect.as({ type: "stopped" } satisfies How)
+        Effect.as({ type: "stopped" } satisfies ServerEnd)
       )
       let serves = false
       const started = Effect.gen(function*() {
         serves = true
-        const { failed, removed } = yield* Replica
-        const { adopted } = yield* Standing
         const { clients } = file.addresses.get(serverNameOf(id))!
         yield* logStart(file, id)
         yield* log(id, `serves clients on ${textOf(clients!)}`)
-        return yield* Effect.raceAllFirst([
-          failed,
-          Effect.map(adopted, (id): How => ({ type: "adopted", id })),
-          Effect.as(removed, { type: "removed" } satisfies How),
-          stopped
-        ])
+        return yield* Effect.raceFirst(serverEnd, stopped)
       }).pipe(Effect.provide(layerOf(id)), Effect.provideService(OnClosing, deadline.set))
       // Who serves ends in order, which an interrupt would cut short.
       const gaveUp = Effect.flatMap(
@@ -172,19 +161,7 @@ export const serving = (flags: ServingFlags) =>
       )
       return Effect.raceFirst(started, gaveUp)
     }
-    yield* Effect.gen(function*() {
-      for (let id = yield* presentId(flags.data, flags.id);;) {
-        const how: How = yield* live(id)
-        deadline.clear()
-        if (how.type === "stopped")
-          return
-        if (how.type === "removed")
-          return yield* new Ending({ ending: "removed", message: `${id} was removed from the cluster` })
-        yield* log(
-          how.id,
-          how.id === id ? `${id} restarts, because its log has lost its end` : `${how.id} replaces ${id}`
-        )
-        id = how.id
-      }
-    }).pipe(Effect.provide(logs))
+    const serve = (id: ServerId) => Effect.tap(live(id), () => Effect.sync(deadline.clear))
+    const { id, type } = yield* Effect.provide(withRestarts(flags.data, flags.id, serve), logs)
+    if (type === "removed") yield* new Ending({ ending: "removed", message: `${id} was removed from the cluster` })
   }).pipe(Effect.scoped)

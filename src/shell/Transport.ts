@@ -40,9 +40,6 @@ export const weight = (m: Message): number => {
   return bytes
 }
 
-/** Bytes, as `weight` has them, more than which make a message large: it takes its time. */
-export const large = 2 ** 18
-
 /**
  * What programs of one version have learnt since its first: letters, large messages in parts, that the members of a cluster can
  * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), notes (`transport/PriorityFrames.ts`),

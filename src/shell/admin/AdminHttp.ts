@@ -11,30 +11,22 @@ import { build } from "../../wire/build.ts"
 import { placeText } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { Replicated } from "../replica/Replica.ts"
-import { error, healthOf, replicaProblems } from "../monitoring/Health.ts"
-import type { Problem } from "../monitoring/Health.ts"
+import { healthOf, outageOf, unshardedDiagnosis } from "../monitoring/Health.ts"
+import type { Diagnosis } from "../monitoring/Health.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
 import { ProcessHealth, processProblems } from "../monitoring/ProcessHealth.ts"
 
-/** What a server's status means for its health. */
-export interface Diagnosis<Status> {
-  /** The problems of the server's replicas. */
-  readonly problems: (status: Status) => ReadonlyArray<Problem>
-  /** Why the server lacks a leader or its data. Only `/health` states it, because the status has fields for it. */
-  readonly outage: (status: Status) => string | undefined
-}
-
 /** `/status` and `/health`. */
 export const healthRoutes = <Status extends object>(
   status: Effect.Effect<Status>,
-  { outage, problems }: Diagnosis<Status>
+  diagnosis: Diagnosis<Status>
 ) =>
   Layer.unwrap(ProcessHealth.useSync((figures) => {
     const examined = Effect.zipWith(
       status,
       figures,
-      (found, process) => ({ ...found, problems: [...problems(found), ...processProblems(process)] })
+      (found, process) => ({ ...found, problems: [...diagnosis.problems(found), ...processProblems(process)] })
     )
     return Layer.mergeAll(
       HttpRouter.add(
@@ -49,8 +41,7 @@ export const healthRoutes = <Status extends object>(
         "GET",
         "/health",
         Effect.map(examined, (found) => {
-          const reason = outage(found)
-          const { status, text } = healthOf([...reason === undefined ? [] : [error(reason)], ...found.problems])
+          const { status, text } = healthOf([...outageOf(diagnosis, found), ...found.problems])
           return HttpServerResponse.text(text, { status })
         })
       )
@@ -81,10 +72,7 @@ export const adminRoutes = <Gauges extends string>(
     const addresses = reportedAddresses(listed)
 
     return Layer.mergeAll(
-      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine, addresses })), {
-        problems: replicaProblems,
-        outage: ({ leader }) => leader === null ? "no leader" : undefined
-      }),
+      healthRoutes(Effect.map(replica.status, (status) => ({ ...status, machine, addresses })), unshardedDiagnosis),
       metricsRoute(metrics),
       HttpRouter.add(
         "POST",

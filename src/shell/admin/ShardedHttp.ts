@@ -19,9 +19,8 @@ import { controllerName } from "../GroupMembership.ts"
 import type { MigrationDriver } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
 import { healthRoutes, metricsRoute, reportedAddresses } from "./AdminHttp.ts"
-import type { Diagnosis } from "./AdminHttp.ts"
 import { replicaProblems } from "../monitoring/Health.ts"
-import type { Problem } from "../monitoring/Health.ts"
+import type { Diagnosis, Problem } from "../monitoring/Health.ts"
 import { answersOf } from "./MembersHttp.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
@@ -81,6 +80,23 @@ const statusOf = (
   }
 }
 
+export const shardedStatus = Effect.fnUntraced(function*({ controller, groups, id, lost, shards: { catalogue, handovers }, waitingFor }: ShardedGroups["Service"]): Effect.fn.Return<ShardedStatus> {
+      const own = yield* Effect.forEach(
+        groups,
+        ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
+      )
+      const waitsFor = yield* waitingFor
+      const one = controller()
+      return {
+        id,
+        groups: Object.fromEntries(own),
+        config: catalogue.latest,
+        ...waitsFor === undefined ? {} : { waitsFor },
+        ...lost.size === 0 ? {} : { lost: [...lost] },
+        ...one === undefined ? {} : { controller: yield* one.status }
+      }
+    })
+
 const replicasIn = (
   { controller, groups }: ShardedStatus
 ): ReadonlyArray<readonly [GroupName, ReplicaStatus]> => [
@@ -88,7 +104,7 @@ const replicasIn = (
   ...controller === undefined ? [] : [[controllerName, controller] as const]
 ]
 
-const diagnosis: Diagnosis<ShardedStatus> = {
+export const shardedDiagnosis: Diagnosis<ShardedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
   outage: (status) => {
     const { groups, id, lost, waitsFor } = status
@@ -122,8 +138,8 @@ const refused = (reason: string) => responseOf({ type: "refused", reason })
 /** The routes of a sharded server. `addresses` come from the cluster file. */
 export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
   Layer.unwrap(Effect.gen(function*() {
-    const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } =
-      yield* ShardedGroups
+    const own = yield* ShardedGroups
+    const { controller, groups, shards: { catalogue, objection, wishes } } = own
     const replicas = () => {
       const one = controller()
       return [
@@ -139,23 +155,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
       }))
     )
 
-    const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
-      const own = yield* Effect.forEach(
-        groups,
-        ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
-      )
-      const waitsFor = yield* waitingFor
-      const one = controller()
-      return {
-        id,
-        groups: Object.fromEntries(own),
-        config: catalogue.latest,
-        addresses: reportedAddresses(addresses),
-        ...waitsFor === undefined ? {} : { waitsFor },
-        ...lost.size === 0 ? {} : { lost: [...lost] },
-        ...one === undefined ? {} : { controller: yield* one.status }
-      }
-    })
+    const status = Effect.map(shardedStatus(own), (found) => ({ ...found, addresses: reportedAddresses(addresses) }))
 
     const latest = Effect.suspend(() =>
       wishes()?.latest ?? Effect.succeed<Outcome>({ type: "notLeader", leader: null })
@@ -201,7 +201,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
     return Layer.mergeAll(
       groupRoute("members"),
       groupRoute("transfer"),
-      healthRoutes(status, diagnosis),
+      healthRoutes(status, shardedDiagnosis),
       metricsRoute(metrics),
       HttpRouter.add(
         "POST",

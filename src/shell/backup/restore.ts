@@ -5,23 +5,24 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { createHash } from "node:crypto"
-import * as fs from "node:fs"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
-import { fileNameIn, writeIdentity } from "../identity/IdentityFile.ts"
+import { writeIdentity } from "../identity/IdentityFile.ts"
 import { Blank, KnownOf, markLength } from "../identity/DiskIdentity.ts"
 import type { Folder } from "../identity/DiskIdentity.ts"
 import { qualifiedName } from "../machineName.ts"
 import { StorageError } from "../Storage.ts"
 import { begin, finish } from "../storage/Checkpoint.ts"
-import { claim } from "../storage/Claim.ts"
-import { diskFailure, realDisk, replaceFile } from "../storage/Disk.ts"
+import { diskFailure, replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
 import { newFile } from "../storage/FileLog.ts"
+import { Files } from "../storage/Files.ts"
+import type { Directory } from "../storage/Files.ts"
 import { advance, blank } from "../storage/Image.ts"
 import { inParts, pieceParts } from "../storage/Records.ts"
 import { openSqlite, StoreFault } from "../storage/SqliteStore.ts"
+import { defaultGroup } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { storedPieces } from "./BackupFile.ts"
 import type { BackupMetadata, Pieces } from "./BackupFile.ts"
@@ -31,8 +32,7 @@ import { restoredRecord } from "./firstStart.ts"
 import type { LogStart } from "./firstStart.ts"
 
 export interface RestoreOptions {
-  /** The path of a verified backup, and its metadata. */
-  readonly file: string
+  /** The metadata of a verified backup. */
   readonly about: BackupMetadata
   readonly cluster: Pick<ClusterFile, "cluster" | "storage"> & {
     readonly servers: ReadonlyArray<ServerId>
@@ -67,7 +67,7 @@ const identityFor = (options: RestoreOptions): Folder => {
 }
 
 /** The data of one log. */
-export interface RestoredLog extends LogStart {
+interface RestoredLog extends LogStart {
   readonly pieces: Pieces
 }
 
@@ -77,7 +77,7 @@ interface Part extends RestoredLog {
 }
 
 /** Writes a restored log in the format of the `file` storage. */
-export const restoreFiles = Effect.fnUntraced(function*(
+const restoreFiles = Effect.fnUntraced(function*(
   disk: Disk,
   log: RestoredLog
 ): Effect.fn.Return<void, StorageError, Scope.Scope> {
@@ -115,22 +115,24 @@ export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
 const fsckDirectory = "lost+found"
 
 /** Locks the directory, and writes the data into it. */
-const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
+const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Directory, StorageError, Scope.Scope> {
+  const { claim, open } = yield* Files
   yield* claim(part.folder, () => false)
-  const disk = yield* realDisk(part.folder)
-  yield* part.storage === "file" ? restoreFiles(disk, part) : makeDatabase(part)
-  return disk
+  const directory = yield* open(part.folder)
+  yield* part.storage === "file" ? restoreFiles(directory.disk, part) : makeDatabase(part)
+  return directory
 })
 
 /**
- * Creates one server's data directory. The directory gets its owner only once all of its content is durable, so a
+ * Creates one server's data directory from these states. The directory gets its owner only once all of its content is durable, so a
  * directory left incomplete by a crash is rejected.
  */
-export const restore = Effect.fnUntraced(
-  function*(options: RestoreOptions): Effect.fn.Return<void, StorageError, Scope.Scope> {
-    const { about, cluster: { cluster, groups, servers, storage }, file, folder, id } = options
+export const restoreCut = Effect.fnUntraced(
+  function*(options: RestoreOptions, cut: Cut): Effect.fn.Return<void, StorageError, Scope.Scope> {
+    const { about, cluster: { cluster, groups, servers, storage }, folder, id } = options
+    const files = yield* Files
     const found = yield* Effect.try({
-      try: () => fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => name !== fsckDirectory) : [],
+      try: () => files.exists(folder) ? files.list(folder).filter((name) => name !== fsckDirectory) : [],
       catch: (cause) => diskFailure(folder, "list", cause)
     })
     if (found.length > 0) {
@@ -141,27 +143,26 @@ export const restore = Effect.fnUntraced(
       })
     }
     if (groups === undefined) {
-      const disk = yield* writeDirectory({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
+      const { disk, fileName } = yield* writeDirectory({ ...cut.get(defaultGroup)!, folder, storage, members: servers })
       const owner = { cluster: qualifiedName(cluster, about.machine), id }
-      return yield* writeIdentity(disk, fileNameIn(folder), owner, identityFor(options))
+      return yield* writeIdentity(disk, fileName, owner, identityFor(options))
     }
-    yield* claim(folder, () => false)
-    const cut = cutIn(file, about)
-    const written: Array<readonly [GroupId, string, Disk]> = []
+    yield* files.claim(folder, () => false)
+    const written: Array<readonly [GroupId, Directory]> = []
     for (const [group, members] of groups) {
       if (!members.includes(id)) continue
       const groupDirectory = path.join(folder, "groups", group)
       const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
       written.push([
         group,
-        groupDirectory,
         yield* writeDirectory({ ...taken, folder: groupDirectory, storage, members })
       ])
     }
     // The top directory records the disk identity, and each group's directory records its owner.
-    yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, identityFor(options))
-    for (const [group, groupDirectory, disk] of written) {
-      yield* writeIdentity(disk, fileNameIn(groupDirectory), {
+    const top = yield* files.open(folder)
+    yield* writeIdentity(top.disk, top.fileName, {}, identityFor(options))
+    for (const [group, { disk, fileName }] of written) {
+      yield* writeIdentity(disk, fileName, {
         cluster,
         id,
         group,
@@ -170,3 +171,11 @@ export const restore = Effect.fnUntraced(
     }
   }
 )
+
+/** `restoreCut` with the states in a verified backup file. */
+export const restore = (options: RestoreOptions & { readonly file: string }): ReturnType<typeof restoreCut> =>
+  Effect.suspend(() => {
+    const { about, cluster, file } = options
+    const whole = { ...about, pieces: storedPieces(file) }
+    return restoreCut(options, cluster.groups === undefined ? new Map([[defaultGroup, whole]]) : cutIn(file, about))
+  })

@@ -4,10 +4,10 @@
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import * as fs from "node:fs"
 import * as path from "node:path"
 import { StorageError } from "../Storage.ts"
-import { type Disk, diskFailure, replaceFile } from "../storage/Disk.ts"
+import { type Disk, replaceFile } from "../storage/Disk.ts"
+import type { FileName } from "../storage/Files.ts"
 import { Blank } from "./DiskIdentity.ts"
 import type { Folder } from "./DiskIdentity.ts"
 
@@ -50,19 +50,6 @@ export interface Found {
   /** Absent if only older versions have used the directory. */
   readonly folder?: Folder
 }
-
-/** Returns a text that distinguishes a file from its copies, even from a copy with the same name. */
-export type FileName = (name: string) => Effect.Effect<string, StorageError>
-
-/** The `FileName` of a real directory: the inode number, which may be reused, and the birth time, which is not. */
-export const fileNameIn = (folder: string): FileName => (name) =>
-  Effect.try({
-    try: () => {
-      const { birthtimeNs, ino } = fs.statSync(path.join(folder, name), { bigint: true })
-      return `${ino} ${birthtimeNs}`
-    },
-    catch: (cause) => diskFailure(path.join(folder, name), "read", cause)
-  })
 
 /** Returns `undefined` if the file is absent. Fails with `corrupt` if it is not an identity file. */
 export const readIdentity = Effect.fnUntraced(

@@ -12,10 +12,11 @@ import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { StorageError } from "../Storage.ts"
 import { replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
+import type { FileName } from "../storage/Files.ts"
 import { defaultGroup } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
-import type { FileName, Owned } from "./IdentityFile.ts"
+import type { Owned } from "./IdentityFile.ts"
 import {
   Begin,
   Blank,

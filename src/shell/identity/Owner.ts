@@ -7,9 +7,9 @@ import type { ServerId } from "../../raft/Server.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
+import type { FileName } from "../storage/Files.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
-import type { FileName } from "./IdentityFile.ts"
 import { machineText, namesIn, noCluster } from "../machineName.ts"
 
 export interface Owner {

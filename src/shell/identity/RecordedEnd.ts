@@ -6,10 +6,10 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
+import type { FileName } from "../storage/Files.ts"
 import { IsOutdated, RecordEnd } from "./DiskIdentity.ts"
 import type { Folder } from "./DiskIdentity.ts"
 import { readIdentity } from "./IdentityFile.ts"
-import type { FileName } from "./IdentityFile.ts"
 
 export type Log = Pick<Storage["Service"], "end" | "newSegment">
 

@@ -4,8 +4,7 @@ import * as Layer from "effect/Layer"
 import type { ServerId } from "../../raft/Server.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
-import { realDisk } from "../storage/Disk.ts"
-import { fileNameIn } from "./IdentityFile.ts"
+import { openDirectory } from "../storage/Files.ts"
 import { keep } from "./IdentityStore.ts"
 import { Admission } from "./IdentityService.ts"
 
@@ -24,6 +23,7 @@ export const layerStanding = (
       // The storage is already open, so this process has exclusive access to the directory.
       const storage = yield* Storage
       const hasData = (yield* storage.load) !== undefined
-      return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData, log: storage })
+      const { disk, fileName } = yield* openDirectory(directory)
+      return yield* keep(disk, fileName, { id, first, hasData, log: storage })
     })
   )

@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { defaultMaxClients } from "../resp/RespServer.ts"
 import { maxGroupsPerProcess } from "../Sharding.ts"
-import { segmentLength } from "../storage/FileLog.ts"
+import { usualSliceSizes } from "../SliceSizes.ts"
 
 /** The maximum numbers of connections. */
 export interface DescriptorBudget {
@@ -37,7 +37,7 @@ export const reservedDescriptors = ({ addresses, configuration, sharing }: Clust
   const logs = sharing === undefined ? 1 : maxGroupsPerProcess(sharing) + 1
   const logBytes = maxRaftStateBytes < 0 ? Infinity : Math.max(maxRaftStateBytes, snapshotRatio * maxStateBytes)
   // A segment stays open until a snapshot replaces it.
-  const segments = logs * Math.ceil(logBytes / segmentLength)
+  const segments = logs * Math.ceil(logBytes / usualSliceSizes.segmentBytes)
   // Servers and groups can be added at run time. Under a low limit, the longest possible log would leave no room at
   // all.
   const forGrowth = Math.min(segments + limit / 16, limit / 4)

@@ -48,6 +48,28 @@ export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<
   return group === undefined ? problems : problems.map((one) => ({ ...one, text: `group ${group}: ${one.text}` }))
 }
 
+/** What a server's status means for its health. */
+export interface Diagnosis<Status> {
+  /** The problems of the server's replicas. */
+  readonly problems: (status: Status) => ReadonlyArray<Problem>
+  /** Why the server lacks a leader or its data. Only `/health` states it, because the status has fields for it. */
+  readonly outage: (status: Status) => string | undefined
+}
+
+export const unshardedDiagnosis: Diagnosis<ReplicaStatus> = {
+  problems: replicaProblems,
+  outage: ({ leader }) => leader === null ? "no leader" : undefined
+}
+
+export const outageOf = <Status>({ outage }: Diagnosis<Status>, status: Status): ReadonlyArray<Problem> => {
+  const reason = outage(status)
+  return reason === undefined ? [] : [error(reason)]
+}
+
+/** Whether `/health` replies 200 for this status, unless the process has a problem of its own. */
+export const isHealthy = <Status>(diagnosis: Diagnosis<Status>, status: Status): boolean =>
+  canServe([...outageOf(diagnosis, status), ...diagnosis.problems(status)])
+
 /** The response of `/health`. Its first line is `ok`, or the first error. */
 export const healthOf = (problems: ReadonlyArray<Problem>): { readonly status: number; readonly text: string } => {
   const { error: errors = [], warning: warnings = [] } = Object.groupBy(problems, ({ severity }) => severity)

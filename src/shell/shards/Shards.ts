@@ -32,7 +32,7 @@ export interface ShardsOptions {
   /** This server's id, for membership gossip. */
   readonly id?: ServerId
   /** The chunk size for migrations (`MigrationDriverOptions`). */
-  readonly pieceSize?: number
+  readonly pieceSize?: number | undefined
   /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
   readonly converts?: () => boolean
   /** Whether these servers know group identities. Absent: all do. */

@@ -8,7 +8,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { OnDivergence } from "../digests/DivergenceError.ts"
 import type { Owner } from "../identity/Owner.ts"
 import type { Storage, StorageError } from "../Storage.ts"
-import { recordDivergence, refuseDiverged } from "../storage/divergenceFile.ts"
+import { divergenceRecorder, refuseDiverged } from "../storage/divergenceFile.ts"
 import { layerFile } from "../storage/FileLog.ts"
 import { layerSqlite } from "../storage/Sqlite.ts"
 import { defaultGroup } from "../Transport.ts"
@@ -43,6 +43,6 @@ export const layerData = (
   ).pipe(
     Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory)),
     Layer.provide(Layer.effectDiscard(refuseDiverged(groupDirectory))),
-    Layer.merge(Layer.succeed(OnDivergence, ({ message }) => recordDivergence(groupDirectory, message)))
+    Layer.merge(Layer.effect(OnDivergence, divergenceRecorder(groupDirectory)))
   )
 }

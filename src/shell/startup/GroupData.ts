@@ -6,13 +6,11 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
-import * as fs from "node:fs"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
-import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
-import type { FileName } from "../identity/IdentityFile.ts"
+import { readIdentity } from "../identity/IdentityFile.ts"
 import { keep } from "../identity/IdentityStore.ts"
 import { checkOwner } from "../identity/Owner.ts"
 import { controllerName } from "../GroupMembership.ts"
@@ -21,27 +19,21 @@ import { groupsOf } from "../Sharding.ts"
 import type { Sharding } from "../Sharding.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
-import { claim } from "../storage/Claim.ts"
-import { diskFailure, realDisk } from "../storage/Disk.ts"
-import type { Disk } from "../storage/Disk.ts"
+import { diskFailure } from "../storage/Disk.ts"
+import { Files } from "../storage/Files.ts"
+import type { Directory } from "../storage/Files.ts"
 import { isGroupId } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { folderOf, layerData } from "./DataDirectory.ts"
 import { isFor } from "./Identity.ts"
 
-/** A directory, and the function that distinguishes its files from copies. */
-interface Folder {
-  readonly disk: Disk
-  readonly fileName: FileName
-}
-
 /** A server's directory and storage for one group. */
-export interface GroupFolder extends Folder {
+export interface GroupFolder extends Directory {
   readonly storage: Context.Context<Storage>
 }
 
-/** A server's data directory, real or simulated. */
-export interface ServerFolder extends Folder {
+/** A server's data directory. */
+export interface ServerFolder extends Directory {
   /** The groups that have a subdirectory. */
   readonly groups: Effect.Effect<ReadonlyArray<GroupId>, StorageError>
   /** Moves all group directories out of the way, because their data belongs to this earlier disk. */
@@ -50,7 +42,7 @@ export interface ServerFolder extends Folder {
   readonly open: (group: GroupId) => Effect.Effect<GroupFolder, StorageError, Scope.Scope>
 }
 
-/** Opens a real data directory, with exclusive access until the scope closes. */
+/** Opens a data directory, with exclusive access until the scope closes. */
 export const openFolder = Effect.fnUntraced(function*(
   { file: { cluster, sharing, storage }, folder, id }: {
     readonly file: Pick<ClusterFile, "cluster" | "sharing" | "storage">
@@ -58,33 +50,32 @@ export const openFolder = Effect.fnUntraced(function*(
     readonly id: ServerId
   }
 ): Effect.fn.Return<ServerFolder, StorageError, Scope.Scope> {
+  const files = yield* Files
   yield* isFor(folder, "several")
-  yield* claim(folder, () => false)
+  yield* files.claim(folder, () => false)
   const groupsDirectory = path.join(folder, "groups")
   const groups = Effect.sync(() =>
-    fs.existsSync(groupsDirectory) ? fs.readdirSync(groupsDirectory).filter(isGroupId) : []
+    files.exists(groupsDirectory) ? files.list(groupsDirectory).filter(isGroupId) : []
   )
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
   // This check precedes the creation of any group's directory: a wrong owner would block the right server's start.
   for (const group of yield* groups) {
-    const own = folderOf(folder, group)
-    yield* checkOwner(yield* realDisk(own), fileNameIn(own), { ...owner, group })
+    const { disk, fileName } = yield* files.open(folderOf(folder, group))
+    yield* checkOwner(disk, fileName, { ...owner, group })
   }
   return {
-    disk: yield* realDisk(folder),
-    fileName: fileNameIn(folder),
+    ...yield* files.open(folder),
     groups,
     setAside: (earlier) =>
       Effect.try({
         try: () => {
-          if (fs.existsSync(groupsDirectory)) fs.renameSync(groupsDirectory, path.join(folder, `groups-of-${earlier}`))
+          if (files.exists(groupsDirectory)) files.rename(groupsDirectory, path.join(folder, `groups-of-${earlier}`))
         },
         catch: (cause) => diskFailure(groupsDirectory, "rename", cause)
       }),
     open: Effect.fnUntraced(function*(group) {
-      const own = folderOf(folder, group)
       const data = yield* Layer.build(layerData({ ...owner, folder, storage, group }))
-      return { disk: yield* realDisk(own), fileName: fileNameIn(own), storage: data }
+      return { ...yield* files.open(folderOf(folder, group)), storage: data }
     })
   }
 })

@@ -1,4 +1,5 @@
 /** One Raft group of a process. The group shares the process's connections and has its own storage. */
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Machine } from "../../raft/Machine.ts"
@@ -18,6 +19,18 @@ export interface Heeded {
   readonly index: Index
   readonly committed: boolean
 }
+
+/** Receives each replica that starts, and returns the replica that the server uses. */
+export type Inspector = <State, Request, Reply, Gauges extends string>(
+  group: GroupId,
+  replica: RunningReplica<State, Request, Reply, Gauges>,
+  machine: Machine<State, Request, Reply, Gauges>
+) => Effect.Effect<RunningReplica<State, Request, Reply, Gauges>, never, Scope.Scope>
+
+/** A simulation watches its servers' replicas through this function. */
+export const InspectReplica = Context.Reference<Inspector>("lockstep/shell/InspectReplica", {
+  defaultValue: () => (_, replica) => Effect.succeed(replica)
+})
 
 /** Tells the budget how much heap the replica needs, until the scope closes. */
 const reportHeap = (
@@ -59,4 +72,7 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
             transport.goBy?.(configuration, index, committed, term) ?? Effect.void
           )
       })
-  ).pipe(Effect.tap(({ status }) => reportHeap(status)))
+  ).pipe(
+    Effect.tap(({ status }) => reportHeap(status)),
+    Effect.flatMap((replica) => InspectReplica.use((inspect) => inspect(group, replica, machine)))
+  )

@@ -15,6 +15,7 @@ import type { Sharding } from "../Sharding.ts"
 import { recoverTransactions } from "../shards/TransactionRecovery.ts"
 import type { Support } from "../shards/TenureClaims.ts"
 import { serveShards } from "../shards/Shards.ts"
+import { SliceSizes } from "../SliceSizes.ts"
 import { StorageError } from "../Storage.ts"
 import { Mail, SharedTransport } from "../Transport.ts"
 import { routeByGroup } from "../transport/GroupControl.ts"
@@ -42,6 +43,11 @@ export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsO
   /** The data directory, which is created if necessary. */
   readonly folder: string
 }
+
+/** Whether the server may convert shards to intents. A simulation says no, to run the protocol of earlier versions. */
+export const MayConvert = Context.Reference<() => boolean>("lockstep/shell/MayConvert", {
+  defaultValue: () => () => true
+})
 
 const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) =>
   Effect.gen(function*() {
@@ -73,11 +79,12 @@ const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) =>
       })
     )
     const peers = Context.get(connections, TransportCounts)
-    const converts = (): boolean => !isLacking(Effect.runSync(peers), "intents")
+    const [mayConvert, { shardChunk }] = [yield* MayConvert, yield* SliceSizes]
+    const converts = (): boolean => mayConvert() && !isLacking(Effect.runSync(peers), "intents")
     const support = (servers: ReadonlyArray<ServerId>): Support =>
       supportOf(Effect.runSync(peers), "identity", servers.filter((j) => j !== id))
     const shards = yield* Effect.provideContext(
-      serveShards({ sharing: roster, roster, id, converts, support }),
+      serveShards({ sharing: roster, roster, id, converts, support, pieceSize: shardChunk }),
       transport
     )
     const own = yield* hostGroups(options, { data, roster, shards, transport })
@@ -97,7 +104,7 @@ const refusedAsSharded: Changed = {
 }
 
 /** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
-export const layerReplica = Layer.effect(
+const layerReplica = Layer.effect(
   Replica,
   ShardedGroups.use(({ controller, failed, groups, id, removed }) => {
     const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
@@ -125,7 +132,7 @@ export const layerReplica = Layer.effect(
   })
 )
 
-export const layerFront = Layer.effect(
+const layerFront = Layer.effect(
   Frontend,
   Effect.gen(function*() {
     const { id, shards: { router }, sharing } = yield* ShardedGroups
@@ -144,7 +151,7 @@ export const layerFront = Layer.effect(
   })
 )
 
-export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
+const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
   const { shards } = yield* ShardedGroups
   yield* recoverTransactions(shards.router, yield* Gateway)
 }))

@@ -12,8 +12,9 @@ import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import * as path from "node:path"
 import { Storage, StorageError, type StorageRecord } from "../Storage.ts"
-import { claim } from "./Claim.ts"
-import { type Disk, realDisk, replaceFile } from "./Disk.ts"
+import { SliceSizes } from "../SliceSizes.ts"
+import { Files } from "./Files.ts"
+import { type Disk, replaceFile } from "./Disk.ts"
 import { begin, type Begun, finish, readCheckpoint, writeFrame } from "./Checkpoint.ts"
 import {
   changingVersion,
@@ -32,17 +33,16 @@ import { advance, blank, type Image, isChanging } from "./Image.ts"
 import { packRecords, pieceParts, recordsIn } from "./Records.ts"
 import { Staging } from "./SnapshotStaging.ts"
 
-/** A segment that has grown this long, in bytes, is the last but one. */
-export const segmentLength = 16 * 2 ** 20
 /** What a segment grows by for frames to come. More would hold up the frame that it grows with. */
 const room = new Uint8Array(2 ** 16)
 
 /** Storage in a folder of its own. Fails with `locked`, `foreign`, `corrupt` or `failed`. */
 export const layerFile = (folder: string) =>
-  Layer.effect(Storage, claim(folder, (name) => name.endsWith(".sqlite")).pipe(
-    Effect.andThen(realDisk(folder)),
-    Effect.flatMap((disk) => fileLog(disk, segmentLength))
-  ))
+  Layer.effect(Storage, Effect.gen(function*() {
+    const [{ claim, open }, { segmentBytes }] = [yield* Files, yield* SliceSizes]
+    yield* claim(folder, (name) => name.endsWith(".sqlite"))
+    return yield* fileLog((yield* open(folder)).disk, segmentBytes)
+  }))
 
 /** Storage on any disk, which must be ours alone. */
 export const fileLog = (disk: Disk, longest: number): Effect.Effect<Storage["Service"], StorageError, Scope.Scope> =>

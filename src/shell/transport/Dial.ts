@@ -11,9 +11,10 @@ import * as net from "node:net"
 import * as tls from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
 import { Budget } from "../Budget.ts"
+import { SliceSizes } from "../SliceSizes.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import type { Extension, Parcel } from "../Transport.ts"
-import { SendQueue } from "./SendQueue.ts"
+import { SendQueue, sendLimitsOf } from "./SendQueue.ts"
 import { frame, FrameSplitter } from "./Frames.ts"
 import { decodeAnswer, encodeHello, type Hello, longestHello, silenceLimit, type Welcome } from "./Handshake.ts"
 import { isPriorityFrame } from "./PriorityFrames.ts"
@@ -78,7 +79,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
   const departures = new SendQueue((bytes) =>
-    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`), yield* Budget)
+    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`), yield* Budget, sendLimitsOf(yield* SliceSizes))
   const arriving = Buffer.alloc(longestHello)
   let connections = 0
   /** Once it is welcome. */

@@ -7,10 +7,8 @@
  * The concatenated bytes of all fragments are the frame. Flow control: the receiver acknowledges each fragment, and the
  * number of fragments in flight is limited. This limit bounds the data ahead of other frames, in any buffer.
  */
+import { usualSliceSizes } from "../SliceSizes.ts"
 import { FrameSplitter, headerOf, longestFrame } from "./Frames.ts"
-
-/** The number of frame bytes in a fragment: the size of one socket read. */
-export const fragmentBytes = 2 ** 16
 
 /** The maximum number of fragments in flight: 1 MiB, which takes 0.1 s on a link of 10 MB/s. */
 export const maxFragmentsInFlight = 16
@@ -25,7 +23,7 @@ export class Fragmenter {
   #isFirst = false
   #bodyBytes = 0
 
-  constructor(length = fragmentBytes) {
+  constructor(length = usualSliceSizes.fragmentBytes) {
     this.#length = length
   }
 

@@ -11,10 +11,12 @@
 import type { Writable } from "node:stream"
 import type { Message } from "../../raft/Message.ts"
 import { ByteBudget } from "../Budget.ts"
-import { defaultGroup, large, weight } from "../Transport.ts"
+import { usualSliceSizes } from "../SliceSizes.ts"
+import type { SliceSizes } from "../SliceSizes.ts"
+import { defaultGroup, weight } from "../Transport.ts"
 import type { Extension, GroupId, Parcel } from "../Transport.ts"
 import { encodeControlFrame } from "./ControlFrames.ts"
-import { fragmentBytes, Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
+import { Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
 import { frame, longestFrame } from "./Frames.ts"
 import { Lane } from "./Lane.ts"
 import { encodeParcels, parcelsToOlder } from "./Parcels.ts"
@@ -33,13 +35,15 @@ export interface SendLimits {
   readonly fragment: number
 }
 
-export const sendLimits: SendLimits = {
+export const sendLimitsOf = ({ fragmentBytes, largeMessageBytes }: SliceSizes): SendLimits => ({
   lane: 32 * 2 ** 20,
   replies: 2 ** 20,
   disconnected: 2 ** 14,
-  large,
+  large: largeMessageBytes,
   fragment: fragmentBytes
-}
+})
+
+export const sendLimits: SendLimits = sendLimitsOf(usualSliceSizes)
 
 export type Sink = Pick<Writable, "cork" | "uncork" | "write" | "writableLength" | "writableNeedDrain">
 

@@ -6,9 +6,9 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
+import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
-import { randomUUID } from "node:crypto"
 import type { ServerId } from "../../raft/Server.ts"
 import { addressOf, exposure, textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
@@ -95,7 +95,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     configuration,
     ...agreement === undefined ? {} : { agreement: roster !== undefined ? lastingIn(roster, agreement) : peers.voters === undefined ? agreement : lasting }
   })
-  const incarnation = randomUUID()
+  const incarnation = (yield* Effect.all([Random.nextInt, Random.nextInt])).map((n) => Math.abs(n).toString(36)).join("-")
   const helloTo = (dest: ServerId) => (): Hello => ({
     ...self(),
     version: protocolVersion,

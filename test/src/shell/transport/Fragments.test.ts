@@ -2,7 +2,10 @@
 // duplicated and reordered, as in the nemesis.
 import { describe, expect, test } from "vitest"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { Fragmenter, isFragment, Reassembler, fragmentBytes } from "../../../../src/shell/transport/Fragments.ts"
+import { Fragmenter, isFragment, Reassembler } from "../../../../src/shell/transport/Fragments.ts"
+import { usualSliceSizes } from "../../../../src/shell/SliceSizes.ts"
+
+const { fragmentBytes } = usualSliceSizes
 
 /** The parts of all these bodies, as a receiver has them. */
 const cut = (...bodies: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {

@@ -10,10 +10,12 @@ import { ByteBudget } from "../../../../src/shell/Budget.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { largestWindow } from "../../../../src/shell/Configuration.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { fragmentBytes } from "../../../../src/shell/transport/Fragments.ts"
+import { usualSliceSizes } from "../../../../src/shell/SliceSizes.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
 import { append, vote } from "./transports.ts"
+
+const { fragmentBytes } = usualSliceSizes
 
 const mebibyte = 2 ** 20
 const range = (length: number): ReadonlyArray<number> => Array.from({ length }, (_, n) => n + 1)
