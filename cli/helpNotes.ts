@@ -352,7 +352,10 @@ docs/run/backup.md has the exit codes, and the recovery from a loss of quorum.`,
   "admin join": rebalancing,
   "admin leave": rebalancing,
   "admin move": rebalancing,
-  "admin add": membership,
+  "admin add": `
+With new addresses for a member, the command changes only those. To move a learner, pass --learner.
+Without it, a second run promotes the learner.
+${membership}`,
   "admin promote": membership,
   "admin remove": `
 Several servers are removed in one change.${membership}`,
