@@ -119,6 +119,14 @@ test("wholly read requests run side by side while replies fill the budget, and r
   budget.release(2 * limit)
 })
 
+test("open transactions leave half of the reserve to other wholly read requests", async () => {
+  const { connect, open } = start()
+  await open()
+  upload(connect(), set(limit))
+  for (let n = 0; n < 10; n++) connect(`MULTI\r\n${set(10_000)}`)
+  expect(await connect().hear(set(15_000))).toBe("+OK\r\n")
+})
+
 test("a request leaves the queue when its last packet is read", async () => {
   const { connect, open } = start()
   await open()
