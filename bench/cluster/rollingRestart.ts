@@ -50,6 +50,9 @@ export interface Measured {
   readonly program: string
   readonly steadyWritesPerSecond: number
   readonly steadyLongestGapMs: number
+  /** The terms that began while the keys were first written, and under the steady load. */
+  readonly fillElections: number
+  readonly steadyElections: number
   readonly restarts: ReadonlyArray<Restart>
   readonly longestGapMs: number
 }
@@ -72,6 +75,9 @@ const get = ({ http }: Server, path: string): Effect.Effect<Response, unknown> =
 
 const statusOf = (server: Server): Effect.Effect<Status, unknown> =>
   Effect.flatMap(get(server, "/status"), (response) => Effect.tryPromise(() => response.json() as Promise<Status>))
+
+const termOf = (servers: ReadonlyArray<Server>): Effect.Effect<number, unknown> =>
+  Effect.map(Effect.forEach(servers, statusOf), (statuses) => Math.max(...statuses.map(({ term }) => term)))
 
 const untilHealthy = Effect.fnUntraced(function*(server: Server) {
   while (!(yield* Effect.match(get(server, "/health"), { onSuccess: ({ ok }) => ok, onFailure: () => false }))) {
@@ -123,13 +129,16 @@ export const measure = (lockstep: string, { keys, seconds }: Plan): Effect.Effec
     const servers = yield* startCluster(lockstep)
     const ports = servers.map((server) => server.clients)
     progress(`${lockstep}: writes ${grouped(keys)} keys`)
+    const firstTerm = yield* termOf(servers)
     yield* fill(ports, keys)
+    const fillElections = (yield* termOf(servers)) - firstTerm
 
     progress(`${lockstep}: steady load`)
     const writers = yield* SteadyWriters.start(ports, keys, clients)
     yield* Effect.sleep(1000 * seconds)
     const steadyWritesPerSecond = writers.writes / seconds
     const steadyLongestGapMs = yield* writers.takeLongestGapMs
+    const steadyElections = (yield* termOf(servers)) - firstTerm - fillElections
 
     const roles = (yield* Effect.forEach(servers, statusOf)).map(({ role }) => role)
     const order = servers.filter((_, n) => roles[n] !== "leader")
@@ -140,7 +149,8 @@ export const measure = (lockstep: string, { keys, seconds }: Plan): Effect.Effec
       restarts.push({ ...times, longestGapMs: yield* writers.takeLongestGapMs })
     }
     const longestGapMs = Math.max(...restarts.map((one) => one.longestGapMs))
-    return { program: lockstep, steadyWritesPerSecond, steadyLongestGapMs, restarts, longestGapMs }
+    const elections = { fillElections, steadyElections }
+    return { program: lockstep, steadyWritesPerSecond, steadyLongestGapMs, ...elections, restarts, longestGapMs }
   }).pipe(
     Effect.timeoutOrElse({
       duration: 1000 * (timeoutSeconds + seconds),
@@ -151,12 +161,16 @@ export const measure = (lockstep: string, { keys, seconds }: Plan): Effect.Effec
 
 const inSeconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`
 
-const textOf = ({ longestGapMs, program, restarts, steadyLongestGapMs, steadyWritesPerSecond }: Measured): string =>
+const textOf = (
+  { fillElections, longestGapMs, program, restarts, steadyElections, steadyLongestGapMs, steadyWritesPerSecond }:
+    Measured
+): string =>
   [
     program,
     `steady load: ${grouped(Math.round(steadyWritesPerSecond))} writes/s, at most ${
       inSeconds(steadyLongestGapMs)
     } apart`,
+    `elections: ${fillElections} while the keys were first written, ${steadyElections} under the steady load`,
     table(
       ["server", "role", "stop", "start until healthy", "entries behind then", "longest without a write"],
       restarts.map((one) => [
