@@ -24,8 +24,9 @@ export const usualSliceSizes: SliceSizes = {
   largeMessageBytes: 2 ** 18,
   // The size of one socket read.
   fragmentBytes: 2 ** 16,
-  // Each of these two takes a few milliseconds.
+  // V8's garbage collector copies shorter strings while they are young.
   snapshotChunk: 2 ** 17,
+  // A few milliseconds of work.
   expiriesPerTurn: 4096
 }
 

@@ -80,22 +80,26 @@ const statusOf = (
   }
 }
 
-export const shardedStatus = Effect.fnUntraced(function*({ controller, groups, id, lost, shards: { catalogue, handovers }, waitingFor }: ShardedGroups["Service"]): Effect.fn.Return<ShardedStatus> {
-      const own = yield* Effect.forEach(
-        groups,
-        ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
-      )
-      const waitsFor = yield* waitingFor
-      const one = controller()
-      return {
-        id,
-        groups: Object.fromEntries(own),
-        config: catalogue.latest,
-        ...waitsFor === undefined ? {} : { waitsFor },
-        ...lost.size === 0 ? {} : { lost: [...lost] },
-        ...one === undefined ? {} : { controller: yield* one.status }
-      }
-    })
+export const shardedStatus = Effect.fnUntraced(
+  function*(
+    { controller, groups, id, lost, shards: { catalogue, handovers }, waitingFor }: ShardedGroups["Service"]
+  ): Effect.fn.Return<ShardedStatus> {
+    const own = yield* Effect.forEach(
+      groups,
+      ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
+    )
+    const waitsFor = yield* waitingFor
+    const one = controller()
+    return {
+      id,
+      groups: Object.fromEntries(own),
+      config: catalogue.latest,
+      ...waitsFor === undefined ? {} : { waitsFor },
+      ...lost.size === 0 ? {} : { lost: [...lost] },
+      ...one === undefined ? {} : { controller: yield* one.status }
+    }
+  }
+)
 
 const replicasIn = (
   { controller, groups }: ShardedStatus

@@ -5,9 +5,7 @@
  */
 import type { Machine, Swept } from "../../raft/Machine.ts"
 import type { Entry, Index } from "../../raft/Server.ts"
-
-/** The maximum number of keys in a slice, and the number after which a turn ends: a few milliseconds of work. */
-export const keysPerTurn = 4096
+import { usualSliceSizes } from "../SliceSizes.ts"
 
 interface Sweep<State> {
   /** The index of the entry. */
@@ -18,16 +16,22 @@ interface Sweep<State> {
 
 export class Sweeper<State, Request> {
   readonly #machine: Pick<Machine<State, Request, unknown>, "apply" | "expiry">
+  /** The maximum number of keys in a slice, and the number after which a turn ends. */
+  readonly #keysPerTurn: number
   #sweep: Sweep<State> | undefined
   #removed = 0
 
-  constructor(machine: Pick<Machine<State, Request, unknown>, "apply" | "expiry">) {
+  constructor(
+    machine: Pick<Machine<State, Request, unknown>, "apply" | "expiry">,
+    keysPerTurn: number = usualSliceSizes.expiriesPerTurn
+  ) {
+    this.#keysPerTurn = keysPerTurn
     this.#machine = machine
   }
 
   /** Whether this turn has removed its share of keys: the event loop runs before the next turn. */
   get isSpent(): boolean {
-    return this.#removed >= keysPerTurn
+    return this.#removed >= this.#keysPerTurn
   }
 
   beginTurn(): void {
@@ -40,7 +44,7 @@ export class Sweeper<State, Request> {
     if (expiry === undefined || entry.type !== "command") return state
     // The index differs too when a snapshot has overtaken a sweep.
     if (this.#sweep?.index !== index) {
-      const slices = expiry.sweep(state, entry, keysPerTurn, (other) => apply(other, index, entry).state)
+      const slices = expiry.sweep(state, entry, this.#keysPerTurn, (other) => apply(other, index, entry).state)
       this.#sweep = { index, slices, state }
     }
     const sweep = this.#sweep

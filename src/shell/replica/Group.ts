@@ -17,6 +17,7 @@ import { Budget } from "../Budget.ts"
 import type { ByteBudget } from "../Budget.ts"
 import { sendsWhileSaving } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
+import { SliceSizes } from "../SliceSizes.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { emptyWeight, Transport, weight } from "../Transport.ts"
@@ -153,7 +154,7 @@ export class Group {
     const steps = new Steps({ server, number, machine, timers: this.timers, held, sendWhileSaving, onInstalled })
     this.steps = steps
     this.clock = new MachineClock(clock, machine, steps.state)
-    this.sweeper = new Sweeper(machine)
+    this.sweeper = new Sweeper(machine, Context.get(context, SliceSizes).expiriesPerTurn)
     // A leader that runs ahead of its disk has counted only saved copies.
     const saved = (): Index =>
       held.mayRunAhead(steps.server) ? steps.server.commitIndex : lastIndex(held.saved.state.log)

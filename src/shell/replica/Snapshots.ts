@@ -10,6 +10,7 @@ import type { Machine } from "../../raft/Machine.ts"
 import type { Index, Server, ServerId, Snapshot } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Configuration } from "../Configuration.ts"
+import { SliceSizes } from "../SliceSizes.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
 import {
@@ -24,9 +25,6 @@ import {
 } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { PreparedReply } from "./Requests.ts"
-
-/** The characters in a snapshot chunk. V8's garbage collector copies shorter strings while they are young. */
-const chunkSize = 2 ** 17
 
 /** The pause after a snapshot that could not be encoded. */
 export const snapshotRetryMs = 10_000
@@ -158,10 +156,10 @@ export class Snapshots<State> {
         this.#started.closeUnsafe()
         const { index, state } = this.#source!
         const chunks: Array<string> = []
-        const clock = yield* Clock.Clock
+        const [clock, { snapshotChunk }] = [yield* Clock.Clock, yield* SliceSizes]
         try {
           let resumed = now(clock)
-          for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
+          for (const chunk of this.#machine.piecesOf(state, snapshotChunk)) {
             chunks.push(chunk)
             this.#encodingMs += now(clock) - resumed
             yield* Effect.yieldNow

@@ -54,9 +54,7 @@ export const openFolder = Effect.fnUntraced(function*(
   yield* isFor(folder, "several")
   yield* files.claim(folder, () => false)
   const groupsDirectory = path.join(folder, "groups")
-  const groups = Effect.sync(() =>
-    files.exists(groupsDirectory) ? files.list(groupsDirectory).filter(isGroupId) : []
-  )
+  const groups = Effect.sync(() => files.exists(groupsDirectory) ? files.list(groupsDirectory).filter(isGroupId) : [])
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
   // This check precedes the creation of any group's directory: a wrong owner would block the right server's start.
   for (const group of yield* groups) {

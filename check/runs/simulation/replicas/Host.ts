@@ -24,6 +24,9 @@ export class Host {
   /** When it stopped last, and for how long it has stood still before, by its own clock. */
   #since = 0
   #stoodStill = 0
+  /** The real time at which the work in progress ends, and what has arrived meanwhile. */
+  #busyUntil = 0
+  readonly #backlog: Array<() => void> = []
 
   constructor(simulator: Simulator, chance: Chance, ahead = 0, speed = 1) {
     this.#simulator = simulator
@@ -43,8 +46,30 @@ export class Host {
 
   /** Something comes to it from outside: a message, an interrupt of its clock. It waits while the machine stands still. */
   arrives(happen: () => void): void {
-    if (this.#held === undefined) this.#simulator.soon(happen)
-    else this.#held.push(happen)
+    if (this.#held !== undefined) this.#held.push(happen)
+    else if (this.busyMs === 0 && this.#backlog.length === 0) this.#simulator.soon(happen)
+    else if (this.#backlog.push(happen) === 1) this.#simulator.clock.after(this.busyMs, () => this.#catchUp())
+  }
+
+  /** One turn of the event loop takes all that has arrived. */
+  #catchUp(): void {
+    if (this.busyMs > 1e-6) return void this.#simulator.clock.after(this.busyMs, () => this.#catchUp())
+    this.#busyUntil = 0
+    for (const happen of this.#backlog.splice(0)) this.arrives(happen)
+  }
+
+  /** The running code takes this long. The machine's clock advances at once, and whatever arrives meanwhile waits. */
+  works(milliseconds: number): void {
+    this.#busyUntil = this.#simulator.now + this.busyMs + milliseconds
+  }
+
+  /** How far the running code is ahead of the simulation's time. */
+  get busyMs(): number {
+    return Math.max(0, this.#busyUntil - this.#simulator.now)
+  }
+
+  get isPaused(): boolean {
+    return this.#held !== undefined
   }
 
   /** A part of it that goes by no clock, such as its disk, takes so many milliseconds. */
@@ -79,15 +104,16 @@ export class Host {
 
   #effectClock(): Clock.Clock {
     const { clock } = this
-    const millis = () => clock.now + this.ahead
+    const now = () => clock.now + clock.speed * this.busyMs
+    const millis = () => now() + this.ahead
     const nanos = (ms: number) => BigInt(Math.round(1000 * ms)) * 1000n
     return {
       currentTimeMillisUnsafe: () => Math.floor(millis()),
       currentTimeMillis: Effect.sync(() => Math.floor(millis())),
       currentTimeNanosUnsafe: () => nanos(millis()),
       currentTimeNanos: Effect.sync(() => nanos(millis())),
-      monotonicTimeNanosUnsafe: () => nanos(clock.now),
-      monotonicTimeNanos: Effect.sync(() => nanos(clock.now)),
+      monotonicTimeNanosUnsafe: () => nanos(now()),
+      monotonicTimeNanos: Effect.sync(() => nanos(now())),
       sleep: (duration) => {
         const ms = Duration.toMillis(duration)
         if (ms === Infinity) return Effect.never
@@ -95,7 +121,7 @@ export class Host {
           // In whole microseconds, as the clock reads, and at least one: who finds that it is too early by a rounding, and
           // sleeps again, must come to an end.
           const milliseconds = Math.max(1, Math.ceil(1000 * ms)) / 1000
-          return Effect.sync(clock.after(milliseconds, () => this.arrives(() => resume(Effect.void))))
+          return Effect.sync(clock.after(milliseconds + clock.speed * this.busyMs, () => this.arrives(() => resume(Effect.void))))
         })
       }
     }

@@ -225,6 +225,15 @@ export abstract class Machines<Program extends Serving> {
     return this.#lives.has(id)
   }
 
+  hostOf(id: ServerId): Host {
+    return this.#hosts.get(id)!
+  }
+
+  /** The disk that the server has now. A crash replaces it. */
+  storedAt(id: ServerId): ForgetfulDisk {
+    return this.#disks.get(id)!
+  }
+
   /** Another disk with what the server's has now. */
   copyOfDisk(id: ServerId): ForgetfulDisk {
     return this.#disks.get(id)!.copy()
@@ -556,12 +565,16 @@ export abstract class Machines<Program extends Serving> {
       durable: (steps) =>
         whileItLasts(() => {
           observed.durable(id, steps)
-          if (life.crashesBeforeItSends !== undefined) {
-            this.#count("crashesBetweenSaveAndSend")
-            this.crash(machine, life.crashesBeforeItSends)
-          }
+          this.beforeSends(machine, life)
         })
     }
+  }
+
+  /** Steps are durable, and nothing of them has left yet. */
+  protected beforeSends(id: ServerId, life: Life<Program>): void {
+    if (life.crashesBeforeItSends === undefined) return
+    this.#count("crashesBetweenSaveAndSend")
+    this.crash(id, life.crashesBeforeItSends)
   }
 
   #storage(machine: ServerId, life: Life<Program>, { group, observed }: Membership) {

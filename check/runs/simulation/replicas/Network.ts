@@ -48,6 +48,11 @@ export class Network {
     this.#closed.add(`${from} ${to}`)
   }
 
+  /** Whether messages pass in both directions. */
+  connects(a: Address, b: Address): boolean {
+    return !this.#closed.has(`${a} ${b}`) && !this.#closed.has(`${b} ${a}`)
+  }
+
   /** All links are open. */
   heal(): void {
     this.#closed.clear()

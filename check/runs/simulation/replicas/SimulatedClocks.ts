@@ -83,6 +83,10 @@ export class MachineClock {
     return this.#shown + this.#speed * (this.#time.now - this.#since)
   }
 
+  get speed(): number {
+    return this.#speed
+  }
+
   /** What it has lived through: all that it shows but what it skipped. */
   get lived(): number {
     return this.now - this.#skipped

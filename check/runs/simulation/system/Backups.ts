@@ -1,23 +1,28 @@
 /** Backups by the served coordinator, and restores of them onto new disks. The history records both. */
 import * as Effect from "effect/Effect"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
+import type { MeasuredKV } from "../../../../src/kv/Machine.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
-import { takeCut, vacantGroup } from "../../../../src/shell/backup/BackupCoordinator.ts"
+import { takeCut } from "../../../../src/shell/backup/BackupCoordinator.ts"
 import type { Cut, CutServers } from "../../../../src/shell/backup/BackupCoordinator.ts"
 import type { ConsistentCuts, Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
-import { restoreFiles } from "../../../../src/shell/backup/restore.ts"
+import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
+import { restoreCut } from "../../../../src/shell/backup/restore.ts"
 import { mostUpToDate, salvage } from "../../../../src/shell/backup/salvage.ts"
 import type { LogEnd } from "../../../../src/shell/backup/salvage.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
+import { backupState } from "../../../../src/shell/replica/survivorState.ts"
 import { afterWholeLog } from "../../../../src/shell/startup/StoppedData.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
+import { Files } from "../../../../src/shell/storage/Files.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { folderOf } from "../replicas/SimulatedDisk.ts"
 import type { History, Outcome } from "./History.ts"
 import type { Words } from "./Model.ts"
-import { segmentBytes } from "./Server.ts"
+import { clusterName, smallSlices } from "./Server.ts"
+import { dataFolder, filesOn, folderOfLog } from "./SimulatedFiles.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Family } from "./Workload.ts"
 
@@ -104,7 +109,8 @@ export class Backups {
   /** The state after the whole log on the disk of a stopped server. */
   #readDisk(id: ServerId, log: string): Effect.Effect<Taken & LogEnd | undefined> {
     const world = this.#world
-    const loaded = Effect.flatMap(fileLog(folderOf(world.copyOfDisk(id), log), segmentBytes), ({ load }) => load)
+    const storage = fileLog(folderOf(world.copyOfDisk(id), folderOfLog(log)), smallSlices.segmentBytes)
+    const loaded = Effect.flatMap(storage, ({ load }) => load)
     return Effect.map(
       Effect.orDie(Effect.scoped(loaded)),
       (found) =>
@@ -116,8 +122,13 @@ export class Backups {
 
   /** The backup of a cluster without shards, by this server. */
   #takeWhole(id: ServerId | undefined, isSurvivor = false): Effect.Effect<Cut | string> {
-    const backup = id === undefined ? undefined : this.#world.program(id)?.unsharded?.backup
-    if (backup === undefined) return Effect.succeed("no server can take the backup")
+    const replica = id === undefined ? undefined : this.#world.program(id)?.replicaOf(defaultGroup)
+    if (replica === undefined) return Effect.succeed("no server can take the backup")
+    const backup = Effect.map(backupState(replica), ({ index, state, ...rest }) => ({
+      ...rest,
+      index: Math.max(index, 1),
+      pieces: piecesOf(mapMachine, state as MeasuredKV)
+    }))
     return Effect.match(Effect.timeout(this.#world.within(id!, backup), 10 * requestTimeoutMs), {
       onSuccess: (taken) =>
         taken.isUnconfirmed && !isSurvivor ? `no quorum confirms ${id}` : new Map([[defaultGroup, taken]]),
@@ -170,12 +181,13 @@ export class Backups {
     const backup = this.#all.at(-1)
     if (backup === undefined) return
     const disks = new Map(world.ids.map((id) => [id, new ForgetfulDisk()]))
-    for (const [log, members] of world.logs) {
-      const { index, pieces, term } = backup.cut.get(log) ?? vacantGroup(backup.cut, Number(log), world.shards)
-      const restored = { index, term, members, pieces }
-      for (const id of members) {
-        yield* Effect.orDie(Effect.scoped(restoreFiles(folderOf(disks.get(id)!, log), restored)))
-      }
+    const servers = [...new Set([...world.logs.values()].flat())].sort()
+    const about = { cluster: clusterName, index: 0, term: 0, date: `${backup.to}`, shards: world.shards }
+    const groups = world.sharing === undefined ? {} : { groups: world.logs }
+    const cluster = { cluster: clusterName, storage: "file", servers, ...groups } as const
+    for (const id of servers) {
+      const restored = restoreCut({ about, cluster, id, folder: dataFolder }, backup.cut)
+      yield* Effect.orDie(Effect.scoped(Effect.provideService(restored, Files, filesOn(disks.get(id)!))))
     }
     world.tell("adm", `restores the backup of ${backup.to.toFixed(0)}`)
     world.happens(backup.restores.push(world.now) === 1 ? "restores" : "restoresAgain")

@@ -36,6 +36,8 @@ export class Clients {
   readonly #workload: Workload
   readonly #chance: Chance
   #started = 0
+  /** How often all clients have died at once. */
+  #blackouts = 0
 
   constructor(world: SystemWorld, history: History, workload: Workload, chance: Chance) {
     this.#world = world
@@ -45,15 +47,24 @@ export class Clients {
   }
 
   /** Runs a program in a new process. `kill` ends it at once: nothing more leaves it, and its connections break. */
-  #process<A, E>(program: (number: number, kill: () => void) => Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> {
+  #process<A, E>(
+    program: (number: number, kill: () => void) => Effect.Effect<A, E, Scope.Scope>,
+    writesWhole = false
+  ): Effect.Effect<A, E> {
     return Effect.suspend(() => {
       const number = ++this.#started
       let isAlive = true
+      const blackouts = this.#blackouts
       const kill = (): void => {
         isAlive = false
         this.#world.sockets.reap()
       }
-      const process = Process.of({ address: `c${number}`, isAlive: () => isAlive, run: (callback) => callback() })
+      const process = Process.of({
+        address: `c${number}`,
+        isAlive: () => isAlive && blackouts === this.#blackouts,
+        run: (callback) => callback(),
+        writesWhole
+      })
       return Effect.scoped(program(number, kill)).pipe(
         Effect.provideService(Process, process),
         Effect.provideService(CurrentLimits, limits)
@@ -64,11 +75,13 @@ export class Clients {
   /** Connects a Redis client to one of these servers; `undefined` if that fails. */
   withRedis<A>(
     use: (client: RedisClient) => Effect.Effect<A>,
-    servers = this.#world.ids
+    servers = this.#world.ids,
+    writesWhole = false
   ): Effect.Effect<A | undefined> {
     const world = this.#world
-    return this.#process((number) =>
-      Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(servers)), use)
+    return this.#process(
+      (number) => Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(servers)), use),
+      writesWhole
     ).pipe(Effect.catch(() => Effect.as(Effect.sleep(reconnectMs), undefined)))
   }
 
@@ -104,19 +117,30 @@ export class Clients {
         Effect.sleep(Math.min(end - this.#world.now, chance.between(400, 1000)))
       ], { concurrency: "unbounded", discard: true })
     })
-    const pipelines = Effect.suspend(() => {
-      const keys = this.#workload.probeKeys(`pipeline ${this.pipelineKeys.length}`, 2, chance.pick([1, 2]))
-      this.pipelineKeys.push(keys)
-      return Effect.andThen(
-        this.withRedis((client) => checkPipelineOrder(this.#world, client, keys)),
-        Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500)))
-      )
-    })
+    const pipelines = Effect.suspend(() =>
+      Effect.andThen(this.#pipeline(), Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500))))
+    )
     return Effect.forEach(
       [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks, pipelines],
       (life) => this.#repeat(() => this.#world.now < end, () => life),
       { concurrency: "unbounded", discard: true }
     )
+  }
+
+  /** All clients work for a while, and then die at the same moment. */
+  vanishTogether(afterMs: number): Effect.Effect<void> {
+    const die = Effect.map(Effect.sleep(afterMs), () => {
+      this.#blackouts++
+      this.#world.sockets.reap()
+      this.#world.happens("vanished.all")
+    })
+    return Effect.raceFirst(this.work(Infinity, 0), die)
+  }
+
+  #pipeline(): Effect.Effect<void> {
+    const keys = this.#workload.probeKeys(`pipeline ${this.pipelineKeys.length}`, 2, this.#chance.pick([1, 2]))
+    this.pipelineKeys.push(keys)
+    return this.withRedis((client) => checkPipelineOrder(this.#world, client, keys))
   }
 
   /** One scenario at a time, on keys of its own, so that no request waits and none hides the effect of another. */

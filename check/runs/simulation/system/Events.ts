@@ -2,13 +2,17 @@
 import * as Effect from "effect/Effect"
 import { carryOut } from "../replicas/Faults.ts"
 import { stallDisk } from "./DiskStall.ts"
+import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
+import { loseLogEnd } from "./LostLogEnd.ts"
 import { convert, drain, evacuate, grow, leave, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import type { Event } from "./Plan.ts"
 import { applyPressure } from "./Pressure.ts"
 import { raceQuota } from "./QuotaRace.ts"
 import { rebuild } from "./Rebuild.ts"
+import { restartOneByOne } from "./RollingRestart.ts"
 import { salvageDisks } from "./Salvage.ts"
+import { uploadSlowly } from "./SlowUploads.ts"
 import type { Stage } from "./Stage.ts"
 import { fallBehind, flood, strand } from "./WatchFaults.ts"
 import type { Workload } from "./Workload.ts"
@@ -22,14 +26,14 @@ const lastWrite = (workload: Workload): ReadonlyArray<string> =>
   workload.newFamily("mixed", 1).keys.flatMap((key) => [key, workload.value(key)])
 
 const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.fn.Return<void> {
-  const { backups, clients, delays, probes, watchers, workload, world } = stage
+  const { backups, clients, delays, health, probes, watchers, workload, world } = stage
   const from = world.now
   /** A server that applies an entry late, or again, takes its log time from that entry. */
   const wasFault = (): void => delays.ofAll(from - checkpointPeriodMs, world.now + recoveryMs)
   switch (event.type) {
     case "work": {
       const end = from + event.forMs
-      const work = clients.work(end, event.vanishPercent)
+      const work = health.during(clients.work(end, event.vanishPercent))
       return yield* watchers === undefined
         ? work
         : Effect.all([work, watchers.work(end)], { concurrency: 2, discard: true })
@@ -136,11 +140,32 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
     case "reload":
       yield* reload(world)
       return wasFault()
+    case "uploadSlowly":
+      return yield* uploadSlowly(stage)
+    case "loseLogEnd":
+      yield* loseLogEnd(stage)
+      return wasFault()
+    case "rollingRestart":
+      yield* restartOneByOne(stage)
+      return wasFault()
+    case "hangFile":
+      yield* hangFile(stage)
+      return wasFault()
+    case "vanishTogether":
+      return yield* clients.vanishTogether(world.chance.between(50, 400))
   }
 })
 
+/** The events during which a healthy server must serve. */
+const harmless: ReadonlySet<Event["type"]> = new Set(
+  ["work", "workAlone", "setTtls", "readTtls", "raceQuota", "flood", "uploadSlowly", "rollingRestart"] as const
+)
+
+const carryOutOne = (stage: Stage, event: Event): Effect.Effect<void> =>
+  harmless.has(event.type) ? happen(stage, event) : stage.health.excusing(happen(stage, event))
+
 export const carryOutAll = (stage: Stage, events: ReadonlyArray<Event>): Effect.Effect<void> =>
-  Effect.forEach(events, (event) => Effect.delay(happen(stage, event), event.at), {
+  Effect.forEach(events, (event) => Effect.delay(carryOutOne(stage, event), event.at), {
     concurrency: "unbounded",
     discard: true
   })

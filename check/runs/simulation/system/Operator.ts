@@ -6,9 +6,10 @@ import type { Config, Wish } from "../../../../src/shards/Configs.ts"
 import { awaited } from "../../../../src/shards/Group.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import { nextStep } from "../../../../src/shell/admin/MembershipPlan.ts"
+import type { Aim } from "../../../../src/shell/admin/MembershipPlan.ts"
 import type { ControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
 import { placeText } from "../../../../src/wire/ServerAddresses.ts"
-import { addressOf } from "./Server.ts"
+import { addressOf, peerAddressOf } from "./Sockets.ts"
 import type { Stage } from "./Stage.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 
@@ -107,6 +108,15 @@ export const convert = Effect.fnUntraced(function*(world: SystemWorld) {
   world.happens("conversions")
 })
 
+/** One step of a rolling restart, which waits only until the server reports that it is healthy. */
+export const restartInOrder = Effect.fnUntraced(function*(world: SystemWorld, id: ServerId) {
+  yield* world.stop(id)
+  world.start(id)
+  const end = world.now + migrationLimitMs
+  while (!world.isHealthy(id) && world.now < end) yield* Effect.sleep(25)
+  if (!world.isHealthy(id)) world.violate("Progress", `${id} is not healthy ${migrationLimitMs} ms after its restart`)
+})
+
 const join = (group: number) => ({ groups }: Config): Wish | undefined =>
   groups.includes(group) ? undefined : { type: "join", groups: [group] }
 
@@ -118,8 +128,8 @@ export const evacuate = (stage: Stage): Effect.Effect<void> =>
   )
 
 /**
- * Group 2 leaves and stops. New servers with empty disks start under its number, and the group joins. It must serve
- * nothing before that, which the clients' history shows, and get its shards afterwards.
+ * Group 2 leaves and stops. Servers with new names start under its number, after a rolling restart with the new
+ * cluster file, and the group joins. It must serve nothing before that, which the clients' history shows, and get its shards afterwards.
  */
 export const recreate = Effect.fnUntraced(function*(stage: Stage) {
   const { backups, world } = stage
@@ -129,6 +139,8 @@ export const recreate = Effect.fnUntraced(function*(stage: Stage) {
     yield* Effect.sleep(world.chance.between(0, 200))
   }
   world.replaceGroup(2)
+  for (const id of world.logs.get("1")!) yield* restartInOrder(world, id)
+  for (const id of world.logs.get("2")!) world.start(id)
   yield* world.until(() => world.leaderOf("2") !== undefined)
   world.happens("groupsRecreated")
   // The new group has the time to learn the configurations, and clients reach its servers.
@@ -140,20 +152,21 @@ export const recreate = Effect.fnUntraced(function*(stage: Stage) {
   yield* backups.take(1500)
 })
 
-/** As `lockstep admin add`: the server becomes a learner, and votes once it has caught up. */
-const addServer = Effect.fnUntraced(function*(world: SystemWorld, log: string, id: ServerId) {
-  const place = placeText({ peers: addressOf(id), clients: addressOf(id) })
+export const placeOf = (id: ServerId): string => placeText({ peers: peerAddressOf(id), clients: addressOf(id) })
+
+/** As `lockstep admin add` or `replace`: changes the members of a log step by step. Returns whether the aim is reached. */
+export const changeMembers = Effect.fnUntraced(function*(world: SystemWorld, log: string, aim: Aim) {
   for (const end = world.now + migrationLimitMs; world.now < end; yield* Effect.sleep(50)) {
     const status = world.statusesOf(log).find(({ role }) => role === "leader")
     if (status === undefined) continue
-    const next = nextStep({ type: "add", id, place, learner: false }, status)
-    if (next.type === "done") return world.happens("serversAdded")
+    const next = nextStep(aim, status)
+    if (next.type === "done") return true
     if (next.type !== "change") continue
     world.tell("adm", `in ${log}, ${next.does}`)
     const change = world.program(status.id)!.replicaOf(log)!.reconfigure({ ...next.wish, guarded: true })
     yield* Effect.timeoutOption(world.within(status.id, change), 1000)
   }
-  world.violate("GrowthEnds", `${id} is not a voter of ${log} after ${migrationLimitMs} ms`)
+  return false
 })
 
 /** Each log grows to all of its servers. Its first server then loses power, and an added one must take over. */
@@ -161,7 +174,11 @@ export const grow = (world: SystemWorld): Effect.Effect<void> =>
   Effect.forEach(
     world.logs,
     Effect.fnUntraced(function*([log, members]) {
-      for (const id of members) yield* addServer(world, log, id)
+      for (const id of members) {
+        const isAdded = yield* changeMembers(world, log, { type: "add", id, place: placeOf(id), learner: false })
+        if (isAdded) world.happens("serversAdded")
+        else world.violate("GrowthEnds", `${id} is not a voter of ${log} after ${migrationLimitMs} ms`)
+      }
     }),
     { concurrency: "unbounded", discard: true }
   ).pipe(Effect.andThen(Effect.gen(function*() {

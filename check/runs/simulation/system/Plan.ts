@@ -66,7 +66,17 @@ export type Event =
     | { readonly type: "pressure" }
     /** Every server takes its snapshots, loses power, and starts from them. */
     | { readonly type: "reload" }
+    | { readonly type: Epilogue }
   )
+
+/**
+ * Troubles that a run of any profile may meet after the profile's own events, in whatever state those leave the cluster.
+ * Each has a file of its own, except `vanishTogether`: all clients die at once.
+ */
+export const epilogues = ["uploadSlowly", "loseLogEnd", "rollingRestart", "hangFile", "vanishTogether"] as const
+export type Epilogue = typeof epilogues[number]
+
+export const isEpilogue = ({ type }: Event): boolean => (epilogues as ReadonlyArray<string>).includes(type)
 
 export interface SystemPlan {
   readonly profile: Profile
@@ -88,6 +98,17 @@ export interface SystemPlan {
   readonly maxStateBytes?: number
   readonly maxRaftStateBytes: number
   readonly pieceSize: number
+  /** Machines that are in no group at first. */
+  readonly spares?: number
+  readonly sendWhileSaving: boolean
+  /** Whether a server has a small budget for data in transit. */
+  readonly hasTightBudget: boolean
+  /** Whether segments, fragments, chunks and socket buffers are tiny. */
+  readonly hasTinySlices: boolean
+  /** The time to apply one entry. */
+  readonly applyMs: number
+  /** So many of 100 writes to a socket arrive in pieces. */
+  readonly splitPercent: number
   readonly events: ReadonlyArray<Event>
   readonly tape: Tape
   /** Of all other randomness: timeouts, delays, requests. */
@@ -284,7 +305,8 @@ const variations = {
   }),
 
   /** The number of a group is used again. In every other run, the old group has joined after the first configuration. */
-  recreation: (_, __, round) => ({
+  recreation: (_, base, round) => ({
+    spares: base.servers,
     areDisjoint: true,
     firstGroups: round % 2 === 0 ? [1, 2] : [1],
     events: [work(0, 2000), { at: 0, type: "setTtls", ttlMs: 60_000 }, { at: 300, type: "recreate" }]
@@ -359,6 +381,7 @@ const variations = {
   pressure: (_, __, round) => ({
     ...round % 2 === 0 ? { firstGroups: [1] } : { shards: 0 },
     hasWatchers: false,
+    hasTightBudget: true,
     maxRaftStateBytes: 100_000,
     events: [work(0, 600), { at: 0, type: "pressure" }]
   })
@@ -368,23 +391,40 @@ export type Profile = keyof typeof variations
 
 export const profiles = Object.keys(variations) as ReadonlyArray<Profile>
 
+/** The profiles that also test something with one server in each group. */
+const needNoPeers: ReadonlyArray<Profile> = ["contention", "faults", "idle", "quota", "restore", "conversion", "limits"]
+
+/** The profiles whose own requests need more than a tight budget. */
+const needRoom: ReadonlyArray<Profile> = ["limits", "watch"]
+
 /** `round`: how many runs of this profile come before. It selects the variants that each batch must have. */
 export const planOf = (profile: Profile, round: number, servers: number, chance: Chance): SystemPlan => {
+  // Every other run has an epilogue. They take turns, so that a small batch has each of them several times.
+  const turn = profiles.indexOf(profile) + round * profiles.length
+  const epilogue = turn % 2 === 0 ? epilogues[turn / 2 % epilogues.length] : undefined
+  // The first two rounds have the variants that the gates count on.
+  const isAlone = chance.percent(25) && needNoPeers.includes(profile) && round >= 2
   const base: Base = {
-    servers,
+    servers: isAlone ? 1 : servers,
     areDisjoint: chance.percent(30),
     shards: 2 + chance.below(3),
     isConverted: (profiles.indexOf(profile) + round + (round >> 2)) % 2 === 0,
     // A listing settles keys, which the servers must also do unasked. The period is coprime to those of the variants.
     hasWatchers: [1, 2, 3].includes(round % 5),
     network: chance.pick([calm, jittery]),
-    maxRaftStateBytes: chance.pick([-1, 3000, 20_000]),
+    maxRaftStateBytes: chance.pick(epilogue === "rollingRestart" ? [-1] : [-1, 3000, 20_000]),
+    sendWhileSaving: chance.percent(70),
+    hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(profile),
+    hasTinySlices: chance.percent(40),
+    applyMs: chance.pick([0, 0.02, 0.2]),
+    splitPercent: chance.pick([0, 5, 30]),
     pieceSize: chance.pick([100, 8000]),
     tape: chance.percent(30) ? [] : tape(chance, 200, 2500),
     seed: chance.below(2 ** 31)
   }
   const { events, ...variation }: Variation = variations[profile](chance, base, round)
-  return { profile, ...base, ...variation, events: events.toSorted((a, b) => a.at - b.at) }
+  const last: ReadonlyArray<Event> = epilogue === undefined ? [] : [{ at: 0, type: epilogue }]
+  return { profile, ...base, ...variation, events: [...events.toSorted((a, b) => a.at - b.at), ...last] }
 }
 
 export const planText = ({ events, tape: departures, ...cluster }: SystemPlan): string =>

@@ -6,7 +6,7 @@ import { isOverBudget } from "../../../../src/client/Servers.ts"
 import { heapPerByte } from "../../../../src/kv/Demands.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
-import { insist, recoveryLimitMs } from "./FinalAudit.ts"
+import { insist } from "./FinalAudit.ts"
 import type { Words } from "./Model.ts"
 import { addressOf, limits, tightMemory } from "./Server.ts"
 import { Process, readBytes } from "./Sockets.ts"
@@ -106,13 +106,4 @@ export const applyPressure = Effect.fnUntraced(function*(stage: Stage) {
   const keys = yield* fillHeap(stage)
   yield* readLarge(stage, keys)
   for (const key of [one, other, ...keys]) yield* mustDo(stage, ["DEL", key])
-})
-
-/** BytesReturned: once the requests have ended, each server's budget becomes empty. */
-export const awaitEmptyBudgets = Effect.fnUntraced(function*(world: SystemWorld) {
-  for (const [id, budget] of world.budgets) {
-    const holds = (): boolean => world.isUp(id) && budget.held !== 0
-    for (const end = world.now + recoveryLimitMs; holds() && world.now < end;) yield* Effect.sleep(50)
-    if (holds()) world.violate("BytesReturned", `${id} still counts ${budget.held} bytes`)
-  }
 })

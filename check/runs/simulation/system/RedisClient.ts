@@ -62,14 +62,14 @@ export class RedisClient {
   readonly #world: SystemWorld
   readonly #history: History
   readonly #number: number
-  readonly #connection: RespConnection
+  readonly #send: RespConnection["send"]
   #watches = 0
 
-  constructor(world: SystemWorld, history: History, number: number, connection: RespConnection) {
+  constructor(world: SystemWorld, history: History, number: number, send: RespConnection["send"]) {
     this.#world = world
     this.#history = history
     this.#number = number
-    this.#connection = connection
+    this.#send = send
   }
 
   static connect(
@@ -79,7 +79,10 @@ export class RedisClient {
     server: ServerId
   ): Effect.Effect<RedisClient, ConnectionLost, Scope.Scope> {
     const connection = connect({ ...addressOf(server), connectTimeout: 1000 })
-    return Effect.map(connection, (opened) => new RedisClient(world, history, number, opened))
+    return Effect.map(
+      connection,
+      ({ send }) => new RedisClient(world, history, number, world.deadlines.timed(server, send))
+    )
   }
 
   /** Sends the commands in one pipeline; the outcome of the last one. `refusals`: errors that are in order. */
@@ -88,9 +91,9 @@ export class RedisClient {
     const onEarlier = (reply: RespValue | ConnectionLost): void => {
       if ("text" in reply && reply.text.includes(isOverBudget)) expected.push("EXECABORT")
     }
-    const last = Effect.suspend(() => {
-      for (const words of pipeline.slice(0, -1)) this.#connection.send(words, onEarlier)
-      return this.#connection.command(pipeline.at(-1)!)
+    const last = Effect.callback<RespValue, ConnectionLost>((resume) => {
+      for (const words of pipeline.slice(0, -1)) this.#send(words, onEarlier)
+      this.#send(pipeline.at(-1)!, (reply) => resume("type" in reply ? Effect.succeed(reply) : Effect.fail(reply)))
     })
     return this.#outcomeOf(last, replyTimeoutMs, expected, pipeline)
   }
@@ -106,7 +109,7 @@ export class RedisClient {
       const sendAfterLast = Effect.sync(() => {
         if (++observed < commands.length) return
         for (const [n, words] of commands.entries()) {
-          this.#connection.send(
+          this.#send(
             words,
             (reply) => Deferred.doneUnsafe(replies[n]!, "type" in reply ? Effect.succeed(reply) : Effect.fail(reply))
           )

@@ -1,7 +1,15 @@
 /**
  * One run of a plan, and its verdict.
  *
- * A run checks these properties:
+ * Every run checks five general properties, each in a file of its own:
+ *
+ * - `Answered` (`Deadlines.ts`): A running server replies to a command by its deadline, and never begins it later.
+ * - `AtRest`: Within 3 s after the clients have gone, every queue and counter is empty.
+ * - `HealthyServes` (`HealthProbes.ts`): A server that reports health serves within the deadline.
+ * - `Progress`: A group with a working majority applies its entries, whatever happens to the others.
+ * - `TrueStates`: Whatever a replica hands out is the state at its index.
+ *
+ * These properties concern single features:
  *
  * - `Linearizability`: The replies fit a sequential key-value store with TTLs (`Model.ts`). A refused request has no
  *   effect. A request without a reply takes effect once or never.
@@ -25,8 +33,8 @@
  * - `StallIsSurvived`: Within 4.5 s of a stall, the other servers commit two writes in every shard. The stalled server
  *   still replies to a read, if only with an error.
  * - `FramesFit`: Each message between servers fits in a frame, and its receiver can decode it.
- * - `BytesBounded`, `BytesReturned`: Under `pressure`, unanswered requests as the sockets count them, fetched values
- *   and states stay within their limits. After every run, each budget becomes empty.
+ * - `BytesBounded`: Under `pressure`, unanswered requests as the sockets count them, fetched values
+ *   and states stay within their limits.
  * - `LimitsHold`: A request at a limit is accepted, and one beyond it is refused. What was accepted is read back
  *   unchanged.
  * - `BackupsSucceed`: A backup succeeds after a group has left and stopped.
@@ -64,18 +72,20 @@ import { speeds } from "../replicas/SimulatedClocks.ts"
 import { configurationOf, mend } from "../replicas/Run.ts"
 import { Chance } from "../rules/Chance.ts"
 import { deleteEverything, readEverything, recoveryLimitMs } from "./FinalAudit.ts"
+import { awaitRest } from "./AtRest.ts"
 import { Backups } from "./Backups.ts"
 import { Clients } from "./Clients.ts"
 import { ExpiryDelays } from "./ExpiryDelays.ts"
 import { carryOutAll } from "./Events.ts"
+import { HealthProbes, recoveryMs } from "./HealthProbes.ts"
 import { History } from "./History.ts"
 import { judgeHistory, judgeLocks } from "./HistoryCheck.ts"
 import { Monitor } from "./Monitor.ts"
 import { reconfigure, settle } from "./Operator.ts"
-import { machinesOf } from "./Plan.ts"
+import { isEpilogue, machinesOf } from "./Plan.ts"
 import type { SystemPlan } from "./Plan.ts"
-import { awaitEmptyBudgets } from "./Pressure.ts"
-import { tightMemory, usualMemory } from "./Server.ts"
+import { watchProgress } from "./Progress.ts"
+import { smallSlices, tightMemory, tinySlices, usualMemory } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import { Subscriber } from "./Subscriber.ts"
 import { SystemWorld } from "./SystemWorld.ts"
@@ -95,7 +105,8 @@ export interface SystemRun {
 /** The largest deviation of a server's clock from real time. */
 const drift = Math.max(...speeds.map((speed) => Math.abs(speed - 1)))
 /** The servers' wall clocks start in 2026, a few milliseconds apart. */
-const wallClocks = Array.from({ length: 10 }, (_, n) => Date.UTC(2026, 0, 1) + 7 * (n % 3))
+const wallClocks = Array.from({ length: 15 }, (_, n) => Date.UTC(2026, 0, 1) + 7 * (n % 3))
+const tinyWindowBytes = 2000
 /** A run that takes longer has hung. */
 const limitMs = 300_000
 
@@ -110,6 +121,7 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
   const { events, firstGroups: groups = [1, 2], network } = plan
   const { backups, delays, subscriber, watchers, world } = stage
   yield* Effect.forkChild(monitor.run)
+  yield* Effect.forkChild(watchProgress(world))
   if (world.sharing !== undefined) yield* reconfigure(world, () => ({ type: "join", groups }), recoveryLimitMs)
   yield* settle(stage, recoveryLimitMs)
   yield* world.until(() => world.leading !== undefined)
@@ -118,7 +130,7 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
   world.network.conditions = network
   const followers = [watchers, subscriber].filter((one) => one !== undefined)
   for (const { run } of followers) yield* Effect.forkChild(run)
-  yield* carryOutAll(stage, events)
+  yield* carryOutAll(stage, events.filter((event) => !isEpilogue(event)))
   // Loss delays entries, and causes elections, at any time.
   if (network.lossPercent > 0) delays.ofAll(start, world.now + 1000)
   mend(world)
@@ -126,6 +138,14 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
     Effect.forEach(followers, (one) => one.awaitCurrent(when), { discard: true })
   yield* readEverything(stage)
   yield* awaitViews("after the last fault")
+  if (events.some(isEpilogue)) {
+    yield* Effect.sleep(recoveryMs)
+    yield* carryOutAll(stage, events.filter(isEpilogue))
+    yield* readEverything(stage)
+    yield* awaitViews("after the epilogue")
+  }
+  // A restore restarts the servers, which would erase a leak.
+  yield* awaitRest(stage)
   if (backups.isUntried) {
     yield* carryOutAll(stage, [{ at: 0, type: "restore" }])
     yield* readEverything(stage)
@@ -133,7 +153,7 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
   }
   yield* deleteEverything(stage)
   yield* awaitViews("after the last write")
-  yield* awaitEmptyBudgets(world)
+  yield* awaitRest(stage)
   for (const { comparisons = 0, id, writesRefused } of [...world.logs.keys()].flatMap((log) => world.statusesOf(log))) {
     if (comparisons > 0) world.happens("digests.agreed")
     if (writesRefused !== undefined) world.violate("NoFalseAlarm", `${id} refuses writes: ${writesRefused}`)
@@ -142,14 +162,24 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, pla
 
 /** `searchBytes`: the memory of each search for a linearization. */
 export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun => {
-  const { maxRaftStateBytes, maxStateBytes, isConverted, pieceSize } = plan
+  const { applyMs, isConverted, maxRaftStateBytes, maxStateBytes, pieceSize, sendWhileSaving, splitPercent } = plan
   const counts: Record<string, number> = {}
   const chance = new Chance(plan.seed)
-  const configuration = configurationOf({ servers: machinesOf(plan), maxRaftStateBytes, settings: servedSettings })
+  const configuration = configurationOf({
+    servers: machinesOf(plan) + (plan.spares ?? 0),
+    maxRaftStateBytes,
+    settings: servedSettings
+  })
   const world = new SystemWorld({
     sharing: sharingOf(plan),
-    configuration: { ...configuration, ...maxStateBytes === undefined ? {} : { maxStateBytes } },
-    memory: plan.profile === "pressure" ? tightMemory : usualMemory,
+    configuration: { ...configuration, sendWhileSaving, ...maxStateBytes === undefined ? {} : { maxStateBytes } },
+    memory: plan.profile === "pressure"
+      ? tightMemory
+      : { ...usualMemory, ...plan.hasTightBudget && { limit: tightMemory.limit } },
+    slices: plan.hasTinySlices ? tinySlices : smallSlices,
+    windowBytes: plan.hasTinySlices ? tinyWindowBytes : undefined,
+    applyMs,
+    splitPercent,
     pieceSize,
     isConverted,
     startsAlone: plan.startsAlone,
@@ -171,14 +201,15 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
       subscriber: new Subscriber(world, chance.branch())
     }
     : {}
-  const stage: Stage = { world, clients, workload, backups, delays, probes: [], ...followers }
+  const health = new HealthProbes(world, clients, workload)
+  const stage: Stage = { world, clients, workload, backups, delays, health, probes: [], ...followers }
 
   const stopped = world.run(scenario(stage, monitor, plan), limitMs)
   backups.record(history, workload.families)
   // A run that was stopped has requests in flight, which its history lacks.
   const timing = { drift, deadline: delays.deadline }
   const judgement = stopped === undefined ? judgeHistory(history.operations, timing, searchBytes) : undefined
-  const found = stopped ?? judgeLocks(history.grants, world.restores, drift) ?? monitor.violation
+  const found = stopped ?? judgeLocks(history.grants, world.restores, drift) ?? monitor.violation ?? health.violation
     ?? stage.watchers?.judge()
   const violation = judgement === undefined || (found !== undefined && isUndecided(judgement)) ? found : judgement
   counts["locksGranted"] = history.grants.length

@@ -1,7 +1,7 @@
 /**
- * TCP on the simulated network. For the length of a run, `net.connect`, `net.createServer`, `setTimeout` and
- * `queueMicrotask` are replaced, so the RESP server and the client library run unchanged. A run is one synchronous
- * call: no other code of the process sees the replacements.
+ * TCP on the simulated network. For the length of a run, `net.connect`, `net.createServer`, the timers and
+ * `performance.now` are replaced, so the server and the client library run unchanged. A run is one synchronous call: no
+ * other code of the process sees the replacements.
  */
 import * as Context from "effect/Context"
 import * as Fiber from "effect/Fiber"
@@ -9,6 +9,7 @@ import { Buffer } from "node:buffer"
 import { EventEmitter } from "node:events"
 import { createRequire, syncBuiltinESMExports } from "node:module"
 import * as net from "node:net"
+import type { Address as Endpoint } from "../../../../src/wire/Address.ts"
 import type { Address, Network } from "../replicas/Network.ts"
 import type { Simulator } from "../replicas/Simulator.ts"
 import type { Chance } from "../rules/Chance.ts"
@@ -21,7 +22,11 @@ export class Process extends Context.Service<Process, {
   /** Runs a callback in the process; a paused process runs it when it resumes. */
   readonly run: (callback: () => void) => void
   /** A connection to the process is full with so many unread bytes. Absent: it never fills. */
-  readonly windowBytes?: number
+  readonly windowBytes?: number | undefined
+  /** Whether each write of the process arrives in one piece. */
+  readonly writesWhole?: boolean
+  /** The time until the code that now runs in the process would really have got so far. Absent: 0. */
+  readonly busyMs?: () => number
 }>()("lockstep/check/simulation/Process") {}
 
 type Owner = Process["Service"]
@@ -31,12 +36,75 @@ interface Environment {
   readonly network: Network
   readonly chance: Chance
   readonly happens: (what: string) => void
+  /** So many of 100 writes arrive in pieces. */
+  readonly splitPercent: number
+  /** Returns the function that sees each write of this server to a new peer connection. */
+  readonly tap: (server: Address) => (bytes: Buffer) => void
+}
+
+const [clientPort, peerPort] = [1, 2]
+
+/** The server `sN` has the host 127.0.0.N, which needs no DNS. */
+export const addressOf = (id: Address): Endpoint => ({ host: `127.0.0.${id.slice(1)}`, port: clientPort })
+export const peerAddressOf = (id: Address): Endpoint => ({ ...addressOf(id), port: peerPort })
+const serverAt = ({ host }: Endpoint): Address => `s${host.split(".")[3]}`
+
+/** The process whose callback is running outside of any fiber. */
+let acting: Owner | undefined
+
+const runIn = (owner: Owner, callback: () => void): void =>
+  owner.run(() => {
+    const outer = acting
+    acting = owner
+    try {
+      callback()
+    } finally {
+      acting = outer
+    }
+  })
+
+const currentProcess = (): Owner | undefined => {
+  const context = Fiber.getCurrent()?.context
+  return (context && Context.getOrUndefined(context, Process)) ?? acting
+}
+
+/** A timeout of the process that has set it. */
+class Timer {
+  readonly #simulator: Simulator
+  readonly #ms: number
+  #at = 0
+  #isCleared = false
+
+  constructor(simulator: Simulator, callback: () => void, ms: number) {
+    this.#simulator = simulator
+    this.#ms = ms
+    this.refresh()
+    const owner = currentProcess()
+    const fire = (): void => {
+      if (this.#isCleared) return
+      if (simulator.now < this.#at) arm(this.#at - simulator.now + 1e-6)
+      else callback()
+    }
+    const arm = (delay: number): Due =>
+      simulator.clock.after(delay, () => this.#isCleared || (owner === undefined ? fire() : runIn(owner, fire)))
+    arm(ms)
+  }
+
+  refresh(): void {
+    this.#at = this.#simulator.now + this.#ms
+  }
+
+  clear(): void {
+    this.#isCleared = true
+  }
 }
 
 /** A server reads at most this much at once. */
 export const readBytes = 1024
 
 const retransmitMs = 60
+/** The time of a turn of the event loop that only polls. */
+const immediateMs = 0.1
 /** One in so many lost segments breaks its connection. */
 const lossesPerReset = 8
 
@@ -44,13 +112,17 @@ const lossesPerReset = 8
 class Socket extends EventEmitter {
   readonly owner: Owner
   readonly remoteAddress = "simulated"
-  readonly remotePort = 0
+  remotePort = 0
   /** Bytes that a peer with a window has not read yet. */
   writableLength = 0
   writableNeedDrain = false
   peer: Socket | undefined
   isClosed = false
-  isAccepted = false
+  /** Whether this is a server's end of a connection to its client port. */
+  isOfClientPort = false
+  /** Present on a connection between peers. */
+  tap: ((bytes: Buffer) => void) | undefined
+  onread: { readonly buffer: Buffer; readonly callback: (length: number) => void } | undefined
   /** The bytes that were read since the last write. */
   unanswered = 0
   readonly #environment: Environment
@@ -59,6 +131,8 @@ class Socket extends EventEmitter {
   readonly #signals: Array<() => void> = []
   /** The events that wait while the socket is paused. */
   readonly #unread: Array<() => void> = []
+  readonly #corked: Array<Buffer> = []
+  #corks = 0
   #isPaused = false
   #hasEnded = false
   #peerHasEnded = false
@@ -72,35 +146,69 @@ class Socket extends EventEmitter {
   /** Runs a callback in the owner's process. The scheduler may reorder tasks, but a socket's events stay in order. */
   signal(callback: () => void): void {
     this.#signals.push(callback)
-    this.owner.run(() => this.#signals.shift()!())
+    runIn(this.owner, () => this.#signals.shift()!())
   }
 
-  write(bytes: string): boolean {
-    const { chance, happens, network } = this.#environment
-    if (this.isClosed || this.#hasEnded || !this.owner.isAlive()) return true
-    if (chance.percent(network.conditions.lossPercent / lossesPerReset)) {
-      happens("connectionsLost")
-      this.break()
-      return true
-    }
+  get destroyed(): boolean {
+    return this.isClosed
+  }
+
+  get writable(): boolean {
+    return !this.isClosed && !this.#hasEnded
+  }
+
+  setNoDelay(): void {}
+
+  setKeepAlive(): void {}
+
+  cork(): void {
+    this.#corks++
+  }
+
+  uncork(): void {
+    if (--this.#corks === 0 && this.#corked.length > 0) this.#transmit(Buffer.concat(this.#corked.splice(0)))
+  }
+
+  write(data: Uint8Array | string): boolean {
+    if (!this.writable || !this.owner.isAlive()) return true
+    const bytes = typeof data === "string" ? Buffer.from(data, "latin1") : Buffer.from(data)
     const windowBytes = this.peer?.owner.windowBytes
     if (windowBytes !== undefined) this.writableLength += bytes.length
     this.unanswered = 0
-    this.#send((peer) => {
-      const [all, step] = [Buffer.from(bytes, "latin1"), peer.isAccepted ? readBytes : Infinity]
-      for (let at = 0; at < all.length; at += step) {
-        const chunk = all.subarray(at, at + step)
-        peer.#inOrder(() => {
-          peer.unanswered += chunk.length
-          peer.emit("data", chunk)
-          if (windowBytes !== undefined) this.#wasRead(chunk.length)
-        })
-      }
-    })
+    this.tap?.(bytes)
+    if (this.#corks > 0) this.#corked.push(bytes)
+    else this.#transmit(bytes)
     if (this.writableLength < (windowBytes ?? Infinity)) return true
-    happens("connectionsFull")
+    this.#environment.happens("connectionsFull")
     this.writableNeedDrain = true
     return false
+  }
+
+  #transmit(bytes: Buffer): void {
+    const { chance, happens, network, splitPercent } = this.#environment
+    if (chance.percent(network.conditions.lossPercent / lossesPerReset)) {
+      happens("connectionsLost")
+      return this.break()
+    }
+    const cut = this.owner.writesWhole !== true && chance.percent(splitPercent) ? chance.below(bytes.length) : 0
+    if (cut > 0) happens("writesInPieces")
+    for (const piece of cut > 0 ? [bytes.subarray(0, cut), bytes.subarray(cut)] : [bytes]) {
+      this.#send((peer) => peer.#receive(piece))
+    }
+  }
+
+  #receive(bytes: Buffer): void {
+    const { onread } = this
+    const step = onread?.buffer.length ?? (this.isOfClientPort ? readBytes : Infinity)
+    for (let at = 0; at < bytes.length; at += step) {
+      const chunk = bytes.subarray(at, at + step)
+      this.#inOrder(() => {
+        this.unanswered += chunk.length
+        if (onread === undefined) this.emit("data", chunk)
+        else onread.callback(chunk.copy(onread.buffer))
+        if (this.owner.windowBytes !== undefined) this.peer!.#wasRead(chunk.length)
+      })
+    }
   }
 
   #wasRead(bytes: number): void {
@@ -110,8 +218,9 @@ class Socket extends EventEmitter {
     this.signal(() => this.isClosed || this.emit("drain"))
   }
 
-  end(bytes = ""): void {
-    if (bytes !== "") this.write(bytes)
+  end(bytes: Uint8Array | string = "", done?: string | (() => void)): void {
+    if (bytes.length > 0) this.write(bytes)
+    if (typeof done === "function") this.signal(done)
     if (this.isClosed || this.#hasEnded) return
     this.#hasEnded = true
     this.#send((peer) =>
@@ -141,7 +250,7 @@ class Socket extends EventEmitter {
 
   pause(): void {
     this.#isPaused = true
-    if (this.isAccepted) this.#environment.happens("budget.pauses")
+    if (this.isOfClientPort) this.#environment.happens("budget.pauses")
   }
 
   resume(): void {
@@ -166,15 +275,18 @@ class Socket extends EventEmitter {
     if (peer === undefined) return
     const segment = { hasArrived: false, deliver: () => peer.signal(() => peer.isClosed || receive(peer)) }
     this.#segments.push(segment)
+    let retransmission: Due | undefined
     const transmit = (): void => {
-      if (segment.hasArrived || peer.isClosed || !this.owner.isAlive()) return
+      if (peer.isClosed || !this.owner.isAlive()) return
+      retransmission = simulator.clock.after(retransmitMs, transmit)
       network.carry(this.owner.address, peer.owner.address, () => {
-        segment.hasArrived = true
+        segment.hasArrived = retransmission!.cancelled = true
         while (this.#segments[0]?.hasArrived === true) this.#segments.shift()!.deliver()
       })
-      simulator.clock.after(retransmitMs, transmit)
     }
-    transmit()
+    const busyMs = this.owner.busyMs?.() ?? 0
+    if (busyMs === 0) transmit()
+    else simulator.clock.after(busyMs, transmit)
   }
 }
 
@@ -183,14 +295,13 @@ interface Listener {
   readonly accept: (socket: Socket) => void
 }
 
-const currentProcess = (): Owner => Context.getUnsafe(Fiber.getCurrent()!.context, Process)
-
 export class Sockets {
   readonly #environment: Environment
-  /** By host name. */
+  /** By server and port. */
   readonly #listeners = new Map<string, Listener>()
   readonly #open = new Set<Socket>()
   readonly #microtasks: Array<() => void> = []
+  #lastPort = 0
 
   constructor(environment: Environment) {
     this.#environment = environment
@@ -205,11 +316,21 @@ export class Sockets {
     }
   }
 
+  #atClientPort(server: Address): ReadonlyArray<Socket> {
+    return [...this.#open].filter(({ isClosed, isOfClientPort, owner }) =>
+      isOfClientPort && !isClosed && owner.address === server
+    )
+  }
+
   /** The bytes that a server has read from its open connections since its last reply on each. */
   unansweredAt(server: Address): number {
-    return this.#open.values()
-      .filter(({ isAccepted, isClosed, owner }) => isAccepted && !isClosed && owner.address === server)
-      .reduce((sum, { unanswered }) => sum + unanswered, 0)
+    return this.#atClientPort(server).reduce((sum, { unanswered }) => sum + unanswered, 0)
+  }
+
+  /** The open connections at a server's client port, and how many of them the other end has closed. */
+  connectionsAt(server: Address): { readonly open: number; readonly abandoned: number } {
+    const sockets = this.#atClientPort(server)
+    return { open: sockets.length, abandoned: sockets.filter(({ peer }) => peer!.isClosed).length }
   }
 
   /** Calls `run` with the replacements in place. */
@@ -217,12 +338,14 @@ export class Sockets {
     const { simulator } = this.#environment
     const restore = [
       replace(createRequire(import.meta.url)("node:net") as object, {
-        connect: ({ host }: { readonly host: string }) => this.#connect(host),
-        createServer: (_: unknown, accept: Listener["accept"]) => this.#server(accept)
+        connect: (options: Endpoint & Pick<Socket, "onread">) => this.#connect(options),
+        createServer: (...args: ReadonlyArray<unknown>) => this.#server(args.at(-1) as Listener["accept"])
       }),
+      replace(performance, { now: () => simulator.now }),
       replace(globalThis, {
-        setTimeout: (callback: () => void, ms: number) => simulator.clock.after(ms, callback),
-        clearTimeout: (due: Due | undefined) => due !== undefined && (due.cancelled = true),
+        setTimeout: (callback: () => void, ms: number) => new Timer(simulator, callback, ms),
+        setImmediate: (callback: () => void) => new Timer(simulator, callback, immediateMs),
+        clearTimeout: (timer: Timer | undefined) => timer?.clear(),
         queueMicrotask: (task: () => void) => this.#microtasks.push(task) === 1 && simulator.soon(() => this.#drain())
       })
     ]
@@ -243,25 +366,27 @@ export class Sockets {
     while (this.#microtasks.length > 0) for (const task of this.#microtasks.splice(0)) task()
   }
 
-  #connect(host: string): Socket {
-    const { network, simulator } = this.#environment
-    const owner = currentProcess()
-    const socket = new Socket(this.#environment, owner)
+  #connect(options: Endpoint & Pick<Socket, "onread">): Socket {
+    const { network, simulator, tap } = this.#environment
+    const [owner, host] = [currentProcess()!, serverAt(options)]
+    const socket = Object.assign(new Socket(this.#environment, owner), { onread: options.onread })
     let isAnswered = false
     const answer = (): void => {
       if (isAnswered || socket.isClosed) return
       isAnswered = true
-      const listener = this.#listeners.get(host)
+      const listener = this.#listeners.get(`${host} ${options.port}`)
       if (listener === undefined || !listener.owner.isAlive()) {
-        return owner.run(() => socket.emit("error", { code: "ECONNREFUSED" }))
+        return socket.signal(() => socket.emit("error", { code: "ECONNREFUSED", message: "connection refused" }))
       }
       const accepted = new Socket(this.#environment, listener.owner)
-      accepted.isAccepted = true
+      accepted.remotePort = ++this.#lastPort
+      accepted.isOfClientPort = options.port === clientPort
+      if (options.port === peerPort) { for (const end of [socket, accepted]) end.tap = tap(end.owner.address) }
       accepted.peer = socket
       socket.peer = accepted
       this.#open.add(socket).add(accepted)
       accepted.signal(() => listener.accept(accepted))
-      owner.run(() => socket.emit("connect"))
+      socket.signal(() => socket.emit("connect"))
     }
     const dial = (): void => {
       if (isAnswered || socket.isClosed || !owner.isAlive()) return
@@ -273,17 +398,19 @@ export class Sockets {
   }
 
   #server(accept: Listener["accept"]): EventEmitter {
-    const owner = currentProcess()
+    const owner = currentProcess()!
+    let name = ""
     const server = new EventEmitter()
     const listener: Listener = { owner, accept: (socket) => void server.emit("connection", socket) }
     return Object.assign(server.on("connection", accept), {
       address: () => ({ port: 0 }),
-      listen: (_: unknown, done: () => void) => {
-        if (owner.isAlive()) this.#listeners.set(owner.address, listener)
+      listen: ({ port }: Endpoint, done: () => void) => {
+        name = `${owner.address} ${port}`
+        if (owner.isAlive()) this.#listeners.set(name, listener)
         done()
       },
       close: (done: () => void) => {
-        if (this.#listeners.get(owner.address) === listener) this.#listeners.delete(owner.address)
+        if (this.#listeners.get(name) === listener) this.#listeners.delete(name)
         done()
       }
     })

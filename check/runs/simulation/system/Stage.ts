@@ -1,6 +1,7 @@
 import type { Backups } from "./Backups.ts"
 import type { Clients } from "./Clients.ts"
 import type { ExpiryDelays } from "./ExpiryDelays.ts"
+import type { HealthProbes } from "./HealthProbes.ts"
 import type { Subscriber } from "./Subscriber.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Watchers } from "./Watchers.ts"
@@ -16,6 +17,7 @@ export interface Stage {
   readonly workload: Workload
   readonly backups: Backups
   readonly delays: ExpiryDelays
+  readonly health: HealthProbes
   /** The keys of `setTtls`. */
   readonly probes: Array<Family>
 }

@@ -1,8 +1,12 @@
 /** A cluster of whole servers on simulated machines. Raft's own properties are left to the other simulations. */
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Logger from "effect/Logger"
+import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
+import type { KV } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
@@ -12,24 +16,34 @@ import type { GroupState } from "../../../../src/shards/Machine.ts"
 import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
+import { SharedLoop } from "../../../../src/shell/replica/Loop.ts"
+import type { Watching } from "../../../../src/shell/replica/Observer.ts"
+import type { ReplicaStatus, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
+import { SliceSizes } from "../../../../src/shell/SliceSizes.ts"
+import { InspectReplica } from "../../../../src/shell/startup/GroupReplica.ts"
+import type { Inspector } from "../../../../src/shell/startup/GroupReplica.ts"
+import { MayConvert } from "../../../../src/shell/startup/ShardedServer.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
+import { Files } from "../../../../src/shell/storage/Files.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
-import type { Mail, Parcel, Transport } from "../../../../src/shell/Transport.ts"
-import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
+import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Violation } from "../../fuzz/Run.ts"
-import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
-import { Port } from "../replicas/Port.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
 import { AppliedStates, contentOf } from "./AppliedStates.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
+import { Deadlines } from "./Deadlines.ts"
 import { DigestWatch } from "./DigestWatch.ts"
-import { limits, startSharded, startUnsharded } from "./Server.ts"
-import type { LogReplica, Memory, Server, Surroundings } from "./Server.ts"
+import { peerTap } from "./PeerTap.ts"
+import { Proposals } from "./Proposals.ts"
+import { clusterFileOf, limits, serve, smallSlices } from "./Server.ts"
+import type { Logs, Memory, Server } from "./Server.ts"
+import { filesOn } from "./SimulatedFiles.ts"
 import { Process, Sockets } from "./Sockets.ts"
+import { TrueStates } from "./TrueStates.ts"
 
 export interface SystemOptions extends MachinesOptions {
   /** Absent: the cluster is one group without shards. */
@@ -37,6 +51,13 @@ export interface SystemOptions extends MachinesOptions {
   readonly configuration: Configuration
   readonly memory: Memory
   readonly pieceSize: number
+  readonly slices?: SliceSizes
+  /** The time to apply one entry. A turn of the loop, or of other background work, takes a fifth of it. */
+  readonly applyMs?: number
+  /** So many of 100 writes to a socket arrive in pieces. */
+  readonly splitPercent?: number
+  /** The unread bytes with which a connection to a server is full. Absent: it never fills. */
+  readonly windowBytes?: number | undefined
   readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
   readonly startsAlone?: boolean | undefined
@@ -50,17 +71,27 @@ export interface Served {
   readonly content: Content
 }
 
-type Program = Server & Serving
+export type LogReplica = Omit<RunningReplica<ReplicaState, never, unknown>, "ask">
+
+type Program = Server & Serving & { readonly replicaOf: (log: string) => LogReplica | undefined }
+
+/** A server logs these texts only if it or a peer has a bug. */
+const defects = /internal error|malformed|exceeds the (frame )?limit|before the handshake was complete/
 
 export class SystemWorld extends Machines<Program> {
   readonly sharing: Sharding | undefined
   readonly shards: number
   /** The servers of each log, by its name. */
-  readonly logs: ReadonlyMap<string, ReadonlyArray<ServerId>>
+  readonly logs: Map<string, ReadonlyArray<ServerId>>
   /** The servers with which each log began. */
-  founders: ReadonlyMap<string, ReadonlyArray<ServerId>>
+  founders: Logs
   /** The servers whose fsyncs hang. */
   readonly stalled = new Set<ServerId>()
+  /** For each server, the prefix of the paths of single files whose fsyncs hang. */
+  readonly hungFiles = new Map<ServerId, string>()
+  /** The time that a starting server takes for each entry that it replays. Absent: as long as for a new entry. */
+  replayMs: number | undefined
+  readonly deadlines = new Deadlines(this)
   /** Of the latest life of each server. */
   readonly budgets = new Map<ServerId, ByteBudget>()
   readonly sockets: Sockets
@@ -72,7 +103,8 @@ export class SystemWorld extends Machines<Program> {
   readonly hasUsedLocks: boolean
   readonly applied = new AppliedStates()
   readonly #options: SystemOptions
-  readonly #sessions = new Set<string>()
+  readonly #proposals = new Proposals(this)
+  readonly #trueStates = new TrueStates()
   /** The number of installed snapshots, by log and server. */
   readonly #installs = new Map<string, number>()
   /** What each server has last applied in its latest life, by group. */
@@ -103,7 +135,14 @@ export class SystemWorld extends Machines<Program> {
       [...this.logs].map(([log, ids]) => [log, options.startsAlone === true ? alone(log, ids) : ids])
     )
     const happens = (what: string): void => this.happens(what)
-    this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens })
+    const tap = (id: ServerId): (bytes: Buffer) => void =>
+      peerTap(id, {
+        happens,
+        violate: (property, detail) => this.violate(property, detail),
+        onControlMessage: (text) => this.#digests.see(id, text, () => this.#circumstancesOf(id))
+      })
+    const { splitPercent = 0 } = options
+    this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens, splitPercent, tap })
   }
 
   /** Starts all servers and runs the scenario; returns the first violation. */
@@ -121,16 +160,22 @@ export class SystemWorld extends Machines<Program> {
     return this.simulator.now
   }
 
-  /** The replicas of a log that run, with the furthest first. */
-  statusesOf(log: string): ReadonlyArray<Effect.Success<LogReplica["status"]>> {
+  /** The replicas of a log that run, with the furthest first. Their ids name machines, whichever disk they have. */
+  statusesOf(log: string): ReadonlyArray<ReplicaStatus> {
     return this.ids
       .flatMap((id) => this.program(id)?.replicaOf(log) ?? [])
-      .map(({ status }) => Effect.runSync(status))
+      .map(({ id, status }) => ({ ...Effect.runSync(status), id: serverNameOf(id) }))
       .sort((a, b) => b.term - a.term || b.lastIndex - a.lastIndex)
   }
 
   leaderOf(log: string): ServerId | undefined {
     return this.statusesOf(log).find(({ role }) => role === "leader")?.id
+  }
+
+  /** Whether the server runs, and `/health` would reply 200. */
+  isHealthy(id: ServerId): boolean {
+    const program = this.program(id)
+    return program !== undefined && Effect.runSync(program.isHealthy)
   }
 
   installsOf(log: string, id: ServerId): number {
@@ -149,8 +194,9 @@ export class SystemWorld extends Machines<Program> {
   /** The latest applied state of each group of a sharded cluster. */
   get groups(): ReadonlyMap<GroupId, GroupState> {
     for (const id of this.ids) {
-      for (const [g, replica] of this.program(id)?.sharded?.replicas ?? []) {
-        replica.readThen("stale", (state, index) => ({ index, state }), (answer) => {
+      for (const g of this.sharing?.groups.keys() ?? []) {
+        const replica = this.program(id)?.replicaOf(`${g}`)
+        replica?.readThen("stale", (state, index) => ({ index, state: state as GroupState }), (answer) => {
           if (answer.type !== "replied") return
           if (answer.reply.index > (this.#groups.get(g)?.index ?? -1)) this.#groups.set(g, answer.reply)
         })
@@ -161,8 +207,9 @@ export class SystemWorld extends Machines<Program> {
 
   get served(): ReadonlyMap<Shard, Served> {
     for (const id of this.ids) {
-      this.program(id)?.unsharded?.read((kv, index) => {
-        if (index > (this.#map?.index ?? -1)) this.#map = { index, content: { opened: 0, kv } }
+      const replica = this.program(id)?.replicaOf(defaultGroup)
+      replica?.readThen("stale", (kv, index) => ({ index, content: { opened: 0, kv: kv as KV } }), (answer) => {
+        if (answer.type === "replied" && answer.reply.index > (this.#map?.index ?? -1)) this.#map = answer.reply
       })
     }
     if (this.#map !== undefined) return new Map([[1, { group: 1, content: this.#map.content }]])
@@ -184,23 +231,48 @@ export class SystemWorld extends Machines<Program> {
   /** All servers lose power; their data is about to be replaced. */
   discardCluster(): void {
     for (const id of this.ids) this.crash(id)
-    for (const log of this.logs.keys()) this.#digests.forget(log)
+    for (const log of this.logs.keys()) this.#forget(log)
     this.#groups.clear()
     this.#map = undefined
     this.founders = this.logs
     this.restores.push(this.now)
   }
 
-  /** New servers with empty disks take the place of a group's servers, which are in no other group. */
+  /** A group's servers stop for good. The cluster file now gives its number to machines that have never run. */
   replaceGroup(group: GroupId): void {
-    const ids = this.logs.get(`${group}`)!
-    for (const id of ids) this.crash(id, "kill")
-    this.tell("adm", `starts group ${group} again with empty disks`)
-    for (const id of ids) this.giveDisk(id, new ForgetfulDisk())
+    const former = this.logs.get(`${group}`)!
+    const unused = this.ids.filter((id) => !this.#isListed(id))
+    for (const id of former) this.crash(id, "kill")
+    this.logs.set(`${group}`, unused)
+    this.founders = this.logs
+    this.tell("adm", `gives the number ${group} to ${unused.join(", ")}`)
     this.#groups.delete(group)
     this.applied.forget(group)
-    this.#digests.forget(`${group}`)
-    for (const id of ids) this.start(id)
+    this.#forget(`${group}`)
+  }
+
+  #forget(log: string): void {
+    this.#digests.forget(log)
+    this.#trueStates.forget(log)
+  }
+
+  #isListed(id: ServerId): boolean {
+    return [...this.logs.values()].some((ids) => ids.includes(id))
+  }
+
+  /** A machine that is in no group stays off. */
+  override start(id: ServerId): void {
+    if (this.#isListed(id)) super.start(id)
+  }
+
+  override pause(id: ServerId): void {
+    super.pause(id)
+    this.deadlines.excuse(id)
+  }
+
+  override resume(id: ServerId): void {
+    if (this.hostOf(id).isPaused) this.deadlines.excuse(id)
+    super.resume(id)
   }
 
   override crash(id: ServerId, kind?: CrashKind): void {
@@ -213,115 +285,143 @@ export class SystemWorld extends Machines<Program> {
   }
 
   protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {
-    const { configuration, memory, pieceSize, recordsStates, sharing } = this.#options
+    const { configuration, memory, sharing } = this.#options
     this.#lastApplied.set(id, new Map())
+    const replicas = new Map<string, LogReplica>()
+    const file = clusterFileOf(id, this.founders, sharing?.shards, {
+      ...configuration,
+      heapBytes: memory.groupHeapBytes
+    })
+    const onChange = (server: Server | undefined): void => {
+      life.program = server && {
+        ...server,
+        replicaOf: (log) => replicas.get(log),
+        ask: () => Effect.die("the clients of this simulation connect to the RESP port"),
+        failed: Effect.never,
+        snapshot: Effect.suspend(() => Effect.forEach(replicas.values(), ({ snapshot }) => snapshot)),
+        transfer: (to) => ofLeaders([...replicas.values()]).transfer(to)
+      }
+    }
+    return serve(file, id, (log) => this.#observer(id, life, log), onChange).pipe(
+      // A server that is stopped during its start finds its storage closed.
+      Effect.catch((error) => life.stopping ? Effect.never : Effect.fail(error as StorageError)),
+      Effect.provideService(InspectReplica, this.#inspector(id, life, replicas)),
+      Effect.provideContext(this.#environmentOf(id, life))
+    )
+  }
+
+  /** What this life of a server has instead of a real machine. `Host.ts` adds the clock and the randomness. */
+  #environmentOf(id: ServerId, life: Life<Program>): Context.Context<Process | Scope.Scope> {
+    const { applyMs = 0, memory, pieceSize, slices = smallSlices, windowBytes } = this.#options
+    const host = this.hostOf(id)
     const budget = new ByteBudget(memory.limit, memory)
     this.budgets.set(id, budget)
-    const surroundings: Surroundings = {
-      id,
-      configuration: { ...configuration, heapBytes: memory.groupHeapBytes },
-      founders: this.founders,
-      disk: (log) => this.#stallable(id, this.diskOf(id, life, log)),
-      loaded: (log) => {
-        this.happens("snapshotsLoaded")
-        this.#digests.loaded(log, id, "restart")
-      },
-      applied: (group, index, state) => {
-        if (recordsStates !== true || life.over) return
-        this.applied.add(this.restores.length, group, index, state, this.now)
-        this.#lastApplied.get(id)!.set(group, { index, state })
-      },
-      peers: (log) => this.#peers(id, life, log),
-      mail: this.#mail(id, life),
-      watch: (answer, shard) => life.over ? answer : this.#watchSessions(answer, shard)
+    const dispatcher: Scheduler.SchedulerDispatcher = {
+      ...this.simulator.scheduler.makeDispatcher(),
+      scheduleTask: (task) =>
+        host.arrives(() => {
+          if (!life.over) host.works(applyMs / 5)
+          task()
+        })
     }
-    const started = sharing === undefined
-      ? startUnsharded(surroundings)
-      : startSharded(surroundings, { shards: this.shards, pieceSize, converts: () => this.converts })
-    return Effect.flatMap(started, (server) => {
-      const all = (): ReadonlyArray<LogReplica> => [...this.logs.keys()].flatMap((log) => server.replicaOf(log) ?? [])
-      return this.serves(life, {
-        ...server,
-        ask: () => Effect.die("the clients of this simulation connect to the RESP port"),
-        snapshot: Effect.suspend(() => Effect.forEach(all(), ({ snapshot }) => snapshot)),
-        transfer: (to) => ofLeaders(all()).transfer(to)
-      })
-    }).pipe(
-      Effect.provideService(Scope.Scope, life.scope),
-      Effect.provideService(Budget, budget),
-      Effect.provideService(CurrentLimits, limits),
-      Effect.provideService(Process, {
-        address: id,
-        isAlive: () => !life.over,
-        run: (callback) => this.does(id, life, Effect.sync(callback))
-      })
+    const logger = Logger.make(({ logLevel, message }) => {
+      if (life.over || (logLevel !== "Warn" && logLevel !== "Error")) return
+      this.tell(id, `logs: ${String(message)}`)
+      if (defects.test(String(message))) this.violate("Exception", `${id} logs: ${String(message)}`)
+    })
+    const process = Process.of({
+      address: id,
+      isAlive: () => !life.over,
+      run: (callback) => host.arrives(() => life.over || callback()),
+      busyMs: () => host.busyMs,
+      windowBytes
+    })
+    return Context.make(Process, process).pipe(
+      Context.add(Scope.Scope, life.scope),
+      Context.add(Files, filesOn(this.storedAt(id), this.#stallable(id, this.diskOf(id, life)))),
+      Context.add(Scheduler.Scheduler, { ...this.simulator.scheduler, makeDispatcher: () => dispatcher }),
+      Context.add(SharedLoop, undefined),
+      Context.add(Logger.CurrentLoggers, new Set([logger])),
+      Context.add(Budget, budget),
+      Context.add(CurrentLimits, limits),
+      Context.add(SliceSizes, { ...slices, shardChunk: pieceSize }),
+      Context.add(MayConvert, () => this.converts)
     )
   }
 
   #stallable(id: ServerId, disk: Disk): Disk {
-    const after = <E>(sync: Effect.Effect<void, E>): Effect.Effect<void, E> =>
+    const after = <E>(path: string, sync: Effect.Effect<void, E>): Effect.Effect<void, E> =>
       Effect.suspend(() => {
-        if (!this.stalled.has(id)) return sync
-        this.happens("stalledFsyncs")
-        return Effect.andThen(this.until(() => !this.stalled.has(id)), sync)
+        const hangs = (): boolean =>
+          this.stalled.has(id) || (this.hungFiles.has(id) && path.startsWith(this.hungFiles.get(id)!))
+        if (!hangs()) return sync
+        this.happens(this.stalled.has(id) ? "stalledFsyncs" : "hungFiles")
+        return Effect.andThen(this.until(() => !hangs()), sync)
       })
-    return { ...disk, sync: (name) => after(disk.sync(name)), syncFolder: after(disk.syncFolder) }
+    return { ...disk, sync: (name) => after(name, disk.sync(name)), syncFolder: after("", disk.syncFolder) }
   }
 
-  /** FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. */
-  #checkFrame(source: ServerId, what: string, bytes: number): void {
-    if (bytes > limits.frame)
-      this.violate("FramesFit", `${source} sends ${what} of ${bytes} bytes; a frame has ${limits.frame}`)
-    else if (bytes > 0.9 * limits.frame) this.happens("framesNearLimit")
+  #observer(id: ServerId, life: Life<Program>, log: string): Watching {
+    return {
+      resume: (_, durable) => Effect.succeed(durable),
+      taken: () => {},
+      durable: (steps) => {
+        if (life.over) return
+        for (const { step } of steps) {
+          if (!step.sends.some((message) => message.type === "InstallSnapshotResponse" && message.done)) continue
+          this.happens("snapshotsInstalled")
+          this.#digests.loaded(log, id, "install")
+          this.#installs.set(`${log} ${id}`, this.installsOf(log, id) + 1)
+        }
+        this.beforeSends(id, life)
+      }
+    }
   }
 
-  #mail(id: ServerId, life: Life<Program>): Mail["Service"] {
-    const mail = this.mail(id, life)
-    const circumstances = (): ReadonlyArray<string> => [
+  /** Registers each replica that starts, and checks what it is asked and what it hands out. */
+  #inspector(id: ServerId, life: Life<Program>, replicas: Map<string, LogReplica>): Inspector {
+    const { applyMs = 0, recordsStates } = this.#options
+    return (log, started, machine) =>
+      Effect.gen({ self: this }, function*() {
+        const replica = this.#trueStates.watch(log, started, machine, {
+          happens: (what) => this.happens(what),
+          violate: (property, detail) => this.violate(property, detail),
+          isOver: () => life.over
+        })
+        const { lastIndex: lastStored, snapshotIndex } = yield* replica.status
+        if (snapshotIndex > 0) {
+          this.happens("snapshotsLoaded")
+          this.#digests.loaded(log, id, "restart")
+        }
+        const [group, replayMs] = [log === defaultGroup ? 1 : Number(log), this.replayMs ?? applyMs]
+        replica.onApplied((index, state) => {
+          if (life.over) return
+          this.hostOf(id).works(index <= lastStored ? replayMs : applyMs)
+          if (recordsStates !== true || log === controllerName) return
+          this.applied.add(this.restores.length, group, index, state as ReplicaState, this.now)
+          this.#lastApplied.get(id)!.set(group, { index, state: state as ReplicaState })
+        })
+        replicas.set(log, replica as unknown as LogReplica)
+        yield* Effect.addFinalizer(() => Effect.sync(() => replicas.delete(log)))
+        if (log === controllerName) return replica
+        const ask: typeof replica.ask = (request, timeoutMs) =>
+          Effect.suspend(() =>
+            life.over ? replica.ask(request, timeoutMs) : Effect.tap(
+              Effect.andThen(Effect.sync(() => this.#proposals.asked(id, request)), replica.ask(request, timeoutMs)),
+              (answer: Answer<unknown>) => Effect.sync(() => life.over || this.#proposals.answered(request, answer))
+            )
+          )
+        return { ...replica, ask }
+      })
+  }
+
+  /** What else holds while a server compares digests, for the coverage. */
+  #circumstancesOf(id: ServerId): ReadonlyArray<string> {
+    return [
       ...this.restores.length > 0 ? ["restore"] : [],
       ...this.network.conditions.lossPercent > 0 ? ["loss"] : [],
       ...[...this.founders.values()].some((ids) => ids.includes(id)) ? [] : ["added"]
     ]
-    const post = (dest: ServerId, text: string): void => {
-      this.#checkFrame(id, "a control message", Buffer.byteLength(text))
-      if (!life.over) this.#digests.see(id, text, circumstances)
-      mail.post(dest, text)
-    }
-    return { ...mail, post }
-  }
-
-  /** Messages travel in the encoding of the real transport. */
-  #peers(id: ServerId, life: Life<Program>, log: string): Transport["Service"] {
-    const port = new Port<Parcel>()
-    life.ports.set(log, port)
-    const send = (parcel: Parcel): void => {
-      const { message } = parcel
-      const body = encodeParcels([log === defaultGroup ? parcel : { ...parcel, group: log }])
-      this.happens("messages")
-      // The size of a snapshot's chunks is a constant, which is not scaled down.
-      if (message.type !== "InstallSnapshotRequest") this.#checkFrame(id, `an ${message.type}`, body.length)
-      if (message.type === "InstallSnapshotResponse" && message.done) {
-        this.happens("snapshotsInstalled")
-        this.#digests.loaded(log, id, "install")
-        this.#installs.set(`${log} ${id}`, this.installsOf(log, id) + 1)
-      }
-      this.deliver(id, message.dest, ({ ports }) => {
-        const decoded = decodeParcels(message, body)
-        if (typeof decoded === "string") this.violate("FramesFit", `${message.dest} cannot decode a frame: ${decoded}`)
-        else ports.get(log)?.put(decoded[0]!)
-      })
-    }
-    return { send: (parcels) => life.over || parcels.forEach(send), listen: port.listen }
-  }
-
-  /** NeverAgain: no shard issues a session id twice, across any restores. */
-  #watchSessions(answer: Answer, shard: Shard = 1): Answer {
-    if (answer.type !== "replied" || answer.reply.status !== "OPENED") return answer
-    const name = `session ${answer.reply.session} of shard ${shard}`
-    if (this.#sessions.has(name)) this.violate("NeverAgain", `${name} is opened twice`)
-    this.#sessions.add(name)
-    if (this.restores.length > 0) this.happens("sessionsAfterRestore")
-    return answer
   }
 
   // The clients' history is judged instead of single steps and requests.

@@ -318,7 +318,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   ),
   "leaked-fetch": ofBudget(
     "fetched values count after their read",
-    "BytesReturned",
+    "AtRest",
     edit("src/shell/resp/budgetedGateway.ts", "release(total)", "release(total - 1)")
   ),
   "fetches-all": ofBudget(

@@ -19,7 +19,8 @@ import type { GroupRequest } from "../../../../src/shards/Machine.ts"
 import { lockOf, lockText } from "../../../../src/shards/Transactions.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { replicate } from "../../../../src/shell/replica/Replica.ts"
-import { keysPerTurn, Sweeper } from "../../../../src/shell/replica/ExpirySweeper.ts"
+import { Sweeper } from "../../../../src/shell/replica/ExpirySweeper.ts"
+import { usualSliceSizes } from "../../../../src/shell/SliceSizes.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 
@@ -161,6 +162,7 @@ it("a table's difference leaves out exactly the keys of the other table", () => 
   )
 })
 
+const keysPerTurn = usualSliceSizes.expiriesPerTurn
 const many = 5 * keysPerTurn
 const setMany = setAll(Array.from({ length: many }, (_, n) => [`k${n}`, 50]))
 

@@ -16,7 +16,7 @@ import { fine, Link } from "../../../../check/runs/nemesis/Proxy.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { append, optionsFor, Raw, type Running, start as startOne, vote } from "./transports.ts"
-import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
+import { layerTrusting } from "./layerTrusting.ts"
 
 const running = new Set<Running>()
 const raws = new Set<Raw>()

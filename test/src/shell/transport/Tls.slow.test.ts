@@ -9,7 +9,7 @@ import { certificates, hasOpenssl } from "./certificates.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, Raw, type Running, start, vote } from "./transports.ts"
-import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
+import { layerTrusting } from "./layerTrusting.ts"
 
 const running: Array<Running> = []
 afterEach(async () => {

@@ -10,7 +10,7 @@ import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, type Running, start as startOne, vote } from "./transports.ts"
-import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
+import { layerTrusting } from "./layerTrusting.ts"
 
 const running = new Set<Running>()
 const start = async (...how: Parameters<typeof startOne>) => {

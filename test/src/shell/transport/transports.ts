@@ -12,7 +12,7 @@ import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { defaultGroup, type Letter, Mail, type Parcel, SharedTransport } from "../../../../src/shell/Transport.ts"
 import { layerTcp, type PeerCounts, type TcpOptions, TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
-import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
+import { layerTrusting } from "./layerTrusting.ts"
 
 const host = "127.0.0.1"
 

@@ -11,7 +11,7 @@ import { layerData } from "../../../../src/shell/startup/DataDirectory.ts"
 import { serveGroup } from "../../../../src/shell/startup/GroupReplica.ts"
 import { layerTcp, TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { counter } from "../replica/Counter.ts"
-import { layerTrusting } from "../../../../check/runs/simulation/system/layerTrusting.ts"
+import { layerTrusting } from "../transport/layerTrusting.ts"
 
 export interface GroupsOptions {
   readonly id: string

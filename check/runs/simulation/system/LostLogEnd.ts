@@ -1,0 +1,64 @@
+/**
+ * A stopped server's log loses its end, which has acknowledged writes that only the other servers of its majority share.
+ * The server then starts together with the minority that lacks those writes. The history shows whether they are lost.
+ */
+import * as Effect from "effect/Effect"
+import { Members } from "../../../../src/raft/Server.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import { shardOf } from "../../../../src/shards/shardOf.ts"
+import { meant, successorOf } from "../../../../src/shell/admin/MembershipPlan.ts"
+import type { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
+import { insist } from "./FinalAudit.ts"
+import { changeMembers, placeOf } from "./Operator.ts"
+import { folderOfLog } from "./SimulatedFiles.ts"
+import type { Stage } from "./Stage.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+
+/** Long enough for an election among servers that should not have a quorum. */
+const withoutOthersMs = 1000
+
+/** The log's files get their earlier content, and the file `identity` stays as it is. */
+const rollBack = (disk: ForgetfulDisk, earlier: ForgetfulDisk, log: string): void => {
+  const isOfLog = (name: string): boolean => name.startsWith(`${folderOfLog(log)}/`) && !name.includes("/identity")
+  for (const name of disk.files.filter(isOfLog)) disk.lose(name)
+  for (const name of earlier.files.filter(isOfLog)) disk.put(name, earlier.get(name))
+}
+
+/** As `lockstep admin replace`: the server gets a new id in all of its groups. */
+const replace = Effect.fnUntraced(function*(world: SystemWorld, log: string, id: ServerId) {
+  yield* world.until(() => world.leaderOf(log) !== undefined)
+  const by = successorOf(meant(id, Members(world.statusesOf(log)[0]!.configuration)))
+  for (const [name, members] of world.logs) {
+    if (!members.includes(id) || (yield* changeMembers(world, name, { type: "replace", by, place: placeOf(id) })))
+      continue
+    world.violate("Progress", `${by} does not replace ${id} in log ${name}`)
+  }
+})
+
+export const loseLogEnd = Effect.fnUntraced(function*(stage: Stage) {
+  const { clients, workload, world } = stage
+  const log = world.logOf(1)
+  const [victim, ...others] = world.chance.shuffled(world.logs.get(log)!) as [ServerId, ...Array<ServerId>]
+  if (others.length < 2) return
+  const minority = others.splice(0, others.length >> 1)
+  const stop = (ids: ReadonlyArray<ServerId>): Effect.Effect<void> =>
+    Effect.forEach(ids, (id) => world.stop(id), { discard: true })
+  const key = workload.newFamily("mixed", world.shards).keys.find((one) => shardOf(one, world.shards) === 1)!
+  const perform = (...words: ReadonlyArray<string>): Effect.Effect<void> =>
+    insist(stage, words.join(" "), (client) => client.perform({ commands: [words] }), [victim, ...others])
+  yield* perform("SET", key, workload.value(key))
+  const earlier = world.copyOfDisk(victim)
+  yield* stop(minority)
+  yield* perform("SET", key, workload.value(key))
+  yield* stop([victim])
+  for (const id of others) world.crash(id, "kill")
+  world.tell(victim, `loses the end of its log ${log}`)
+  rollBack(world.storedAt(victim), earlier, log)
+  for (const id of [victim, ...minority]) world.start(id)
+  yield* Effect.sleep(withoutOthersMs)
+  yield* clients.withRedis((client) => client.perform({ commands: [["GET", key]] }), minority)
+  for (const id of others) world.start(id)
+  yield* replace(world, log, victim)
+  yield* perform("GET", key)
+  world.happens("logEndsLost")
+})
