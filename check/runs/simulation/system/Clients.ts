@@ -118,7 +118,7 @@ export class Clients {
       ], { concurrency: "unbounded", discard: true })
     })
     const pipelines = Effect.suspend(() =>
-      Effect.andThen(this.#pipeline(), Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500))))
+      Effect.andThen(this.pipeline(), Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500))))
     )
     return Effect.forEach(
       [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks, pipelines],
@@ -137,7 +137,8 @@ export class Clients {
     return Effect.raceFirst(this.work(Infinity, 0), die)
   }
 
-  #pipeline(): Effect.Effect<void> {
+  /** One client sends a pipeline on new keys, and checks its order. */
+  pipeline(): Effect.Effect<void> {
     const keys = this.#workload.probeKeys(`pipeline ${this.pipelineKeys.length}`, 2, this.#chance.pick([1, 2]))
     this.pipelineKeys.push(keys)
     return this.withRedis((client) => checkPipelineOrder(this.#world, client, keys))

@@ -21,6 +21,7 @@ export const hangFile = Effect.fnUntraced(function*({ clients, workload, world }
     Effect.timeoutOption(clients.withRedis((client) => client.send([["SET", key, "1"]])), writeEveryMs)
   const keys = workload.probeKeys("beside a hung file", world.shards)
   const round = Effect.all([...keys.map(write), Effect.sleep(writeEveryMs)], { concurrency: "unbounded" })
-  yield* Effect.timeoutOption(Effect.forever(round), hangMs)
-  world.hungFiles.clear()
+  const hang = Effect.map(Effect.timeoutOption(Effect.forever(round), hangMs), () => world.hungFiles.clear())
+  // The batches of these pipelines may miss their deadline, and commit later.
+  yield* Effect.all([hang, clients.pipeline(), clients.pipeline()], { concurrency: "unbounded" })
 })

@@ -19,6 +19,11 @@ export const checkPipelineOrder = Effect.fnUntraced(function*(
   ]).flat().concat(keys.flatMap((key) => [["GET", key], ["DEL", key]]))
   const outcomes = yield* client.pipeline(commands)
   if (world.restores.some((at) => at >= from)) return
+  // Each command appends a letter of its own, so this holds even after an unknown outcome.
+  const repeated = outcomes.find((one) =>
+    one.type === "done" && typeof one.output === "string" && /(.).*\1/.test(one.output)
+  )
+  if (repeated?.type === "done") return world.violate("PipelineOrder", `an APPEND has run twice: ${repeated.output}`)
   const values = new Map<string, string>()
   for (const [n, outcome] of outcomes.entries()) {
     // Such a write may take effect at any later time.

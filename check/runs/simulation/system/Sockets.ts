@@ -113,8 +113,6 @@ class Socket extends EventEmitter {
   readonly owner: Owner
   readonly remoteAddress = "simulated"
   remotePort = 0
-  /** Bytes that a peer with a window has not read yet. */
-  writableLength = 0
   writableNeedDrain = false
   peer: Socket | undefined
   isClosed = false
@@ -133,6 +131,8 @@ class Socket extends EventEmitter {
   readonly #unread: Array<() => void> = []
   readonly #corked: Array<Buffer> = []
   #corks = 0
+  /** Bytes that a peer with a window has not read yet. */
+  #inWindow = 0
   #isPaused = false
   #hasEnded = false
   #peerHasEnded = false
@@ -147,6 +147,11 @@ class Socket extends EventEmitter {
   signal(callback: () => void): void {
     this.#signals.push(callback)
     runIn(this.owner, () => this.#signals.shift()!())
+  }
+
+  /** Until the window is full, the kernel has taken every byte. */
+  get writableLength(): number {
+    return this.writableNeedDrain ? this.#inWindow : 0
   }
 
   get destroyed(): boolean {
@@ -173,12 +178,12 @@ class Socket extends EventEmitter {
     if (!this.writable || !this.owner.isAlive()) return true
     const bytes = typeof data === "string" ? Buffer.from(data, "latin1") : Buffer.from(data)
     const windowBytes = this.peer?.owner.windowBytes
-    if (windowBytes !== undefined) this.writableLength += bytes.length
+    if (windowBytes !== undefined) this.#inWindow += bytes.length
     this.unanswered = 0
     this.tap?.(bytes)
     if (this.#corks > 0) this.#corked.push(bytes)
     else this.#transmit(bytes)
-    if (this.writableLength < (windowBytes ?? Infinity)) return true
+    if (this.#inWindow < (windowBytes ?? Infinity)) return true
     this.#environment.happens("connectionsFull")
     this.writableNeedDrain = true
     return false
@@ -212,8 +217,8 @@ class Socket extends EventEmitter {
   }
 
   #wasRead(bytes: number): void {
-    this.writableLength -= bytes
-    if (this.writableLength > 0 || !this.writableNeedDrain) return
+    this.#inWindow -= bytes
+    if (this.#inWindow > 0 || !this.writableNeedDrain) return
     this.writableNeedDrain = false
     this.signal(() => this.isClosed || this.emit("drain"))
   }

@@ -6,6 +6,10 @@ import { mistakes } from "./systemMutants.ts"
 
 describe("A known bug", () => {
   const searched = [
+    "shortened-log",
+    "healthy-replay",
+    "no-deadline",
+    "whole-waits",
     "clock-ahead",
     "no-carry",
     "admits-all",

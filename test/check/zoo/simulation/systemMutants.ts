@@ -30,6 +30,7 @@ const readWatched = "readStored(server.gateway, keys, server.commandTimeout + ex
 const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
 const survivor = "src/shell/replica/survivorState.ts"
+const diskIdentity = "src/shell/identity/DiskIdentity.ts"
 const prefixView = "src/client/PrefixView.ts"
 const backlog = "src/shell/watch/Backlog.ts"
 
@@ -272,9 +273,38 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       "if (transaction !== undefined && Array.isArray(command) &&"
     )]
   },
+  "shortened-log": {
+    title: "a log that has lost its end passes as intact",
+    profile: "idle",
+    properties: wrongReply,
+    edits: [
+      edit(diskIdentity, "f.outdated || end < f.end", "f.outdated && end < f.end"),
+      edit(diskIdentity, "log.term > acknowledged.term ||", "log.term >= 0 ||")
+    ]
+  },
+  "healthy-replay": {
+    title: "a server that replays its log reports health, and is handed the leadership",
+    profile: "quota",
+    properties: ["HealthyServes"],
+    edits: [
+      edit("src/shell/replica/Replay.ts", "|| leader === null) return false", "|| currentTerm >= 0) return false")
+    ]
+  },
+  "no-deadline": {
+    title: "a request waits for the budget without a deadline",
+    profile: "contention",
+    properties: ["Answered"],
+    edits: [edit("src/shell/resp/Deadline.ts", "if (this.#wait !== undefined) return", "if (bytes >= 0) return")]
+  },
+  "whole-waits": {
+    title: "a request that is wholly read waits behind slow uploads",
+    profile: "contention",
+    properties: ["HealthyServes"],
+    edits: [edit("src/shell/resp/RequestReader.ts", "if (this.#parser.isWhole)", "if (false)")]
+  },
   "batch-repeated": {
     title: "the commands of a batch with an unknown outcome run again",
-    profile: "faults",
+    profile: "restore",
     properties: ["PipelineOrder", ...wrongReply],
     edits: [
       edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (Boolean(refusal) === true)"),
