@@ -140,8 +140,12 @@ At level system:
     replays it; its --path is the run's number, followed by the events that shrinking omitted.
   - A batch continues after an undecided linearizability search. Without a violation, it is then
     undecided, and reports the path of the first such run.
-  - Saved histories have the operations of the simulation's model, and steps are Raft messages.
+  - Saved histories have the operations of the simulation's model, and steps are frames of Raft messages.
   - Half of the sharded runs start with intents, and half with the lock protocol.
+  - The seed chooses the sizes of segments and chunks, the memory budget, and the time to apply an
+    entry. From the third run of a profile on, some runs have one server in each group.
+  - Every other run ends with one more trouble: slow uploads, a log that loses its end, a rolling
+    restart with slow replays, a file whose fsyncs hang, or the death of all clients at once.
 
 The runs of level system take these fault profiles in turn:
   contention  No server fails. Clients vanish often, shards migrate, and a backup is taken. One more
@@ -164,7 +168,7 @@ The runs of level system take these fault profiles in turn:
               from a survivor
   growth      A cluster with or without shards grows from one server in each log. The added servers
               install snapshots
-  recreation  A group leaves, and empty servers start under its number. The former group was in the
+  recreation  A group leaves, and new servers start under its number. The former group was in the
               first configuration, or joined later
   stall       The fsyncs of a leader or a follower hang, while its clock and its network go on
   salvage     All servers lose power during a migration, a failover or a transaction. The cluster is

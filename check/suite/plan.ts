@@ -68,6 +68,7 @@ export const planOf = (
     quick(recording({ row: "fuzz", servers, runs: scaled(options, 400, 800, 20_000) }))
   )
   const simulations = [
+    recording({ row: "runtime", servers: 1, runs: scaled(options, 30, 60, 1_000) }),
     recording({ row: "runtime", servers: 3, runs: scaled(options, 100, 200, 7_000) }),
     recording({ row: "runtime", servers: 5, runs: scaled(options, 50, 100, 3_000) }),
     recording({ row: "shards", runs: scaled(options, 40, 80, 2_000) })

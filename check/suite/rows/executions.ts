@@ -90,7 +90,7 @@ const hasNewcomers = ({ steps }: { readonly steps: ReadonlyArray<Recorded> }): b
 }
 
 export const runtimeRow = (servers: number, runs: number, traces: Array<Trace>, options: SuiteOptions) =>
-  row("real replicas", `${servers} servers`, Effect.promise(async () => {
+  row("real replicas", servers === 1 ? "1 server" : `${servers} servers`, Effect.promise(async () => {
     let lines = 0
     const result = await fuzzRuntime({
       servers,

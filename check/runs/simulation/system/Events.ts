@@ -1,6 +1,7 @@
 /** Carries out the events of a plan, and notes which periods they may add to a TTL. */
 import * as Effect from "effect/Effect"
 import { carryOut } from "../replicas/Faults.ts"
+import { vanishTogether } from "./Blackout.ts"
 import { stallDisk } from "./DiskStall.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
@@ -152,7 +153,8 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       yield* hangFile(stage)
       return wasFault()
     case "vanishTogether":
-      return yield* clients.vanishTogether(world.chance.between(50, 400))
+      yield* vanishTogether(stage)
+      return wasFault()
   }
 })
 

@@ -59,7 +59,7 @@ const failureAt = (options: SystemFuzzOptions, path: Path, { story, violation }:
 
 /**
  * Runs up to the first violation, which does not reject the promise. An undecided run does not end the batch: without a
- * violation, the first such run is the batch's failure. Steps are Raft messages.
+ * violation, the first such run is the batch's failure. Steps are frames of Raft messages.
  */
 export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuzzResult> => {
   const { onProgress, onRun, profile, seed, servers, signal } = options

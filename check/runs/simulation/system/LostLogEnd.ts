@@ -1,6 +1,7 @@
 /**
  * A stopped server's log loses its end, which has acknowledged writes that only the other servers of its majority share.
  * The server then starts together with the minority that lacks those writes. The history shows whether they are lost.
+ * After a crash the disk has not recorded its end, so only a leader that keeps running can notice the loss.
  */
 import * as Effect from "effect/Effect"
 import { Members } from "../../../../src/raft/Server.ts"
@@ -50,11 +51,17 @@ export const loseLogEnd = Effect.fnUntraced(function*(stage: Stage) {
   const earlier = world.copyOfDisk(victim)
   yield* stop(minority)
   yield* perform("SET", key, workload.value(key))
-  yield* stop([victim])
-  for (const id of others) world.crash(id, "kill")
+  const crashes = world.chance.percent(50) && world.leaderOf(log) !== victim
+  if (crashes) world.crash(victim, "kill")
+  else {
+    yield* stop([victim])
+    for (const id of others) world.crash(id, "kill")
+  }
   world.tell(victim, `loses the end of its log ${log}`)
   rollBack(world.storedAt(victim), earlier, log)
-  for (const id of [victim, ...minority]) world.start(id)
+  world.start(victim)
+  if (crashes) yield* Effect.sleep(withoutOthersMs)
+  for (const id of minority) world.start(id)
   yield* Effect.sleep(withoutOthersMs)
   yield* clients.withRedis((client) => client.perform({ commands: [["GET", key]] }), minority)
   for (const id of others) world.start(id)

@@ -71,7 +71,6 @@ export type Event =
 
 /**
  * Troubles that a run of any profile may meet after the profile's own events, in whatever state those leave the cluster.
- * Each has a file of its own, except `vanishTogether`: all clients die at once.
  */
 export const epilogues = ["uploadSlowly", "loseLogEnd", "rollingRestart", "hangFile", "vanishTogether"] as const
 export type Epilogue = typeof epilogues[number]
