@@ -124,8 +124,8 @@ const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return
 })
 
 /**
- * Creates one server's data directory from these states. The directory gets its owner only once all of its content is durable, so a
- * directory left incomplete by a crash is rejected.
+ * Creates one server's data directory from these states. The directory gets its owner only once all of its content is
+ * durable, so a directory left incomplete by a crash is rejected.
  */
 export const restoreCut = Effect.fnUntraced(
   function*(options: RestoreOptions, cut: Cut): Effect.fn.Return<void, StorageError, Scope.Scope> {

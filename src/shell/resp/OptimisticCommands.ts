@@ -214,7 +214,11 @@ export class OptimisticCommands {
       const view = new View(seen, hasExpiryTimes, constants)
       const replies = repliesOf(jobs, view)
       if (replies instanceof LimitExceeded) return yield* Effect.fail(notDone(replies.message))
-      for (const key of view.unseenConstants) constants.set(key, (yield* gateway.read([key], left))[0]!)
+      const [constant] = view.unseenConstants
+      if (constant !== undefined) {
+        constants.set(constant, (yield* gateway.read([constant], left))[0]!)
+        continue
+      }
       if (view.unseen.size > 0) {
         // Keys that were read before are read again, so that all values come from one point in time.
         const keys = view.keysRead
@@ -223,7 +227,6 @@ export class OptimisticCommands {
         seen = new Map(keys.map((key, n) => [key, values[n]!]))
         continue
       }
-      if (view.unseenConstants.size > 0) continue
       const { older, operation } = view
       if (operation === undefined) return replies
       const changed = gateway.execute(operation, left)

@@ -276,7 +276,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "shortened-log": {
     title: "a log that has lost its end passes as intact",
     profile: "idle",
-    properties: wrongReply,
+    properties: [...wrongReply, "Progress"],
     edits: [
       edit(diskIdentity, "f.outdated || end < f.end", "f.outdated && end < f.end"),
       edit(diskIdentity, "log.term > acknowledged.term ||", "log.term >= 0 ||")
@@ -304,7 +304,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "batch-repeated": {
     title: "the commands of a batch with an unknown outcome run again",
-    profile: "restore",
+    profile: "pressure",
     properties: ["PipelineOrder", ...wrongReply],
     edits: [
       edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (Boolean(refusal) === true)"),
