@@ -12,7 +12,9 @@ const workMs = 200
 export const hangFile = Effect.fnUntraced(function*({ clients, workload, world }: Stage) {
   const running = [...world.logs].filter(([log]) => world.leaderOf(log) !== undefined)
   if (running.length === 0) return
-  const [log, members] = world.chance.pick(running)
+  // The pipelines below have their keys in shard 1.
+  const preferred = world.chance.percent(70) ? running.find(([name]) => name === world.logOf(1)) : undefined
+  const [log, members] = preferred ?? world.chance.pick(running)
   // Clients are at work when the hang begins, so it strands their transactions, and their retries meet it.
   const work = yield* Effect.forkChild(clients.work(world.now + 2 * workMs, 30))
   yield* Effect.sleep(workMs)
@@ -28,5 +30,6 @@ export const hangFile = Effect.fnUntraced(function*({ clients, workload, world }
   const round = Effect.all([...keys.map(write), Effect.sleep(writeEveryMs)], { concurrency: "unbounded" })
   const hang = Effect.map(Effect.timeoutOption(Effect.forever(round), hangMs), () => world.hungFiles.clear())
   // The batches of these pipelines may miss their deadline, and commit later.
-  yield* Effect.all([hang, Fiber.join(work), clients.pipeline(), clients.pipeline()], { concurrency: "unbounded" })
+  const pipelines = Array.from({ length: 4 }, () => clients.pipeline())
+  yield* Effect.all([hang, Fiber.join(work), ...pipelines], { concurrency: "unbounded" })
 })

@@ -2,7 +2,6 @@
 import { decodeControlFrame, isControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { isFragment, Reassembler } from "../../../../src/shell/transport/Fragments.ts"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { isPriorityFrame } from "../../../../src/shell/transport/PriorityFrames.ts"
 import { limits } from "./Server.ts"
 
@@ -13,10 +12,7 @@ interface Reports {
 }
 
 /** The chunks of a snapshot have a size of their own, which the limits do not scale down. */
-const hasSnapshot = (body: Buffer): boolean => {
-  const parcels = decodeParcels({ source: "s1", dest: "s2" }, body)
-  return typeof parcels !== "string" && parcels.some(({ message }) => message.type === "InstallSnapshotRequest")
-}
+const isSnapshot = (start: string): boolean => start.includes(`"type":"InstallSnapshotRequest"`)
 
 /** FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. */
 export const peerTap = (source: string, { happens, onControlMessage, violate }: Reports): (bytes: Buffer) => void => {
@@ -30,9 +26,11 @@ export const peerTap = (source: string, { happens, onControlMessage, violate }: 
   const see = (body: Buffer): void => {
     if (isControlFrame(body)) valid(decodeControlFrame(body)).forEach((text) => onControlMessage(text))
     else happens("messages")
-    if (body.length <= 0.9 * limits.frame || (!isControlFrame(body) && hasSnapshot(body))) return
+    if (body.length <= 0.9 * limits.frame) return
+    const start = body.toString("latin1", 0, 100)
+    if (isSnapshot(start)) return
     if (body.length <= limits.frame) return happens("framesNearLimit")
-    violate("FramesFit", `${source} sends a message of ${body.length} bytes; a frame has ${limits.frame}`)
+    violate("FramesFit", `${source} sends a message of ${body.length} bytes, and a frame has ${limits.frame}: ${start}`)
   }
   return (bytes) => {
     for (const body of valid(splitter.push(bytes))) {

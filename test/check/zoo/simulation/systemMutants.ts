@@ -441,7 +441,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "stalled-leader": {
     title: "a leader whose disk stalls keeps sending heartbeats",
     profile: "stall",
-    properties: ["StallIsSurvived"],
+    properties: ["StallIsSurvived", "Progress"],
     edits: [edit(loop, "|| disk.isStalled", ""), edit(loop, "if (!disk.isStalled) ", "")]
   },
   "longest-log": {
