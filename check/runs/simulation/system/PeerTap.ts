@@ -14,8 +14,14 @@ interface Reports {
 /** The chunks of a snapshot have a size of their own, which the limits do not scale down. */
 const isSnapshot = (start: string): boolean => start.includes(`"type":"InstallSnapshotRequest"`)
 
-/** FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. */
-export const peerTap = (source: string, { happens, onControlMessage, violate }: Reports): (bytes: Buffer) => void => {
+/**
+ * FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. The function sees each
+ * write, and returns whether that is a whole frame of control messages.
+ */
+export const peerTap = (
+  source: string,
+  { happens, onControlMessage, violate }: Reports
+): (bytes: Buffer) => boolean => {
   const [splitter, fragments] = [new FrameSplitter(longestFrame), new Reassembler()]
   let isHandshake = true
   const valid = <A>(found: ReadonlyArray<A> | string): ReadonlyArray<A> => {
@@ -33,6 +39,7 @@ export const peerTap = (source: string, { happens, onControlMessage, violate }: 
     violate("FramesFit", `${source} sends a message of ${body.length} bytes, and a frame has ${limits.frame}: ${start}`)
   }
   return (bytes) => {
+    const isControlWrite = !isHandshake && splitter.held === 0 && isControlFrame(bytes.subarray(4))
     for (const body of valid(splitter.push(bytes))) {
       if (isHandshake) isHandshake = false
       else if (isPriorityFrame(body)) onControlMessage(body.toString("latin1", 1))
@@ -42,5 +49,6 @@ export const peerTap = (source: string, { happens, onControlMessage, violate }: 
       } // A shorter frame is a keepalive, or acknowledges a fragment.
       else if (body.length > 1) see(body)
     }
+    return isControlWrite && splitter.held === 0
   }
 }

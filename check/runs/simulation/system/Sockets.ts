@@ -38,8 +38,8 @@ interface Environment {
   readonly happens: (what: string) => void
   /** So many of 100 writes arrive in pieces. */
   readonly splitPercent: number
-  /** Returns the function that sees each write of this server to a new peer connection. */
-  readonly tap: (server: Address) => (bytes: Buffer) => void
+  /** Returns the function that sees each write of this server to a new peer connection (`PeerTap.ts`). */
+  readonly tap: (server: Address) => (bytes: Buffer) => boolean
 }
 
 const [clientPort, peerPort] = [1, 2]
@@ -119,7 +119,7 @@ class Socket extends EventEmitter {
   /** Whether this is a server's end of a connection to its client port. */
   isOfClientPort = false
   /** Present on a connection between peers. */
-  tap: ((bytes: Buffer) => void) | undefined
+  tap: ((bytes: Buffer) => boolean) | undefined
   onread: { readonly buffer: Buffer; readonly callback: (length: number) => void } | undefined
   /** The bytes that were read since the last write. */
   unanswered = 0
@@ -177,10 +177,12 @@ class Socket extends EventEmitter {
   write(data: Uint8Array | string): boolean {
     if (!this.writable || !this.owner.isAlive()) return true
     const bytes = typeof data === "string" ? Buffer.from(data, "latin1") : Buffer.from(data)
+    const { chance, network } = this.#environment
+    // TCP hides a lost segment, but a full send queue drops control messages, which their senders must repeat.
+    if (this.tap?.(bytes) === true && chance.percent(network.conditions.lossPercent)) return true
     const windowBytes = this.peer?.owner.windowBytes
     if (windowBytes !== undefined) this.#inWindow += bytes.length
     this.unanswered = 0
-    this.tap?.(bytes)
     if (this.#corks > 0) this.#corked.push(bytes)
     else this.#transmit(bytes)
     if (this.#inWindow < (windowBytes ?? Infinity)) return true

@@ -135,7 +135,7 @@ export class SystemWorld extends Machines<Program> {
       [...this.logs].map(([log, ids]) => [log, options.startsAlone === true ? alone(log, ids) : ids])
     )
     const happens = (what: string): void => this.happens(what)
-    const tap = (id: ServerId): (bytes: Buffer) => void =>
+    const tap = (id: ServerId): (bytes: Buffer) => boolean =>
       peerTap(id, {
         happens,
         violate: (property, detail) => this.violate(property, detail),
