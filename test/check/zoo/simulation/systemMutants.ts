@@ -504,7 +504,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "snapshot-drifts": {
     title: "a loaded snapshot adds a millisecond to each session's last use, which no client notices",
     profile: "contention",
-    properties: ["NoFalseAlarm"],
+    properties: ["NoFalseAlarm", "TrueStates"],
     edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
   },
   "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
