@@ -42,7 +42,7 @@ Release(token) == [op |-> "swap", from |-> <<<<"lock", token>>>>, to |-> <<<<"lo
 \* This module has epoch 0, like a cluster that an old version has begun, so its ephemeral tokens are negative.
 ephemeralToken(count, epoch) == IF epoch < tokenRange THEN count - tokenRange ELSE count
 
-isEphemeral(token) == token < 0 \/ (token > tokenRange \div 10 /\ token < tokenRange)
+isEphemeral(token) == token < 0 \/ (10 * token > tokenRange /\ token < tokenRange)
 
 \* The value of the counter that has issued this token.
 countOf(token) == IF token < 0 THEN token + tokenRange ELSE token

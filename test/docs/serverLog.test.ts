@@ -8,8 +8,8 @@ import { reportedIn, sentencesIn, serverSources } from "./serverMessages.ts"
 
 /** For each call that reports a text from elsewhere, the origins of that text, as `FILE` or `FILE#NAME`. */
 const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
-  "AdminHttp.ts: error(reason)": [
-    "AdminHttp.ts#outage",
+  "Health.ts: error(reason)": [
+    "Health.ts#outage",
     "ShardedHttp.ts#outage",
     "AwaitingAdmission.ts#whatFor",
     "AwaitingAdmission.ts#whatIsLost"

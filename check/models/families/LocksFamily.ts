@@ -57,7 +57,9 @@ const lines = ({ clients, kv: { data, ends = Table.empty, time }, writes }: Lock
     return `${key} is ${value}${end === undefined ? "" : `, until ${end}`}`
   }),
   `it is ${time}`,
-  ...Object.entries(clients).map(([c, client]) => `${c} ${canonical(client)}`),
+  ...Object.entries(clients).map(([c, { reserved, ...rest }]) =>
+    `${c} ${canonical(reserved.length === 0 ? rest : { reserved, ...rest })}`
+  ),
   `${writes} writes`
 ]
 
