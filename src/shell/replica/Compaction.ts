@@ -27,10 +27,6 @@ export const postponedLogLimit = (maxRaftStateBytes: number, snapshot: Snapshot)
 /** By how much sooner the last of many members takes a snapshot than the first. */
 const spread = 0.2
 
-/** The fraction of a limit at which this member takes its snapshot. */
-const staggerOf = ({ id, members }: Pick<Server, "id" | "members">): number =>
-  1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length)
-
 /**
  * What the log measures when a snapshot is due: `maxRaftStateBytes`, or `snapshotRatio` times the latest snapshot if that is
  * more. A snapshot has all of the state, so with a fixed limit each byte taken in would cost more the larger the state is.
@@ -43,26 +39,8 @@ export const logLimit = (
 ): number => {
   if (maxRaftStateBytes < 0 || snapshotRatio === 0) return maxRaftStateBytes
   const most = Math.max(maxRaftStateBytes, snapshotRatio * snapshotSize(snapshot))
-  return most * staggerOf({ id, members })
+  return most * (1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length))
 }
-
-/** The store applies this many small entries in about 2 s. */
-const manyEntries = 250_000
-
-/** The bytes that an entry counts for. A small write takes 8 µs to apply, and 400 bytes of an `MSET` take 10 to 25 µs. */
-const bytesPerEntry = 400
-
-/**
- * The number of applied entries at which a snapshot of the store is due, however small they are. The entries are counted
- * and not timed: on a busy host they would seem slow, and more snapshots would make the host busier still.
- */
-export const entryLimit = (
-  configuration: Pick<Configuration, "maxRaftStateBytes" | "snapshotRatio">,
-  server: Pick<Server, "id" | "members" | "snapshot">
-): number =>
-  configuration.maxRaftStateBytes < 0
-    ? Infinity
-    : Math.max(manyEntries * staggerOf(server), logLimit(configuration, server) / bytesPerEntry)
 
 /** Bytes of a log that is applied in no time. */
 const short = 2 ** 18

@@ -263,9 +263,9 @@ export class Group {
 
   /** No snapshot begins while the previous one is unsaved: the steps that wait for the disk would keep them all. */
   compactIfDue(): void {
-    const { admission, catchUp, held, replay, snapshots, steps: { server, state } } = this
+    const { admission, catchUp, held, snapshots, steps: { server, state } } = this
     if (snapshots.isPaused || server.snapshot !== held.saved.state.snapshot) return
-    if (snapshots.isDue(server, state, catchUp, replay.isInProgress) || admission.needsSnapshot(server, state))
+    if (snapshots.isDue(server, state, catchUp) || admission.needsSnapshot(server, state))
       snapshots.begin(server, state)
   }
 

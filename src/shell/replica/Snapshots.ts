@@ -14,7 +14,6 @@ import { SliceSizes } from "../SliceSizes.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
 import {
-  entryLimit,
   isAwaited,
   LogMeter,
   logLimit,
@@ -41,7 +40,6 @@ const savingSpeed = 10_000
 interface LogLimits {
   readonly snapshot: Snapshot
   readonly bytes: number
-  readonly entries: number
   /** The limit while a follower receives the snapshot. */
   readonly postponed: number
   /** The estimated time to save a snapshot of this size. */
@@ -51,7 +49,6 @@ interface LogLimits {
 const logLimits = (configuration: Configuration, server: Server): LogLimits => ({
   snapshot: server.snapshot,
   bytes: logLimit(configuration, server),
-  entries: entryLimit(configuration, server),
   postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot),
   savingMs: snapshotSize(server.snapshot) / savingSpeed
 })
@@ -94,22 +91,17 @@ export class Snapshots<State> {
     return this.#meter.measure(log)
   }
 
-  /**
-   * The store's machines, which have a `size`, take a known time for an entry. Any other machine is timed. The store
-   * first ends a replay: a snapshot would prolong it, and write the rest of the log again.
-   */
-  #isSlowToReplay({ lastApplied, log }: Server, isReplaying: boolean): boolean {
-    if (this.#machine.size !== undefined)
-      return !isReplaying && lastApplied - log.lastIncludedIndex >= this.#limit.entries
-    return this.#configuration.maxRaftStateBytes >= 0
+  /** The store's machines, which have a `size`, go by bytes alone: their entries take time in proportion to those. */
+  get #isSlowToReplay(): boolean {
+    return this.#machine.size === undefined && this.#configuration.maxRaftStateBytes >= 0
       && this.replayMs >= Math.max(maxReplayMs, replayRatio * (this.#encodingMs + this.#limit.savingMs))
   }
 
-  isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">, isReplaying = false): boolean {
+  isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
     const { lastApplied, log, snapshot } = server
     if (snapshot !== this.#limit.snapshot) this.#limit = logLimits(this.#configuration, server)
     const size = this.logBytes(server)
-    if (snapshotIsDue(server, this.#limit.bytes, size) || this.#isSlowToReplay(server, isReplaying))
+    if (snapshotIsDue(server, this.#limit.bytes, size) || this.#isSlowToReplay)
       return size >= this.#limit.postponed || !catchUp.isTransferring(server)
     const { maxRaftStateBytes } = this.#configuration
     return lastApplied > log.lastIncludedIndex

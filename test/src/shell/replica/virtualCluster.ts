@@ -105,6 +105,7 @@ export const onVirtualCluster = <State, A>(
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
     }
+    const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
     const post = (to: string, text: string): void => {
       const letter = { source: id, text }
       if (members.find((one) => one.id === to)?.loses(letter) === true) return
@@ -114,7 +115,6 @@ export const onVirtualCluster = <State, A>(
     const life = Effect.gen(function*() {
       inboxes.set(id, new Port<Parcel>())
       listeners.set(id, [])
-      const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
       const scope = yield* Scope.fork(parent)
       const replica = yield* Scope.provide(replicate(machine, id, own), scope)
       return Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) })
