@@ -72,6 +72,11 @@ export class Requests<Request, Reply> {
     return this.#inFlight.size + this.#queued.length
   }
 
+  /** The same number for the status. It also shows a leak: a request that is no longer pending, but still has its id. */
+  get remembered(): number {
+    return Math.max(this.size, this.#byId.size)
+  }
+
   tell(caller: Deferred.Deferred<Answer<Reply>>, answer: Answer<Reply>): PreparedReply {
     return () => {
       this.patience.forget(caller)

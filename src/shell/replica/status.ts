@@ -29,7 +29,7 @@ export const statusOf = (group: Group): ReplicaStatus => {
     ...disk.stalledMs === undefined ? {} : { stalledMs: disk.stalledMs },
     ...snapshots.error === undefined ? {} : { snapshotError: snapshots.error },
     ...admission.closed === undefined ? {} : { writesRefused: admission.closed },
-    waiting: requests.size,
+    waiting: requests.remembered,
     steps: number,
     saves: metrics.saves,
     measurements: metrics.read(admission.memory(server, state)),

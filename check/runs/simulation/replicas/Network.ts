@@ -34,6 +34,8 @@ export class Network {
   readonly #closed = new Set<string>()
   /** By link: when the latest message to arrive so far was sent. */
   readonly #latest = new Map<string, number>()
+  /** By link: the milliseconds that each message takes longer. */
+  readonly #extraDelays = new Map<string, number>()
   #sent = 0
 
   constructor(clock: Clock, chance: Chance, conditions: Conditions, count: (what: string) => void = () => {}) {
@@ -51,6 +53,11 @@ export class Network {
   /** Whether messages pass in both directions. */
   connects(a: Address, b: Address): boolean {
     return !this.#closed.has(`${a} ${b}`) && !this.#closed.has(`${b} ${a}`)
+  }
+
+  /** Each message between the two takes so much longer from now on, in both directions. */
+  slowDown(a: Address, b: Address, milliseconds: number): void {
+    this.#extraDelays.set(`${a} ${b}`, milliseconds).set(`${b} ${a}`, milliseconds)
   }
 
   /** All links are open. */
@@ -101,7 +108,8 @@ export class Network {
     if (this.#closed.has(link)) return
     const [fromLife, toLife, nth] = [this.#life(from), this.#life(to), this.#sent++]
     const slow = this.#chance.percent(slowPercent)
-    this.#clock.after(slow ? this.#chance.between(delay[0], slowest) : this.#chance.between(...delay), () => {
+    const usual = slow ? this.#chance.between(delay[0], slowest) : this.#chance.between(...delay)
+    this.#clock.after(usual + (this.#extraDelays.get(link) ?? 0), () => {
       if (this.#closed.has(link) || this.#life(from) !== fromLife || this.#life(to) !== toLife) return
       if (nth < (this.#latest.get(link) ?? 0)) this.#count("overtaken")
       else this.#latest.set(link, nth)

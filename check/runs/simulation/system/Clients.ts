@@ -6,6 +6,8 @@ import type * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import { counterKey, ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { Shard } from "../../../../src/shards/Configs.ts"
+import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { Chance } from "../rules/Chance.ts"
 import type { History, Outcome } from "./History.ts"
 import { LibraryClient } from "./LibraryClient.ts"
@@ -29,8 +31,8 @@ export const lockKeys: ReadonlyArray<string> = [lockName, ephemeralLock, mixedLo
 const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
 
 export class Clients {
-  /** The keys of each pipeline whose order was checked. */
-  readonly pipelineKeys: Array<ReadonlyArray<string>> = []
+  /** The keys of pipelines and other transactions that the model does not judge. They must be readable at the end. */
+  readonly probedKeys: Array<ReadonlyArray<string>> = []
   readonly #world: SystemWorld
   readonly #history: History
   readonly #workload: Workload
@@ -137,10 +139,12 @@ export class Clients {
     return Effect.raceFirst(this.work(Infinity, 0), die)
   }
 
-  /** One client sends a pipeline on new keys, and checks its order. */
-  pipeline(): Effect.Effect<void> {
-    const keys = this.#workload.probeKeys(`pipeline ${this.pipelineKeys.length}`, 2, this.#chance.pick([1, 2]))
-    this.pipelineKeys.push(keys)
+  /** One client sends a pipeline on two new keys in these shards, and checks its order. */
+  pipeline(shards: ReadonlyArray<Shard> = this.#chance.pick([[1], [1, 2]])): Effect.Effect<void> {
+    const count = this.#world.shards
+    const keys = this.#workload.probeKeys(`pipeline ${this.probedKeys.length}`, 2 * count)
+      .filter((key) => shards.includes(shardOf(key, count))).slice(0, 2)
+    this.probedKeys.push(keys)
     return this.withRedis((client) => checkPipelineOrder(this.#world, client, keys))
   }
 

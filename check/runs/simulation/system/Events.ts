@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import { carryOut } from "../replicas/Faults.ts"
 import { vanishTogether } from "./Blackout.ts"
 import { stallDisk } from "./DiskStall.ts"
+import { readFromAfar } from "./DistantServer.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
@@ -13,9 +14,10 @@ import { raceQuota } from "./QuotaRace.ts"
 import { rebuild } from "./Rebuild.ts"
 import { restartOneByOne } from "./RollingRestart.ts"
 import { salvageDisks } from "./Salvage.ts"
+import { slowDisks } from "./SlowDisks.ts"
 import { uploadSlowly } from "./SlowUploads.ts"
 import type { Stage } from "./Stage.ts"
-import { fallBehind, flood, strand } from "./WatchFaults.ts"
+import { fallBehind, flood, readSlowly, strand } from "./WatchFaults.ts"
 import type { Workload } from "./Workload.ts"
 
 /** A restart may lose this much log time, beside the downtime. The server's own constant is under test. */
@@ -155,6 +157,14 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
     case "vanishTogether":
       yield* vanishTogether(stage)
       return wasFault()
+    case "readFromAfar":
+      yield* readFromAfar(stage)
+      return wasFault()
+    case "slowDisks":
+      yield* slowDisks(stage)
+      return wasFault()
+    case "readSlowly":
+      return yield* readSlowly(stage)
   }
 })
 

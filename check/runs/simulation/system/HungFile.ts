@@ -3,20 +3,24 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { folderOfLog } from "./SimulatedFiles.ts"
 import type { Stage } from "./Stage.ts"
+import { strandTransaction } from "./StrandedTransaction.ts"
 
 /** Longer than the limit of Progress. */
 const hangMs = 5500
 const writeEveryMs = 400
 const workMs = 200
 
-export const hangFile = Effect.fnUntraced(function*({ clients, workload, world }: Stage) {
+export const hangFile = Effect.fnUntraced(function*(stage: Stage) {
+  const { clients, workload, world } = stage
   const running = [...world.logs].filter(([log]) => world.leaderOf(log) !== undefined)
   if (running.length === 0) return
-  // The pipelines below have their keys in shard 1.
-  const preferred = world.chance.percent(70) ? running.find(([name]) => name === world.logOf(1)) : undefined
+  // A transaction is decided in its last shard, or with the lock protocol in its first. A hang there strands its keys.
+  const deciding = world.converts ? world.shards : 1
+  const preferred = world.chance.percent(80) ? running.find(([name]) => name === world.logOf(deciding)) : undefined
   const [log, members] = preferred ?? world.chance.pick(running)
   // Clients are at work when the hang begins, so it strands their transactions, and their retries meet it.
   const work = yield* Effect.forkChild(clients.work(world.now + 2 * workMs, 30))
+  const stranded = yield* Effect.forkChild(strandTransaction(stage, log))
   yield* Effect.sleep(workMs)
   // Without shards there is no other group, so the majority must go on instead.
   const count = world.sharing === undefined ? Math.max(1, members.length >> 1) : (members.length >> 1) + 1
@@ -28,8 +32,12 @@ export const hangFile = Effect.fnUntraced(function*({ clients, workload, world }
     Effect.timeoutOption(clients.withRedis((client) => client.send([["SET", key, "1"]])), writeEveryMs)
   const keys = workload.probeKeys("beside a hung file", world.shards)
   const round = Effect.all([...keys.map(write), Effect.sleep(writeEveryMs)], { concurrency: "unbounded" })
-  const hang = Effect.map(Effect.timeoutOption(Effect.forever(round), hangMs), () => world.hungFiles.clear())
+  const hang = Effect.gen(function*() {
+    yield* Effect.timeoutOption(Effect.forever(round), hangMs)
+    yield* Fiber.interrupt(stranded)
+    world.hungFiles.clear()
+  })
   // The batches of these pipelines may miss their deadline, and commit later.
-  const pipelines = Array.from({ length: 4 }, () => clients.pipeline())
+  const pipelines = Array.from({ length: 4 }, () => clients.pipeline([deciding]))
   yield* Effect.all([hang, Fiber.join(work), ...pipelines], { concurrency: "unbounded" })
 })

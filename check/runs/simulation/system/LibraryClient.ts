@@ -89,6 +89,11 @@ export class LibraryClient {
     return Effect.isSuccess(this.#clerk.append(key, value))
   }
 
+  /** Writes keys that the model does not judge, in one transaction. */
+  writeAll(keys: ReadonlyArray<string>): Effect.Effect<void> {
+    return Effect.ignore(this.#clerk.swap([], keys.map((key) => [key, "0"])))
+  }
+
   /** Takes a lock, and calls `die` as its holder. Returns whether the lock was granted. */
   abandonLock(name: string, ttlMs: number, die: () => void): Effect.Effect<boolean> {
     const taken = Effect.map(lock(this.#clerk, name, { lease: ttlMs, patience: 1 }), die)

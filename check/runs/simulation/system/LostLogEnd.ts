@@ -36,10 +36,16 @@ const replace = Effect.fnUntraced(function*(world: SystemWorld, log: string, id:
   }
 })
 
-export const loseLogEnd = Effect.fnUntraced(function*(stage: Stage) {
+const loseOnce = Effect.fnUntraced(function*(stage: Stage, crashes: boolean) {
   const { clients, workload, world } = stage
   const log = world.logOf(1)
-  const [victim, ...others] = world.chance.shuffled(world.logs.get(log)!) as [ServerId, ...Array<ServerId>]
+  const members = world.chance.shuffled(world.logs.get(log)!)
+  const leader = crashes ? world.leaderOf(log) : undefined
+  // A leader that must keep running comes last, where it is neither the victim nor in the minority.
+  const [victim, ...others] = members.toSorted((a, b) => Number(a === leader) - Number(b === leader)) as [
+    ServerId,
+    ...Array<ServerId>
+  ]
   if (others.length < 2) return
   const minority = others.splice(0, others.length >> 1)
   const stop = (ids: ReadonlyArray<ServerId>): Effect.Effect<void> =>
@@ -51,7 +57,10 @@ export const loseLogEnd = Effect.fnUntraced(function*(stage: Stage) {
   const earlier = world.copyOfDisk(victim)
   yield* stop(minority)
   yield* perform("SET", key, workload.value(key))
-  const crashes = world.chance.percent(50) && world.leaderOf(log) !== victim
+  if (crashes && world.leaderOf(log) === victim) {
+    for (const id of minority) world.start(id)
+    return
+  }
   if (crashes) world.crash(victim, "kill")
   else {
     yield* stop([victim])
@@ -69,3 +78,6 @@ export const loseLogEnd = Effect.fnUntraced(function*(stage: Stage) {
   yield* perform("GET", key)
   world.happens("logEndsLost")
 })
+
+export const loseLogEnd = (stage: Stage): Effect.Effect<void> =>
+  Effect.andThen(loseOnce(stage, true), loseOnce(stage, false))

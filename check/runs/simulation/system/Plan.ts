@@ -70,9 +70,18 @@ export type Event =
   )
 
 /**
- * Troubles that a run of any profile may meet after the profile's own events, in whatever state those leave the cluster.
+ * Each run meets one of these troubles after its profile's own events, in whatever state those leave the cluster.
  */
-export const epilogues = ["uploadSlowly", "loseLogEnd", "rollingRestart", "hangFile", "vanishTogether"] as const
+export const epilogues = [
+  "uploadSlowly",
+  "loseLogEnd",
+  "rollingRestart",
+  "hangFile",
+  "vanishTogether",
+  "readFromAfar",
+  "readSlowly",
+  "slowDisks"
+] as const
 export type Epilogue = typeof epilogues[number]
 
 export const isEpilogue = ({ type }: Event): boolean => (epilogues as ReadonlyArray<string>).includes(type)
@@ -398,9 +407,10 @@ const needRoom: ReadonlyArray<Profile> = ["limits", "watch"]
 
 /** `round`: how many runs of this profile come before. It selects the variants that each batch must have. */
 export const planOf = (profile: Profile, round: number, servers: number, chance: Chance): SystemPlan => {
-  // Every other run has an epilogue. They take turns, so that a small batch has each of them several times.
+  // The epilogues take turns, so that a small batch has each of them several times.
+  // Each cycle starts one later, or an epilogue would always meet the same value of `isConverted`.
   const turn = profiles.indexOf(profile) + round * profiles.length
-  const epilogue = turn % 2 === 0 ? epilogues[turn / 2 % epilogues.length] : undefined
+  const epilogue = epilogues[(turn + Math.floor(turn / epilogues.length)) % epilogues.length]!
   // The first two rounds have the variants that the gates count on.
   const isAlone = chance.percent(25) && needNoPeers.includes(profile) && round >= 2
   const base: Base = {
@@ -414,7 +424,7 @@ export const planOf = (profile: Profile, round: number, servers: number, chance:
     maxRaftStateBytes: chance.pick(epilogue === "rollingRestart" ? [-1] : [-1, 3000, 20_000]),
     sendWhileSaving: chance.percent(70),
     hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(profile),
-    hasTinySlices: chance.percent(40),
+    hasTinySlices: chance.percent(40) || epilogue === "vanishTogether",
     applyMs: chance.pick([0, 0.02, 0.2]),
     splitPercent: chance.pick([0, 5, 30]),
     pieceSize: chance.pick([100, 8000]),
@@ -422,8 +432,12 @@ export const planOf = (profile: Profile, round: number, servers: number, chance:
     seed: chance.below(2 ** 31)
   }
   const { events, ...variation }: Variation = variations[profile](chance, base, round)
-  const last: ReadonlyArray<Event> = epilogue === undefined ? [] : [{ at: 0, type: epilogue }]
-  return { profile, ...base, ...variation, events: [...events.toSorted((a, b) => a.at - b.at), ...last] }
+  return {
+    profile,
+    ...base,
+    ...variation,
+    events: [...events.toSorted((a, b) => a.at - b.at), { at: 0, type: epilogue }]
+  }
 }
 
 export const planText = ({ events, tape: departures, ...cluster }: SystemPlan): string =>

@@ -1,10 +1,5 @@
 /** A cluster of whole servers on simulated machines. Raft's own properties are left to the other simulations. */
-import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Logger from "effect/Logger"
-import * as Scheduler from "effect/Scheduler"
-import * as Scope from "effect/Scope"
-import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
@@ -13,20 +8,16 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { serves } from "../../../../src/shards/Group.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
-import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
+import type { ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
-import { SharedLoop } from "../../../../src/shell/replica/Loop.ts"
 import type { Watching } from "../../../../src/shell/replica/Observer.ts"
 import type { ReplicaStatus, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
-import { SliceSizes } from "../../../../src/shell/SliceSizes.ts"
+import type { SliceSizes } from "../../../../src/shell/SliceSizes.ts"
 import { InspectReplica } from "../../../../src/shell/startup/GroupReplica.ts"
 import type { Inspector } from "../../../../src/shell/startup/GroupReplica.ts"
-import { MayConvert } from "../../../../src/shell/startup/ShardedServer.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
-import type { Disk } from "../../../../src/shell/storage/Disk.ts"
-import { Files } from "../../../../src/shell/storage/Files.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Violation } from "../../fuzz/Run.ts"
@@ -37,12 +28,12 @@ import { AppliedStates, contentOf } from "./AppliedStates.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
 import { Deadlines } from "./Deadlines.ts"
 import { DigestWatch } from "./DigestWatch.ts"
+import { environmentOf } from "./Environment.ts"
 import { peerTap } from "./PeerTap.ts"
 import { Proposals } from "./Proposals.ts"
-import { clusterFileOf, limits, serve, smallSlices } from "./Server.ts"
+import { clusterFileOf, serve } from "./Server.ts"
 import type { Logs, Memory, Server } from "./Server.ts"
-import { filesOn } from "./SimulatedFiles.ts"
-import { Process, Sockets } from "./Sockets.ts"
+import { Sockets } from "./Sockets.ts"
 import { TrueStates } from "./TrueStates.ts"
 
 export interface SystemOptions extends MachinesOptions {
@@ -75,9 +66,6 @@ export type LogReplica = Omit<RunningReplica<ReplicaState, never, unknown>, "ask
 
 type Program = Server & Serving & { readonly replicaOf: (log: string) => LogReplica | undefined }
 
-/** A server logs these texts only if it or a peer has a bug. */
-const defects = /internal error|malformed|exceeds the (frame )?limit|before the handshake was complete/
-
 export class SystemWorld extends Machines<Program> {
   readonly sharing: Sharding | undefined
   readonly shards: number
@@ -89,6 +77,8 @@ export class SystemWorld extends Machines<Program> {
   readonly stalled = new Set<ServerId>()
   /** For each server, the prefix of the paths of single files whose fsyncs hang. */
   readonly hungFiles = new Map<ServerId, string>()
+  /** The milliseconds that every fsync takes longer than usual. */
+  extraSyncMs = 0
   /** The time that a starting server takes for each entry that it replays. Absent: as long as for a new entry. */
   replayMs: number | undefined
   readonly deadlines = new Deadlines(this)
@@ -306,59 +296,8 @@ export class SystemWorld extends Machines<Program> {
       // A server that is stopped during its start finds its storage closed.
       Effect.catch((error) => life.stopping ? Effect.never : Effect.fail(error as StorageError)),
       Effect.provideService(InspectReplica, this.#inspector(id, life, replicas)),
-      Effect.provideContext(this.#environmentOf(id, life))
+      Effect.provideContext(environmentOf(this, this.#options, id, life, this.diskOf(id, life)))
     )
-  }
-
-  /** What this life of a server has instead of a real machine. `Host.ts` adds the clock and the randomness. */
-  #environmentOf(id: ServerId, life: Life<Program>): Context.Context<Process | Scope.Scope> {
-    const { applyMs = 0, memory, pieceSize, slices = smallSlices, windowBytes } = this.#options
-    const host = this.hostOf(id)
-    const budget = new ByteBudget(memory.limit, memory)
-    this.budgets.set(id, budget)
-    const dispatcher: Scheduler.SchedulerDispatcher = {
-      ...this.simulator.scheduler.makeDispatcher(),
-      scheduleTask: (task) =>
-        host.arrives(() => {
-          if (!life.over) host.works(applyMs / 5)
-          task()
-        })
-    }
-    const logger = Logger.make(({ logLevel, message }) => {
-      if (life.over || (logLevel !== "Warn" && logLevel !== "Error")) return
-      this.tell(id, `logs: ${String(message)}`)
-      if (defects.test(String(message))) this.violate("Exception", `${id} logs: ${String(message)}`)
-    })
-    const process = Process.of({
-      address: id,
-      isAlive: () => !life.over,
-      run: (callback) => host.arrives(() => life.over || callback()),
-      busyMs: () => host.busyMs,
-      windowBytes
-    })
-    return Context.make(Process, process).pipe(
-      Context.add(Scope.Scope, life.scope),
-      Context.add(Files, filesOn(this.storedAt(id), this.#stallable(id, this.diskOf(id, life)))),
-      Context.add(Scheduler.Scheduler, { ...this.simulator.scheduler, makeDispatcher: () => dispatcher }),
-      Context.add(SharedLoop, undefined),
-      Context.add(Logger.CurrentLoggers, new Set([logger])),
-      Context.add(Budget, budget),
-      Context.add(CurrentLimits, limits),
-      Context.add(SliceSizes, { ...slices, shardChunk: pieceSize }),
-      Context.add(MayConvert, () => this.converts)
-    )
-  }
-
-  #stallable(id: ServerId, disk: Disk): Disk {
-    const after = <E>(path: string, sync: Effect.Effect<void, E>): Effect.Effect<void, E> =>
-      Effect.suspend(() => {
-        const hangs = (): boolean =>
-          this.stalled.has(id) || (this.hungFiles.has(id) && path.startsWith(this.hungFiles.get(id)!))
-        if (!hangs()) return sync
-        this.happens(this.stalled.has(id) ? "stalledFsyncs" : "hungFiles")
-        return Effect.andThen(this.until(() => !hangs()), sync)
-      })
-    return { ...disk, sync: (name) => after(name, disk.sync(name)), syncFolder: after("", disk.syncFolder) }
   }
 
   #observer(id: ServerId, life: Life<Program>, log: string): Watching {

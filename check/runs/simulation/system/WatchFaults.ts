@@ -96,3 +96,15 @@ export const flood = Effect.fnUntraced(function*(stage: Stage) {
   })
   yield* new Subscriber(world, world.chance.branch()).overwhelm("flood", timers, writes)
 })
+
+/** A watcher stops reading while one key changes again and again. Nothing is written once it reads again. */
+export const readSlowly = Effect.fnUntraced(function*({ clients, watchers, workload, world }: Stage) {
+  if (watchers === undefined) return
+  const [key] = workload.probeKeys("unread", 1, 1) as [string]
+  const values = Array.from({ length: floodKeys }, (_, n) => `${n}`.padEnd(limits.value, "."))
+  const writes = clients.withRedis((client) =>
+    Effect.forEach([...values, "last"], (value) => Effect.delay(client.send([["SET", key, value]]), 10))
+  )
+  yield* watchers.overwhelm("probe unread", Effect.andThen(writes, Effect.sleep(timersMs)))
+  world.happens("slowReaders")
+})

@@ -302,6 +302,51 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["HealthyServes"],
     edits: [edit("src/shell/resp/RequestReader.ts", "if (this.#parser.isWhole)", "if (false)")]
   },
+  "leaked-id": {
+    title: "a queued request that is dropped because its callers gave up stays registered under its id",
+    profile: "conversion",
+    properties: ["AtRest"],
+    edits: [edit("src/shell/replica/Requests.ts", "if (!isAwaited && id !== undefined) this.#byId.delete(id)", "")]
+  },
+  "late-reader": {
+    title: "a new read joins the confirmation round that is already in flight instead of waiting for the next one",
+    profile: "migration",
+    properties: wrongReply,
+    edits: [
+      edit(
+        "src/shell/replica/Reads.ts",
+        ";(this.#queued ??= { since: elapsed(), reads: [] }).reads.push(read)",
+        ";(this.#inFlight ?? (this.#queued ??= { since: elapsed(), reads: [] })).reads.push(read)"
+      )
+    ]
+  },
+  "leaked-peer-bytes": {
+    title: "the send queue does not give its bytes back to the memory budget when the connection is lost",
+    profile: "quota",
+    properties: ["AtRest"],
+    edits: [edit("src/shell/transport/SendQueue.ts", "this.#account(0)", "")]
+  },
+  "no-round": {
+    title: "a stalled watcher that resumes from a complete view does not request a round",
+    profile: "failover",
+    properties: ["ViewCatchesUp"],
+    edits: [edit("src/shell/watch/Feed.ts", "else this.#rest(cohort, stop)", "else return this.#rest(cohort, stop)")]
+  },
+  "still-outdated": {
+    title: "adopting a new server id does not clear the mark that the log lacks acknowledged entries",
+    profile: "unsharded",
+    properties: ["Exception", "Progress"],
+    edits: [
+      edit(diskIdentity, '({ ...f, standing: "new", end: 0, outdated: false })', '({ ...f, standing: "new", end: 0 })')
+    ]
+  },
+  "never-stalled": {
+    title:
+      "each blocked request overwrites the time at which the intent first blocked, so a stalled intent is never recognised",
+    profile: "recreation",
+    properties: ["Progress"],
+    edits: [edit("src/shell/queueing/KeyQueue.ts", "this.#intents.set(intent, since)", "this.#intents.set(intent, at)")]
+  },
   "batch-repeated": {
     title: "the commands of a batch with an unknown outcome run again",
     profile: "pressure",
