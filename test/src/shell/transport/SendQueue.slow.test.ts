@@ -3,15 +3,14 @@
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import type { Extension, Parcel } from "../../../../src/shell/Transport.ts"
-import { SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
+import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { isControlFrame, decodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import {
   isFragment,
   Reassembler,
-  maxFragmentsInFlight,
-  fragmentBytes
+  maxFragmentsInFlight
 } from "../../../../src/shell/transport/Fragments.ts"
 import { append, vote } from "./transports.ts"
 
@@ -120,7 +119,7 @@ test("the number of unacknowledged fragments is limited", () => {
   peer.departures.taken()
   expect(peer.take().parts).toBe(2 * maxFragmentsInFlight + 2)
   peer.departures.idle()
-  expect(peer.takeAll().parts).toBe(Math.ceil(large / fragmentBytes) + 1)
+  expect(peer.takeAll().parts).toBe(Math.ceil(large / sendLimits.fragment) + 1)
 })
 
 test("a peer without the extensions gets a large message in one frame, and no control messages", () => {
