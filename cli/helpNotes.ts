@@ -144,8 +144,9 @@ At level system:
   - Half of the sharded runs start with intents, and half with the lock protocol.
   - The seed chooses the sizes of segments and chunks, the memory budget, and the time to apply an
     entry. From the third run of a profile on, some runs have one server in each group.
-  - Every other run ends with one more trouble: slow uploads, a log that loses its end, a rolling
-    restart with slow replays, a file whose fsyncs hang, or the death of all clients at once.
+  - Each run ends with one more trouble: slow uploads, a log that loses its end, a rolling restart
+    with slow replays, a file whose fsyncs hang, slow disks, a distant server, a watcher that
+    stops reading, or the death of all clients at once.
 
 The runs of level system take these fault profiles in turn:
   contention  No server fails. Clients vanish often, shards migrate, and a backup is taken. One more
