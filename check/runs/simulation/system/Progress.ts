@@ -45,7 +45,10 @@ export const watchProgress = (world: SystemWorld): Effect.Effect<never> => {
       // A server that waits to be added has no voters yet.
       const members = world.statusesOf(log).filter(({ configuration }) => configuration.voters.flat().length > 0)
       const majority = majorityOf(world, log, members)
-      const leader = majority.find(({ role }) => role === "leader")
+      // A leader whose fsyncs would hang rightly keeps its office while it has nothing to save.
+      const leader = members.find(({ id, role }) =>
+        role === "leader" && !world.hostOf(id).isPaused && majority.every((one) => world.network.connects(id, one.id))
+      )
       for (const { id, lastApplied } of majority) {
         if (leader?.waiting === 0 && lastApplied >= leader.lastIndex) continue
         const known = before.get(`${log} ${id}`)

@@ -349,7 +349,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "batch-repeated": {
     title: "the commands of a batch with an unknown outcome run again",
-    profile: "pressure",
+    profile: "conversion",
     properties: ["PipelineOrder", ...wrongReply],
     edits: [
       edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (Boolean(refusal) === true)"),
