@@ -1,5 +1,5 @@
 // package.slow.test.ts runs and type-checks this file in projects with each supported version of vitest.
-import { kv } from "lockstep/linearizability"
+import { kv, Recorder, sequential } from "lockstep/linearizability"
 import "lockstep/linearizability/vitest"
 import { explore } from "lockstep/protocol"
 import "lockstep/protocol/vitest"
@@ -24,6 +24,24 @@ test("toBeLinearizable passes and fails", () => {
   expect(() => expect(history("w")).toBeLinearizable(kv)).toThrow("is not linearizable")
   // @ts-expect-error A model is needed.
   expect(() => expect(history("v")).toBeLinearizable()).toThrow()
+})
+
+test("a sequential model gives the recorder its operations and their types", async () => {
+  const total = sequential(0, { add: (sum, n: number) => [sum + n, null], read: (sum) => [sum, sum] })
+  const recorder = new Recorder()
+  const client = recorder.client(total, { add: async (n) => void n.toFixed(), read: async () => 2 })
+  await client.add(2)
+  const sum: number = await client.read()
+  expect(sum).toBe(2)
+  expect(recorder.history()).toBeLinearizable(total)
+  // @ts-expect-error The operation is misspelt.
+  expect(() => recorder.client(total, { add: async () => {}, raed: async () => 2 })).toThrow("no method")
+  // @ts-expect-error The output has another type.
+  recorder.client(total, { add: async () => {}, read: async () => "2" })
+  // @ts-expect-error The value has another type.
+  await client.add("2")
+  // @ts-expect-error The next state has another type.
+  sequential(0, { add: (state) => [`${state}`, null] })
 })
 
 test("toHold passes and fails", async () => {

@@ -283,7 +283,13 @@ test("the manual's examples are well typed against the installed package, and th
     "docs/check/scenarios.md"
   ].flatMap(blocksOf).filter(({ language }) => language === "ts")
   written.push(...libraries.map(({ text }, n) => write(`libraries-${n}.ts`, text)))
-  expect(run(user, "node_modules/.bin/tsc", ...tscOptions, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
+  // Only the example with an HTTP server may need Node's types.
+  const { server = [], plain = [] } = Object.groupBy(
+    written,
+    (file) => /bankServer|service\.test/.test(file) ? "server" : "plain"
+  )
+  for (const files of [plain, [...nodeTypes, ...server]])
+    expect(run(user, "node_modules/.bin/tsc", ...tscOptions, ...files)).toEqual({ status: 0, stdout: "", stderr: "" })
   // Without a limit, as the examples are quick only on a quick machine.
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
@@ -296,7 +302,7 @@ test.for([oldestVitest, "4", packageJson.devDependencies.vitest])(
     const tarball = join(here, `lockstep-${packageJson.version}.tgz`)
     const beside = project(join(here, `vitest-${version}`), `vitest@${version}`, tarball)
     cpSync(join(import.meta.dirname, "matchers.ts"), join(beside, "matchers.test.ts"))
-    expect(output(beside, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Tests +2 passed \(2\)/)
+    expect(output(beside, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Tests +3 passed \(3\)/)
     const tsc = join(user, "node_modules/.bin/tsc")
     expect(output(beside, tsc, ...tscOptions, "--skipLibCheck", "matchers.test.ts")).toBe("")
   }

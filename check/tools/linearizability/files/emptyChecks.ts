@@ -4,6 +4,7 @@ import type { History, Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { NO_UPDATE } from "../history/outcomes.ts"
 import { withoutBorrowed } from "../models/derivedModels.ts"
+import { allowsEverything } from "../models/validateModel.ts"
 import { isAnswered } from "../workloads/Workload.ts"
 
 // As an import it takes longer to load.
@@ -35,7 +36,23 @@ export const withoutEvidence = (
   isOwnModel: boolean
 ): string | undefined => {
   if (!isOwnModel && !hasObservation(history)) return nilReads > 0 ? ONLY_NIL : none("read", history)
-  return isUntouched(history, withoutBorrowed(model), isOwnModel) ? NO_UPDATE : undefined
+  if (allowsEverything(history, model))
+    return `model ${model.name} allows whatever is answered: does its step look at the output?`
+  if (isUntouched(history, withoutBorrowed(model), isOwnModel)) return NO_UPDATE
+  const silent = isOwnModel ? silentOperation(history) : undefined
+  return silent === undefined ? undefined : none(silent, history)
+}
+
+/** A custom model does not say which operations are reads. If no answer has a value, one that never succeeded may be. */
+const silentOperation = (history: History): string | undefined => {
+  const answered = new Set<number>()
+  for (let row = 0; row < history.length; row++) {
+    if (!isAnswered(history, row)) continue
+    if (history.outputs[row] !== 0) return undefined
+    answered.add(history.ops[row]!)
+  }
+  const silent = history.ops.find((op) => !answered.has(op))
+  return silent === undefined ? undefined : history.opNames[silent]
 }
 
 /**

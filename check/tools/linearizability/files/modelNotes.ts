@@ -3,7 +3,7 @@ import { UNKNOWN } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { answersNumbers } from "../models/index.ts"
-import { allowsEverything, neverAllowed } from "../models/validateModel.ts"
+import { neverAllowed } from "../models/validateModel.ts"
 import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
 import { finalReadNotes } from "../workloads/finalReads.ts"
@@ -12,11 +12,9 @@ export const modelNotes = (
   history: History,
   format: Format,
   model: Model,
-  { bad, promise, undecided, verdict }: PromiseReport
+  { bad, promise, undecided }: PromiseReport
 ): ReadonlyArray<string> => {
   const notes: Array<string> = [...finalReadNotes(history, promise === "eventual consistency")]
-  if (verdict === "ok" && allowsEverything(history, model))
-    notes.push(`model ${model.name} allows whatever is answered: does its step look at the output?`)
   for (const name of bad.length > 0 ? neverAllowed(history, model) : []) {
     const written = { enq: "enqueue", deq: "dequeue" }[name]
     const call = written === undefined || !format.startsWith("jepsen")

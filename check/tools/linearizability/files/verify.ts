@@ -9,10 +9,9 @@ import type { History } from "../history/History.ts"
 import type { Event } from "./formats/events.ts"
 import type { Sink, TransactionSink } from "./formats/Format.ts"
 import { needOfClients } from "./formats/Omissions.ts"
-import { withoutEvidence, withoutResults } from "./emptyChecks.ts"
 import { filesIn } from "./historyFiles.ts"
 import type { Trial } from "./hints.ts"
-import { modelNotes } from "./modelNotes.ts"
+import { reportOn } from "./reportOn.ts"
 import { rereadable } from "./rereadable.ts"
 import type { Json } from "../history/Texts.ts"
 import { isPath, loadModel } from "./loadModel.ts"
@@ -256,21 +255,10 @@ const checkOne = async (
     if (isWorkload(model) && other !== undefined) {
       throw new HistoryError({ file, reason: `${model.name} is checked for ${model.promise}, so ${other} does not apply` })
     }
-    const { report, result } = await checkPromise(history, model, options, check)
+    const { report: found, result } = await checkPromise(history, model, options, check)
     const isOwnModel = options.model !== undefined && isPath(options.model)
-    const empty = withoutResults(history, nilReads.length, passedOver)
-    const isLegal = report.verdict === "ok" && !isWorkload(model)
-    const vacuous = isLegal ? withoutEvidence(history, model, nilReads.length, isOwnModel) : undefined
-    // A bundle is a corpus for checkers, with the verdicts of the definition: there a note says it.
-    const nothing = empty ?? (id === undefined ? vacuous : undefined)
-    const said = [
-      ...notes,
-      ...report.notes ?? [],
-      ...(vacuous !== undefined && nothing === undefined ? [vacuous] : []),
-      ...(empty === undefined ? notesOn(passedOver) : []),
-      ...unusedMarks(history, options),
-      ...modelNotes(history, format, model, report)
-    ]
+    const report = reportOn(history, model, found, { format, nilReads: nilReads.length, passedOver, isOwnModel, isOfBundle: id !== undefined })
+    const said = [...notes, ...unusedMarks(history, options), ...report.notes ?? []]
     const whole: HistoryReport = {
       file,
       ...(id === undefined ? {} : { id }),
@@ -280,12 +268,12 @@ const checkOne = async (
       outcomes: outcomesOf(history, nilReads.length),
       ...(expected === undefined ? {} : { expected }),
       ...report,
-      ...(nothing === undefined ? {} : { verdict: "unknown" as const, nothing }),
       ...(said.length === 0 ? {} : { notes: said }),
       readSeconds,
       seconds: (performance.now() - start) / 1000
     }
-    return { report: whole, result }
+    // The explanations of a violation that does not count must not be shown.
+    return { report: whole, result: found.bad.length === report.bad.length ? result : undefined }
   } catch (error) {
     if (!(error instanceof HistoryError)) {
       if (options.model === undefined || !isPath(options.model)) throw error
@@ -301,9 +289,7 @@ const optionOfOtherPromise = ({ asTransactions, consistency, staleBound }: Check
   return consistency === "sequential" ? "--consistency" : staleBound === undefined ? undefined : "--stale-bound"
 }
 
-/** The note on the parts of a file that are no operations. */
-export const notesOn = (passedOver: ReadonlyArray<string>): ReadonlyArray<string> =>
-  passedOver.length === 0 ? [] : [`passed over: ${passedOver.join(", ")}`]
+export { notesOn } from "./reportOn.ts"
 
 const unusedMarks = ({ stale }: History, { staleBound }: VerifyOptions): ReadonlyArray<string> => {
   if ((stale.size === 0) === (staleBound === undefined)) return []

@@ -14,7 +14,7 @@ export const malformation = ({ call, client, op, output, return: returned, value
 }
 
 /** Would JSON keep it? Of a Map, say, nothing would be left, so that all looked the same. */
-const isJson = (value: unknown): boolean => {
+export const isJson = (value: unknown): boolean => {
   if (typeof value !== "object")
     return typeof value === "number"
       ? Number.isFinite(value)

@@ -1,6 +1,7 @@
 // Tests a custom model before use, because a bug in a model causes wrong verdicts. A few operations of the history are
 // applied in a few states, with their own outputs and with others. The properties that the model declares for its
 // operations must hold in those cases.
+import { UNKNOWN } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import { validateOperations } from "../history/validateOperations.ts"
 import { misshapen } from "../history/Model.ts"
@@ -34,7 +35,7 @@ export const mustServe = (history: History, given: Model) => {
   let passed = passedBy.get(given)
   if (passed === undefined) passedBy.set(given, passed = new Set())
   if (calls.every((call) => passed.has(call))) return
-  const wrong = mistakeIn(model, samples, trialOf(model, samples))
+  const wrong = mistakeIn(model, samples, trialOf(model, samples).toArray())
   if (wrong !== undefined) throw new TypeError(wrong)
   for (const call of calls) passed.add(call)
 }
@@ -46,8 +47,18 @@ const passedBy = new WeakMap<Model, Set<string>>()
 export const allowsEverything = (history: History, model: Model): boolean => {
   if (!isOwn(model)) return false
   const samples = samplesOf(history)
-  const tried = samples.some((x) => x.output !== null) ? trialOf(model, samples) : []
-  return tried.length > 0 && tried.every(({ after }) => after !== undefined)
+  return samples.some((x) => x.output !== null) && isCopied(model.init)
+    && trialOf(model, samples).every(({ after }) => after !== undefined)
+}
+
+/** The updates that this model allows in some state, but refuses there if their outcome is unknown. */
+export const refusedWhenUnknown = (history: History, model: Model): ReadonlyArray<string> => {
+  if (!isOwn(model) || !history.returns.includes(UNKNOWN)) return []
+  const { equal = isDeepStrictEqual } = model
+  const isRefused = ({ after, answer, state, x }: Tried): boolean =>
+    answer === "own" && after !== undefined && !(after instanceof Thrown) && !equal(state, after)
+    && attempt(() => model.step(state, { ...x, return: null, output: null })) === undefined
+  return [...new Set(trialOf(model, samplesOf(history)).filter(isRefused).map(({ x }) => x.op))]
 }
 
 /** Operations that this model doesn't allow in any state, whatever they answer: it may call them otherwise. */
@@ -57,7 +68,7 @@ export const neverAllowed = (history: History, model: Model): ReadonlyArray<stri
   return [...byName].flatMap(([name, tried]) => (tried.every(({ after }) => after === undefined) ? [name] : []))
 }
 
-const isOwn = (model: Model): boolean =>
+export const isOwn = (model: Model): boolean =>
   models[model.name] !== model && !("judge" in model) && !Object.values(models).some(({ step }) => step === model.step)
 
 /** Different operations, of each name a few. */
@@ -95,8 +106,7 @@ class Thrown {
   }
 }
 
-const trialOf = (model: Model, samples: ReadonlyArray<Operation>): ReadonlyArray<Tried> => {
-  const tried: Array<Tried> = []
+function* trialOf(model: Model, samples: ReadonlyArray<Operation>): Generator<Tried> {
   const states: Array<unknown> = [model.init]
   for (const state of states) {
     // What can't be copied could be changed by the trial.
@@ -114,14 +124,13 @@ const trialOf = (model: Model, samples: ReadonlyArray<Operation>): ReadonlyArray
       for (const [answer, asked] of attempts) {
         const given = structuredClone(state)
         const after = attempt(() => model.step(given, asked) as unknown)
-        tried.push({ x, state, after, answer, isChanged: !isDeepStrictEqual(given, state) })
+        yield { x, state, after, answer, isChanged: !isDeepStrictEqual(given, state) }
         const isNew = answer === "own" && after !== undefined && !(after instanceof Thrown)
           && !states.some((other) => isDeepStrictEqual(other, after))
         if (isNew && states.length < STATES) states.push(after)
       }
     }
   }
-  return tried
 }
 
 const attempt = (step: () => unknown): unknown => {

@@ -2,8 +2,8 @@
 // made small when the history that comes of them is not linearizable.
 import "../../../../src/node.ts"
 import fc from "fast-check"
-import type { CheckOptions } from "../check/check.ts"
 import { judge } from "./judge.ts"
+import type { JudgeOptions } from "./judge.ts"
 import type { Model } from "../history/Model.ts"
 import { OperationTimeout, Recorder } from "./recorder.ts"
 import type { Recorded, RecorderOptions } from "./recorder.ts"
@@ -18,7 +18,7 @@ export interface Command<System> extends Recorded<never> {
   readonly run: (system: System, client: number) => Promise<unknown>
 }
 
-export interface Concurrency<System> extends Pick<RecorderOptions, "hasFailed" | "timeoutMs">, Pick<CheckOptions, "memoryBytes"> {
+export interface Concurrency<System> extends Pick<RecorderOptions, "hasFailed" | "timeoutMs">, Pick<JudgeOptions, "html" | "memoryBytes"> {
   /**
    * A new system for every run. What is asynchronous in it may wait for its turn by `schedule.step(label)`: then the same
    * program and choices always lead to the same history, and a failure shrinks to a small program and a simple schedule.
@@ -52,17 +52,17 @@ export class NotLinearizable extends Error {
   override readonly name = "NotLinearizable"
 }
 
-/** No operation of any program returned, so that nothing was checked. Its cause is the latest error of an operation. */
+/** No program gave evidence, for example because no operation returned. Its cause is the latest error of an operation. */
 export class NothingReturned extends Error {
   override readonly name = "NothingReturned"
 }
 
-/** So many programs more are run before a system of which nothing returned is given up. */
+/** So many programs more are run before a system that gives no evidence is given up. */
 const MORE_PROGRAMS = 20
 
 /**
  * A property for `fc.assert`: whatever clients do at the same time, the history is linearizable for `model`. It fails as well
- * where nothing ever returns, as when the system is down.
+ * if any service would have passed every run, as when the system is down or all reads throw.
  *
  * ```ts
  * await fc.assert(
@@ -93,34 +93,37 @@ export const linearizable = <System>(model: Model, concurrency: Concurrency<Syst
       const program = { choices, clients: clients.map((some) => some.filter((command) => command !== null)) }
       return { ...program, [fc.toStringMethod]: () => programText(program) }
     })
-  /** Whether anything has returned in any run. Most runs have something that does, so the others hardly cost any. */
-  let hasReturned = false
+  /** Whether any run has given evidence, or has failed. Until then, fast-check does not count the runs. */
+  let hasEvidence = false
+  const skipped: Array<Ran> = []
   return fc.asyncProperty(program, async (given) => {
-    let latest: Ran = { returned: 0 }
+    let latest!: Ran
     for (let k = 0; k < repetitions; k++) {
-      latest = await run(model, concurrency, given)
-      hasReturned ||= latest.returned > 0
+      latest = await run(model, concurrency, given).catch((failure: unknown) => {
+        hasEvidence = true
+        throw failure
+      })
+      hasEvidence ||= latest.withoutEvidence === undefined
     }
-    if (hasReturned || given.clients.flat().length === 0) return
-    for (const other of fc.sample(program, { numRuns: MORE_PROGRAMS, seed: 1 })) {
-      latest = await run(model, concurrency, other)
-      hasReturned = latest.returned > 0
-      if (hasReturned) return
-    }
-    throw new NothingReturned(`nothing was checked: no operation of ${MORE_PROGRAMS + 1} programs returned`, { cause: latest.error })
+    if (hasEvidence) return
+    if (skipped.length <= MORE_PROGRAMS) skipped.push(latest)
+    fc.pre(skipped.length > MORE_PROGRAMS)
+    const reasons = [...new Set(skipped.map(({ withoutEvidence }) => withoutEvidence))].join("; ")
+    const cause = skipped.findLast(({ error }) => error !== undefined)?.error
+    throw new NothingReturned(`nothing was checked in ${skipped.length} programs: ${reasons}`, { cause })
   })
 }
 
 interface Ran {
-  /** How many operations returned. */
-  readonly returned: number
+  /** The reason, if any service would have passed this run. */
+  readonly withoutEvidence: string | undefined
   /** The latest that an operation threw. */
   readonly error?: unknown
 }
 
 const run = async <System>(
   model: Model,
-  { close, hasFailed = () => false, isUnknown = isNoMistake, memoryBytes, system: make, timeoutMs }: Concurrency<System>,
+  { close, hasFailed = () => false, html, isUnknown = isNoMistake, memoryBytes, system: make, timeoutMs }: Concurrency<System>,
   program: Program<System>
 ): Promise<Ran> => {
   let error: unknown
@@ -149,10 +152,11 @@ const run = async <System>(
   } finally {
     await close?.(system)
   }
-  const { returned, text, verdict } = judge(recorder.history(), model, memoryBytes === undefined ? {} : { memoryBytes })
-  if (verdict === "ok") return { returned, error }
+  const options = { ...(memoryBytes !== undefined && { memoryBytes }), ...(html !== undefined && { html }) }
+  const { failure, verdict, withoutEvidence } = judge(recorder.history(), model, options)
+  if (verdict === "ok" || withoutEvidence !== undefined) return { withoutEvidence, error }
   const steps = schedule.taken.map((label, k) => `${String(k + 1).padStart(4)}  ${label}`)
-  throw new NotLinearizable([text, "", "The program:", programText(program), "", "Its steps:", ...steps].join("\n"))
+  throw new NotLinearizable([failure(), "", "The program:", programText(program), "", "Its steps:", ...steps].join("\n"))
 }
 
 /** A TypeError with a cause is how `fetch` says that the network failed. */

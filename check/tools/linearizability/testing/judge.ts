@@ -1,32 +1,71 @@
-// A history checked for those who only want to know, and to read why not: matchers and properties.
-import { explanationText } from "../pictures/Timeline.ts"
+// The report of `lockstep verify` for a test: the matcher and the property both use it.
+import { mkdirSync, writeFileSync } from "node:fs"
+import { dirname, resolve } from "node:path"
+import { page } from "../../pages/Page.ts"
 import { checkLinearizable } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
-import { History, show } from "../history/History.ts"
+import { reportOn } from "../files/reportOn.ts"
+import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
-import { misfit } from "../history/Model.ts"
 import type { Model } from "../history/Model.ts"
-import type { Verdict } from "../history/Result.ts"
+import type { CheckResult, Verdict } from "../history/Result.ts"
+import { historyPicture } from "../pictures/HistoryPicture.ts"
+import { explanationText } from "../pictures/Timeline.ts"
+import { linearizabilityReport } from "../weaker/promises.ts"
 
-/** The verdict, and for each key that is not "ok" why; and how much there was to judge. Throws a TypeError when an operation does not fit the model. */
-export const judge = (
-  given: History | ReadonlyArray<Operation>,
-  model: Model,
-  options?: CheckOptions
-): { readonly verdict: Verdict; readonly operations: number; readonly returned: number; readonly text: string } => {
-  const history = given instanceof History ? given : History.of(given)
-  let returned = 0
-  for (const x of history.operations()) {
-    const fault = misfit(model, x)
-    if (fault !== undefined) throw new TypeError(`${show(x)}: ${fault}`)
-    if (x.return !== null || x.applied === true) returned++
-  }
-  const { keys, verdict } = checkLinearizable(history, model, options)
-  const texts = keys.flatMap((key) => {
+export interface JudgeOptions extends CheckOptions {
+  /** A failing test writes the history to this file as an HTML page, and prints its path. */
+  readonly html?: string
+}
+
+export interface Judgement {
+  readonly verdict: Verdict
+  readonly operations: number
+  /** The reason, if the history has an order that proves nothing. */
+  readonly withoutEvidence: string | undefined
+  /** The message of a failing test. This call writes the page. */
+  readonly failure: () => string
+}
+
+const textsOf = (history: History, model: Model, { keys }: CheckResult): ReadonlyArray<string> =>
+  keys.flatMap((key) => {
     if (key.verdict === "ok") return []
     if (key.verdict === "unknown") return [`${JSON.stringify(key.key)} is undecided: out of ${key.reason}`]
     const { explanation } = key
-    return [explanation === undefined ? `${JSON.stringify(key.key)} is not linearizable` : explanationText(history, model, { ...key, explanation })]
+    if (explanation === undefined) return [`${JSON.stringify(key.key)} is not linearizable`]
+    return [explanationText(history, model, { ...key, explanation })]
   })
-  return { verdict, operations: history.length, returned, text: texts.join("\n\n") }
+
+/** Returns a line with the page's path. An error must not hide the test's failure, so it becomes that line too. */
+const writePage = (file: string, history: History, model: Model, result: CheckResult): string => {
+  const path = resolve(file)
+  try {
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, page(historyPicture(history, model, result, { title: file })))
+    return `The history as a page: ${path}`
+  } catch (error) {
+    return `The page cannot be written: ${error instanceof Error ? error.message : String(error)}`
+  }
+}
+
+/** Throws a TypeError if an operation does not fit the model. */
+export const judge = (
+  given: History | ReadonlyArray<Operation>,
+  model: Model,
+  { html, ...options }: JudgeOptions = {}
+): Judgement => {
+  const history = given instanceof History ? given : History.of(given)
+  const result = checkLinearizable(history, model, options)
+  const { notes = [], nothing, verdict } = reportOn(history, model, linearizabilityReport(result))
+  return {
+    verdict,
+    operations: history.length,
+    withoutEvidence: result.verdict === "ok" ? nothing : undefined,
+    failure: () =>
+      [
+        ...nothing === undefined ? textsOf(history, model, result) : [nothing],
+        ...notes.map((note) => `Note: ${note}`),
+        ...html === undefined ? [] : [writePage(html, history, model, { ...result, verdict })]
+      ].join("\n\n")
+  }
 }

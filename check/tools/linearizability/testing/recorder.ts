@@ -3,6 +3,8 @@ import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import type { OnlineChecker, Violation } from "../check/online.ts"
 import type { Json } from "../history/Texts.ts"
+import { isJson } from "../history/wellFormed.ts"
+import type { ClientOf } from "../models/sequential.ts"
 
 /** What a call of a client's method is, as an operation of a model. */
 export interface Recorded<Result> {
@@ -39,6 +41,9 @@ export interface RecorderOptions {
 export class OperationTimeout extends Error {
   override readonly name = "OperationTimeout"
 }
+
+/** A client may edit a value after the call or the return. What is not JSON stays as it is, for `history` to refuse. */
+const copyOf = (value: Json): Json => (typeof value === "object" && isJson(value) ? (JSON.parse(JSON.stringify(value)) as Json) : value)
 
 /**
  * Records what its clients do.
@@ -96,6 +101,19 @@ export class Recorder {
     })
   }
 
+  /**
+   * A recorded client for a model from `sequential`, which gives the operations their names and types. `client` performs
+   * them on the service. Clients with different keys work on separate objects, each of which begins in the model's `init`.
+   */
+  client<Operations extends object>(
+    { name, program }: { readonly name: string; readonly program: Operations },
+    client: NoInfer<ClientOf<Operations>>,
+    key: string = name
+  ): ClientOf<Operations> {
+    const calls = Object.fromEntries(Object.keys(program).map((op) => [op, (value: Json = null) => ({ op, key, value })]))
+    return this.wrap(client, calls as Calls<ClientOf<Operations>>)
+  }
+
   /** What has been recorded so far. What has not returned yet is of unknown outcome. */
   history(): History {
     return History.of(this.#operations)
@@ -107,7 +125,7 @@ export class Recorder {
 
   /** Performs an operation. `isOver` says whether its outcome is known. */
   async #record(client: number, { key, op, output, stale, value = null }: Recorded<unknown>, perform: () => unknown) {
-    const x: Operation = { client, op, key, value, call: this.#now(), return: null, output: null, ...(stale === undefined ? {} : { stale }) }
+    const x: Operation = { client, op, key, value: copyOf(value), call: this.#now(), return: null, output: null, ...(stale === undefined ? {} : { stale }) }
     const row = this.#operations.push(x) - 1
     const checker = this.#options.online?.checker
     const ticket = checker?.invoke(x, x.call)
@@ -125,7 +143,7 @@ export class Recorder {
       return { isOver, result }
     }
     const returned = this.#now()
-    const known = output === undefined ? ((answer ?? null) as Json) : output(answer)
+    const known = copyOf(output === undefined ? ((answer ?? null) as Json) : output(answer))
     this.#operations[row] = { ...x, return: returned, output: known }
     this.#report(checker?.complete(ticket!, returned, known))
     return { isOver: true, result: () => answer }

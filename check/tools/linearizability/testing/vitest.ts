@@ -5,9 +5,9 @@ import "../../../../src/node.ts"
 // The declaration file keeps this import. Without it, the types of vitest 3 and 4 lose the matcher.
 import "vitest"
 import { expect } from "vitest"
-import type { CheckOptions } from "../check/check.ts"
 import type { History, Operation } from "../history/History.ts"
 import { judge } from "./judge.ts"
+import type { JudgeOptions } from "./judge.ts"
 import type { Model } from "../history/Model.ts"
 
 declare module "vitest" {
@@ -15,24 +15,23 @@ declare module "vitest" {
   interface Assertion {
     /**
      * A `History`, or a list of operations, is linearizable for `model`. What is undecided within the budget fails, and with
-     * `.not` as well; so does a history in which no operation returned, as there is nothing to check.
+     * `.not` as well; so does a history that any service would pass, such as one whose reads have all thrown.
      */
-    toBeLinearizable: (model: Model, options?: CheckOptions) => ReturnType<this["toBeNull"]>
+    toBeLinearizable: (model: Model, options?: JudgeOptions) => ReturnType<this["toBeNull"]>
   }
   interface AsymmetricMatchersContaining {
-    toBeLinearizable: (model: Model, options?: CheckOptions) => unknown
+    toBeLinearizable: (model: Model, options?: JudgeOptions) => unknown
   }
 }
 
 expect.extend({
-  toBeLinearizable(received: History | ReadonlyArray<Operation>, model: Model, options?: CheckOptions) {
-    const { operations, returned, text, verdict } = judge(received, model, options)
+  toBeLinearizable(received: History | ReadonlyArray<Operation>, model: Model, options?: JudgeOptions) {
+    const { failure, operations, verdict } = judge(received, model, options)
     const isNot = this.isNot === true
-    if (verdict === "ok" && returned === 0) return { pass: isNot, message: () => `there is nothing to check: none of ${operations} operations returned` }
     const isExpected = verdict === (isNot ? "illegal" : "ok")
     return {
       pass: isExpected !== isNot,
-      message: () => (verdict === "ok" ? `the history of ${operations} operations is linearizable for ${model.name}` : text)
+      message: () => (verdict === "ok" ? `the history of ${operations} operations is linearizable for ${model.name}` : failure())
     }
   }
 })

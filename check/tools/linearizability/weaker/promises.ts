@@ -63,13 +63,15 @@ export const checkPromise = async (
   }
   if (staleBound === undefined) {
     const result = await check(history, model, options)
-    return { report: { promise: "linearizability", ...byKey(result) }, result }
+    return { report: linearizabilityReport(result), result }
   }
   const { bad, ...found } = byKey((await import("./staleness.ts")).checkBoundedStaleness(history, model, staleBound, options))
   const said = (reason: string) => `${staleBound === Infinity ? "however old stale reads may be" : `were stale reads called ${staleBound} earlier`}, still ${reason}`
   const report: PromiseReport = { promise: "bounded staleness", staleBound, ...found, bad: bad.map(({ key, reason }) => ({ key, reason: said(reason) })) }
   return { report }
 }
+
+export const linearizabilityReport = (result: CheckResult): PromiseReport => ({ promise: "linearizability", ...byKey(result) })
 
 const byKey = ({ keys, verdict }: CheckResult) => ({
   verdict,

@@ -272,7 +272,7 @@ describe("the value of an :ok event", () => {
       "0 invoke cas [1 2]",
       "0 ok cas [1 2]"
     )
-    expect(await found(events, { model: own })).toBe("ok own")
+    expect(await found(events, { model: own })).toContain("unknown own model own allows whatever is answered")
     expect(seen.map((x) => JSON.stringify(x))).toEqual(
       expect.arrayContaining(['["write",3,{":version":7,":at":1}]', '["acquire",null,5]', '["cas",[1,2],true]'])
     )

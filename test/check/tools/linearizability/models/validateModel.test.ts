@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest"
 import { checkLinearizable, checkSequential } from "../../../../../check/tools/linearizability/index.ts"
 import type { Json, Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
-import { modelNotes } from "../../../../../check/tools/linearizability/files/modelNotes.ts"
+import { reportOn } from "../../../../../check/tools/linearizability/files/reportOn.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 
 type Call = readonly [op: string, value: Json, output: Json, client?: number]
@@ -190,17 +190,11 @@ describe("a correct model is accepted", () => {
   })
 })
 
-test("a model that allows every output gets a note beside its verdict ok", () => {
-  const said = (model: Model) =>
-    modelNotes(History.of(wrong), "jsonl", model, {
-      promise: "linearizability",
-      verdict: "ok",
-      keys: 1,
-      bad: [],
-      undecided: []
-    })
-  expect(said(own((state, x) => (x.op === "write" ? x.value : state)))).toEqual([
-    "model mine allows whatever is answered: does its step look at the output?"
-  ])
-  expect(said(own(step))).toEqual([])
+test("a model that allows every output makes an order undecided", () => {
+  const found = { promise: "linearizability", verdict: "ok", keys: 1, bad: [], undecided: [] } as const
+  expect(reportOn(History.of(wrong), own((state, x) => (x.op === "write" ? x.value : state)), found)).toMatchObject({
+    verdict: "unknown",
+    nothing: "model mine allows whatever is answered: does its step look at the output?"
+  })
+  expect(reportOn(History.of(wrong), own(step), found)).toEqual(found)
 })

@@ -92,12 +92,17 @@ describe("concurrent clients", () => {
       for (const hasFailed of [() => false, () => true]) {
         const { errorInstance, failed } = await fc.check(linearizable(kv, { system: () => refusing, commands, hasFailed }), { seed: 1, numRuns })
         expect(failed).toBe(true)
-        expect(errorInstance).toMatchObject({ name: "NothingReturned", message: "nothing was checked: no operation of 21 programs returned", cause: down })
+        expect(errorInstance).toMatchObject({ name: "NothingReturned", message: expect.stringMatching(/^nothing was checked in 21 programs: .*no operation (was answered|succeeded)/), cause: down })
       }
     }
-    // One operation in a program may well be lost.
-    const reading = { ...refusing, get: () => Promise.resolve(null) }
-    expect((await fc.check(linearizable(kv, { system: () => reading, commands }), { numRuns: 50 })).failed).toBe(false)
+  })
+
+  test("fail where all reads throw, or all writes, because any service would pass", async () => {
+    const down = () => Promise.reject(new Error("404"))
+    for (const [broken, reason] of [[{ get: down }, "no read was answered"], [{ put: down, append: down }, "no update succeeded"]] as const) {
+      const { errorInstance } = await check((schedule) => ({ ...rightServer(schedule), ...broken }), 1)
+      expect(errorInstance).toMatchObject({ name: "NothingReturned", message: expect.stringContaining(reason) })
+    }
   })
 
   test("work with systems that take no heed of the schedule, and end operations that never answer", async () => {

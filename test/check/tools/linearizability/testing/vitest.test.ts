@@ -38,8 +38,7 @@ test("undecided is neither", () => {
 
 test("a history in which nothing returned is neither", () => {
   const lost = [{ ...op("write", 1, 0), return: null }]
-  for (const [history, count] of [[[], 0], [lost, 1]] as const) {
-    const nothing = `there is nothing to check: none of ${count} operations returned`
+  for (const [history, nothing] of [[[], "there is no operation to check"], [lost, "no operation was answered, so there is nothing to check"]] as const) {
     expect(message(() => expect(history).toBeLinearizable(register))).toBe(nothing)
     expect(message(() => expect(history).not.toBeLinearizable(register))).toBe(nothing)
   }

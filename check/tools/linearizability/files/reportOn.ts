@@ -1,0 +1,63 @@
+// The last word on a history, for `lockstep verify`, the matcher and the property alike. An order proves nothing if any
+// service would have had one, and the lack of an order proves nothing if the model is at fault.
+import { UNKNOWN } from "../history/History.ts"
+import type { History } from "../history/History.ts"
+import type { Model } from "../history/Model.ts"
+import { isOwn, refusedWhenUnknown } from "../models/validateModel.ts"
+import type { PromiseReport } from "../weaker/promises.ts"
+import { isWorkload } from "../workloads/Workload.ts"
+import { withoutEvidence, withoutResults } from "./emptyChecks.ts"
+import { modelNotes } from "./modelNotes.ts"
+import type { Format } from "./read.ts"
+
+/** What the reader of a file knows beyond the history. */
+export interface Origin {
+  readonly format?: Format
+  /** The reads whose nil may mean anything. */
+  readonly nilReads?: number
+  /** The parts of the file that are no operations. */
+  readonly passedOver?: ReadonlyArray<string>
+  readonly isOwnModel?: boolean
+  /** A bundle is a corpus for checkers, with the verdicts of the definition. A lack of evidence is only a note there. */
+  readonly isOfBundle?: boolean
+}
+
+/** The note on the parts of a file that are no operations. */
+export const notesOn = (passedOver: ReadonlyArray<string>): ReadonlyArray<string> =>
+  passedOver.length === 0 ? [] : [`passed over: ${passedOver.join(", ")}`]
+
+/** The reason, if each violation may be caused by a model that refuses an update of unknown outcome. */
+const modelAtFault = (history: History, model: Model, { bad }: PromiseReport): string | undefined => {
+  const refused = refusedWhenUnknown(history, model)
+  if (refused.length === 0) return undefined
+  const affected = new Set(["*"])
+  for (let row = 0; row < history.length; row++) {
+    if (history.returns[row] !== UNKNOWN) continue
+    const x = history.operation(row)
+    if (refused.includes(x.op)) affected.add(String(model.partition?.(x) ?? x.key))
+  }
+  if (affected.size === 1 || !bad.every(({ key }) => affected.has(key))) return undefined
+  return `model ${model.name} refuses ${refused.join(", ")} of unknown outcome, and so may blame a correct service: `
+    + "its step must allow any output where return is null"
+}
+
+/** `found` is the result of the search. The report is `unknown`, with the reason in `nothing`, if that proves nothing. */
+export const reportOn = (history: History, model: Model, found: PromiseReport, origin: Origin = {}): PromiseReport => {
+  const { format = "jsonl", isOfBundle = false, isOwnModel = isOwn(model), nilReads = 0, passedOver = [] } = origin
+  const fault = found.verdict === "illegal" ? modelAtFault(history, model, found) : undefined
+  const empty = withoutResults(history, nilReads, passedOver)
+  const isLegal = found.verdict === "ok" && !isWorkload(model)
+  const vacuous = isLegal ? withoutEvidence(history, model, nilReads, isOwnModel) : undefined
+  const nothing = fault ?? empty ?? (isOfBundle ? undefined : vacuous)
+  const notes = [
+    ...found.notes ?? [],
+    ...vacuous !== undefined && nothing === undefined ? [vacuous] : [],
+    ...empty === undefined ? notesOn(passedOver) : [],
+    ...modelNotes(history, format, model, found)
+  ]
+  return {
+    ...found,
+    ...nothing === undefined ? {} : { verdict: "unknown", bad: [], nothing },
+    ...notes.length === 0 ? {} : { notes }
+  }
+}
