@@ -41,8 +41,8 @@ const fail = Flag.Literals("fail", failMeanings).pipe(
 )
 const nil = Flag.Literals("nil", nilMeanings).pipe(
   Flag.withDescription(
-    "meaning of a read of nil in an event: the key was absent, or the result is unknown (default: depends on the "
-      + "format)"
+    "meaning of a read of nil in an event: the key was absent, or the result is unknown, as in Knossos "
+      + "(default: absent)"
   ),
   Flag.optional
 )

@@ -1,4 +1,4 @@
-// The meanings of an answer of nil: the empty collection, or an answer that nobody knows.
+// The meanings of an answer of nil: an absent object, or an answer that nobody knows.
 import { APPLIED, FAILED, UNKNOWN } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -11,22 +11,44 @@ const answersNil = ({ outputs, returns }: History, row: number): boolean =>
 
 const reads = (count: number): string => (count === 1 ? "a read" : `${count} reads`)
 
-/** Go writes an empty list or map as nil. Replaces nil where the model expects a collection, and returns a note. */
-export const takeNilForEmpty = (history: History, { operations = {} }: Model): ReadonlyArray<string> => {
+const isRead = (op: string): boolean => op === "read" || op === "get"
+
+export const hasNilRead = (history: History): boolean => {
+  const areReads = history.opNames.map(isRead)
+  return history.ops.some((op, row) => areReads[op]! && answersNil(history, row))
+}
+
+interface Absent {
+  readonly output: Json
+  readonly words: string
+}
+
+/** What `op` returns for an absent object, if the model has another output for that than null. */
+const absentOf = ({ init, name, operations = {} }: Model, op: string): Absent | undefined => {
+  const shape = Object.hasOwn(operations, op) ? operations[op]?.output : undefined
+  if (shape === undefined || shape.accepts(null)) return undefined
+  // Go writes an empty list or map as nil.
+  const empty = EMPTY.find((output) => shape.accepts(output))
+  if (empty !== undefined) return { output: empty, words: "the empty collection" }
+  if (!isRead(op)) return undefined
+  if (name === "versioned") return { output: [null, null], words: "an absent key" }
+  // Many stores create a counter at its first add.
+  return init === 0 && shape.accepts(0) ? { output: 0, words: "0" } : undefined
+}
+
+/** Replaces nil by the model's own output for an absent object, and returns notes. */
+export const takeNilForAbsent = (history: History, model: Model): ReadonlyArray<string> => {
   const { length, opNames, ops, outputs, texts } = history
-  const empties = opNames.map((op) => {
-    const shape = Object.hasOwn(operations, op) ? operations[op]?.output : undefined
-    return shape === undefined || shape.accepts(null) ? undefined : EMPTY.find((empty) => shape.accepts(empty))
-  })
-  if (empties.every((empty) => empty === undefined)) return []
-  let count = 0
+  const absents = opNames.map((op) => absentOf(model, op))
+  if (absents.every((absent) => absent === undefined)) return []
+  const counts = new Map<string, number>()
   for (let row = 0; row < length; row++) {
-    const empty = empties[ops[row]!]
-    if (empty === undefined || !answersNil(history, row)) continue
-    outputs[row] = texts.of(empty)
-    count++
+    const absent = absents[ops[row]!]
+    if (absent === undefined || !answersNil(history, row)) continue
+    outputs[row] = texts.of(absent.output)
+    counts.set(absent.words, (counts.get(absent.words) ?? 0) + 1)
   }
-  return count === 0 ? [] : [`${reads(count)} of nil ${count === 1 ? "is" : "are"} taken for the empty collection`]
+  return [...counts].map(([words, count]) => `${reads(count)} of nil ${count === 1 ? "is" : "are"} taken for ${words}`)
 }
 
 /** Makes the outcome of each read of nil unknown, as Knossos does. Returns the rows of these reads, and a note. */
@@ -34,10 +56,10 @@ export const takeNilForAnything = (
   history: History
 ): { readonly rows: ReadonlyArray<number>; readonly notes: ReadonlyArray<string> } => {
   const { length, opNames, ops, returns } = history
-  const isRead = opNames.map((op) => op === "read" || op === "get")
+  const areReads = opNames.map(isRead)
   const rows: Array<number> = []
   for (let row = 0; row < length; row++) {
-    if (!isRead[ops[row]!] || !answersNil(history, row)) continue
+    if (!areReads[ops[row]!] || !answersNil(history, row)) continue
     returns[row] = UNKNOWN
     rows.push(row)
   }

@@ -12,21 +12,19 @@ import type { Model } from "../history/Model.ts"
 import { answersNumbers, hasAnswer, modelFor, models } from "../models/index.ts"
 import type { Json } from "../history/Texts.ts"
 import { beginningWith } from "../models/initialValue.ts"
-import { takeNilForAnything, takeNilForEmpty } from "./nilReads.ts"
+import { hasNilRead, takeNilForAbsent, takeNilForAnything } from "./nilReads.ts"
 import { asUtf8 } from "./utf8.ts"
 
 interface FormatKind {
   readonly fail: FailMeans
-  readonly nil: NilMeans
   readonly reader: (reading: Reading, meaning: Meaning, beginning: string) => Promise<FormatReader>
   /** The model unless somebody names one; otherwise the one that has the history's operations. */
   readonly model?: (history: History) => string | undefined
 }
 
-/** Knossos drops what has failed, takes a read of nil for one of anything, and its mutex is nobody's. */
+/** Knossos drops what has failed, and its mutex is nobody's. */
 const knossos = {
   fail: "no-effect",
-  nil: "anything",
   model: (history: History) => (!history.opNames.includes("acquire") ? undefined : answersNumbers(history, "acquire") ? "fenced-lock" : "mutex")
 } satisfies Partial<FormatKind>
 
@@ -43,24 +41,22 @@ const hasOwnLines = (beginning: string): boolean => !/^\s*(?:\[|\{\s*\n)/.test(b
 
 const formats = {
   // Its operations say themselves what they mean.
-  jsonl: { reader: jsonl, fail: "no-effect", nil: "absent" },
+  jsonl: { reader: jsonl, fail: "no-effect" },
   "jepsen-edn": { reader: ofEvents("edn"), ...knossos },
   "jepsen-json": { reader: ofEvents("json"), ...knossos },
   "jepsen-log": {
     reader: ofEvents("log"),
     // As Porcupine takes its logs of etcd.
     fail: "answered-no",
-    nil: "absent",
     model: (history) => (history.opNames.every((op) => ["read", "write", "cas"].includes(op)) ? "cas" : knossos.model(history))
   },
-  porcupine: { reader: ofEvents("edn"), fail: "no-effect", nil: "absent", model: () => "kv-empty" },
+  porcupine: { reader: ofEvents("edn"), fail: "no-effect", model: () => "kv-empty" },
   "porcupine-json": {
     reader: ofEvents("porcupineJson"),
     fail: "no-effect",
-    nil: "absent",
     model: (history) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op)) ? undefined : hasAnswer(history, "get", null) ? "kv" : "kv-empty")
   },
-  plume: { reader: async (reading): Promise<FormatReader> => new (await import("./formats/plume.ts")).PlumeReader(reading), fail: "no-effect", nil: "absent" }
+  plume: { reader: async (reading): Promise<FormatReader> => new (await import("./formats/plume.ts")).PlumeReader(reading), fail: "no-effect" }
 } satisfies Record<string, FormatKind>
 
 /**
@@ -78,6 +74,8 @@ export interface Checkable extends Omit<Read, "model"> {
   readonly model: Model
   /** The rows of the reads that count as unknown because they answered nil. */
   readonly nilReads?: ReadonlyArray<number>
+  /** A read returned nil in an event, so `--nil` may change the verdict. */
+  readonly hasNilEvent?: boolean
 }
 
 export interface ReadOptions {
@@ -85,8 +83,9 @@ export interface ReadOptions {
   readonly file: string
   /** Found out from the content unless told. */
   readonly format?: Format | undefined
-  /** What `:fail` means, and a read of nil; the format says it unless told. */
+  /** What `:fail` means; the format says it unless told. */
   readonly fail?: FailMeans | undefined
+  /** What a read of nil means in an event; "absent" by default. */
   readonly nil?: NilMeans | undefined
   /** Where the keys of events are; found out unless told. */
   readonly keys?: KeyPlace | undefined
@@ -313,14 +312,14 @@ const startOfLastCharacter = (bytes: Uint8Array, end: number): number => {
 const loadWorkloads = () => import("../workloads/index.ts")
 
 const fitted = async ({ history, model: named, usual, ...rest }: Read, format: Format, options: ReadOptions): Promise<Checkable> => {
-  const { asTransactions, file, init, model: wanted, nil } = options
+  const { file, init, model: wanted, nil } = options
   const kind: FormatKind = formats[format]
   const name = typeof wanted === "object" ? undefined : wanted ?? named ?? kind.model?.(history)
   const choose = async () => typeof wanted === "object" ? wanted : modelFor(history, name) ?? (await loadWorkloads()).workloadFor(history, name)
   const first = await choose()
-  const hasEvents = usual !== undefined
-  const empties = first === undefined || (hasEvents && nil === "anything") ? [] : takeNilForEmpty(history, first)
-  const isAnything = hasEvents && (nil ?? (asTransactions === true ? "absent" : kind.nil)) === "anything"
+  const hasNilEvent = usual !== undefined && hasNilRead(history)
+  const isAnything = usual !== undefined && nil === "anything"
+  const empties = first === undefined || isAnything ? [] : takeNilForAbsent(history, first)
   const nils = isAnything ? takeNilForAnything(history) : { rows: [], notes: [] }
   // The answers that remain tell the dialect of a map.
   const found = nils.rows.length === 0 ? first : await choose()
@@ -348,7 +347,7 @@ const fitted = async ({ history, model: named, usual, ...rest }: Read, format: F
     const limit = large === undefined ? "" : `; ${large} is beyond the limit of 2^53 for numbers that a model computes with`
     throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}${limit}` })
   }
-  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model, nilReads: nils.rows }
+  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model, nilReads: nils.rows, hasNilEvent }
 }
 
 /** Notes on options about events that mean nothing for this history. Among transactions alone they are refused. */

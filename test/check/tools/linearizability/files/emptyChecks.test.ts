@@ -97,7 +97,7 @@ describe("a history is undecided until an update succeeds or is seen", () => {
 
 test("reads of nil and failed operations are not called unanswered", async () => {
   for (const operations of ["read; nil; ok", "write; 3; ok | read; nil; ok"]) {
-    expect((await verify(operations)).nothing).toMatch(/^every answered read returned nil/)
+    expect((await verify(operations, { nil: "anything" })).nothing).toMatch(/^every answered read returned nil/)
   }
   expect((await verify("write; 3; fail")).nothing).toMatch(/^no operation succeeded/)
 })
@@ -139,8 +139,8 @@ test("a note counts the final reads without a value, marked or not", async () =>
 
 test("a report counts the outcomes as the file has them", async () => {
   const plain = "write; [0 1]; ok | read; [0 nil]; ok | read; [1 nil]; ok | write; [0 2]; fail | write; [1 3]; info"
-  expect((await verify(plain)).outcomes).toEqual({ succeeded: 3, failed: 1, unknown: 1 })
-  expect((await verify(plain, { key: "1" })).outcomes).toEqual({ succeeded: 1, failed: 0, unknown: 1 })
+  expect((await verify(plain, { nil: "anything" })).outcomes).toEqual({ succeeded: 3, failed: 1, unknown: 1 })
+  expect((await verify(plain, { key: "1", nil: "anything" })).outcomes).toEqual({ succeeded: 1, failed: 0, unknown: 1 })
   const transactions = "txn; [[:w 0 1]]; ok | txn; [[:w 0 2]]; fail | txn; [[:w 0 3]]; fail | txn; [[:w 0 4]]; info"
   expect((await verify(transactions)).outcomes).toEqual({ succeeded: 1, failed: 2, unknown: 1 })
 })

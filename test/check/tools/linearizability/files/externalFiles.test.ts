@@ -238,7 +238,7 @@ describe("values are read as their tool means them, and a guess is reported", ()
     expect(await found(events("[0 3]", "[0 -2]"))).toBe("ok counter")
   })
 
-  test("a read of nil matches any value, except with --nil absent", async () => {
+  test("a read of nil matches any value only with --nil anything", async () => {
     const events = edn(
       "0 invoke write 1",
       "0 ok write 1",
@@ -247,10 +247,11 @@ describe("values are read as their tool means them, and a guess is reported", ()
       "1 invoke read nil",
       "1 ok read 1"
     )
-    await ok(events)
-    expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([
+    expect(await found(events, { nil: "anything" })).toBe("ok register")
+    expect((await verifyFiles([join(folder, "history")], { nil: "anything" })).histories[0]!.notes).toEqual([
       expect.stringContaining("--nil absent")
     ])
+    expect(await found(events)).toMatch(/^illegal register/)
     expect(await found(events, { nil: "absent" })).toMatch(/^illegal register/)
   })
 })
@@ -586,7 +587,7 @@ describe("a report names the likely cause of a violation or an error", () => {
       "0 :invoke :read nil",
       "0 :ok :read 1"
     ].join("\n")
-    expect(await found(counted)).toMatch(/^1: the output of read must be a number, and is nil; --nil anything/)
+    expect(await found(counted)).toBe("ok counter")
     expect(await found(counted, { nil: "anything" })).toBe("ok counter")
   })
 
