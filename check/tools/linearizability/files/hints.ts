@@ -68,7 +68,7 @@ const roundsOf = (source: Checkable | TransactionsReader, report: HistoryReport)
   const inits = initialValues(early.map(({ value }) => value))
   const hasEvents = format !== "jsonl"
   const fail = hasEvents && hasAnswer(history, "cas", false) ? [FAIL] : []
-  const nil = hasEvents && hasAnswer(history, "read", null) ? [NIL] : []
+  const nil = source.hasNilEvent === true ? [NIL] : []
   const weaker = weakerModels.get(model.name)
   const alone = [...Map.groupBy(report.keys > 1 ? early : [], ({ key }) => key)].slice(0, MOST)
   return [
