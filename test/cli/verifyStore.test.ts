@@ -1,6 +1,7 @@
 // Goal: `verify` gives each run of a Maelstrom store one verdict, on what the run promised. Method: small stores.
-import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join, relative } from "node:path"
+import { gzipSync } from "node:zlib"
 import { expect, test } from "vitest"
 import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import { verifyHistories } from "../../cli/common/verifying.ts"
@@ -164,4 +165,57 @@ test.each<Record<string, string>>([{ "test.jepsen": "JEPSEN" }, { "jepsen.log": 
   "jepsen.log": command("-w echo")
 }])("a run without a history is undecided (%#)", async (files) => {
   expect((await verify(addRun(newStore(), "echo", files))).ending).toBe("undecided")
+})
+
+const gzipAll = (directory: string): void => {
+  for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue
+    const file = join(entry.parentPath, entry.name)
+    writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)))
+    rmSync(file)
+  }
+}
+
+const asked = command("-w g-counter")
+const polled = (reply: string): Operations => [
+  [0, "send", '[[:send "k" 7]]', '[[:send "k" [0 7]]]'],
+  [1, "assign", '["k"]', '["k"]'],
+  [1, "poll", "[[:poll]]", reply]
+]
+
+test.each<[string, Record<string, string>, string]>([
+  ["all files", {
+    "history.edn": edn(staleCounter),
+    "history.txt": log(staleCounter),
+    "jepsen.log": asked + log(staleCounter),
+    "results.edn": "{:valid? true}"
+  }, "ok g-counter"],
+  ["a stored test", {
+    "history.edn": edn(staleCounter),
+    "test.jepsen": "JEPSEN\xdc-w\xe3\x09g-counter",
+    "n1.log": "started"
+  }, "ok g-counter"],
+  ["a complete log", { "jepsen.log": `${asked}${log(staleCounter)}\nRun complete`, "test.jepsen": "" }, "ok g-counter"],
+  ["an aborted log", { "jepsen.log": asked + log(staleCounter), "test.jepsen": "" }, "unknown g-counter"],
+  ["polls without results", {
+    "history.edn": edn(polled("[[:poll]]")),
+    "history.txt": log(polled('[[:poll {"k" [[0 7]]}]]'))
+  }, "ok kafka"]
+])("a run with %s gets the same single verdict after gzip", async (_, files, verdict) => {
+  for (const name of [START, "copied"]) {
+    const run = join(newStore(), name)
+    mkdirSync(run)
+    for (const [file, text] of Object.entries(files)) writeFileSync(join(run, file), text, "latin1")
+    const plain = await verdicts(run)
+    expect(plain).toEqual([expect.stringContaining(verdict)])
+    gzipAll(run)
+    expect(await verdicts(run)).toEqual(plain)
+  }
+})
+
+test("a history beside its gzipped copy is checked once", async () => {
+  const run = newStore()
+  writeFileSync(join(run, "history.edn"), edn(staleCounter))
+  writeFileSync(join(run, "history.edn.gz"), gzipSync(edn(staleCounter)))
+  expect((await reportOn(run)).histories.map(({ file }) => file)).toEqual([join(run, "history.edn")])
 })

@@ -1,10 +1,10 @@
 // Selects the history files of a directory, and skips other files that tests and programs leave there.
 import { basename, dirname, join } from "node:path"
 import { HistoryError } from "../history/History.ts"
-import { withPollResults } from "../workloads/kafkaFile.ts"
 import { blocksOf, STANDARD_INPUT } from "./blocks.ts"
+import { withPollResults } from "./kafkaFile.ts"
 import { formatOf } from "./read.ts"
-import { historyNames, isStartTime, testNames, withoutRepeatedRuns } from "./runs.ts"
+import { historyNames, isStartTime, plainName, testNames, withoutRepeatedRuns } from "./runs.ts"
 import { asUtf8 } from "./utf8.ts"
 
 // Not imported, as in blocks.ts.
@@ -41,7 +41,8 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const others = traces.length === 0 ? "" : `: what servers did, such as ${traces[0]}, is for lockstep validate`
     throw new HistoryError({ file: path, reason: `a folder without histories${others}` })
   }
-  const chosen = withoutRepeatedRuns(files).map((file) => (areAll ? file : withPollResults(file)))
+  const chosen: Array<string> = []
+  for (const file of withoutRepeatedRuns(files)) chosen.push(areAll ? file : await withPollResults(file, signal))
   const isChosen = new Set(chosen)
   return { files: chosen, skipped: skipped.filter((file) => !isChosen.has(file)), traces }
 }
@@ -54,7 +55,7 @@ const runsIn = (below: ReadonlyArray<string>): ReadonlyMap<string, string> => {
   const runs = new Map<string, string>()
   for (const [folder, files] of Map.groupBy(below, dirname)) {
     const names = files.map((file) => basename(file))
-    const history = historyNames.flatMap((name) => [name, `${name}.gz`]).find((name) => names.includes(name))
+    const history = historyNames.find((name) => names.includes(name))
     const isStored = testNames.some((name) => names.includes(name)) || existsSync(join(folder, "node-logs"))
     // A folder whose history was converted or renamed is searched like any other.
     const isRun = history === undefined
@@ -70,7 +71,7 @@ const isInside = (path: string, runs: ReadonlyMap<string, string>): boolean =>
 
 const isSaidElsewhere = (file: string, below: ReadonlyArray<string>): boolean => {
   const name = basename(file)
-  if (name === "results.edn") return true
+  if (plainName(file) === "results.edn") return true
   return historyNames.slice(0, Math.max(0, historyNames.indexOf(name))).some((better) =>
     below.includes(join(dirname(file), better))
   )

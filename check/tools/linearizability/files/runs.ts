@@ -7,11 +7,19 @@ const { closeSync, existsSync, lstatSync, openSync, readFileSync, readSync, real
     "node:fs"
   )
 
+const plainOrGzipped = (name: string): ReadonlyArray<string> => [name, `${name}.gz`]
+
+/** The name that a file had before gzip. */
+export const plainName = (file: string): string => basename(file).replace(/\.gz$/, "")
+
+/** `file` or its gzipped form, whichever exists. */
+export const stored = (file: string): string | undefined => plainOrGzipped(file).find((path) => existsSync(path))
+
 /** A run leaves the same history in several files. The best comes first. */
-export const historyNames: ReadonlyArray<string> = ["history.edn", "history.txt", "jepsen.log"]
+export const historyNames: ReadonlyArray<string> = ["history.edn", "history.txt", "jepsen.log"].flatMap(plainOrGzipped)
 
 /** The binary files in which Jepsen stores a test. */
-export const testNames: ReadonlyArray<string> = ["test.jepsen", "test.fressian"]
+export const testNames: ReadonlyArray<string> = ["test.jepsen", "test.fressian"].flatMap(plainOrGzipped)
 
 /** Jepsen names a run's directory after the start time. */
 export const isStartTime = (name: string): boolean => /^\d{8}T\d{6}\.\d{3}(?:Z|[+-]\d{4})$/.test(name)
@@ -33,10 +41,10 @@ export interface Run {
 
 /** The run whose history is in `file`, if any. Missing and unreadable files of the directory say nothing. */
 export const runOf = (file: string): Run | undefined => {
-  const name = basename(file).replace(/\.gz$/, "")
+  const name = plainName(file)
   if (!historyNames.includes(name)) return undefined
   const directory = realPath(dirname(file))
-  const has = (other: string): boolean => existsSync(join(directory, other))
+  const has = (other: string): boolean => stored(join(directory, other)) !== undefined
   const isStored = testNames.some(has) || isStartTime(basename(directory))
   if (!isStored && !isLinkName(basename(directory)) && !has("jepsen.log")) return undefined
   const log = beginningOf(join(directory, "jepsen.log"))
@@ -47,7 +55,7 @@ export const runOf = (file: string): Run | undefined => {
     workload: option("workload", "w") ?? basename(dirname(directory)),
     consistencyModels: option("consistency-models")?.match(/[\w-]+/g) ?? [],
     availability: option("availability")?.replace(/^nil$/, "") || undefined,
-    isAborted: isStored && basename(file) === "jepsen.log" && !has("history.edn") && !has("history.txt")
+    isAborted: isStored && name === "jepsen.log" && !has("history.edn") && !has("history.txt")
       && !has("results.edn") && contentOf(file)?.includes("Run complete") !== true
   }
 }
@@ -79,7 +87,7 @@ const inStoredTest = (test: string, long: string, short = `-${long}`): string | 
  */
 export const withoutRepeatedRuns = (files: ReadonlyArray<string>): ReadonlyArray<string> => {
   const isAlias = (file: string): boolean => isLinkName(basename(dirname(file)))
-  const ofRuns = files.filter((file) => historyNames.includes(basename(file).replace(/\.gz$/, "")))
+  const ofRuns = files.filter((file) => historyNames.includes(basename(file)))
   if (!ofRuns.some(isAlias)) return files
   const kept = ofRuns.filter((file) => !isAlias(file))
   const repeated = new Set<string>()
@@ -112,15 +120,23 @@ const attempt = <A>(read: () => A): A | undefined => {
 
 const realPath = (path: string): string => attempt(() => realpathSync(path)) ?? path
 
-const contentOf = (file: string): Buffer | undefined => attempt(() => readFileSync(file))
+const contentOf = (file: string): Buffer | undefined => attempt(() => unpacked(file, readFileSync(file)))
+
+/** `bytes` may be only the beginning of the file. */
+const unpacked = (file: string, bytes: Buffer): Buffer => {
+  if (!file.endsWith(".gz")) return bytes
+  const { constants, gunzipSync } = process.getBuiltinModule("node:zlib")
+  return gunzipSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH })
+}
 
 /** One character for each byte. */
-const beginningOf = (file: string): string =>
+const beginningOf = (plain: string): string =>
   attempt(() => {
+    const file = stored(plain) ?? plain
     const descriptor = openSync(file, "r")
     try {
       const bytes = Buffer.allocUnsafe(SETTINGS_BYTES)
-      return bytes.toString("latin1", 0, readSync(descriptor, bytes))
+      return unpacked(file, bytes.subarray(0, readSync(descriptor, bytes))).toString("latin1", 0, SETTINGS_BYTES)
     } finally {
       closeSync(descriptor)
     }
