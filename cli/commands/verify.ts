@@ -121,7 +121,7 @@ export const verify = Command.make("verify", flags, (flags) =>
     else if (checked?.result !== undefined) {
       const { file, history, model, report, result } = checked
       // These formats have times. The others only order their events.
-      const unit = report.format === "jsonl" || report.format === "porcupine-json" ? "tick" : "event"
+      const unit = ["jsonl", "porcupine-json", "porcupine-html"].includes(report.format) ? "tick" : "event"
       yield* writePage(flags.html, () => historyPicture(history, model, { ...result, verdict: report.verdict }, { title: file, unit }))
     } else if (only !== undefined) yield* writePage(flags.html, () => verdictPicture(only))
     if (value.ending !== undefined) return yield* new Ending({ ending: value.ending, message: value.message })

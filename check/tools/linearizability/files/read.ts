@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer"
 import { adapt } from "./adaptToModel.ts"
 import { endOfLine, LINE_FEED, NOT_LOADED } from "./formats/Format.ts"
 import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, TransactionSink } from "./formats/Format.ts"
-import { HistoryError } from "../history/History.ts"
+import { HistoryError, show } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import { largeIntegerIn } from "../history/largeIntegers.ts"
 import { misfit } from "../history/Model.ts"
@@ -56,13 +56,18 @@ const formats = {
     fail: "no-effect",
     model: (history) => (!history.opNames.every((op) => ["get", "put", "append"].includes(op)) ? undefined : hasAnswer(history, "get", null) ? "kv" : "kv-empty")
   },
+  "porcupine-html": {
+    reader: async (reading, meaning): Promise<FormatReader> => new (await import("./formats/PorcupinePage.ts")).PorcupinePage(reading, meaning),
+    fail: "no-effect",
+    model: () => "kv-empty"
+  },
   plume: { reader: async (reading): Promise<FormatReader> => new (await import("./formats/plume.ts")).PlumeReader(reading), fail: "no-effect" }
 } satisfies Record<string, FormatKind>
 
 /**
  * `jsonl` is Lockstep's own; `jepsen-edn` and `jepsen-json` are histories of Jepsen, Knossos and Elle, `jepsen-log` is
  * what Jepsen logs; `porcupine` has the labs' map, and `porcupine-json` Porcupine's operations. `plume` has one step
- * of a transaction on each line.
+ * of a transaction on each line. `porcupine-html` is the page that Porcupine draws for a test of the labs.
  */
 export type Format = keyof typeof formats
 
@@ -118,6 +123,7 @@ export const formatOf = (beginning: string): Format | undefined => {
     if (text.startsWith("[") && /"(?:client|call)"\s*:/.test(text) && !/"process"\s*:/.test(first)) return "jsonl"
     if (text.startsWith("[") || (/"process"\s*:/.test(first) && !/"client"\s*:/.test(first))) return "jepsen-json"
   }
+  if (text.startsWith("<") && /<title>\s*Porcupine\s*<\/title>/i.test(text)) return "porcupine-html"
   if (/^[rw]\s*\((?:[^,()\n]*,){3}/.test(text)) return "plume"
   // Only EDN has comments.
   if (text === "" && beginning.trim() !== "") return "jepsen-edn"
@@ -345,7 +351,8 @@ const fitted = async ({ history, model: named, usual, ...rest }: Read, format: F
     const other = isNil ? ", and is nil; --nil anything says that this read may have read anything" : ""
     const large = largeIntegerIn(value?.accepts(x.value) === false ? x.value : x.output)
     const limit = large === undefined ? "" : `; ${large} is beyond the limit of 2^53 for numbers that a model computes with`
-    throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}${limit}` })
+    const [line, reason] = [history.lines[row]!, `${misfit(model, x)}${hint}${other}${limit}`]
+    throw new HistoryError(line === 0 ? { file, reason: `${reason} (${show(x)})` } : { file, line, reason })
   }
   return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model, nilReads: nils.rows, hasNilEvent }
 }
