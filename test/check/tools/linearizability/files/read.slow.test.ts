@@ -282,7 +282,7 @@ describe("Jepsen's histories in EDN", () => {
     expect(await outcomes({ fail: "answered-no" })).toEqual([[2, false], ["failed", null], [null, null]])
   })
 
-  test("a read of nil is one of anything; what has no completion, or one of type info, is of unknown outcome", async () => {
+  test("a read of nil has returned; what has no completion, or one of type info, is of unknown outcome", async () => {
     expect(
       await operations([
         event(0, "invoke", "read", "nil"),
@@ -294,7 +294,7 @@ describe("Jepsen's histories in EDN", () => {
         event(2, "ok", "cas", "[1 2]")
       ])
     ).toEqual([
-      [0, "read", null, 1, null, null],
+      [0, "read", null, 1, 2, null],
       [1, "write", 1, 3, null, null],
       [1, "write", 2, 5, null, null],
       [2, "cas", [1, 2], 6, 7, true]
@@ -316,8 +316,8 @@ describe("Jepsen's histories in EDN", () => {
     ]
     expect(await found(...keyed)).toEqual([["5", "write", 1, null], [":k", "read", null, 7], ["k", "cas", [1, 2], true]])
     expect(await found(...keyed.slice(4))).toEqual([["k", "cas", [1, 2], true]])
-    // A read of nil is one of anything here, too.
-    expect((await histories([event(0, "invoke", "read", "[1 nil]"), event(0, "ok", "read", "[1 nil]")]))[0]!.history.returns[0]).toBe(UNKNOWN)
+    // --nil anything applies under a key, too.
+    expect((await histories([event(0, "invoke", "read", "[1 nil]"), event(0, "ok", "read", "[1 nil]")], { nil: "anything" }))[0]!.history.returns[0]).toBe(UNKNOWN)
     // Pairs may be values: nobody asks for a key here, or something has none.
     expect(await found(keyed[0]!, keyed[2]!)).toEqual([["register", "write", [5, 1], null]])
     // Without its key, an operation is on none of the objects.
