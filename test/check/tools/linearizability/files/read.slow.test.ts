@@ -122,7 +122,7 @@ describe("own JSONL", () => {
     expect(await second(line({ op: "enq" }))).toBe("h.jsonl:1: no model has all of these operations: write, enq")
     expect(await second("[".repeat(100_000) + "]".repeat(100_000))).toMatch(/^h.jsonl:2: (nested too deeply|not an operation)/)
     expect(await second(line().replace('"value":1', `"value":${"[".repeat(100_000)}${"]".repeat(100_000)}`))).toBe("h.jsonl:2: nested too deeply")
-    expect(await error(["what?"])).toBe("h.jsonl:1: not a history in any known format (jsonl, jepsen-edn, jepsen-json, jepsen-log, porcupine, porcupine-json, plume)")
+    expect(await error(["what?"])).toBe("h.jsonl:1: not a history in any known format (jsonl, jepsen-edn, jepsen-json, jepsen-log, porcupine, porcupine-json, porcupine-html, plume)")
   })
 
   test("bytes that are no UTF-8 are named by their line, in whichever block they are", async () => {
