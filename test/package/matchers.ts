@@ -29,7 +29,7 @@ test("toBeLinearizable passes and fails", () => {
 test("a sequential model gives the recorder its operations and their types", async () => {
   const total = sequential(0, { add: (sum, n: number) => [sum + n, null], read: (sum) => [sum, sum] })
   const recorder = new Recorder()
-  const client = recorder.client(total, { add: async (n) => void n.toFixed(), read: async () => 2 })
+  const client = recorder.client(total, { add: async (n) => void Math.abs(n), read: async () => 2 })
   await client.add(2)
   const sum: number = await client.read()
   expect(sum).toBe(2)

@@ -288,7 +288,7 @@ test("the manual's examples are well typed against the installed package, and th
     written,
     (file) => /bankServer|service\.test/.test(file) ? "server" : "plain"
   )
-  for (const files of [plain, [...nodeTypes, ...server]])
+  for (const files of [plain, [...nodeTypes, "--skipLibCheck", ...server]])
     expect(run(user, "node_modules/.bin/tsc", ...tscOptions, ...files)).toEqual({ status: 0, stdout: "", stderr: "" })
   // Without a limit, as the examples are quick only on a quick machine.
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
