@@ -81,3 +81,23 @@ test("a lost commit opens with its two transactions, and not with the longer cyc
   )
   expect(text!.split("\n\n")[1]!.match(/T\d, line/g)).toHaveLength(2)
 })
+
+test("a trial that throws gives no hint, and the next one is tried", async () => {
+  const report = (await verify(writtenLater)).only!
+  const source = { earlyReads: () => [0, 1] } as unknown as TransactionsReader
+  const trial = vi.fn<Trial>().mockRejectedValueOnce(new Error("a bug")).mockResolvedValue({ ...report, verdict: "ok" })
+  expect(await hintsFor(source, report, { timeoutMs: Infinity }, trial)).toEqual([expect.stringContaining("--init 1 ")])
+})
+
+test("a double append is named, although a hint tries its result as the initial value", async () => {
+  const operations = [
+    { client: 0, op: "append", key: "j", value: "b", call: 1, return: 2, output: null },
+    { client: 0, op: "get", key: "j", call: 3, return: 4, output: "b" },
+    { client: 1, op: "append", key: "k", value: "a", call: 1, return: 4, output: null },
+    { client: 2, op: "get", key: "k", call: 2, return: 3, output: "aa" }
+  ]
+  writeFileSync(file, operations.map((x) => `${JSON.stringify(x)}\n`).join(""))
+  const { ending, text } = await verifyHistories(flagsOf([file])!, new AbortController().signal)
+  expect(ending).toBe("violated")
+  expect(text).toContain("saw twice")
+})

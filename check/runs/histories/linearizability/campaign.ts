@@ -1,7 +1,7 @@
 /**
  * Procedures against brute force on random small histories, as many as one likes:
  *
- *     node check/runs/histories/linearizability/campaign.ts --model queue --histories 1000000 --seed 1 [--procedure fifo]
+ *     node check/runs/histories/linearizability/campaign.ts --model queue --histories 1000000 --seed 1 [--procedure fifo] [--init JSON]
  *
  * Prints what was compared, or the first history about which they disagree, made small, as JSONL (exit code 1).
  */
@@ -12,7 +12,8 @@ import type { Operation } from "../../../tools/linearizability/history/History.t
 import type { Model } from "../../../tools/linearizability/history/Model.ts"
 import { objectsIn, partMaker } from "../../../tools/linearizability/history/parts.ts"
 import type { Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
-import { proceduresOf } from "./procedures.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
+import { modelOf, proceduresOf } from "./procedures.ts"
 import type { Attempt } from "./procedures.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { randomHistories } from "./randomHistories.ts"
@@ -24,6 +25,8 @@ export interface CampaignOptions {
   readonly model: string
   readonly histories: number
   readonly seed: number
+  /** The initial value of every key, as with `--init`. */
+  readonly init?: Json | undefined
   /** By name; those of `procedures.ts` for this model unless told. */
   readonly procedures?: Readonly<Record<string, Attempt>> | undefined
   readonly signal?: AbortSignal | undefined
@@ -65,9 +68,9 @@ const unlimited = { deadline: Infinity, bytes: 2 ** 30 }
 
 /** Compares procedures for a model with brute force, until all histories are done or one shows that they disagree. */
 export const campaign = (options: CampaignOptions): CampaignReport => {
-  const { histories, model: name, procedures = proceduresOf(name), seed, signal } = options
-  const vocabulary = vocabularies[name]!
-  const { model } = vocabulary
+  const { histories, init, model: name, procedures = proceduresOf(name, undefined, init), seed, signal } = options
+  const model = modelOf(name, init)
+  const vocabulary = { ...vocabularies[name]!, model }
   const bruteForce = new BruteForce(model)
   const random = new Random(seed)
   const verdicts = Object.fromEntries(Object.keys(procedures).map((p) => [p, { ok: 0, illegal: 0, none: 0, evidence: 0 }]))
@@ -171,17 +174,20 @@ if (import.meta.main) {
       model: { type: "string" },
       histories: { type: "string", default: "1000000" },
       seed: { type: "string", default: "1" },
+      init: { type: "string" },
       procedure: { type: "string", multiple: true }
     }
   })
   const models = values.model === undefined ? Object.keys(vocabularies) : [values.model]
+  const init = values.init === undefined ? undefined : (JSON.parse(values.init) as Json)
   for (const model of models) {
     const start = performance.now()
     const { disagreement, ...report } = campaign({
       model,
       histories: Number(values.histories),
       seed: Number(values.seed),
-      procedures: proceduresOf(model, (name) => values.procedure?.includes(name) !== false)
+      init,
+      procedures: proceduresOf(model, (name) => values.procedure?.includes(name) !== false, init)
     })
     console.log(JSON.stringify({ ...report, seconds: Math.round((performance.now() - start) / 1000) }))
     if (disagreement === undefined) continue

@@ -15,6 +15,8 @@ import { holders } from "../../../tools/linearizability/procedures/holders.ts"
 import { Machine } from "../../../tools/linearizability/procedures/machine.ts"
 import { locally } from "../../../tools/linearizability/procedures/locally.ts"
 import type { Model } from "../../../tools/linearizability/history/Model.ts"
+import { withoutBorrowed } from "../../../tools/linearizability/models/derivedModels.ts"
+import { beginningWith } from "../../../tools/linearizability/models/initialValue.ts"
 import { models } from "../../../tools/linearizability/models/index.ts"
 import { kvCells } from "../../../tools/linearizability/models/kv.ts"
 import { mutexCells, ownedLockCells } from "../../../tools/linearizability/models/lock.ts"
@@ -23,6 +25,7 @@ import { numbered } from "../../../tools/linearizability/procedures/numbered.ts"
 import type { Budget, Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
 import type { Steps } from "../../../tools/linearizability/procedures/race.ts"
 import { search } from "../../../tools/linearizability/procedures/search.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 
 /** A procedure that may have no answer. */
 export type Attempt = (history: History) => (part: Part, budget: Budget) => Found | undefined
@@ -67,11 +70,11 @@ const ofModel = (model: Model): Readonly<Record<string, Attempt>> => ({
   breadth: (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, model, bytes))
 })
 
-const own: Readonly<Record<string, Readonly<Record<string, Attempt>>>> = {
-  register: ofCells(registerCells),
-  cas: ofCells(registerCells),
-  kv: ofCells((history) => kvCells(history, null)),
-  "kv-empty": ofCells((history) => kvCells(history, "")),
+const own = (init: Json | undefined): Readonly<Record<string, Readonly<Record<string, Attempt>>>> => ({
+  register: ofCells((history) => registerCells(history, init)),
+  cas: ofCells((history) => registerCells(history, init)),
+  kv: ofCells((history) => kvCells(history, null, init)),
+  "kv-empty": ofCells((history) => kvCells(history, "", init)),
   set: { growOnly, elementwise: (history) => elementwise(history, models["set"]!) },
   counter: { counting },
   queue: { fifo },
@@ -79,17 +82,26 @@ const own: Readonly<Record<string, Readonly<Record<string, Attempt>>>> = {
   shard: { numbered },
   mutex: ofCells(mutexCells),
   lock: ofCells(ownedLockCells)
-}
+})
 
 /** Those that take many times longer than the others, even for small histories. */
 const slow = ["depth", "breadth", "locally"]
 export const isSlow = (procedure: string): boolean => slow.includes(procedure)
 export const isQuick = (procedure: string): boolean => !isSlow(procedure)
 
-/** The procedures of a model, by name, as far as they are wanted; `chosen` is what the checker takes. */
-export const proceduresOf = (name: string, isWanted: (procedure: string) => boolean = () => true): Readonly<Record<string, Attempt>> => {
+/** The built-in model `name`, as the checker uses it with `--init`. */
+export const modelOf = (name: string, init?: Json): Model => {
   const model = models[name]
   if (model === undefined) throw new Error(`there is no model ${name} (there are ${Object.keys(models).join(", ")})`)
-  const all = { chosen: (history: History) => model.procedure?.(history, model) ?? general(history, model), ...own[name], ...ofModel(model) }
+  const begun = init === undefined ? model : beginningWith(model, init)
+  if (begun === undefined) throw new Error(`model ${name} cannot begin with ${JSON.stringify(init)}`)
+  return withoutBorrowed(begun)
+}
+
+/** The procedures of a model, by name, as far as they are wanted; `chosen` is what the checker takes. */
+export const proceduresOf = (name: string, isWanted: (procedure: string) => boolean = () => true, init?: Json): Readonly<Record<string, Attempt>> => {
+  const model = modelOf(name, init)
+  const special = model.procedure === undefined ? {} : own(init)[name]
+  const all = { chosen: (history: History) => model.procedure?.(history, model) ?? general(history, model), ...special, ...ofModel(model) }
   return Object.fromEntries(Object.entries(all).filter(([procedure]) => isWanted(procedure)))
 }

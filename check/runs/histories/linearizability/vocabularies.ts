@@ -45,7 +45,7 @@ const kvWords = (model: Model<string>): Vocabulary<string> => ({
       const from = random.percent(70) ? there : string()
       const to = from === null || random.percent(70) ? string() : null
       // Null names what is absent, whatever that reads as.
-      return { op: "cas", value: [from === JSON.parse(model.init) ? null : from, to], output: from === there }
+      return { op: "cas", value: [from === JSON.parse(model.init) ? null : from, to], output: (from ?? JSON.parse(model.init)) === there }
     }
     return silent(style === 4 && random.percent(40) ? "append" : "put", string())
   },

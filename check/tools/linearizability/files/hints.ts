@@ -46,7 +46,8 @@ export const hintsFor = async (
     for (const { flags, meaning } of round) {
       if (performance.now() >= deadline) return hints
       if (Object.keys(flags).some((name) => given[name as keyof Flags] !== undefined)) continue
-      const found = await trial(flags, Math.min(deadline, performance.now() + share))
+      // The verdict is already known, and no failure of a trial may replace it.
+      const found = await trial(flags, Math.min(deadline, performance.now() + share)).catch(() => undefined)
       if (found === undefined || !isCleared(found)) continue
       const why = found.nothing === undefined ? "" : `: ${found.nothing}`
       hints.push(`with ${asArguments(flags)} (${meaning}), the verdict is ${found.verdict}${why}`)

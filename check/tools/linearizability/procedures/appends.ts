@@ -31,6 +31,8 @@ interface Epoch {
 export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefined => {
   const { a, at, b, kind, kinds, n, returns } = cell
   if ((kinds & (1 << Kind.APPEND)) === 0 || (kinds & ~applicable) !== 0 || texts === undefined || texts.hasHalves) return undefined
+  // The first epoch is taken to grow from nothing.
+  if (texts.isString(init) && texts.contentLength(init) > 0) return undefined
   const pieces = new Map<string, number>()
   const reads = new Map<number, Array<number>>()
   let changes = 0
