@@ -20,12 +20,18 @@ import { missedByStaleRead, staleReadReason } from "./staleRead.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
 import { evidenceOf, weakened } from "./weakening.ts"
+import { wrongStateReason } from "./wrongState.ts"
 
 /** How many states of a prefix are told, from its end. */
 const STATES = 100
 /** How long it may take to find all states that were possible, in milliseconds, and how many bytes. */
 const STATES_MS = 200
 const STATES_BYTES = 2 ** 27
+/** So many expansions for these states are granted however slow the machine is. */
+const STATES_EXPANSIONS = 2 ** 12
+/** The expansions for one attempt at a smaller core, if the state explains the violation: at least, and per operation. */
+const CORE_EXPANSIONS = 2 ** 14
+const CORE_EXPANSIONS_EACH = 8
 /** How many operations of the context are shown. */
 const CONTEXT = 12
 
@@ -34,15 +40,15 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
   const operations = Array.from(part.rows, (row) => history.operation(row))
   const isRead = operations.map((x) => model.reads?.(x) === true)
   const about = operations.map((x) => model.about?.(x))
-  const decide = (now: number, counts: (i: number) => boolean, isDropped: (i: number) => boolean): Found => {
+  const decide = (now: number, counts: (i: number) => boolean, isDropped: (i: number) => boolean, limit = budget): Found => {
     if (performance.now() > budget.deadline) return { verdict: "unknown", reason: "time" }
     const { kept, weaker } = weakened(part, now, counts, isDropped)
-    return inWhole(procedure(weaker, budget), kept)
+    return inWhole(procedure(weaker, limit), kept)
   }
   /** Decides with only some as they are when `now` comes. */
-  const decideSome = (now: number, some: ReadonlySet<number>): Found => {
+  const decideSome = (now: number, some: ReadonlySet<number>, limit: Budget): Found => {
     const subjects = new Set(Array.from(some, (i) => about[i]))
-    return decide(now, (i) => some.has(i), (i) => isRead[i]! || (about[i] !== undefined && !subjects.has(about[i])))
+    return decide(now, (i) => some.has(i), (i) => isRead[i]! || (about[i] !== undefined && !subjects.has(about[i])), limit)
   }
   const known = Array.from(part.rows.keys())
     .filter((i) => part.returns[i] !== OPEN)
@@ -63,22 +69,32 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
   const all = known.slice(0, fails)
   const violation = { model, part, operations, isRead, blocked }
   const missed = missedByStaleRead(violation, procedure, budget)
-  const { forgets, isMinimal, members } = coreOf(
-    all,
-    evidenceOf(atReturn(fails)),
-    (some) => decideSome(now, some),
-    () => recentCore(part, now, operations, isRead, model, budget)
-  )
-
+  const row = (i: number): number => part.rows[i]!
   const clientOf = (x: Operation): string => `client ${history.clientName(x.client)}`
   const callWords = (x: Operation): string => `${clientOf(x)}'s ${(model.describe ?? describeCall)(x)}`
   const words = (i: number): string => callWords(operations[i]!)
+  const allPrefixes = statesBefore()
+  const prefixes = allPrefixes ?? onePrefix()
+  const initial = describeState(model, model.init, history.clientNames)
+  const wrongState = wrongStateReason(violation, { prefixes, isComplete: allPrefixes !== undefined, initial }, clientOf)
+
+  // A weakened history has many unknown outcomes, and can be far harder to decide than the history itself.
+  const expansions = CORE_EXPANSIONS + CORE_EXPANSIONS_EACH * part.rows.length
+  const forCore = wrongState === undefined ? budget : { ...budget, expansions }
+  const { forgets, isMinimal, members } = coreOf(
+    all,
+    evidenceOf(atReturn(fails)),
+    (some) => decideSome(now, some, forCore),
+    () => recentCore(part, now, operations, isRead, model, forCore)
+  )
+
   const stale = missed && staleReadReason(violation, missed, members, clientOf)
-  const said = forgets || stale !== undefined ? undefined : evidenceOf(decideSome(now, members))
+  const said = forgets || stale !== undefined ? undefined : evidenceOf(decideSome(now, members, forCore))
   const core = [...members].sort((x, y) => part.calls[x]! - part.calls[y]!)
-  const before = atReturn(fits)
-  const row = (i: number): number => part.rows[i]!
-  const reason = stale ?? said?.reason.replaceAll(/#(\d+)/g, (_, i: string) => words(Number(i)))
+  // A counter's value comes from all additions together, so a core of one operation names no cause.
+  const isStateBetter = (said === undefined && core.length > NAMED) || (model.name === "counter" && core.length === 1)
+  const reason = stale ?? (isStateBetter ? wrongState : undefined)
+    ?? said?.reason.replaceAll(/#(\d+)/g, (_, i: string) => words(Number(i)))
     ?? `no order has a place for ${listed(core.map(words))}, ${forgets ? "whatever came before" : "whatever all others did"}`
   const causes = abridgedCause(operations[blocked]!, core.map((i) => operations[i]!), operations, model.init)
   return {
@@ -89,7 +105,7 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     context: contextOf(core, operations, part, now, forgets ? part.calls[core[0]!]! : -1).map(row),
     blocked: row(blocked),
     before: fits,
-    prefixes: statesBefore() ?? (before.verdict === "ok" ? [prefixOf(before.order)] : [])
+    prefixes
   }
 
   /** Adds the failed writes of what the core saw, and the later ones of a value without a writer. */
@@ -105,8 +121,15 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
 
   /** All states that are possible before `blocked` returns, where it does not take long to find them. */
   function statesBefore() {
-    const short = { deadline: Math.min(budget.deadline, performance.now() + STATES_MS), bytes: Math.min(budget.bytes / 4, STATES_BYTES) }
-    return prefixesBefore(history, part, blocked, new Machine(model), short)
+    const bytes = Math.min(budget.bytes / 4, STATES_BYTES)
+    const machine = new Machine(model)
+    const within = (limit: Partial<Budget>) => prefixesBefore(history, part, blocked, machine, { ...budget, bytes, ...limit })
+    return within({ deadline: Math.min(budget.deadline, performance.now() + STATES_MS) }) ?? within({ expansions: STATES_EXPANSIONS })
+  }
+
+  function onePrefix(): ReadonlyArray<Prefix> {
+    const before = atReturn(fits)
+    return before.verdict === "ok" ? [prefixOf(before.order)] : []
   }
 
   /** An order of all that had returned before `blocked`, and why none of the others can go on. */

@@ -10,7 +10,7 @@ import type { Json } from "../history/Texts.ts"
 import { weakened } from "./weakening.ts"
 
 /** A part that stopped being linearizable with the return of operation `blocked`. */
-interface Violation {
+export interface Violation {
   readonly model: Model
   readonly part: Part
   readonly operations: ReadonlyArray<Operation>
@@ -71,7 +71,7 @@ export const staleReadReason = (
 }
 
 /** A read whatever it returns, unlike a failed compare-and-set or a dequeue that finds nothing. */
-const isPlainRead = (model: Model, x: Operation): boolean =>
+export const isPlainRead = (model: Model, x: Operation): boolean =>
   x.return !== null && (model.reads?.({ ...x, return: null, output: null }) ?? (x.op === "read" || x.op === "get"))
 
 /** Whether the result of `read` has the value that `write` wrote or added. */

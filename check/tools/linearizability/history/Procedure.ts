@@ -26,6 +26,8 @@ export interface Budget {
   readonly deadline: number
   /** Bytes of memory. */
   readonly bytes: number
+  /** The states that each general search may expand. Unlike the deadline, this limit is the same on every machine. */
+  readonly expansions?: number
 }
 
 /** What a procedure found out about a part. */

@@ -47,7 +47,7 @@ export interface Explanation {
    * them weakened there is an order.
    */
   readonly core: ReadonlyArray<number>
-  /** False where time ran out: then some operation of the core could perhaps be weakened as well. */
+  /** False where the search for it reached a limit: then some operation of the core could perhaps be weakened as well. */
   readonly isMinimal: boolean
   /** True: the core has no order whatever the state was before its first call; all that was over then is forgotten. */
   readonly forgets: boolean

@@ -15,6 +15,8 @@ export interface TimelineOptions {
 
 /** Operations of the timeline. */
 const mostRows = 24
+/** Operations shown of a core that is larger than that and may not be minimal. */
+const fewRows = 6
 /** Operations of the context among them. */
 const mostContext = 3
 
@@ -67,7 +69,7 @@ export const explanationText = (
     "",
     ...rows.map((row, n) => `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`),
     "",
-    ...(explanation.isMinimal ? [] : words.paragraph("Time ran out before it was known that the core can't be smaller.", "")),
+    ...(explanation.isMinimal ? [] : words.paragraph("The search for a smaller core reached its limit.", "")),
     ...words.paragraph(
       `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `
         + `${amount(explanation.before, "operation")} had returned before.`
@@ -88,8 +90,9 @@ interface Words {
 const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "returned"
 
 /** What the timeline shows, in the order of the calls: of a core that is large, the end. */
-const rowsOf = (history: History, { blocked, context, core }: Explanation): ReadonlyArray<number> =>
-  [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b).slice(-mostRows)
+const rowsOf = (history: History, { blocked, context, core, isMinimal }: Explanation): ReadonlyArray<number> =>
+  [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b)
+    .filter((row, n, all) => row === blocked || n >= all.length - (isMinimal || core.length <= mostRows ? mostRows : fewRows))
 
 const timesOf = (history: History, row: number): string => {
   const returned = isOpen(history, row) ? "" : String(history.returns[row]!)

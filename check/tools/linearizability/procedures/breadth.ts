@@ -30,6 +30,8 @@ import type { Budget, Found, Part } from "../history/Procedure.ts"
 /** Work in steps, short ones, each of which yields the bytes in use. */
 export type Steps<A> = Generator<number, A>
 
+export const EXPANSIONS_PER_STEP = 64
+
 /** An operation that was called and will return. */
 interface Open {
   readonly i: number
@@ -198,7 +200,7 @@ export class Breadth {
     const way = this.#way
     for (let c = 0; c < way.count; c++) {
       if (way.needed[c] === 1) this.#expand(way, c, x)
-      if ((this.#expansion & 63) === 0 || this.#machine.isFull) yield this.bytes
+      if ((this.#expansion & (EXPANSIONS_PER_STEP - 1)) === 0 || this.#machine.isFull) yield this.bytes
     }
   }
 
@@ -442,11 +444,11 @@ export function* follow(search: Breadth, part: Part, kinds: Int32Array): Steps<n
 
 /** Takes all steps, unless time or memory is used up before. */
 export const within = <A>(budget: Budget, steps: Steps<A>): A | "time" | "memory" => {
-  for (;;) {
+  for (let left = budget.expansions ?? Infinity; ; left -= EXPANSIONS_PER_STEP) {
     const { done, value } = steps.next()
     if (done === true) return value
     if (value > budget.bytes) return "memory"
-    if (performance.now() > budget.deadline) return "time"
+    if (left <= 0 || performance.now() > budget.deadline) return "time"
   }
 }
 

@@ -1,5 +1,5 @@
 // Several searches for one object: what is hard for one is often easy for the other (Lowe 2017 found no single winner).
-import { breadthFirstSteps } from "./breadth.ts"
+import { breadthFirstSteps, EXPANSIONS_PER_STEP } from "./breadth.ts"
 import { depthFirstSteps } from "./depth.ts"
 import type { History } from "../history/History.ts"
 import { Machine } from "./machine.ts"
@@ -14,6 +14,8 @@ const HEAD_START = 20
 const HEAD_START_EACH = 0.01
 /** How long each then goes on at a time. */
 const TURN = 10
+/** With many unknown outcomes, a breadth-first expansion costs at least so many depth-first ones. */
+const BREADTH_COST = 32
 
 /**
  * The answer of whichever ends first, of searches for an order of so many operations. The others are not even begun while
@@ -64,8 +66,23 @@ export const general = (history: History, model: Model): Procedure => {
     if (machine.bytes > budget.bytes / 4) machine = new Machine(model)
     const kinds = machine.kindsOf(history, part)
     const bytes = bytesOfEach(budget)
-    return race(part.rows.length, depthFirstSteps(part, kinds, machine, bytes), [() => breadthFirstSteps(part, kinds, machine, bytes)], budget)
+    const { expansions = Infinity } = budget
+    const depth = atMost(expansions, depthFirstSteps(part, kinds, machine, bytes))
+    const breadth = () => atMost(expansions / EXPANSIONS_PER_STEP / BREADTH_COST, breadthFirstSteps(part, kinds, machine, bytes))
+    return race(part.rows.length, depth, [breadth], budget)
   }
+}
+
+/** A search that gives up after so many steps. */
+const atMost = (count: number, steps: Steps): Steps => (count === Infinity ? steps : counted(count, steps))
+
+function* counted(count: number, steps: Steps): Steps {
+  for (let k = 0; k <= count; k++) {
+    const { done, value } = steps.next()
+    if (done === true) return value
+    yield
+  }
+  return { verdict: "unknown", reason: "time" }
 }
 
 /** The procedure for models where `attempt` decides what it can; orders are replayed by `replay`. */

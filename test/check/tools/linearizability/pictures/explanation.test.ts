@@ -73,8 +73,7 @@ before. After one of the longest orders: the state is "b", not "a".`)
   = 3 put("c") by client 3 @ 5..6
   = 4 get() -> "aaaaaaaaaaaaaaaaaaaaaaa … aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 @ 7..8
 
-Time ran out before it was known that the core can't be
-smaller.
+The search for a smaller core reached its limit.
 With the return of get() -> "aaaaaaaaaaaaaaaaaaaaaaa …
 aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 there is no
 order any more; 3 operations had returned before.`)
