@@ -24,7 +24,7 @@ const enough = 100_000
 /** Characters kept of values and outputs, of states, and of what stands on a bar. What the core speaks of is kept whole. */
 const valueLength = 1_000
 const stateLength = 400
-const labelLength = 100
+const labelLength = 240
 
 const rank = { illegal: 0, unknown: 1, ok: 2 } as const
 const outcomes = { returned: RETURNED, unknown: OPEN, applied: TOOK_EFFECT, failed: HAD_NO_EFFECT } as const

@@ -7,7 +7,7 @@ import type { Bar, Drawing, Entry, Fact, Mark, Path, Scene, Section } from "./Sc
 import { clockName } from "./TimeAxis.ts"
 
 /** With more lanes than this, which may not all be in sight, those that matter come first. */
-const lanesInSight = 7
+const lanesInSight = 6
 /** With more clients than this, those that are never active at the same time share a lane. */
 const lanesWithoutSharing = 24
 
@@ -220,6 +220,7 @@ const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Descr
     first: [describe.marked, describe.marked.filter((item) => describe.marks.get(item) !== "context")],
     // Bars may have their labels below them.
     laneHeight: 48,
+    spareLines: 3,
     columnWidth: 24,
     titleOf: describe.titleOf,
     factsOf: describe.factsOf

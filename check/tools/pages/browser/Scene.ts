@@ -17,7 +17,7 @@ export interface Bar {
   /** Names its colours in the style sheet: `--look-read`. */
   readonly look: string
   readonly mark: Mark
-  /** The label is read whole: below the bar where that is too short. So are the labels of marked bars. */
+  /** The label gets its place before others, however short the bar is. So do the labels of marked bars. */
   readonly isReadWhole?: boolean
   /** The operations of a transaction. They are drawn in place of the label. */
   readonly steps?: ReadonlyArray<string>
@@ -71,9 +71,11 @@ export interface Scene {
   readonly marked: ReadonlyArray<number>
   /** What to show first: the first of these sets of items that can be read in one view. */
   readonly first: ReadonlyArray<ReadonlyArray<number>>
-  /** Pixels from one lane to the next, and from one column to the next where there is room. */
+  /** Pixels from one lane to the next at least, and from one column to the next where there is room. */
   readonly laneHeight: number
   readonly columnWidth: number
+  /** Each lane gets up to this many more lines for labels, as long as all lanes stay in sight. */
+  readonly spareLines?: number
   readonly titleOf: (item: number) => string
   readonly factsOf: (item: number) => ReadonlyArray<Fact>
 }

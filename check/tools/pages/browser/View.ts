@@ -1,25 +1,18 @@
 // A scene on a canvas: how it is drawn, and what lies under a pointer.
 import { cycleLayout } from "./CycleLayout.ts"
 import { paintCycle } from "./CycleShapes.ts"
+import { laneDepth, laneLabels } from "./Labels.ts"
+import type { Label, Measure } from "./Labels.ts"
 import { brief } from "./Scene.ts"
-import type { Bar, Mark, Path, Scene } from "./Scene.ts"
+import type { Bar, Path, Scene } from "./Scene.ts"
 import { coloursOf, cross, diamond, fitted, hatch, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
 import { timeTicks } from "./TimeAxis.ts"
-import { barHeight, gutter, head } from "./Viewport.ts"
+import { barHeight, gutter, head, leastWidth } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
 
-/** Even what takes no time is so wide. */
-const leastWidth = 3
-const leastMarked = 6
-/** A label below a bar needs so many pixels. */
-const leastCaption = 20
-/** A label is cut only where so many pixels of it remain. */
-const leastAbridged = 180
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
-
-const signs: Readonly<Record<Mark, string>> = { core: "◆ ", context: "◇ ", blocked: "■ ", none: "" }
 
 export class View {
   path: Path | undefined
@@ -37,18 +30,15 @@ export class View {
   #lanes: Array<Array<Bar>> = []
   /** Where words were drawn on and below bars, in this drawing. */
   #words: Array<readonly [x: number, y: number, width: number, height: number]> = []
-  /** For each lane, where the last label below its bars ends, in this drawing. */
-  #captionEnds = new Map<number, number>()
-  /** The bars that are too short for their labels, in this drawing. */
-  #unlabelled: Array<Bar> = []
 
   constructor(canvas: HTMLCanvasElement, port: Viewport) {
     this.canvas = canvas
     this.port = port
     port.onChange = () => this.draw()
     this.#context = canvas.getContext("2d")!
-    new ResizeObserver(() => this.#resize()).observe(canvas)
-    this.#resize()
+    port.depthOf = (lane) => this.#isCycle ? 0 : laneDepth(port, this.#lanes[lane] ?? [], this.#measure)
+    new ResizeObserver(() => this.resize()).observe(canvas)
+    this.resize()
   }
 
   get scene(): Scene {
@@ -61,16 +51,21 @@ export class View {
 
   readonly #widthOf = (text: string): number => this.#context.measureText(text).width
 
+  readonly #measure: Measure = (text, isSmall) => {
+    this.#context.font = isSmall ? smallFont : font
+    return this.#widthOf(text)
+  }
+
   /** Another scene; the part of it that is seen stays as it was. */
   show(scene: Scene, path: Path | undefined) {
-    this.port.scene = scene
-    this.path = path
     this.#lanes = scene.lanes.map(() => [])
     for (const bar of scene.bars) this.#lanes[bar.lane]!.push(bar)
+    this.port.scene = scene
+    this.path = path
     this.draw()
   }
 
-  #resize() {
+  resize() {
     const { clientHeight, clientWidth } = this.canvas
     this.canvas.width = Math.round(clientWidth * devicePixelRatio)
     this.canvas.height = Math.round(clientHeight * devicePixelRatio)
@@ -90,7 +85,7 @@ export class View {
     // A transaction is alone on its lane, and its steps may reach beyond its bar.
     if (this.#isCycle) return this.#lanes[lane]?.[0]?.item
     return this.#lanes[lane]?.findLast((bar) => {
-      const [from, to] = this.#edges(bar)
+      const [from, to] = this.port.edgesOf(bar)
       return x >= from - 1 && x <= to + 1
     })?.item
   }
@@ -98,11 +93,6 @@ export class View {
   /** The lane whose name is at a place of the canvas. */
   laneAt(x: number, y: number): Scene["lanes"][number] | undefined {
     return x < gutter && y > head ? this.scene.lanes[this.port.laneAt(y)] : undefined
-  }
-
-  #edges(bar: Bar): readonly [number, number] {
-    const from = this.port.xOf(bar.from)
-    return [from, Math.max(from + (bar.mark === "none" ? leastWidth : leastMarked), this.port.xOf(bar.drawnTo))]
   }
 
   /** Draws, at the next frame. */
@@ -125,7 +115,6 @@ export class View {
     c.font = font
     c.lineJoin = "round"
     this.#words = []
-    this.#captionEnds.clear()
     this.#drawLanes(colour)
     this.#drawAxis(colour)
     c.save()
@@ -140,22 +129,25 @@ export class View {
       for (const bars of this.#lanes) this.#drawLane(bars, colour)
       // What stands out is seen from any distance.
       for (const bar of this.scene.bars) if (this.#standsOut(bar)) this.#drawBar(bar, colour)
-      for (const bar of this.#unlabelled.splice(0)) this.#drawWholeLabel(bar, colour)
+      this.#drawLabels(colour)
     }
     this.#drawPoints(colour)
     this.#drawPath(colour)
     c.restore()
   }
 
+  #isInSight(lane: number): boolean {
+    return this.port.startOf(lane + 1) > head && this.port.startOf(lane) < this.port.height
+  }
+
   #drawLanes(colour: Colours) {
     const c = this.#context
-    const { laneHeight, lanes } = this.scene
-    lanes.forEach(({ name }, n) => {
-      const y = this.port.yOf(n)
-      if (y < head - laneHeight || y > this.port.height + laneHeight) return
+    this.scene.lanes.forEach(({ name }, n) => {
+      if (!this.#isInSight(n)) return
+      const [start, y] = [this.port.startOf(n), this.port.yOf(n)]
       if (n % 2 === 1) {
         c.fillStyle = colour("--stripe")
-        c.fillRect(0, Math.max(head, y - laneHeight / 2), this.port.width, laneHeight)
+        c.fillRect(0, start, this.port.width, this.port.startOf(n + 1) - start)
       }
       if (y < head) return
       c.fillStyle = colour("--muted")
@@ -236,7 +228,7 @@ export class View {
   #drawLane(bars: ReadonlyArray<Bar>, colour: Colours) {
     let until = gutter
     for (const bar of bars) {
-      const [from, to] = this.#edges(bar)
+      const [from, to] = this.port.edgesOf(bar)
       if (from > this.port.width) return
       if (to <= until || this.#standsOut(bar)) continue
       this.#drawBar(bar, colour)
@@ -245,7 +237,7 @@ export class View {
   }
 
   #drawBar(bar: Bar, colour: Colours) {
-    const [from, to] = this.#edges(bar)
+    const [from, to] = this.port.edgesOf(bar)
     const middle = this.port.yOf(bar.lane)
     if (to < gutter || from > this.port.width || middle < head - barHeight || middle > this.port.height + barHeight) return
     const c = this.#context
@@ -280,58 +272,40 @@ export class View {
       c.lineWidth = bar.item === this.selected ? 2.5 : 1
       c.strokeRect(from - 3, y - 3, width + 6, barHeight + 6)
     }
-    const left = Math.max(from, gutter)
-    // A point may lie where the bar begins.
-    const indent = this.scene.points.length > 0 ? 10 : 4
-    const label = signs[bar.mark] + bar.label
-    const inside = Math.min(to, this.port.width) - left - indent - (isOpen ? 12 : 4)
-    c.fillStyle = colour("--text")
-    if (isReadWhole(bar) && this.#widthOf(label) > inside && this.#drawCaption(bar, label, inside)) return
-    if (!isReadWhole(bar) && inside < leastAbridged && (isSmall || this.#widthOf(label) > inside)) {
-      if (width >= leastCaption / 2) this.#unlabelled.push(bar)
-      return
-    }
-    const [x, text] = [left + indent, fitted(c, label, inside)]
-    if (text === "") return
-    c.fillText(text, x, middle + 0.5)
-    this.#words.push([x - 2, y + 3, this.#widthOf(text) + 4, barHeight - 6])
-    if (bar.look === "failed") c.fillRect(x, middle, this.#widthOf(text), 1)
   }
 
-  /** Draws a label in small type, inside its bar or below it. Without room for all of it, nothing is drawn. */
-  #drawWholeLabel(bar: Bar, colour: Colours) {
+  #drawLabels(colour: Colours) {
     const c = this.#context
-    c.font = smallFont
+    const labels = this.#lanes.flatMap((bars, lane) => this.#isInSight(lane) ? laneLabels(this.port, bars, this.#measure) : [])
+    for (const { height, width, x, y } of labels) this.#words.push([x - 1, y, width + 2, height])
+    c.save()
+    this.#leaveOutWords()
+    for (const label of labels) this.#drawStem(label, colour)
+    c.restore()
     c.fillStyle = colour("--text")
-    const [from, to] = this.#edges(bar)
-    const width = this.#widthOf(bar.label)
-    const x = Math.max(gutter + 2, Math.min(from + 2, this.port.width - width - 2))
-    const y = this.port.yOf(bar.lane) + (x > from && x + width < to - 2 ? 0 : barHeight / 2 + 8)
-    const isTaken = this.#words.some(([left, top, w, h]) => y > top && y < top + h && x < left + w + 2 && left < x + width + 2)
-    if (!isTaken) {
-      c.fillText(bar.label, x, y)
-      this.#words.push([x - 2, y - 6, width + 4, 12])
+    for (const { bar, height, isSmall, lines, x, y } of labels) {
+      c.font = isSmall ? smallFont : font
+      for (const [n, line] of lines.entries()) {
+        const middle = y + (n + 0.5) * height / lines.length
+        c.fillText(line, x, middle + 0.5)
+        if (bar.look === "failed") c.fillRect(x, middle, this.#widthOf(line), 1)
+      }
     }
     c.font = font
   }
 
-  /** Draws a label below its bar, where it covers no operation. False if there is more room `inside` the bar. */
-  #drawCaption(bar: Bar, label: string, inside: number): boolean {
+  /** A line from a bar down to the start of its label. */
+  #drawStem({ bar, height, stem, x, y }: Label, colour: Colours) {
+    if (stem === undefined) return
     const c = this.#context
-    const next = this.#lanes[bar.lane]!.find((other) => other.from > bar.from && isReadWhole(other))
-    const start = this.#captionEnds.get(bar.lane) ?? gutter + 2
-    const end = Math.min(next === undefined ? Infinity : this.port.xOf(next.from), this.port.width) - 6
-    if (end - start <= Math.max(inside, leastCaption)) return false
-    c.font = smallFont
-    const text = fitted(c, label, end - start)
-    const width = this.#widthOf(text)
-    const x = Math.max(start, Math.min(this.port.xOf(bar.from), end - width))
-    const y = this.port.yOf(bar.lane) + barHeight / 2 + 8
-    c.fillText(text, x, y)
-    c.font = font
-    this.#words.push([x - 2, y - 6, width + 4, 12])
-    this.#captionEnds.set(bar.lane, x + width + 6)
-    return true
+    c.strokeStyle = colour(bar.mark === "none" ? "--muted" : `--mark-${bar.mark}`)
+    c.lineWidth = 1.5
+    c.beginPath()
+    c.moveTo(stem, this.port.yOf(bar.lane) + barHeight / 2)
+    c.lineTo(stem, y - 0.5)
+    c.lineTo(x - 3, y - 0.5)
+    c.lineTo(x - 3, y + height - 2)
+    c.stroke()
   }
 
   #drawPoints(colour: Colours) {
@@ -421,7 +395,7 @@ export class View {
     const last = columns.length - 1
     for (const [n, item] of stuck.entries()) {
       const bar = this.port.barOf(item)!
-      const [left, right] = this.#edges(bar)
+      const [left, right] = this.port.edgesOf(bar)
       const y = this.port.topOf(bar.lane)
       const from = last < 0 ? { x: left, y } : { x: this.port.xOf(columns[last]!), y: this.port.topOf(lanes[last]!) }
       const x = Math.max(left + 2, Math.min(from.x + 14, right - 2))
@@ -437,12 +411,10 @@ export class View {
         c.stroke()
         c.restore()
       }
-      cross(c, x, y, 5)
+      cross(c, x, y - 3, 5)
     }
   }
 }
-
-const isReadWhole = ({ isReadWhole = false, mark }: Bar): boolean => isReadWhole || mark !== "none"
 
 /** The first position in an ascending list of at least `value`. */
 const firstAtLeast = (ascending: ReadonlyArray<number>, value: number): number => {

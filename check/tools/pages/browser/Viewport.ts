@@ -6,7 +6,12 @@ export const gutter = 96
 export const head = 26
 /** Room above the first lane, for what stands above its bars. */
 const above = 10
-export const barHeight = 20
+export const barHeight = 22
+/** The height of a line of labels below the bars. */
+export const captionLine = 12
+/** Even what takes no time is so wide. */
+export const leastWidth = 3
+const leastMarked = 6
 /** Columns before the first one. */
 const margin = 0.5
 /** Pixels per column at which everything is shown, if it fits; and the most. */
@@ -16,6 +21,8 @@ const mostWidth = 400
 export class Viewport {
   /** Called after each change. */
   onChange = () => {}
+  /** The pixels that a lane needs below the middle of its bars. Asked after a change of the scene or the size. */
+  depthOf = (_lane: number): number => 0
   #scene: Scene
   #barOf = new Map<number, Bar>()
   /** Pixels of the canvas. */
@@ -28,6 +35,8 @@ export class Viewport {
   #byTime = false
   /** Where columns are, in columns if they were equally far apart. */
   #places = new Float64Array()
+  /** Pixels from the start of the first lane to the start of each lane, and to the end of the last. */
+  #starts = [0]
 
   constructor(scene: Scene) {
     this.#scene = scene
@@ -42,6 +51,16 @@ export class Viewport {
     this.#scene = scene
     this.#barOf = new Map(scene.bars.map((bar) => [bar.item, bar]))
     this.#place()
+    this.#stackLanes()
+  }
+
+  #stackLanes() {
+    const { laneHeight, lanes, spareLines = 0 } = this.#scene
+    const heights = lanes.map((_, n) => Math.max(laneHeight, laneHeight / 2 + this.depthOf(n)))
+    const spare = heights.reduce((rest, height) => rest - height, this.height - head - above)
+    const lines = Math.max(0, Math.min(spareLines, Math.floor(spare / lanes.length / captionLine)))
+    this.#starts = [0]
+    for (const height of heights) this.#starts.push(this.#starts.at(-1)! + height + lines * captionLine)
   }
 
   barOf(item: number): Bar | undefined {
@@ -104,9 +123,20 @@ export class Viewport {
     return low + (width === 0 ? 0 : (place - this.#places[low]!) / width)
   }
 
-  /** The middle of a lane. */
+  /** The left and the right edge of a bar. */
+  edgesOf(bar: Bar): readonly [number, number] {
+    const from = this.xOf(bar.from)
+    return [from, Math.max(from + (bar.mark === "none" ? leastWidth : leastMarked), this.xOf(bar.drawnTo))]
+  }
+
+  /** The upper edge of a lane, which is the lower edge of the lane before it. */
+  startOf(lane: number): number {
+    return head + above + this.#starts[lane]! - this.#top
+  }
+
+  /** The middle of a lane's bars. */
   yOf(lane: number): number {
-    return head + above + (lane + 0.5) * this.#scene.laneHeight - this.#top
+    return this.startOf(lane) + this.#scene.laneHeight / 2
   }
 
   /** The upper edge of a lane's bars. Orders run along it, so that they don't hide what stands on the bars. */
@@ -115,7 +145,7 @@ export class Viewport {
   }
 
   laneAt(y: number): number {
-    return Math.floor((y - head - above + this.#top) / this.#scene.laneHeight)
+    return this.#starts.findLastIndex((start) => start <= y - head - above + this.#top)
   }
 
   /** The columns that are seen. */
@@ -154,7 +184,7 @@ export class Viewport {
     const most = Math.max(this.#scene.columnWidth, Math.min(2 * fitWidth, readable))
     this.#scale = Math.max(this.#leastScale, Math.min(most, this.room / (end - start + 2 * around)))
     this.#left = (start + end) / 2 - this.room / 2 / this.#scale
-    this.#top = (Math.min(...bars.map((bar) => bar.lane)) - 1) * this.#scene.laneHeight
+    this.#top = this.#starts[Math.min(...bars.map((bar) => bar.lane))]!
     this.#keepInside()
     this.onChange()
   }
@@ -166,7 +196,7 @@ export class Viewport {
     const [from, to] = [this.xOf(bar.from), Math.min(this.xOf(bar.drawnTo), this.xOf(bar.from) + this.room / 2)]
     if (from < gutter + 20 || to > this.width - 20) this.#left = this.#placeOf(bar.from) - this.room / 3 / this.#scale
     const y = this.yOf(bar.lane)
-    if (y < head + barHeight || y > this.height - barHeight) this.#top += y - this.height / 2
+    if (y < head + barHeight || this.startOf(bar.lane + 1) > this.height) this.#top += y - this.height / 2
     this.#keepInside()
     this.onChange()
   }
@@ -201,6 +231,7 @@ export class Viewport {
   resize(width: number, height: number) {
     this.width = width
     this.height = height
+    this.#stackLanes()
     this.#scale = Math.max(this.#scale, this.#leastScale)
     this.#keepInside()
     this.onChange()
@@ -209,7 +240,7 @@ export class Viewport {
   #keepInside() {
     const most = this.#extent - this.room / this.#scale
     this.#left = Math.max(-margin, Math.min(this.#left, most - margin))
-    const below = this.#scene.lanes.length * this.#scene.laneHeight - (this.height - head - above)
+    const below = this.#starts.at(-1)! - (this.height - head - above)
     this.#top = Math.max(0, Math.min(this.#top, Math.max(0, below)))
   }
 }

@@ -132,6 +132,8 @@ class Page {
   }
 
   #showFirst() {
+    // The reason and the legend have just changed the height of the canvas.
+    this.#view.resize()
     for (const items of this.#scene.first) {
       this.#port.fitItems(items)
       if (this.#port.scale >= leastReadable) return

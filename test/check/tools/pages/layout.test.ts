@@ -3,7 +3,9 @@ import { describe, expect, test } from "vitest"
 import { cycleLayout } from "../../../../check/tools/pages/browser/CycleLayout.ts"
 import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayout.ts"
 import { circleDrawing } from "../../../../check/tools/pages/browser/CycleScene.ts"
-import type { Scene } from "../../../../check/tools/pages/browser/Scene.ts"
+import { laneDepth, laneLabels } from "../../../../check/tools/pages/browser/Labels.ts"
+import type { Measure } from "../../../../check/tools/pages/browser/Labels.ts"
+import type { Bar, Scene } from "../../../../check/tools/pages/browser/Scene.ts"
 import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
 import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
 import type { CircleSheet, Clock } from "../../../../check/tools/pages/Picture.ts"
@@ -100,5 +102,63 @@ describe("the time axis", () => {
         expect(port.xOf(times.findIndex((t) => t >= named))).toBeGreaterThanOrEqual(x - 1e-6)
       }
     }
+  })
+})
+
+describe.each([380, 700, 1400])("the labels of bars at %i pixels", (width) => {
+  const measure: Measure = (text, isSmall) => (isSmall ? 6 : 7) * text.length
+  let seed = width
+  const below = (n: number): number => (seed = seed * 48_271 % 2_147_483_647) % n
+  // The first lane has four adjacent operations of the core. Some bars overlap.
+  const lanes = Array.from({ length: 4 }, (_, lane) => {
+    let end = 1
+    return Array.from({ length: 20 }, (_, n): Bar => {
+      const from = end + below(4) - 1
+      const to = end = from + 1 + below(below(4) === 0 ? 30 : 2)
+      const label = `write({"id":${n},${'"a":[1,2],'.repeat(below(9))}"b":"${"x".repeat(below(60))}"})`
+      const mark = lane === 0 && n >= 8 && n < 12 ? "core" : "none"
+      return { item: 20 * lane + n, lane, from, to, drawnTo: to, label, look: "change", mark }
+    })
+  })
+  const bars = lanes.flat()
+  const port = new Viewport({
+    ...circleDrawing(sheetFor("w x 1\n> r x nil")).scene,
+    lanes: lanes.map(() => ({ name: "", hint: "" })),
+    bars,
+    columns: Math.max(...bars.map(({ to }) => to)),
+    laneHeight: 48,
+    spareLines: 3
+  })
+  port.depthOf = (lane) => laneDepth(port, lanes[lane]!, measure)
+  port.resize(width, 400)
+
+  test("are whole, in view, in their lanes and joined to their bars, and the core has all of its", () => {
+    let [inside, outside] = [0, 0]
+    for (let round = 0; round < 200; round++) {
+      port.fit()
+      port.zoom(1 + below(10) ** 2)
+      port.centre(below(port.scene.columns))
+      port.pan(0, -below(100))
+      const labels = lanes.flatMap((lane) => laneLabels(port, lane, measure))
+      expect(labels.filter((a) => labels.some((b) => a !== b && overlap(a, { ...b, y: b.y + 0.1, height: 9 }))))
+        .toEqual([])
+      for (const { bar, height, isSmall, lines, stem, x, y } of labels) {
+        const [from, to] = port.edgesOf(bar)
+        const right = x + Math.max(...lines.map((line) => measure(line, isSmall)))
+        expect(lines.join("")).toBe((bar.mark === "core" ? "◆ " : "") + bar.label)
+        expect([port.laneAt(y + 0.1), port.laneAt(y + height - 0.1)]).toEqual([bar.lane, bar.lane])
+        expect(x >= gutter && right <= width).toBe(true)
+        expect(stem === undefined ? x >= from && right <= to : stem >= from && stem <= to).toBe(true)
+        if (bar.mark === "none") expect(x).toBeGreaterThanOrEqual(from)
+        if (stem === undefined) inside++
+        else outside++
+      }
+      const core = bars.filter((bar) => {
+        const [from, to] = port.edgesOf(bar)
+        return bar.mark === "core" && to > gutter + 1 && from < width - 1
+      })
+      expect(labels.map(({ bar }) => bar)).toEqual(expect.arrayContaining(core))
+    }
+    expect(Math.min(inside, outside)).toBeGreaterThan(20)
   })
 })

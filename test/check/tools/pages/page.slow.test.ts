@@ -157,6 +157,31 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     await page.close()
   })
 
+  it.each([1400, 420])("cuts no label of a document at %i pixels, at first and after zooming and scrolling", async (width) => {
+    const document = (id: number) => `id ${id}, owner somebody, items apple and pear, total 35`
+    const history = History.of([
+      operation({ client: 1, op: "put", value: document(1), call: 1, return: 2 }),
+      operation({ client: 1, op: "put", value: document(2), call: 3, return: 4 }),
+      operation({ client: 1, op: "get", output: document(1), call: 5, return: 6 }),
+      ...Array.from({ length: 12 }, (_, n) => operation({ client: 2 + n % 3, op: "put", value: document(3 + n), call: 10 + 4 * n, return: 19 + 4 * n }))
+    ])
+    const picture = historyPicture(history, kv, checkLinearizable(history, kv), { title: "documents" })
+    const page = await open(picture)
+    await page.setViewportSize({ width, height: 850 })
+    await press(page, "0")
+    // The lines of a label are drawn one after the other.
+    const first = (await texts(page)).join("")
+    expect(first).toContain(`◆ put("${document(2)}")`)
+    expect(first).toContain(`◆ get() -> "${document(1)}"`)
+    for (const key of ["+", "+", "ArrowRight", "+", "ArrowDown", "ArrowLeft", "+", "t"]) {
+      await press(page, key)
+      const shown = (await texts(page)).join("")
+      expect(shown).toMatch(/total 35/)
+      expect(picture.operations.labels.reduce((rest, label) => rest.replace(picture.texts[label]!, ""), shown)).not.toMatch(/put|get|…/)
+    }
+    await page.close()
+  })
+
   it("draws the steps of a cycle, and labels its arrows", async () => {
     const file = fileURLToPath(new URL("../../../../examples/transactions/write-skew.edn", import.meta.url))
     const { histories } = await verifyFiles([file], { transactions: transactionsAt("serializable") })
