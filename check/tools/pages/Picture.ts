@@ -73,7 +73,7 @@ export interface ObjectSheet {
   /** So many operations on the object are not in the picture, for want of room. */
   readonly left: number
   readonly core: ReadonlyArray<number>
-  /** False where time ran out before it was known that the core can't be smaller. */
+  /** False where the search for a smaller core reached its limit. */
   readonly isMinimal: boolean
   readonly context: ReadonlyArray<number>
   /** The operation with whose return there was no order any more. */

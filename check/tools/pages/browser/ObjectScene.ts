@@ -97,7 +97,7 @@ const markSigns: Readonly<Record<Mark, string>> = { core: "◆", context: "◇",
 const coreNote = ({ before, core, isMinimal }: ObjectSheet) => {
   if (core.length === 0) return "Nothing is known of why."
   const who = core.length === 1 ? "This operation (◆) has" : `These ${core.length.toLocaleString("en")} operations (◆) have`
-  const fewer = isMinimal ? "" : " Perhaps fewer of them would do: time ran out."
+  const fewer = isMinimal ? "" : " Perhaps fewer of them would do: the search reached its limit."
   return `${who} no order, whatever became of all others.${fewer} ${before.toLocaleString("en")} had returned before.`
 }
 
