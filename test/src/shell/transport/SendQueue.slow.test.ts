@@ -7,11 +7,7 @@ import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { isControlFrame, decodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import {
-  isFragment,
-  Reassembler,
-  maxFragmentsInFlight
-} from "../../../../src/shell/transport/Fragments.ts"
+import { isFragment, Reassembler, maxFragmentsInFlight } from "../../../../src/shell/transport/Fragments.ts"
 import { append, vote } from "./transports.ts"
 
 const large = 8 * 2 ** 20
