@@ -43,9 +43,10 @@ const step = (
   holds: (s: { label: string; before: Server; message: Message | undefined; after: Server }) => boolean
 ): Sometimes => ({ name, reads: "step", holds })
 
-/** Whether entries that `before` had are gone or replaced in `after`. */
+/** Whether entries that `before` had are gone or replaced in `after`. Entries that a snapshot covers do not count. */
 const truncates = (before: Server, after: Server): boolean => {
-  for (let k = before.log.lastIncludedIndex + 1; k <= lastIndex(before.log); k++) {
+  const first = Math.max(before.log.lastIncludedIndex + 1, after.log.lastIncludedIndex)
+  for (let k = first; k <= lastIndex(before.log); k++) {
     if (k > lastIndex(after.log) || termAt(before.log, k) !== termAt(after.log, k)) return true
   }
   return false

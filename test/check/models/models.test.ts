@@ -4,6 +4,7 @@ import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Actions } from "../../../src/raft/World.ts"
 import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/table/load.ts"
 import { worldActions } from "../../../check/models/raft/Actions.ts"
+import { sometimes } from "../../../check/models/raft/Sometimes.ts"
 import { raftModel } from "../../../check/models/families/RaftModel.ts"
 import { readFileSync } from "node:fs"
 
@@ -42,6 +43,14 @@ describe("Every model", () => {
     const spec = raftModels().find((m) => m.name === "one-server")!
     const { result } = await explore(raftModel({ ...spec, mustReach: ["TwoLeaders"] }))
     expect(result.violations).toEqual([{ kind: "unreached", name: "TwoLeaders" }])
+  })
+
+  it("every reachability goal of Raft can be evaluated on compacted logs, which custom bounds add to any model", async () => {
+    const spec = raftModels().find((m) => m.name === "first-two")!
+    const left = { ...spec.left, requests: 1, snapshots: 1, restarts: 0 }
+    const { result } = await explore(raftModel({ ...spec, left, mustReach: [...sometimes.keys()] }))
+    expect(result.violations.filter(({ kind }) => kind !== "unreached")).toEqual([])
+    expect(result.mustReach.find(({ name }) => name === "SnapshotInstalled")!.depth).toBeDefined()
   })
 
   it("pruning hides no state of the servers: with dead messages kept, the same tuples are reached", async () => {
