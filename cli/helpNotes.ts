@@ -60,7 +60,7 @@ The worst row decides the result of its layer, and the exit code:
   0  holds      The check ran and found no violation
   0  as pinned  The explorer ran, and TLC's pinned result still applies
   0  not run    The row was not selected, or an interrupt came first; the last line names its layer
-  0  skipped    The named tool is missing; the code is 4 if every selected row is skipped
+  0  skipped    The named tool or memory is missing; the code is 4 if every selected row is skipped
   3  undecided  Time, memory or CPU ran out, which is no evidence of a bug; 130 if interrupted
   1  violated   A counterexample, or a command that reproduces it, follows the table
 
@@ -79,8 +79,9 @@ ${lessonList()}`
   },
 
   models: `
-The sizes are those of the pins. A model's details also give the commands that lead to its initial
-state, and its reachability goals. See docs/check/models.md.`,
+The sizes are those of the pins, and the large models of \`lockstep check --deep\` have none. A model's
+details also give the commands that lead to its initial state, and its reachability goals. See
+docs/check/models.md.`,
 
   explore: `
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without

@@ -1,7 +1,7 @@
 /** The rows of `lockstep check`, in the order of the report. */
 import type { NodeServices } from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { loadModels } from "../models/table/load.ts"
+import { everyModel, isLarge, loadModels } from "../models/table/load.ts"
 import type { ModelSpec, RaftSpec } from "../models/table/Table.ts"
 import { leastRuns as leastSystemRuns } from "../runs/simulation/system/EventCoverage.ts"
 import type { Trace } from "../runs/trace/Format.ts"
@@ -10,7 +10,7 @@ import type { Scheduled } from "./inLanes.ts"
 import { conformanceRow } from "./rows/conformance.ts"
 import { codeCoverageRow, specCoverageRow } from "./rows/coverage.ts"
 import type { Computed } from "./rows/cpuBoundChecks.ts"
-import { alwaysByTlc, isForTlc, modelRow } from "./rows/models.ts"
+import { alwaysByTlc, isForTlc, modelRow, tlcRow } from "./rows/models.ts"
 import { nemesisKinds, nemesisRow } from "./rows/nemesis.ts"
 import { scaled } from "./rows/Options.ts"
 import type { SuiteOptions } from "./rows/Options.ts"
@@ -55,6 +55,7 @@ export const planOf = (
     if (spec.scope === "deep") return whole
     return quick(whole, scaled(options, alwaysByTlc.includes(spec.name), true, true) ? whole : explored)
   }
+  const large = options.deep ? everyModel().filter(isLarge) : []
   const liveness = progressModels(models.filter((spec): spec is RaftSpec => spec.layer === "raft"), options, withTlc)
 
   // Each row has its own list of traces, so their order does not depend on which row ends first.
@@ -97,9 +98,12 @@ export const planOf = (
       { ...quick(validated), ...readsTraces },
       needsTlc(specCoverageRow(options)),
       needsTlc(replayRow(options)),
+      ...large.filter((spec) => spec.large.tlc).map((spec) => needsTlc(tlcRow(spec, options))),
       ...models.filter((spec) => isForTlc(spec, options)).map(model),
       ...liveness.both.map((spec) => progressRow(spec, options))
     ],
+    // A large model may need all the memory. Its thread ends with its stage, which frees that memory.
+    ...large.map((spec) => [inThread({ row: "large", model: spec })]),
     // The zoo starts two processes of its own, and real servers run beside nothing else.
     [quick(zooRow(options, withTlc), oneBugRow(options))],
     ...nemesisKinds(options).map((kind) => [nemesisRow(options, kind)])

@@ -16,6 +16,7 @@ import { scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { memoryAdvice } from "../common/watchMemory.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
+import { timeLimit } from "../common/timeLimit.ts"
 import { writePlayground } from "../common/writePlayground.ts"
 import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkFlags, walkOptions } from "../protocols/flags.ts"
 import { defaultMemoryMb } from "../protocols/Task.ts"
@@ -45,10 +46,12 @@ const audit = Flag.Literals("audit", audits).pipe(
 
 const model = modelOr("a .ts or .js file whose default export is your protocol")
 
-const { html, json, memory, ...fileFlags } = findingFlags
+const { html, json, memory, timeout: anyTimeout, ...fileFlags } = findingFlags
+
+const timeout = anyTimeout.pipe(Flag.withDescription("time limit in seconds; the result then says how deep the search got (default: none)"))
 
 /** In the order of the help: the common flags, those for a user's protocol, and the custom bounds. */
-const parameters = { model, html, json, liveness, workers, memory, deadlock, fingerprints, audit, ...walkFlags, ...fileFlags, bounds }
+const parameters = { model, html, json, liveness, workers, timeout, memory, deadlock, fingerprints, audit, ...walkFlags, ...fileFlags, bounds }
 
 export const explore = Command.make("explore", parameters, (flags) =>
   Effect.gen(function*() {
@@ -61,18 +64,21 @@ export const explore = Command.make("explore", parameters, (flags) =>
       if (threads > mostWorkers) return yield* badInput(`--workers ${threads}: expected at most ${mostWorkers}`)
       return yield* checkFiles({ tool: "explore", file: flags.model, options, workers: threads }, flags)
     }
-    const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks } = flags
-    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, timeout, walks })
+    const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks } = flags
+    yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     const memory = Option.getOrElse(flags.memory, () => defaultMemoryMb)
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
+    const timeout = Option.getOrUndefined(flags.timeout)
+    if (timeout !== undefined && timeout <= 0) return yield* badInput(`--timeout ${timeout}: expected more than 0`)
     const broken = brokenOpening(spec, modelOf)
     if (broken !== undefined) return yield* badInput(`model ${spec.name}: with these rules, ${broken.reason}`)
-    if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags, memory)
+    const timeIsUp = timeLimit(timeout)
+    if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags, memory, timeIsUp)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
       const options: Options = {
-        signal,
+        signal: AbortSignal.any([signal, timeIsUp]),
         processMemory: memory * 2 ** 20,
         onProgress: ({ generated, level, queue, states, statesPerSecond }) =>
           progress(
@@ -86,6 +92,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
     })
     progress("")
     const { complete, depth, distinct, generated, labels, model, mustReach } = found
+    const stopped = found.stopped === "aborted" && !wasInterrupted ? "timeout" : found.stopped
     const violations = countedWithin(bounded, found.violations)
     const unreached = complete ? mustReach.filter((m) => m.depth === undefined).map(({ name }) => name) : []
     const properties = modelOf(spec).properties.map(({ name }) => name)
@@ -102,7 +109,10 @@ export const explore = Command.make("explore", parameters, (flags) =>
       `reached: ${mustReach.filter((m) => m.depth !== undefined).map((m) => `${m.name} at depth ${m.depth}`).join(", ")}`,
       ...(own && unreached.length > 0 ? [`not reached within these bounds: ${unreached.join(", ")}`] : []),
       ...(complete ? [] : [
-        `stopped (${found.stopped}): ${amount(found.levels, "level")} complete, ${amount(found.queue, "state")} not expanded`
+        `stopped (${stopped}): ${amount(found.levels, "level")} complete, ${amount(found.queue, "state")} not expanded`
+      ]),
+      ...(complete || violations.length > 0 || found.levels === 0 ? [] : [
+        `every state within ${amount(found.levels, "step")} of the initial state was checked`
       ]),
       ...(found.stopped === "memory" ? [memoryAdvice(memory)] : []),
       ...violations.map((v) => shown(spec, v))
@@ -116,7 +126,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
       depth,
       seconds: found.seconds,
       complete,
-      stopped: found.stopped ?? null,
+      stopped: stopped ?? null,
       levels: found.levels,
       queue: found.queue,
       peakBytes: found.peakBytes,

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import { boundsOf } from "../../check/models/compare/Bounds.ts"
-import { loadModels } from "../../check/models/table/load.ts"
+import { everyModel } from "../../check/models/table/load.ts"
 import type { ModelSpec } from "../../check/models/table/Table.ts"
 import { json, result } from "../common/results.ts"
 import { table, wrap } from "../../check/tools/pages/text.ts"
@@ -54,7 +54,7 @@ const details = (model: ModelSpec): Array<string> => [
 
 export const models = Command.make("models", { json }, (flags) =>
   Effect.gen(function*() {
-    const all = loadModels()
+    const all = everyModel()
     const head = ["model", "layer", "servers", "distinct", "generated", "depth", "equal in", "TLC"]
     yield* result(flags.json, all, [table(head, all.map(row)), "", ...all.flatMap(details)].join("\n"))
   }))

@@ -41,12 +41,13 @@ const numbers = ({ calm, chaos, seconds: s }: LivenessResult): string =>
 export const exploreProgress = Effect.fnUntraced(function*(
   spec: RaftSpec,
   { html, json }: { readonly html: Option.Option<string>; readonly json: boolean },
-  memoryMb: number
+  memoryMb: number,
+  timeIsUp: AbortSignal
 ) {
   const full = new AbortController()
   const watchdog = watchMemory(memoryMb, () => full.abort()).unref()
   const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
-    Effect.promise(() => exploreLiveness(spec, { signal: AbortSignal.any([signal, full.signal]) }))
+    Effect.promise(() => exploreLiveness(spec, { signal: AbortSignal.any([signal, full.signal, timeIsUp]) }))
   )
   clearInterval(watchdog)
   const faults = livenessViolations(found)
@@ -56,6 +57,7 @@ export const exploreProgress = Effect.fnUntraced(function*(
     counted,
     faults.length === 0 ? `holds: ${livenessNames.join(", ")}` : faults.join("\n"),
     ...(!found.complete && full.signal.aborted ? [memoryAdvice(memoryMb)] : []),
+    ...(!found.complete && timeIsUp.aborted ? ["stopped (timeout)"] : []),
     ...told.map(toldText)
   ].join("\n"))
   yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, []) }))

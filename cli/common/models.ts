@@ -1,6 +1,6 @@
 /** What the commands about models have in common. */
 import * as Effect from "effect/Effect"
-import { loadModels } from "../../check/models/table/load.ts"
+import { everyModel } from "../../check/models/table/load.ts"
 import { layerOf } from "../../check/models/compare/Layer.ts"
 import { fromBehaviour } from "../../check/models/scenarios/runner/FromBehaviour.ts"
 import { scenarioOfBehaviour } from "../../check/models/scenarios/runner/ModelRun.ts"
@@ -13,7 +13,7 @@ import { badInput } from "./Ending.ts"
 
 /** The model of that name; an unknown one is bad input. */
 export const modelNamed = (name: string) => {
-  const found = loadModels().find((model) => model.name === name)
+  const found = everyModel().find((model) => model.name === name)
   return found === undefined ? Effect.fail(badInput(`no model ${name} in spec/models.json (lockstep models lists them)`)) : Effect.succeed(found)
 }
 

@@ -40,6 +40,8 @@ describe("Bad usage and bad input: exit code 2, one line with file, line and rea
   it("an unknown command", () => oneLine(["explre"], 2, /Unknown subcommand "explre"/))
   it("an unknown flag", () => oneLine(["models", "--sorted"], 2, /--sorted/))
   it("an unknown model", () => oneLine(["explore", "elektion"], 2, /no model elektion in spec\/models.json \(lockstep models lists them\)/))
+  it("a time limit of 0", () => oneLine(["explore", "election", "--timeout", "0"], 2, /^--timeout 0: expected more than 0/))
+  it("a pin for a large model", () => oneLine(["equal", "large-restarts", "--pin"], 2, /large model, which has no pin/))
   it("a bound that isn't one", () => oneLine(["explore", "election", "--servers", "none"], 2, /--servers: "none"/))
   it("a bound of other models", () => oneLine(["equal", "election", "--clients", "2"], 2, /--clients: election has no such bound/))
   it("an unknown level", () => oneLine(["fuzz", "--level", "hardware"], 2, /hardware/))
@@ -177,5 +179,23 @@ describe("Results", () => {
     const { status, stdout } = lockstep(["scenario", file("e.txt", "servers 3\n")])
     expect(status).toBe(1)
     expect(stdout).toMatch(/e.txt\n {2}the last commands have no "----" .*--rewrite/)
+  })
+})
+
+describe("--timeout on a built-in model", () => {
+  it.each(["1", "2"])("ends the search of %s threads as undecided, and says how deep it got", (workers) => {
+    const { status, stdout } = lockstep(["explore", "large-requests", "--timeout", "2", "--workers", workers, "--json"])
+    const { complete, depth, levels, stopped } = JSON.parse(stdout)
+    expect({ status, complete, stopped }).toEqual({ status: 3, complete: false, stopped: "timeout" })
+    expect(depth).toBeLessThanOrEqual(levels + 1)
+  })
+
+  it("ends a search for liveness", () => {
+    const { status, stdout } = lockstep(["explore", "large-requests", "--liveness", "--timeout", "0.1"])
+    expect({ status, stdout }).toEqual({ status: 3, stdout: expect.stringContaining("stopped (timeout)") })
+  })
+
+  it("leaves a search alone that ends in time, even if the limit exceeds the longest timer", () => {
+    expect(lockstep(["explore", "election", "--timeout", "1e9"]).status).toBe(0)
   })
 })

@@ -88,6 +88,11 @@ export const RaftSpec = Schema.Struct({
   ...world,
   layer: Schema.Literal("raft"),
   /**
+   * Marks a model of millions of states, which has no pin and runs only in `check --deep`. `memory` is what the explorer's
+   * process needs, in MiB, and `tlc` says whether TLC's counts are compared too.
+   */
+  large: Schema.optionalKey(Schema.Struct({ memory: Count, tlc: Schema.Boolean })),
+  /**
    * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct` and `reads` are its `LivenessPin`, if it has one.
    * The explorer does so for every model whose states are compared.
    */
@@ -98,6 +103,7 @@ export const RaftSpec = Schema.Struct({
   }))
 })
 export type RaftSpec = typeof RaftSpec.Type
+export type LargeSpec = RaftSpec & Required<Pick<RaftSpec, "large">>
 
 /** A model of spec/Clocks.tla. */
 export const ClocksSpec = Schema.Struct({

@@ -4,7 +4,7 @@ import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
 import { Pins, Table } from "./Table.ts"
-import type { KVSpec, ModelPins, ModelSpec, RaftSpec, ShardsSpec } from "./Table.ts"
+import type { KVSpec, LargeSpec, ModelPins, ModelSpec, RaftSpec, ShardsSpec } from "./Table.ts"
 
 export const specDirectory = new URL("../../../spec/", import.meta.url)
 export const modelsFile = new URL("models.json", specDirectory)
@@ -52,10 +52,15 @@ export const withPins = (spec: ModelSpec, { liveness, safety }: ModelPins = {}):
 })
 
 /** Every model with its pins, in the table's order. Throws as `modelsIn` and `pinsIn`. */
-export const loadModels = (): ReadonlyArray<ModelSpec> => {
+export const everyModel = (): ReadonlyArray<ModelSpec> => {
   const pins = loadPins()
   return modelsIn(readFileSync(modelsFile, "utf8")).map((spec) => withPins(spec, pins[spec.name]))
 }
+
+export const isLarge = (spec: ModelSpec): spec is LargeSpec => spec.layer === "raft" && spec.large !== undefined
+
+/** The models that are small enough to be pinned. Throws as `everyModel`. */
+export const loadModels = (): ReadonlyArray<ModelSpec> => everyModel().filter((spec) => !isLarge(spec))
 
 /** Those of Raft. Throws as `modelsIn`. */
 export const raftModels = (): ReadonlyArray<RaftSpec> => loadModels().filter((spec) => spec.layer === "raft")

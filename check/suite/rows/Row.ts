@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { isTheMachines } from "../../tools/support/environmentErrors.ts"
 
 /**
- * `pinned`: compared with what was found earlier; `skipped`: needs a tool that isn't here; `stopped`: interrupted;
+ * `pinned`: compared with what was found earlier; `skipped`: needs a tool or memory that isn't here; `stopped`: interrupted;
  * `undecided`: time, memory or the machine didn't suffice, which says nothing about what was checked.
  * `omitted`: the row was not selected, or an interrupt came first.
  */

@@ -1,11 +1,12 @@
 /** CPU-bound checks without shared state, which can run in any thread. */
-import type { ModelSpec, RaftSpec } from "../../models/table/Table.ts"
+import type { LargeSpec, ModelSpec, RaftSpec } from "../../models/table/Table.ts"
 import type { Trace } from "../../runs/trace/Format.ts"
 import { watchRow } from "./conformance.ts"
 import { crashRow, refinementRow } from "./durability.ts"
 import { fuzzRow, runtimeRow, shardsRow, systemRow } from "./executions.ts"
 import { bruteForceRow, historyRow, transactionsRow } from "./histories.ts"
 import { labsRow, recoveryRow } from "./labs.ts"
+import { largeModelRow } from "./largeModels.ts"
 import { explorerRow } from "./models.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { progressAloneRow } from "./progress.ts"
@@ -30,6 +31,7 @@ type WithArguments =
   | { readonly row: "fuzz" | "runtime"; readonly servers: number; readonly runs: number }
   | { readonly row: "shards" | "system"; readonly runs: number }
   | { readonly row: "progress"; readonly models: ReadonlyArray<RaftSpec> }
+  | { readonly row: "large"; readonly model: LargeSpec }
 
 /** A check in a form that can be sent to a thread. A model stands for the explorer's check of it. */
 export type Computed = keyof typeof computed | WithArguments | ModelSpec
@@ -49,5 +51,7 @@ export const checkOf = (task: Computed, options: SuiteOptions, traces: Array<Tra
       return systemRow(task.runs, options)
     case "progress":
       return progressAloneRow(task.models, options)
+    case "large":
+      return largeModelRow(task.model, options)
   }
 }
