@@ -13,6 +13,7 @@ import { projectJar } from "../check/models/compare/TlcModel.ts"
 import type { Finding } from "../check/tools/protocol/index.ts"
 import { execFileSync } from "../check/tools/support/childProcess.ts"
 import { grouped } from "../check/tools/support/figures.ts"
+import { withoutStatistics } from "../check/tools/tlc/withoutStatistics.ts"
 import { modelsOf } from "./protocol/models.ts"
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url))
@@ -49,7 +50,8 @@ const timed = (cwd: string, ...command: ReadonlyArray<string>): { stdout: string
 }
 
 const byTlc = (directory: string, jar: string, module: string): Run => {
-  const { seconds, stdout } = timed(directory, "java", "-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", module)
+  const options = ["-XX:+UseParallelGC", withoutStatistics(directory)]
+  const { seconds, stdout } = timed(directory, "java", ...options, "-cp", jar, "tlc2.TLC", module)
   return { states: Number(/^\d+ states generated, (\d+) distinct states found/m.exec(stdout)?.[1]), seconds }
 }
 

@@ -12,6 +12,7 @@ import { main } from "../support/Program.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { loadModels } from "../../check/models/table/load.ts"
 import { projectJar } from "../../check/models/compare/TlcModel.ts"
+import { withoutStatistics } from "../../check/tools/tlc/withoutStatistics.ts"
 import { hasJava } from "../support/hasJava.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
@@ -96,6 +97,7 @@ describe.skipIf(!hasJava)("With Java", () => {
       const ran = spawnSync("java", [
         "-XX:TieredStopAtLevel=1",
         `-Djava.io.tmpdir=${folder}`,
+        withoutStatistics(dir),
         "-cp",
         "tla2tools.jar",
         "tlc2.TLC",

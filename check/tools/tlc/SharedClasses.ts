@@ -9,6 +9,7 @@ import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { writableCache } from "../support/userCache.ts"
 import { archiveName, sharing } from "./cache.ts"
+import { withoutStatistics } from "./withoutStatistics.ts"
 
 /** What every model uses of TLC. */
 const tiny = {
@@ -46,7 +47,8 @@ const make = Effect.fnUntraced(function*(jar: string) {
     `-XX:ArchiveClassesAtExit=${made}`,
     "-XX:+UseParallelGC",
     "-XX:TieredStopAtLevel=1",
-    `-Djava.io.tmpdir=${dir}`
+    `-Djava.io.tmpdir=${dir}`,
+    yield* Effect.try(() => withoutStatistics(dir))
   ]
   const tlc = ["-cp", jar, "tlc2.TLC", "-workers", "1", "-tool", "-metadir", dir, "-config", "Tiny.cfg", "Tiny"]
   const java = yield* ChildProcess.make("java", [...options, ...tlc], {
