@@ -5,6 +5,7 @@ import * as FileSystem from "effect/FileSystem"
 import * as Runtime from "effect/Runtime"
 import { join } from "node:path"
 import type { Module } from "../table/Module.ts"
+import { editableModule } from "./editableModule.ts"
 import { layerOf } from "./Layer.ts"
 import type { ModelSpec } from "../table/Table.ts"
 import { modulesOf } from "../table/TlcInputs.ts"
@@ -19,7 +20,9 @@ const headOf = (spec: ModelSpec, name: string, { cfg }: Module): string => {
   return `(* Model ${spec.name} of Lockstep, with all modules that it extends:
    ${spec.about}.
 
-   ${name}.cfg has its bounds and what is checked. In this folder:
+   ${name}.cfg lists what is checked. You may edit its constants, except
+   those marked as fixed. This module has the other bounds, among them how often
+   each event may happen (\`left\` or MCBudgets). In this directory, run:
      java -cp tla2tools.jar tlc2.TLC -config ${name}.cfg ${name}.tla
    Editors with TLC run ${name}.tla with the configuration beside it. In the
    TLA+ Toolbox, open ${name}.tla and make a model with the temporal formula
@@ -30,7 +33,7 @@ const headOf = (spec: ModelSpec, name: string, { cfg }: Module): string => {
 
 /** The files' texts by name: the module and its configuration first. */
 export const filesOf = (spec: ModelSpec): ReadonlyMap<string, string> => {
-  const { module } = layerOf(spec)
+  const module = editableModule(spec, layerOf(spec).module)
   const name = moduleName(spec.name)
   const [first, ...rest] = module.tla.split("\n").filter((line) => !line.startsWith(`\\* Model ${spec.name}: `))
   return new Map([
