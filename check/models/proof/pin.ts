@@ -44,6 +44,8 @@ export const inputsDigest = (sources: Sources = projectSources, solver: string =
   hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
   const paths = ["spec", "src/raft", "src/kv", "check/models/proof"].flatMap(filesIn)
     .concat("check/models/raft/MessageFields.ts")
+    // The models for TLC are there to be edited, and the proof reads none of them.
+    .filter((path) => !path.startsWith("spec/MC"))
   for (const path of paths.filter((each) => /\.(tla|hints|ts)$/.test(each))) {
     const text = sources.read(path).replaceAll("\r\n", "\n")
     hash.update(`\0${path}\0${path.endsWith(".tla") ? withoutComments(text) : text}`)

@@ -20,6 +20,10 @@ test("the digest covers Z3's version, and no comment of the specification", () =
   expect(digestWith("spec/Commit.tla", "\\* a comment\n")).toBe(inputsDigest())
 })
 
+test("the digest omits the models that a user edits for TLC", () => {
+  expect(digestWith("spec/MCRaft.tla", "x\n")).toBe(inputsDigest())
+})
+
 test("the committed pin was made for the current sources", () => {
   expect(loadPin()?.inputs, "the proof's pin is stale: run `lockstep prove --pin`").toBe(inputsDigest())
 })
