@@ -64,7 +64,9 @@ export class Checks<S extends object> {
   }
 
   isWithin(state: State<S>): boolean {
-    return this.within === undefined || this.test(this.within, state)
+    if (this.within === undefined || this.test(this.within, state)) return true
+    this.twin.sample.tryOpposite(state)
+    return false
   }
 
   /** A step property is true of a step that changes no value. */

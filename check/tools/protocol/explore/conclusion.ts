@@ -26,7 +26,8 @@ const verdictOf = async <S extends object>(search: Search<S>, watch: Watch, maxS
     count = Math.min(mostStatesPerLook, performance.now() < due ? 2 * count : Math.ceil(count / 2))
   }
   const { checks: { names, unreached }, counts, depth, graph, isCutOff } = search
-  if (!isCutOff && unreached.length > 0) return { verdict: "violated", ...violations.unreached(unreached), counts }
+  const isUnreached = !isCutOff && unreached.length > 0
+  if (isUnreached && search.beyond === 0) return { verdict: "violated", ...violations.unreached(unreached), counts }
   const { gaps = [], lasso, notes = [] } = graph === undefined ? {} : await checkLiveness(graph, pause)
   if (lasso !== undefined) {
     return { verdict: "violated", ...lasso.violation, counts, behaviour: lasso.path.map(({ step }) => step), notes }
@@ -36,9 +37,18 @@ const verdictOf = async <S extends object>(search: Search<S>, watch: Watch, maxS
     ? [{ reason: nothingToCheck }]
     : isCutOff
     ? [{ reason: deeper, limit: "maxDepth" }]
+    : isUnreached
+    ? [
+      { reason: `${unreached.join(", ")}: true in no state inside \`within\`, but there are states beyond it` },
+      ...gaps
+    ]
     : gaps
   const bounded = graph !== undefined && search.beyond > 0 ? ["leadsTo was checked only inside `within`"] : []
-  return withNotes(withoutViolation(names.join(", "), counts, all), [...notes, ...bounded])
+  const finding = {
+    ...withoutViolation(names.join(", "), counts, all),
+    ...isUnreached ? { property: unreached[0]! } : {}
+  }
+  return withNotes(finding, [...notes, ...bounded])
 }
 
 /** For a search that has not ended: the variables with the most values, since one of them may lack a bound. */
@@ -60,8 +70,11 @@ const omissions = <S extends object>(
   { beyond, checks: { twin, unreached }, isCutOff }: Search<S>
 ): ReadonlyArray<string> => {
   const idle = twin.callers.filter(({ wasEnabled }) => !wasEnabled).map(({ name }) => name)
+  const futile = twin.callers.filter((caller) => caller.wasEnabled && !caller.hasChangedState).map(({ name }) => name)
+  const scope = isCutOff ? " within the depth limit" : ""
   return [
-    ...idle.length > 0 ? [`never enabled${isCutOff ? " within the depth limit" : ""}: ${idle.join(", ")}`] : [],
+    ...idle.length > 0 ? [`never enabled${scope}: ${idle.join(", ")}`] : [],
+    ...futile.length > 0 ? [`enabled, but never changes the state${scope}: ${futile.join(", ")}`] : [],
     ...isCutOff && unreached.length > 0 ? [`true in no state within the depth limit: ${unreached.join(", ")}`] : [],
     ...beyond > 0 ? [`the steps from ${amount(beyond, "state")} outside \`within\` were not explored`] : []
   ]

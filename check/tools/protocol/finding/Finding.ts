@@ -41,7 +41,7 @@ export interface Finding {
   readonly title: string
   readonly counts: Counts
   readonly method?: Method
-  /** The name of the violated property. */
+  /** The name of the violated property, or of a `sometimes` that `within` leaves undecided. */
   readonly property?: string
   /** The limit at which the check ended undecided. */
   readonly limit?: LimitName

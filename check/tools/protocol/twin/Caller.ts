@@ -24,10 +24,26 @@ export const digestOf = <S>(steps: Steps<S>): number =>
   new Set(steps.filter(({ isHidden }) => !isHidden).map(({ a, label }) => paired(label, a))).values()
     .reduce((sum, word) => sum + word | 0, 0)
 
+const isSameStep = <S>(step: State<S>, other: State<S>): boolean =>
+  areEqual(step, other) && step.isHidden === other.isHidden && step.call!.every((arg, k) => arg === other.call![k])
+
+const includesAll = <S>(these: Steps<S>, those: Steps<S>): boolean =>
+  those.every((step) => these.some((other) => isSameStep(step, other)))
+
+/** Whether two lists have the same steps. Most have the very same arguments, and need no numbers of labels. */
+export const areSameSteps = <S>(these: Steps<S>, those: Steps<S>): boolean => {
+  let isParallel = those.length === these.length
+  for (let k = 0; isParallel && k < these.length; k++) isParallel = isSameStep(these[k]!, those[k]!)
+  return isParallel || these.length < 32 && includesAll(these, those) && includesAll(those, these)
+    || digestOf(these) === digestOf(those)
+}
+
 const noSteps: Steps<never> = []
 
 export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
   wasEnabled = false
+  /** Whether a step has led to another value. */
+  hasChangedState = false
   returnedUndefined = false
   private readonly returns: Returns
   private readonly calls: (state: S, only: number) => void
@@ -46,7 +62,7 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     super(
       name,
       `action ${name}`,
-      sources.risksOf([step, ...domains.filter((d) => typeof d === "function")], 1),
+      sources.mayMisspell([step, ...domains.filter((d) => typeof d === "function")], 1),
       lookups
     )
     this.calls = callsOf(name, { domains, step }, this.take)
@@ -73,7 +89,7 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     throw refusalIn(this.title, changedInPlace("an argument"), undefined)
   }
 
-  /** The steps of one combination of arguments. */
+  /** The steps of one combination of arguments, in a state that has been expanded. */
   stepsBy(from: State<S>, combination: number): Steps<S> {
     this.only = combination
     try {
@@ -85,6 +101,10 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
 
   digestAt(from: State<S>): number {
     return digestOf(this.at(from))
+  }
+
+  protected override get isRepeat(): boolean {
+    return this.only >= 0
   }
 
   protected invoke(from: State<S> | undefined, state: S): Steps<S> {
@@ -100,7 +120,7 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     for (const step of inNode) step.isHidden = !known.has(stepKey(step))
     if (inNode.some((step) => step.isHidden && !areEqual(step, from))) return undefined
     const lost = byValue.filter((step) => !real.has(stepKey(step)))
-    if (lost.length > 0) this.assumedLookup ??= miss
+    if (lost.length > 0 && !this.lookups.isOnCopy) this.assumedLookup ??= miss
     const steps = [...inNode, ...lost]
     // A lookup in a domain may have changed the combinations.
     for (const step of steps) step.combination = -1
@@ -120,13 +140,17 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
     if (changed !== undefined) throw changedInPlace(changed)
     const step = from.variables.after(from, outcome, call)
     step.combination = combination
+    if (!this.lookups.isOnCopy) {
+      this.wasEnabled = true
+      this.hasChangedState ||= !areEqual(step, from)
+    }
     if (this.steps === undefined) this.steps = [step]
     else this.steps.push(step)
   }
 
   /** Whether an outcome is a step. Throws if it is no outcome. */
   private isChange(outcome: unknown): outcome is Readonly<Record<string, unknown>> {
-    if (outcome === undefined && !this.returnedUndefined) {
+    if (outcome === undefined && !this.returnedUndefined && !this.lookups.isOnCopy) {
       const last = unwatched(() => this.returns.forgotten())
       if (last !== undefined) {
         throw new ProtocolError(`the result is undefined, and no return follows \`${last}\`: return a record or false`)
@@ -134,7 +158,7 @@ export class Caller<S extends object> extends UserFunction<S, Steps<S>> {
       this.returnedUndefined = true
     }
     if (!outcome) return false
-    if (typeof outcome === "object" && isRecord(outcome)) return this.wasEnabled = true
+    if (typeof outcome === "object" && isRecord(outcome)) return true
     const wanted = "return the changed variables, an array of such, or false"
     throw new ProtocolError(`the result is ${describeResult(outcome)}: ${wanted}`)
   }

@@ -3,7 +3,6 @@ import { areEqual, mix } from "./Hash.ts"
 import type { Lookups } from "./lookups.ts"
 import type { State } from "./State.ts"
 import { UserFunction } from "./UserFunction.ts"
-import type { Risks } from "./UserFunction.ts"
 
 /** What a predicate is about. An invariant is about a state, and the search ends where it is false. */
 export type Kind = "state" | "invariant" | "step"
@@ -12,8 +11,14 @@ export class Observer<S extends object> extends UserFunction<S, number> {
   private readonly kind: Kind
   private readonly evaluate: (state: S, after: S) => number
 
-  constructor(name: string, kind: Kind, evaluate: (state: S, after: S) => number, risks: Risks, lookups: Lookups) {
-    super(name, name, risks, lookups)
+  constructor(
+    name: string,
+    kind: Kind,
+    evaluate: (state: S, after: S) => number,
+    mayMisspell: boolean,
+    lookups: Lookups
+  ) {
+    super(name, name, mayMisspell, lookups)
     this.kind = kind
     this.evaluate = evaluate
   }
@@ -39,7 +44,7 @@ export class Observer<S extends object> extends UserFunction<S, number> {
   protected reconciled(inNode: number, byValue: number, miss: string): number | undefined {
     if (inNode === byValue) return inNode
     if (!this.isInvariant || byValue !== 0) return undefined
-    this.assumedLookup = miss
+    if (!this.lookups.isOnCopy) this.assumedLookup = miss
     return byValue
   }
 }

@@ -1,14 +1,16 @@
 /**
  * A search assumes that the user's functions are pure, and that they cannot tell equal states apart. This audit tests
  * both on a sample of the states: it repeats the calls later, and on copies with another order, with duplicates and
- * without aliases. Such a copy may be unreachable, so a different result only makes `comparePaths` try every path.
+ * without aliases. The standard audit also repeats the calls of every state on its opposite. A copy may be
+ * unreachable, so a different result only makes `comparePaths` try every path.
  */
 import type { Audit } from "../finding/Audit.ts"
 import { ProtocolError } from "../values/index.ts"
-import { digestOf } from "./Caller.ts"
-import { doubled, reversed, unshared } from "./copies.ts"
-import type { Copy } from "./copies.ts"
+import { areSameSteps, digestOf } from "./Caller.ts"
+import { doubled, unshared } from "./copies.ts"
+import { mix } from "./Hash.ts"
 import { Thrown } from "./Machine.ts"
+import { Opposites } from "./Opposites.ts"
 import { withCheckedSizes, WrongSize } from "./sizes.ts"
 import { set } from "./Snapshot.ts"
 import type { Snapshot } from "./Snapshot.ts"
@@ -21,11 +23,11 @@ import type { UserFunction } from "./UserFunction.ts"
 const spacing = 1.04
 /** Each action adds so many states for each number of steps that it has, and again once a further variable varies. */
 const firstOfKind = 8
-/** The forms of so many recent values are remembered. */
-const recentValues = 2 ** 14
 
 /** Per function of the twin: a digest of its result in one state. */
 export type Results = ReadonlyArray<number>
+
+type StepsByAction<S> = ReadonlyArray<ReadonlyArray<State<S>>>
 
 const hasDuplicates = ({ hasLooseKeys, keys, kind, parts }: Snapshot): boolean =>
   hasLooseKeys && (kind === set && keys.length < parts.length || parts.some(hasDuplicates))
@@ -52,29 +54,27 @@ export class Sample<S extends object> {
   private nextVisit = 0
   /** Per action and number of steps: how many such states are in the sample. */
   private readonly kinds: ReadonlyArray<Uint8Array>
-  /** Pairs of the hash and the form of a variable's value. */
-  private readonly forms = new Int32Array(2 * recentValues)
-  /** Per variable: whether equal values have had different forms, and whether one has had duplicates. */
-  private readonly varies: Array<boolean>
+  private readonly opposites: Opposites<S>
+  /** Per variable: whether a value has had duplicates. */
   private readonly repeats: Array<boolean>
-  /** The functions that are also called on a reversed copy of every state. */
-  private orderReaders: ReadonlyArray<UserFunction<S, unknown>> = []
 
-  /** `comparer` names a function that compares with a constant object. No copy can become that object. */
-  constructor(twin: Twin<S>, audit: Audit | undefined, comparer: string | undefined) {
+  constructor(twin: Twin<S>, audit: Audit | undefined) {
     this.twin = twin
     this.audit = audit
     this.kinds = twin.callers.map(() => new Uint8Array(8))
-    this.varies = twin.init[0]!.parts.map(() => false)
-    this.repeats = [...this.varies]
+    this.opposites = new Opposites(twin.init)
+    this.repeats = twin.init[0]!.parts.map(() => false)
     if (audit === "full") this.doubt = "the audit is full"
-    else if (comparer !== undefined)
-      this.doubt = `${comparer} compares with a constant object, and not a result of same()`
     for (const state of twin.init) state.parts.forEach((part, place) => this.noteForm(part, place))
   }
 
+  /** Whether states may have opposites, and only those of the sample are tried. */
+  get skipsOpposites(): boolean {
+    return this.audit === "quick" && this.opposites.exist
+  }
+
   /** Must be called for each expanded state, with the steps of each action. */
-  visit(from: State<S>, steps: ReadonlyArray<ReadonlyArray<State<S>>>): void {
+  visit(from: State<S>, steps: StepsByAction<S>): void {
     let isSampled = this.visits++ >= this.nextVisit
     if (isSampled) this.nextVisit = Math.floor(this.visits * spacing)
     for (let action = 0; action < steps.length; action++) {
@@ -89,14 +89,19 @@ export class Sample<S extends object> {
       }
     }
     if (isSampled) this.add(from, steps)
-    if (this.orderReaders.length > 0 && this.doubt === undefined) {
-      this.compare(this.resultsIn(from, this.orderReaders), from, reversed, this.varies, this.orderReaders)
-    }
+    this.tryOpposite(from, steps)
+  }
+
+  /** Without steps, as for a state outside `within`, only the predicates of states are called. */
+  tryOpposite(state: State<S>, steps?: StepsByAction<S>): void {
+    if (this.audit !== "standard" || this.doubt !== undefined || !this.opposites.exist) return
+    const other = this.opposites.of(state)
+    if (other !== undefined) this.onCopy(() => this.oddFunction(state, other, steps))
   }
 
   /** Throws if a function no longer has the results that it had. Yields after each state. */
   *repeat(): Generator<void> {
-    const { repeats, twin, twin: { functions }, varies } = this
+    const { opposites, repeats, twin, twin: { functions } } = this
     for (const caller of twin.callers) caller.refuseChangedArguments()
     for (const { results, state } of this.states) {
       twin.guarded(() => {
@@ -104,9 +109,12 @@ export class Sample<S extends object> {
         this.refuseOthers(results, this.resultsIn(state), functions)
         this.refuseWrongSizes(state)
         if (this.audit === undefined) return
-        this.compare(results, state, reversed, varies, functions)
-        this.compare(results, state, doubled, repeats, functions)
-        this.compare(results, state, unshared, varies.map(() => true), functions)
+        const other = opposites.of(state)
+        if (other !== undefined) this.compare(results, other)
+        if (repeats.includes(true)) {
+          this.compare(results, state.copied((part, place) => repeats[place] ? doubled(part) : part.value))
+        }
+        this.compare(results, state.copied(unshared))
       })
       yield
     }
@@ -126,17 +134,17 @@ export class Sample<S extends object> {
     if (this.twin.lookups.isStrict) withCheckedSizes(() => this.resultsIn(state))
   }
 
-  private add(state: State<S>, steps: ReadonlyArray<ReadonlyArray<State<S>>>): void {
+  private add(state: State<S>, steps: StepsByAction<S>): void {
     const { twin, twin: { callers, lookups, observers } } = this
     twin.refuseChanges(state)
     lookups.isAudit = true
-    const again = callers.map((caller) => caller.digestAt(state))
-    const results = [...this.resultsIn(state, observers), ...again]
+    const again = callers.map((caller) => caller.at(state))
+    const digests = again.map(digestOf)
+    const results = [...this.resultsIn(state, observers), ...digests]
     lookups.isAudit = false
-    this.refuseOthers(steps.map(digestOf), again, callers)
+    this.refuseOthers(steps.map(digestOf), digests, callers)
     this.states.push({ state, results })
-    if (this.audit !== "standard" || !this.varies.includes(true)) return
-    this.orderReaders = twin.functions.filter(({ risks }) => risks.mayReadOrder)
+    if (this.audit !== undefined) this.opposites.noteConstants(state, steps.flat(), again.flat())
   }
 
   private refuseOthers(expected: Results, found: Results, functions: ReadonlyArray<UserFunction<S, unknown>>): void {
@@ -144,35 +152,51 @@ export class Sample<S extends object> {
     if (odd !== undefined) throw impure(odd.title)
   }
 
-  private compare(
-    expected: Results,
+  /** The first function that has another result in the equal state `other`. */
+  private oddFunction(
     state: State<S>,
-    copy: Copy,
-    isCopied: ReadonlyArray<boolean>,
-    functions: ReadonlyArray<UserFunction<S, unknown>>
-  ): void {
-    if (this.doubt !== undefined || !isCopied.includes(true)) return
-    const { callers, functions: all } = this.twin
-    const [assumed, enabled] = [all.map((user) => user.assumedLookup), callers.map((caller) => caller.wasEnabled)]
-    const found = this.resultsIn(state.copied((part, place) => isCopied[place] ? copy(part) : part.value), functions)
-    // What a function does on a copy is no part of the finding.
-    all.forEach((user, k) => user.assumedLookup = assumed[k])
-    callers.forEach((caller, k) => caller.wasEnabled = enabled[k]!)
-    const odd = functions.find((_, k) => expected[k] !== found[k])
-    if (odd !== undefined) this.doubt = `${odd.title} can tell a state from a copy of it`
+    other: State<S>,
+    steps?: StepsByAction<S>
+  ): UserFunction<S, unknown> | undefined {
+    const { callers, observers } = this.twin
+    const found: Array<ReadonlyArray<State<S>>> = []
+    for (const own of steps ?? []) {
+      const caller = callers[found.length]!
+      const others = orFailure(() => caller.at(other), undefined)
+      if (others === undefined || !areSameSteps(own, others)) return caller
+      found.push(others)
+    }
+    return observers.find((observer) => {
+      const digestAt = (at: State<S>, all: StepsByAction<S> = []): number =>
+        orFailure(() => observer.digestAt(at, observer.isOfSteps ? all.flat() : []), -1)
+      // A search ends at a state in which an invariant is false.
+      return digestAt(other, found) !== (observer.isInvariant ? mix(1) : digestAt(state, steps))
+    })
+  }
+
+  private compare(expected: Results, copy: State<S>): void {
+    this.onCopy(() => {
+      const found = this.resultsIn(copy)
+      return this.twin.functions.find((_, k) => expected[k] !== found[k])
+    })
+  }
+
+  /** `findOdd` returns a function that has another result on a copy. */
+  private onCopy(findOdd: () => UserFunction<S, unknown> | undefined): void {
+    if (this.doubt !== undefined) return
+    const { lookups } = this.twin
+    lookups.isOnCopy = true
+    try {
+      const odd = findOdd()
+      if (odd !== undefined) this.doubt = `${odd.title} can tell a state from a copy of it`
+    } finally {
+      lookups.isOnCopy = false
+    }
   }
 
   private noteForm(value: Snapshot, place: number): void {
-    const { forms, twin } = this
-    if (value.hasLooseKeys) twin.lookups.hasLooseKeys = true
+    if (value.hasLooseKeys) this.twin.lookups.hasLooseKeys = true
     if (value.hasLooseKeys) this.repeats[place] ||= hasDuplicates(value)
-    if (value.isFixed || this.varies[place]) return
-    const slot = 2 * (value.a + place & recentValues - 1)
-    if (forms[slot] === value.b && forms[slot + 1] !== value.form) {
-      this.varies[place] = true
-      for (const kinds of this.kinds) kinds.fill(0)
-    }
-    forms[slot] = value.b
-    forms[slot + 1] = value.form
+    if (this.opposites.noteForm(value, place)) this.kinds.forEach((kinds) => kinds.fill(0))
   }
 }

@@ -8,6 +8,7 @@ import { ProtocolError } from "../values/index.ts"
 import { stampOf } from "../values/numbers.ts"
 import { areEqual, hashOfWords, paired, setHash } from "./Hash.ts"
 import type { Hash } from "./Hash.ts"
+import { namedFieldIn, namedFieldOf } from "./namedFields.ts"
 
 export const [atom, array, record, set, map] = [0, 1, 2, 3, 4]
 
@@ -17,8 +18,9 @@ export class Snapshot implements Hash {
   a = 0
   b = 0
   c = 0
-  /** A hash in which order and duplicates count. */
-  form = 0
+  /** Hashes that tell equal values apart: by the order and duplicates in Sets, and by the order of keys. */
+  setOrder = 0
+  keyOrder = 0
   /** The value is an atom or a result of `same`, and cannot change. */
   isFixed = false
   /** Whether a Set or Map in the value has a key that is not fixed, so that a lookup can miss an equal one. */
@@ -50,7 +52,6 @@ const newAtom = (value: unknown): Snapshot => {
   const snapshot = new Snapshot(value, atom, none, none)
   if (typeof value === "number" && (value | 0) === value) setHash(snapshot, value, 0, atom)
   else Object.assign(snapshot, hashOfWords(`${typeof value} ${value as string}`.split("").map((c) => c.charCodeAt(0))))
-  snapshot.form = snapshot.a
   snapshot.isFixed = true
   return snapshot
 }
@@ -87,24 +88,29 @@ const distinct = (parts: Parts): Parts => {
   return parts.filter((part, k) => words.size < words.add(part.a).size || isFirst(part, k, parts))
 }
 
+/** The hash of a sequence with one more word. */
+const followedBy = (hash: number, word: number): number => Math.imul(hash ^ hash >>> 15, 0x85ebca6b) + word | 0
+
 const ofSet = (value: object, parts: Parts): Snapshot => {
-  let form = 0
+  let setOrder = 0
   let hasLooseKeys = false
   for (let k = 0; k < parts.length; k++) {
-    form = Math.imul(form ^ form >>> 15, 0x85ebca6b) + parts[k]!.form | 0
+    setOrder = followedBy(setOrder, parts[k]!.a + parts[k]!.setOrder)
     hasLooseKeys ||= !parts[k]!.isFixed
   }
   const keys = hasLooseKeys ? distinct(parts) : parts
-  let a = 0, b = 0, c = set
+  let a = 0, b = 0, c = set, keyOrder = 0
   for (let k = 0; k < keys.length; k++) {
     const key = keys[k]!
     a = a + key.a | 0
     b = b + key.b | 0
     c = c + key.c | 0
+    keyOrder = keyOrder + key.keyOrder | 0
   }
   const snapshot = new Snapshot(value, set, keys, parts)
   setHash(snapshot, a, b, c)
-  snapshot.form = form
+  snapshot.setOrder = setOrder
+  snapshot.keyOrder = keyOrder
   snapshot.hasLooseKeys = hasLooseKeys
   return snapshot
 }
@@ -115,18 +121,20 @@ export const keyAt = ({ keys, kind }: Snapshot, k: number): Snapshot => kind ===
 /** The snapshot of an array, record or Map. */
 const ofPairs = (value: unknown, kind: number, keys: Parts, parts: Parts): Snapshot => {
   const snapshot = new Snapshot(value, kind, keys, parts)
-  let a = 0, b = 0, c = kind, form = 0
+  let a = 0, b = 0, c = kind, setOrder = 0, keyOrder = 0
   for (let k = 0; k < parts.length; k++) {
     const key = keyAt(snapshot, k)
     const part = parts[k]!
     a = a + paired(key.a, part.a) | 0
     b = b + paired(key.b, part.b) | 0
     c = c + paired(key.c, part.c) | 0
-    form = Math.imul(form ^ form >>> 15 ^ key.form, 0x85ebca6b) + part.form | 0
+    setOrder = setOrder + Math.imul(key.a | 1, key.setOrder + part.setOrder) | 0
+    keyOrder = followedBy(keyOrder ^ key.a, key.keyOrder + part.keyOrder)
     if (part.hasLooseKeys || !key.isFixed) snapshot.hasLooseKeys = true
   }
   setHash(snapshot, a, b, c)
-  snapshot.form = form
+  snapshot.setOrder = setOrder
+  snapshot.keyOrder = keyOrder
   return snapshot
 }
 
@@ -141,13 +149,14 @@ const ofItems = (items: Array<unknown>, old: Parts): Parts => {
   return items as Array<Snapshot>
 }
 
-/** The snapshot of another object with the same keys and parts. */
-const ofCopy = (value: object, original: Snapshot): Snapshot => {
-  const snapshot = new Snapshot(value, original.kind, original.keys, original.parts)
+/** The snapshot of another object with equal keys and parts. It has the hashes of the original. */
+export const ofCopy = (value: object, original: Snapshot, keys = original.keys, parts = original.parts): Snapshot => {
+  const snapshot = new Snapshot(value, original.kind, keys, parts)
   snapshot.a = original.a
   snapshot.b = original.b
   snapshot.c = original.c
-  snapshot.form = original.form
+  snapshot.setOrder = original.setOrder
+  snapshot.keyOrder = original.keyOrder
   snapshot.hasLooseKeys = original.hasLooseKeys
   return snapshot
 }
@@ -177,8 +186,11 @@ const ofMap = (value: ReadonlyMap<unknown, unknown>, like: Snapshot): Snapshot =
 }
 
 const ofComposite = (value: object, like: Snapshot): Snapshot => {
-  if (Array.isArray(value)) return ofPairs(value, array, none, ofItems([...value], like.parts))
+  const isArray = Array.isArray(value)
   const { constructor } = value
+  if ((isArray || constructor === NodeSet || constructor === NodeMap) && namedFieldOf(value) !== undefined)
+    throw invalid
+  if (isArray) return ofPairs(value, array, none, ofItems([...value], like.parts))
   if (constructor === NodeSet) {
     const items = [...value as Set<unknown>]
     const { kind, parts } = like
@@ -206,7 +218,9 @@ export const snapshotOf = (value: unknown, like = nothing, name = ""): Snapshot 
     return ofValue(value, like)
   } catch (error) {
     // A value that contains itself overflows the call stack.
-    const defect = error === invalid || error instanceof RangeError ? defectOf(value, name) : undefined
+    const defect = error === invalid || error instanceof RangeError
+      ? defectOf(value, name) ?? namedFieldIn(value, name)
+      : undefined
     throw defect === undefined ? error : new ProtocolError(defect)
   }
 }

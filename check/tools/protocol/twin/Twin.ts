@@ -31,6 +31,10 @@ const truthOf = (result: unknown): number => {
 const namesOf = (functions: ReadonlyArray<{ readonly name: string }>): string =>
   functions.map(({ name }) => name).join(", ")
 
+/** Whether a finding is a claim about all states. So is a `sometimes` that `within` has left undecided. */
+export const coversAllStates = ({ behaviour, property, verdict }: Finding): boolean =>
+  behaviour === undefined && (verdict !== "undecided" || property !== undefined)
+
 export class Twin<S extends object> {
   readonly init: ReadonlyArray<State<S>>
   /** The initial states with distinct values. */
@@ -52,7 +56,7 @@ export class Twin<S extends object> {
     this.callers = Object.entries(protocol.actions).map(([name, of]) => new Caller(name, of, sources, this.lookups))
     this.init = protocol.init.map((object, k) => variables.initial(object, `init[${k}]`))
     this.starts = Array.from(Map.groupBy(this.init, keyOf).values(), ([first]) => first!)
-    this.sample = new Sample(this, audit, sources.comparerWithConstant())
+    this.sample = new Sample(this, audit)
   }
 
   get functions(): ReadonlyArray<UserFunction<S, unknown>> {
@@ -83,8 +87,8 @@ export class Twin<S extends object> {
     kind: Kind,
     users: ReadonlyArray<object>
   ): Observer<S> {
-    const risks = this.sources.risksOf(users, kind === "step" ? 2 : 1)
-    this.observers.push(new Observer(name, kind, evaluate, risks, this.lookups))
+    const mayMisspell = this.sources.mayMisspell(users, kind === "step" ? 2 : 1)
+    this.observers.push(new Observer(name, kind, evaluate, mayMisspell, this.lookups))
     return this.observers.at(-1)!
   }
 
@@ -147,7 +151,7 @@ export class Twin<S extends object> {
   /** Adds what the calls of the actions have shown. */
   concluded(finding: Finding): Finding {
     const { callers } = this
-    if (finding.verdict === "undecided" || finding.behaviour !== undefined) return withNotes(finding, this.notes)
+    if (!coversAllStates(finding)) return withNotes(finding, this.notes)
     const silent = callers.filter(({ returnedUndefined }) => returnedUndefined)
     const suspects = silent.filter(({ isSuspect }) => isSuspect)
     const reason = `${namesOf(suspects)}: never enabled, with the result undefined; add the return, or return false`

@@ -9,14 +9,6 @@ import { changedInPlace, isRefusedWrite } from "./mutation.ts"
 import { labelOf } from "./State.ts"
 import type { State } from "./State.ts"
 
-/** What the sources of a function, and of its helpers, cannot rule out. */
-export interface Risks {
-  /** The function may read a name that is no variable. */
-  readonly mayMisspell: boolean
-  /** The function picks a part by its position, and so may depend on the order of a collection. */
-  readonly mayReadOrder: boolean
-}
-
 /** Names that the language and common libraries probe on any object, such as `$$typeof`. */
 const isProbed = (name: string): boolean => /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
 
@@ -54,15 +46,16 @@ export abstract class UserFunction<S extends object, R> {
   readonly name: string
   /** The function's name in error messages. */
   readonly title: string
-  readonly risks: Risks
   /** A lookup because of which plain Node lacks a step or a violation that the search has. */
   assumedLookup: string | undefined
   protected readonly lookups: Lookups
+  /** The function may read a name that is no variable. */
+  private readonly mayMisspell: boolean
 
-  constructor(name: string, title: string, risks: Risks, lookups: Lookups) {
+  constructor(name: string, title: string, mayMisspell: boolean, lookups: Lookups) {
     this.name = name
     this.title = title
-    this.risks = risks
+    this.mayMisspell = mayMisspell
     this.lookups = lookups
   }
 
@@ -75,9 +68,16 @@ export abstract class UserFunction<S extends object, R> {
     let result = this.attempt(from, from.object, to?.object, false)
     if (lookups.miss !== undefined) result = this.despite(lookups.miss, result, from, to)
     // The result on a proxy does not count: `structuredClone`, for example, refuses one.
-    if (this.risks.mayMisspell) this.attempt(undefined, withCheckedNames(from), to && withCheckedNames(to), true)
+    if (this.mayMisspell && !lookups.isOnCopy && !this.isRepeat) {
+      this.attempt(undefined, withCheckedNames(from), to && withCheckedNames(to), true)
+    }
     if (result instanceof Thrown) throw result
     return result
+  }
+
+  /** Whether the call has been made before, with a check of its names. */
+  protected get isRepeat(): boolean {
+    return false
   }
 
   /** A hash of all that a search can learn from the function in a state with these steps. */

@@ -7,10 +7,11 @@ import { labelText, withNotes } from "../finding/index.ts"
 import type { Finding, Watch } from "../finding/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { HashIndex } from "./HashIndex.ts"
-import type { Results } from "./Sample.ts"
+import type { Results, Sample } from "./Sample.ts"
 import { Shapes } from "./Shapes.ts"
 import { labelOf } from "./State.ts"
 import type { Call, State } from "./State.ts"
+import { coversAllStates } from "./Twin.ts"
 import type { Twin } from "./Twin.ts"
 
 /** A graph with at most so many steps is followed in full. Of a larger one, only the first steps are. */
@@ -44,22 +45,29 @@ const pathText = (trail: Trail | undefined): string => {
 /** Whether the search has taken the steps of an equal state. */
 export type IsExpanded<S> = (state: State<S>) => boolean
 
-/** Yields after each state. `left` has the numbers of steps from first objects, and from further ones. */
+/**
+ * Yields after each state, and returns whether it has left out no object. `left` has the numbers of steps from first
+ * objects, and from further ones.
+ */
 function* comparePaths<S extends object>(
   twin: Twin<S>,
   isExpanded: IsExpanded<S>,
   left: [first: number, further: number]
-): Generator<void> {
+): Generator<void, boolean> {
   const { sample } = twin
+  let isComplete = true
   const [shapes, index] = [new Shapes(twin), new HashIndex()]
   const known: Array<{ readonly shapes: Array<number>; results?: Results; isExpanded?: boolean }> = []
   /** The first object of every state comes before any second one, and so on. */
   const queues = Array.from({ length: objectsPerState }, (): Array<readonly [State<S>, Trail | undefined]> => [])
   const offer = (state: State<S>, trail: Trail | undefined): void => {
     const entry = known[index.numberOf(state)] ??= { shapes: [] }
-    if (entry.shapes.length === objectsPerState) return
+    const isFull = entry.shapes.length === objectsPerState
+    if (isFull && !isComplete) return
     const shape = shapes.of(state).a
-    if (!entry.shapes.includes(shape)) queues[entry.shapes.push(shape) - 1]!.push([state, trail])
+    if (entry.shapes.includes(shape)) return
+    if (isFull) isComplete = false
+    else queues[entry.shapes.push(shape) - 1]!.push([state, trail])
   }
   const visit = (state: State<S>, trail: Trail | undefined): number => {
     const entry = known[index.indexOf(state)]!
@@ -78,11 +86,30 @@ function* comparePaths<S extends object>(
   for (let rank = 0; rank >= 0; rank = queues.findIndex(({ length }) => length > 0)) {
     const budget = rank === 0 ? 0 : 1
     for (const [state, trail] of queues[rank]!.splice(0)) {
-      if (left[budget] <= 0) break
+      if (left[budget] <= 0) {
+        isComplete = false
+        break
+      }
       left[budget] -= twin.guarded(() => visit(state, trail))
       yield
     }
   }
+  return isComplete
+}
+
+/** What a comparison of paths has left out, and why it was slow. */
+const notesOf = <S extends object>(sample: Sample<S>, isComplete: boolean): ReadonlyArray<string> => {
+  const { doubt, skipsOpposites, states, stepCount } = sample
+  const assumed = "assumes that equal states behave alike on every path"
+  if (stepCount > fullSteps && doubt === undefined) {
+    const skipped = skipsOpposites ? ", and the quick audit has tried another order only there" : ""
+    return [`${assumed}; a sample of ${amount(states.length, "state")} does${skipped}`]
+  }
+  const slow = `equal states were compared on ${isComplete ? "all" : "many"} paths, which is slow, because ${doubt}`
+  return [
+    ...stepCount > fullSteps ? [slow] : [],
+    ...isComplete ? [] : [`${assumed}; they do on the paths that were compared`]
+  ]
 }
 
 /** Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. */
@@ -93,27 +120,20 @@ export const audited = async <S extends object>(
   isExpanded?: IsExpanded<S>
 ): Promise<Finding> => {
   const { sample } = twin
-  const isOfAllStates = finding.verdict !== "undecided" && finding.behaviour === undefined
-  const notes: Array<string> = []
+  const isOfAllStates = coversAllStates(finding)
+  let notes: ReadonlyArray<string> = []
   function* audits(): Generator<void> {
     yield* sample.repeat()
     if (!isOfAllStates || isExpanded === undefined) return
-    const [{ doubt }, isLarge] = [sample, sample.stepCount > fullSteps]
-    if (isLarge) {
-      notes.push(
-        doubt === undefined
-          ? `assumes that equal states behave alike on every path; a sample of ${
-            amount(sample.states.length, "state")
-          } does`
-          : `equal states were compared on all paths, which is slow, because ${doubt}`
-      )
-    }
-    const left = doubt !== undefined ? Infinity : isLarge ? firstSteps : undefined
-    yield* comparePaths(twin, isExpanded, [left ?? Infinity, left ?? furtherSteps])
+    const left = sample.doubt !== undefined ? Infinity : sample.stepCount > fullSteps ? firstSteps : undefined
+    notes = notesOf(sample, yield* comparePaths(twin, isExpanded, [left ?? Infinity, left ?? furtherSteps]))
   }
   for (const _ of audits()) {
     const stopped = watch.isDue() && await watch.check(finding.counts)
-    if (stopped) return twin.concluded(isOfAllStates ? stopped : finding)
+    if (!stopped) continue
+    if (isOfAllStates)
+      return twin.concluded(withNotes(stopped, ["the search was complete, but a limit ended its audit"]))
+    return twin.concluded(withNotes(finding, finding.limit === undefined ? ["a limit ended the audit of purity"] : []))
   }
   return twin.concluded(withNotes(finding, notes))
 }

@@ -21,14 +21,6 @@ export const unshared: Copy = (snapshot) => snapshot.isFixed ? snapshot.value : 
 
 export const frozen: Copy = (snapshot) => same(unshared(snapshot))
 
-/** Each Set, Map and record has the reverse order. */
-export const reversed: Copy = (snapshot) => {
-  const { isFixed, keys, kind, parts, value } = snapshot
-  if (isFixed) return value
-  if (kind === set) return new Set(parts.map((part) => part.value).reverse())
-  return rebuilt(kind === array ? snapshot : { keys: keys.toReversed(), kind, parts: parts.toReversed() }, reversed)
-}
-
 /** Each Set has its records twice. */
 export const doubled: Copy = (snapshot) => {
   const { hasLooseKeys, kind, parts, value } = snapshot

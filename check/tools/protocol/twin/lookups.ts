@@ -31,6 +31,8 @@ export class Lookups {
   /** An audit is running, or a collection has had a key that can equal a result of `same` without being it. */
   isAudit = false
   hasLooseKeys = false
+  /** The call is on a copy of a state. The copy may be unreachable, so the call is no part of the finding. */
+  isOnCopy = false
   /** The objects in the fixed domains of the actions. */
   readonly constants = new Set<object>()
   /** The objects of the latest states, with their snapshots. */

@@ -1,6 +1,7 @@
 /** Finds a change in place, by comparing the user's objects with their snapshots. */
 import { changes, ProtocolError } from "../values/index.ts"
 import { unshared } from "./copies.ts"
+import { namedFieldIn, namedFieldOf } from "./namedFields.ts"
 import { array, record, set } from "./Snapshot.ts"
 import type { Snapshot } from "./Snapshot.ts"
 import type { State } from "./State.ts"
@@ -30,6 +31,7 @@ const isIntact = ({ keys, kind, parts, value }: Snapshot): boolean => {
     }
     return k === parts.length
   }
+  if (namedFieldOf(value as object) !== undefined) return false
   if (kind === set) {
     for (const element of value as Set<unknown>) if (k === parts.length || !holds(parts[k++]!, element)) return false
     return k === parts.length
@@ -43,7 +45,7 @@ const isIntact = ({ keys, kind, parts, value }: Snapshot): boolean => {
 export const changeIn = (snapshot: Snapshot, value: unknown, name: string): string | undefined => {
   if (holds(snapshot, value)) return undefined
   try {
-    return changes(unshared(snapshot), value, name, 0)[0]?.path
+    return changes(unshared(snapshot), value, name, 0)[0]?.path ?? (namedFieldIn(value, name) && name)
   } catch (error) {
     // The variable no longer holds a value.
     if (error instanceof ProtocolError) return name

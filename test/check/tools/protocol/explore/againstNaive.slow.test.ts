@@ -66,8 +66,9 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
         ...(kind === "deadlock" ? {} : { [kind]: properties[kind] })
       }, { deadlock: kind === "deadlock" })
       seen.add(`${kind} ${verdict}`)
+      const unreached = [...found.values()].every(({ s }) => within(s)) ? "violated" : "undecided"
       expect(verdict).toBe(
-        shortest < Infinity || (kind === "sometimes" && !found.has(text(marked))) ? "violated" : "holds"
+        shortest < Infinity ? "violated" : kind === "sometimes" && !found.has(text(marked)) ? unreached : "holds"
       )
       expect(behaviour?.length ?? Infinity).toBe(shortest)
       if (behaviour === undefined) {
@@ -82,7 +83,7 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
     }),
     { seed: 36, numRuns: 200 }
   )
-  expect(seen.size).toBe(8)
+  expect(seen.size).toBe(9)
 })
 
 const size = 5

@@ -107,7 +107,7 @@ describe("a dependence on a Set's order in one late state", () => {
     [{ audit: "quick" }, byIndex, assumed],
     [{}, byIndex, { property: "Fair" }],
     [{ fingerprints: true }, byIndex, { property: "Fair" }],
-    [{}, byFold, assumed],
+    [{}, byFold, { property: "Fair" }],
     [{ audit: "full" }, byFold, { property: "Fair" }]
   ])(
     "is found, or noted as an assumption, with %o and %o",

@@ -27,6 +27,39 @@ test("a state outside `within` is checked, and not explored", async () => {
   expect(await explore(counter({ within, always: { Small: within } }))).toMatchObject({ property: "Small" })
 })
 
+describe("a `sometimes` that no explored state satisfies", () => {
+  const sometimes = { Large: (s) => s.n === 9 }
+
+  test("is undecided if `within` has left states out", async () => {
+    expect(await explore(counter({ sometimes, within: (s) => s.n < 3 }))).toMatchObject({
+      verdict: "undecided",
+      property: "Large",
+      title: "Large: true in no state inside `within`, but there are states beyond it"
+    })
+  })
+
+  test("is violated if `within` has left nothing out", async () => {
+    const actions = { Up: (s) => s.n < 2 && { n: s.n + 1 } }
+    expect(await explore(counter({ actions, sometimes, within: (s) => s.n < 3 }))).toMatchObject({
+      verdict: "violated"
+    })
+  })
+
+  test("holds if another order of a Set satisfies it", async () => {
+    const Add = each([1, 2, 3], (s: any, k) => ({ x: new Set(s.x).add(k) }))
+    const more = { sometimes: { Descends: ({ x }) => [...x].join() === "2,1" }, within: (s) => !s.x.has(3) }
+    expect(await explore<any>({ init: [{ x: new Set() }], actions: { Add }, ...more })).toMatchObject({
+      verdict: "holds"
+    })
+  })
+})
+
+test("an action that never changes the state is noted", async () => {
+  const actions = { Raise: () => ({ flag: true }), Stay: (s) => ({ n: s.n }), Never: () => false }
+  expect(await explore(counter({ actions })))
+    .toMatchObject({ verdict: "holds", notes: ["never enabled: Never", "enabled, but never changes the state: Stay"] })
+})
+
 test.each([3, 100])("a duplicate in a Set of %i records makes no new state", async (length) => {
   const init = [{ n: 0, sent: new Set(Array.from({ length }, (_, id) => ({ id }))) }]
   const Send = each([-1, 1], (s: any, id) => ({ sent: new Set([...s.sent, { id }]) }))
@@ -112,7 +145,8 @@ describe("symmetry", () => {
         deadlock: true
       })
       expect([finding.counts.states, finding.notes]).toEqual([states, [
-        expect.stringContaining("in every explored class")
+        expect.stringContaining("in every explored class"),
+        expect.stringMatching(/^assumes that equal states behave alike/)
       ]])
     }
   )

@@ -127,8 +127,7 @@ const differences: Array<[string, () => unknown, (x: any) => boolean]> = [
   ["the order of a Set", () => new Set([2, 1]), (x) => [...x][0] === 2],
   ["the order of a Map", () => new Map([["b", 0], ["a", 0]]), (x) => [...x.keys()][0] === "b"],
   ["JSON.stringify", () => [{ a: 1, b: 1 }, { b: 1, a: 1 }], (x) => JSON.stringify(x[0]) !== JSON.stringify(x[1])],
-  ["-0", () => -0, (x) => 1 / x < 0],
-  ["a property of an array", () => Object.assign([], { dirty: true }), (x) => x.dirty === true]
+  ["-0", () => -0, (x) => 1 / x < 0]
 ]
 
 describe.each(differences)("a result that depends on %s is that of Node", (_, make, inNode) => {
@@ -216,6 +215,7 @@ describe("a function that differs between two paths to equal states", () => {
     const everyStep = { Changes: (a, b) => a.x.size < b.x.size || a.taken !== b.taken }
     const { notes, verdict } = await explore<any>({ init: [{ x: new Set(), taken: 0 }], actions, everyStep })
     expect([verdict, notes]).toEqual(["holds", [
+      "enabled, but never changes the state: Reorder",
       expect.stringMatching(/^equal states are counted apart .* action Take/)
     ]])
   })
@@ -333,9 +333,9 @@ describe("in a graph that is too large for a comparison of all paths", () => {
   })
 
   test("a note says why the comparison was a full one", async () => {
-    const { notes } = await explore({ ...grid(idle, () => false), always: { Idle: (s) => s.x === idle || s.a >= 0 } })
+    const { notes } = await explore({ ...grid(idle, () => false), always: { Idle: (s) => s.x === idle } })
     expect(notes).toEqual([
-      expect.stringMatching(/^equal states were compared on all paths, .* Idle compares with a constant object/)
+      expect.stringMatching(/^equal states were compared on all paths, .* Idle can tell a state from a copy of it/)
     ])
   })
 
