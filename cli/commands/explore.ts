@@ -18,13 +18,11 @@ import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
 import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkFlags, walkOptions } from "../protocols/flags.ts"
-import { defaultMemoryMb } from "../protocols/Task.ts"
+import { defaultMemoryMb, mostWorkers } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
-const mostWorkers = 16
-
 const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("number of threads for a built-in model; several help from about a million states (default 1)"),
+  Flag.withDescription("number of threads; several help in a search that takes more than a few seconds (default 1)"),
   Flag.optional
 )
 

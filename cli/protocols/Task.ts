@@ -35,6 +35,9 @@ interface Against<Tool, Options> {
 
 export const defaultMemoryMb = 4096
 
+/** Each thread of `explore` loads the user's file, and has its own heap. */
+export const mostWorkers = 16
+
 export interface TaskLimits {
   readonly timeoutMs: number | undefined
   readonly memoryMb: number | undefined
@@ -49,9 +52,16 @@ export type Outcome =
   /** A bug in Lockstep. */
   | { readonly kind: "defect"; readonly error: unknown }
 
-export type Message = Outcome | { readonly kind: "progress"; readonly counts: Counts } | {
-  readonly kind: "outOfMemory"
+/** A search with several threads must be repeated with one. */
+export interface Disagreement {
+  readonly kind: "disagreement"
 }
+
+export type Message =
+  | Outcome
+  | Disagreement
+  | { readonly kind: "progress"; readonly counts: Counts }
+  | { readonly kind: "outOfMemory" }
 
 export const readsStdin = (task: Task): boolean => task.tool === "follow" && task.file === "-"
 

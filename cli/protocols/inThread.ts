@@ -5,11 +5,12 @@
 import { Worker } from "node:worker_threads"
 import { grouped } from "../../check/tools/pages/text.ts"
 import { methodOf } from "../../check/tools/protocol/explore/method.ts"
+import { alone } from "../../check/tools/protocol/explore/alone.ts"
 import type { Counts, LimitName } from "../../check/tools/protocol/finding/index.ts"
 import { waysOn } from "../../check/tools/protocol/finding/waysOn.ts"
 import { watchMemory } from "../common/watchMemory.ts"
 import { defaultMemoryMb, readsStdin, subjectOf } from "./Task.ts"
-import type { Message, Outcome, Task, TaskLimits } from "./Task.ts"
+import type { Disagreement, Message, Outcome, Task, TaskLimits } from "./Task.ts"
 
 /** The time that a tool has to stop by itself after a signal or the time limit. */
 const graceMs = 4000
@@ -19,12 +20,14 @@ const longestDelayMs = 2 ** 31 - 1
 
 const entry = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
 
-export const inThread = (
+const timeLimit = (timeoutMs: number): string => `stopped at the time limit of ${timeoutMs / 1000} s`
+
+const once = (
   task: Task,
   limits: TaskLimits,
   signal: AbortSignal,
   onProgress: (counts: Counts) => void
-): Promise<Outcome> => {
+): Promise<Outcome | Disagreement> => {
   const { memoryMb = defaultMemoryMb, timeoutMs = Infinity } = limits
   const worker = new Worker(entry, {
     workerData: { task, limits },
@@ -42,7 +45,7 @@ export const inThread = (
   worker.stdout.on("data", (chunk: Buffer) => process.stderr.write(chunk))
   if (worker.stdin !== null) process.stdin.pipe(worker.stdin)
 
-  let outcome: Outcome | undefined
+  let outcome: Outcome | Disagreement | undefined
   let counts: Counts = {}
   const stopped = (limit: LimitName, title: string): void => {
     const detail = limit === "memoryMb" && task.tool === "explore" ? [waysOn(task.options, true)] : []
@@ -53,7 +56,8 @@ export const inThread = (
     stopped("memoryMb", `stopped at the memory limit of ${grouped(memoryMb)} MiB`)
     void worker.terminate()
   }
-  const failed = (reason: string): Outcome => outcome ??= { kind: "badInput", message: `${subjectOf(task)}: ${reason}` }
+  const failed = (reason: string): Outcome | Disagreement =>
+    outcome ??= { kind: "badInput", message: `${subjectOf(task)}: ${reason}` }
   const timers: Array<NodeJS.Timeout> = []
   const terminateAfter = (delayMs: number, limit: LimitName, title: string): void => {
     // Only the tool can end TLC's process, and no code of the user's keeps it from doing so.
@@ -68,8 +72,9 @@ export const inThread = (
     terminateAfter(graceMs, "signal", "interrupted")
   }
 
+  if (signal.aborted) interrupt()
   signal.addEventListener("abort", interrupt)
-  terminateAfter(timeoutMs + graceMs, "timeoutMs", `stopped at the time limit of ${timeoutMs / 1000} s`)
+  terminateAfter(timeoutMs + graceMs, "timeoutMs", timeLimit(timeoutMs))
   if (task.tool !== "tlc") timers.push(watchMemory(memoryMb, outOfMemory))
   worker.on("message", (message: Message) => {
     if (message.kind === "progress") onProgress(counts = message.counts)
@@ -88,4 +93,25 @@ export const inThread = (
       resolve(failed("the check ended without a result: the code calls process.exit, or a promise never settles"))
     })
   })
+}
+
+/** A repeated search gets a new thread, because an impure function may have changed a variable of the user's file. */
+export const inThread = async (
+  task: Task,
+  limits: TaskLimits,
+  signal: AbortSignal,
+  onProgress: (counts: Counts) => void
+): Promise<Outcome> => {
+  const [start, { timeoutMs }] = [performance.now(), limits]
+  const first = await once(task, limits, signal, onProgress)
+  if (first.kind !== "disagreement") return first
+  const leftMs = timeoutMs && Math.max(1, start + timeoutMs - performance.now())
+  const second = await inThread({ ...task, workers: 1 } as Task, { ...limits, timeoutMs: leftMs }, signal, onProgress)
+  if (second.kind !== "finding") return second
+  const { finding } = second
+  const title = finding.limit === "timeoutMs" ? timeLimit(timeoutMs!) : finding.title
+  return {
+    kind: "finding",
+    finding: alone({ ...finding, title }, "the protocol has had other results in another thread")
+  }
 }

@@ -1,9 +1,10 @@
 /** Does a task with `lockstep/protocol`, in the thread of worker.ts. */
+import { exploreWith } from "../../check/tools/protocol/explore/explore.ts"
+import { ThreadsDisagree } from "../../check/tools/protocol/explore/jobs.ts"
 import { withNotes } from "../../check/tools/protocol/finding/index.ts"
 import {
   cover,
   equal,
-  explore,
   follow,
   ProtocolError,
   skeleton,
@@ -15,9 +16,10 @@ import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../.
 import { closingNotes } from "../../check/tools/protocol/spec/index.ts"
 import { checkExports } from "./checkExports.ts"
 import type { Command } from "./checkExports.ts"
+import { threadsFor } from "./helpers.ts"
 import { loadExports } from "./loadExports.ts"
 import type { Exports } from "./loadExports.ts"
-import type { ModuleFiles, Outcome, Task } from "./Task.ts"
+import type { Disagreement, ModuleFiles, Outcome, Task } from "./Task.ts"
 
 const withSpec = async <T>({ module, ...options }: ModuleFiles, use: (spec: Spec) => Promise<T>): Promise<T> => {
   const spec = tla(module, options)
@@ -40,18 +42,15 @@ const withExports = async (file: string, command: Command, check: (exports: Expo
 
 const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits): Promise<Finding> => {
   switch (task.tool) {
-    case "explore":
+    case "explore": {
+      const { file, options, workers = 1 } = task
+      const threads = workers > 1 ? threadsFor(file, options, workers) : undefined
       return withExports(
-        task.file,
+        file,
         "explore",
-        async ({ default: twin }) =>
-          withNotes(
-            await explore(twin as Protocol<object>, { ...task.options, ...limits }),
-            (task.workers ?? 1) > 1
-              ? ["the search ran in one thread, because a twin's own objects cannot leave it"]
-              : []
-          )
+        ({ default: twin }) => exploreWith(twin as Protocol<object>, { ...options, ...limits }, threads)
       )
+    }
     case "tlc": {
       const { module, ...options } = task.spec
       return tlc(module, { ...options, ...task.options, ...limits })
@@ -72,7 +71,7 @@ const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits):
   }
 }
 
-export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
+export const perform = async (task: Task, limits: Limits): Promise<Outcome | Disagreement> => {
   try {
     if (task.tool !== "twin") return { kind: "finding", finding: await findingOf(task, limits) }
     return await withSpec(task.spec, async (spec) => {
@@ -80,6 +79,7 @@ export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
       return { kind: "skeleton", text, notes: closingNotes(await spec.describe(), await spec.caveats?.()) }
     })
   } catch (error) {
+    if (error instanceof ThreadsDisagree) return { kind: "disagreement" }
     if (error instanceof ToolMissing) return { kind: "missingTool", message: error.message }
     if (!(error instanceof ProtocolError)) return { kind: "defect", error }
     // The library does not know the file that a twin or a driver came from.

@@ -2,21 +2,13 @@
  * The thread that runs a task. The build does not bundle it: the tools and the user's files must share one copy of
  * `lockstep/protocol`, because its table of values and its classes work by identity.
  */
-import module from "node:module"
 import { parentPort, workerData } from "node:worker_threads"
 import { boundMemory, wasTableRefused } from "../../check/tools/support/memory.ts"
+import { prepareImports } from "./prepareImports.ts"
 import { defaultMemoryMb } from "./Task.ts"
 import type { Message, Task, TaskLimits } from "./Task.ts"
 
-module.enableCompileCache()
-
-// The user's project may have another installation of the package, or none.
-const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
-const library = new URL(`../../check/tools/protocol/index${extension}`, import.meta.url).href
-module.registerHooks({
-  resolve: (specifier, context, next) =>
-    specifier === "lockstep/protocol" ? { url: library, shortCircuit: true } : next(specifier, context)
-})
+prepareImports()
 
 const { limits, task } = workerData as {
   readonly task: Task

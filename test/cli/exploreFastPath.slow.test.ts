@@ -8,7 +8,14 @@ test("the fast path turns its flags into the task's options", () => {
     .toEqual({ task: { tool: "explore", file: "a.ts", options: { audit: "full", deadlock: true } }, json: true })
 })
 
+test("the fast path takes the number of threads", () => {
+  expect(taskOf(["a.ts", "--workers", "16"])).toMatchObject({ task: { workers: 16 } })
+})
+
 test.each([
+  "a.ts --workers 0",
+  "a.ts --workers 17",
+  "a.ts --workers 1.5",
   "election",
   "--json",
   "a.ts b.ts",

@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync, wri
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
+import { waitingTwin } from "../cli/waitingTwin.ts"
 import { blocksOf } from "../docs/Page.ts"
 import { session } from "../docs/Session.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
@@ -153,6 +154,15 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
       status: 0,
       stdout: expect.stringMatching(/^election: 21,771 distinct states/)
     })
+  })
+
+  test("explore searches a file with two threads", () => {
+    expect(lockstep("explore", write("waiting.mjs", waitingTwin()), "--workers", "2", "--timeout", "60")).toMatchObject(
+      {
+        status: 0,
+        stdout: expect.stringMatching(/^holds: True \(10,001 states/)
+      }
+    )
   })
 
   test("drive finds a bug with a copy of the shipped adapter, and draws it", () => {

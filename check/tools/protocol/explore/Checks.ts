@@ -25,6 +25,7 @@ export class Checks<S extends object> {
   /** Everything that a pass confirms. */
   readonly names: ReadonlyArray<string>
   private readonly invariants: ReadonlyArray<Observer<S>>
+  private readonly allGoals: ReadonlyArray<Observer<S>>
   private goals: ReadonlyArray<Observer<S>>
   private readonly within: Observer<S> | undefined
   private readonly deadlock: boolean
@@ -37,7 +38,7 @@ export class Checks<S extends object> {
     this.deadlock = deadlock
     this.invariants = observers("always", "invariant")
     this.ofSteps = observers("everyStep", "step")
-    this.goals = observers("sometimes", "state")
+    this.goals = this.allGoals = observers("sometimes", "state")
     this.within = protocol.within && twin.predicate("within", protocol.within)
     this.leadsTo = Object.entries(protocol.leadsTo ?? {})
       .map(([name, [trigger, goal]]) => [twin.predicate(name, trigger), twin.predicate(name, goal)])
@@ -49,6 +50,10 @@ export class Checks<S extends object> {
   /** The names in `sometimes` that no state has satisfied. */
   get unreached(): ReadonlyArray<string> {
     return this.goals.map(({ name }) => name)
+  }
+
+  set unreached(names) {
+    this.goals = this.allGoals.filter(({ name }) => names.includes(name))
   }
 
   /** Checks the invariants, and reports each name in `sometimes` that is true for the first time. */

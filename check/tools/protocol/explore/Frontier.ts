@@ -6,6 +6,7 @@ import { Thrown } from "../twin/index.ts"
 import type { State, Twin } from "../twin/index.ts"
 import { impure } from "../twin/UserFunction.ts"
 import { Tree } from "./Tree.ts"
+import type { Paths } from "./Tree.ts"
 
 /** The next level is kept after a level with at most so many nodes, or with more calls than this for each node. */
 const [narrowLevel, callsPerNode] = [1000, 8]
@@ -13,22 +14,53 @@ const [narrowLevel, callsPerNode] = [1000, 8]
 /** A call with one combination counts through the earlier ones, so a later one is not called alone. */
 const mostCombinations = 256
 
-/** A node on the latest path, and the steps of the action that was last called in it. */
-interface Visit<S> {
-  readonly node: number
+/** A state on the latest path, and the steps of the action that was last called in it. */
+export interface Visit<S> {
   readonly state: State<S>
   action?: number
   steps?: ReadonlyArray<State<S>>
 }
 
+/**
+ * The number by which a step can be taken again. The first outcome of a combination of arguments needs only that one
+ * call, and has an even choice. Any other needs all steps of the action, and has an odd one.
+ */
+export const moveOf = <S extends object>(
+  { callers }: Twin<S>,
+  action: number,
+  steps: ReadonlyArray<State<S>>,
+  index: number
+): number => {
+  const { combination } = steps[index]!
+  const isFirst = combination >= 0 && combination < mostCombinations
+    && (index === 0 || steps[index - 1]!.combination !== combination)
+  return (isFirst ? 2 * combination : 2 * index + 1) * callers.length + action
+}
+
+/** Takes a step again. */
+export const follow = <S extends object>({ callers }: Twin<S>, from: Visit<S>, move: number): State<S> => {
+  const action = move % callers.length
+  const [caller, choice] = [callers[action]!, Math.floor(move / callers.length)]
+  try {
+    if (choice % 2 === 1 && from.action !== action) Object.assign(from, { action, steps: caller.at(from.state) })
+    const state = choice % 2 === 1 ? from.steps![choice >> 1] : caller.stepsBy(from.state, choice / 2)[0]
+    if (state !== undefined) return state
+  } catch (error) {
+    if (!(error instanceof Thrown)) throw error
+  }
+  throw impure(caller.title)
+}
+
 export class Frontier<S extends object> {
-  /** The number of steps to the node that `next` has returned. */
+  /** The number of steps to the latest node. */
   depth = -1
   private readonly twin: Twin<S>
   private readonly tree = new Tree()
-  private node = -1
+  private taken = -1
   private levelStart = 0
   private levelEnd = 0
+  /** In this level: the states that were asked for, and the calls that have made them. */
+  private made = 0
   private calls = 0
   /** The states of one level, from the node `keptStart` on. */
   private kept: Array<State<S> | undefined> = []
@@ -36,13 +68,15 @@ export class Frontier<S extends object> {
   /** The states of the next level, if it will be kept. */
   private coming: Array<State<S>> | undefined = []
   /** The path from a kept state to the latest node. Its nodes increase. */
-  private readonly path: Array<Visit<S>> = []
+  private readonly path: Array<Visit<S> & { readonly node: number }> = []
+  /** The state of the latest node, once `addMove` has needed it. */
+  private latest: Visit<S> | undefined
 
   constructor(twin: Twin<S>) {
     this.twin = twin
   }
 
-  /** Whether `next` has made its state again. */
+  /** Whether the state of the latest node is made again. */
   get isRemade(): boolean {
     return this.keptStart !== this.levelStart
   }
@@ -51,32 +85,41 @@ export class Frontier<S extends object> {
     return this.node + 1 === this.tree.size
   }
 
-  /**
-   * The number by which a step can be taken again. The first outcome of a combination of arguments needs only that one
-   * call, and has an even choice. Any other needs all steps of the action, and has an odd one.
-   */
-  moveOf(action: number, steps: ReadonlyArray<State<S>>, index: number): number {
-    const { combination } = steps[index]!
-    const isFirst = combination >= 0 && combination < mostCombinations
-      && (index === 0 || steps[index - 1]!.combination !== combination)
-    return (isFirst ? 2 * combination : 2 * index + 1) * this.twin.callers.length + action
+  /** The number of nodes that have been added. */
+  get size(): number {
+    return this.tree.size
   }
 
-  /** Adds a step of the state that `next` has returned. Before that, `move` is the index of an initial state. */
+  /** The node that `next` has taken from the queue, or -1. */
+  get node(): number {
+    return this.taken
+  }
+
+  /** Adds a step of the latest node. Before the first one, `move` is the index of an initial state. */
   add(state: State<S>, move: number): void {
     this.tree.add(this.node, move)
     this.coming?.push(state)
   }
 
-  next(): State<S> {
-    if (++this.node === this.levelEnd) this.startLevel()
+  /** Adds a step that another thread has taken. */
+  addMove(move: number): void {
+    this.tree.add(this.node, move)
+    this.coming?.push(follow(this.twin, this.latest ??= { state: this.state() }, move))
+  }
+
+  next(): void {
+    // No state is made from a kept one if the next level is kept too.
+    if (this.taken >= 0 && !this.isRemade && this.coming !== undefined)
+      this.kept[this.taken - this.keptStart] = undefined
+    this.latest = undefined
+    if (++this.taken === this.levelEnd) this.startLevel()
+  }
+
+  /** The state of the latest node. */
+  state(): State<S> {
+    this.made++
     const { kept, keptStart, path } = this
-    if (!this.isRemade) {
-      const state = kept[this.node - keptStart]!
-      // No state is made from this one if the next level is kept too.
-      if (this.coming !== undefined) kept[this.node - keptStart] = undefined
-      return state
-    }
+    if (!this.isRemade) return kept[this.node - keptStart]!
     const missing: Array<readonly [node: number, move: number]> = []
     for (let node = this.node;;) {
       while (path.length > 0 && path.at(-1)!.node > node) path.pop()
@@ -89,11 +132,16 @@ export class Frontier<S extends object> {
       missing.push([node, move])
       node = parent
     }
-    for (const [node, move] of missing.reverse()) path.push({ node, state: this.follow(path.at(-1)!, move) })
+    this.calls += missing.length
+    for (const [node, move] of missing.reverse()) path.push({ node, state: follow(this.twin, path.at(-1)!, move) })
     return path.at(-1)!.state
   }
 
-  /** The path from an initial state to the state that `next` has returned. */
+  pathsTo(nodes: ReadonlyArray<number>, mostMoves: number): Paths | undefined {
+    return this.tree.pathsTo(nodes, mostMoves)
+  }
+
+  /** The path from an initial state to the latest node. */
   pathToLatest(): ReadonlyArray<State<S>> {
     const moves: Array<number> = []
     for (let node = this.node; node >= 0;) {
@@ -103,33 +151,18 @@ export class Frontier<S extends object> {
     }
     if (moves.length === 0) return []
     const states = [this.twin.init[moves.pop()!]!]
-    for (const move of moves.reverse()) states.push(this.follow({ node: -1, state: states.at(-1)! }, move))
+    for (const move of moves.reverse()) states.push(follow(this.twin, { state: states.at(-1)! }, move))
     return states
   }
 
   private startLevel(): void {
-    const isCostly = this.calls > callsPerNode * (this.levelEnd - this.levelStart)
+    const isCostly = this.calls > callsPerNode * this.made
     const wasKept = this.coming !== undefined
     this.depth++
-    this.calls = 0
+    this.made = this.calls = 0
     this.levelStart = this.levelEnd
     this.levelEnd = this.tree.size
     if (this.coming !== undefined) [this.kept, this.keptStart] = [this.coming, this.levelStart]
     this.coming = (isCostly && !wasKept) || this.levelEnd - this.levelStart <= narrowLevel ? [] : undefined
-  }
-
-  private follow(from: Visit<S>, move: number): State<S> {
-    const { callers } = this.twin
-    const action = move % callers.length
-    const [caller, choice] = [callers[action]!, Math.floor(move / callers.length)]
-    this.calls++
-    try {
-      if (choice % 2 === 1 && from.action !== action) Object.assign(from, { action, steps: caller.at(from.state) })
-      const state = choice % 2 === 1 ? from.steps![choice >> 1] : caller.stepsBy(from.state, choice / 2)[0]
-      if (state !== undefined) return state
-    } catch (error) {
-      if (!(error instanceof Thrown)) throw error
-    }
-    throw impure(caller.title)
   }
 }

@@ -1,7 +1,7 @@
 /** The breadth-first search. It keeps a hash of each state, and the step that first led to it. */
 import { Stopped } from "../finding/Budget.ts"
 import type { Counts, Step, Witness } from "../finding/index.ts"
-import { areEqual } from "../twin/Hash.ts"
+import { areEqual, newHash } from "../twin/Hash.ts"
 import type { Hash } from "../twin/Hash.ts"
 import { HashIndex } from "../twin/HashIndex.ts"
 import type { State } from "../twin/index.ts"
@@ -9,9 +9,23 @@ import { impure } from "../twin/UserFunction.ts"
 import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { FingerprintSet } from "./FingerprintSet.ts"
-import { Frontier } from "./Frontier.ts"
+import { Frontier, moveOf } from "./Frontier.ts"
 import { Graph } from "./Graph.ts"
 import type { SearchOptions } from "./method.ts"
+import {
+  countsAt,
+  endAt,
+  generatedAt,
+  hashAt,
+  inside,
+  moveAt,
+  statusAt,
+  stepsAt,
+  stepWords,
+  ThreadsDisagree,
+  unchecked
+} from "./jobs.ts"
+import type { Lookahead } from "./Lookahead.ts"
 import { nothingWithin } from "./violations.ts"
 
 /** Decides which states count as one. Without it, those with equal values do. */
@@ -21,6 +35,16 @@ export interface Identity<S> {
   readonly of: (state: State<S>) => Hash
   /** Gets each new state, with its steps unless they are not followed. */
   readonly visit: (state: State<S>, steps: ReadonlyArray<ReadonlyArray<State<S>>> | undefined) => void
+}
+
+const read = newHash()
+
+/** The next call overwrites the result. */
+const hashIn = (records: Int32Array, at: number): Hash => {
+  read.a = records[at]!
+  read.b = records[at + 1]!
+  read.c = records[at + 2]!
+  return read
 }
 
 export class Search<S extends object> {
@@ -37,14 +61,21 @@ export class Search<S extends object> {
   private readonly identity: Identity<S> | undefined
   private readonly maxDepth: number
   private readonly frontier: Frontier<S>
+  private readonly lookahead: Lookahead<S> | undefined
   private generated = 0
   /** The state that is being expanded, and the step that is being checked. */
   private from: State<S> | undefined
   private to: State<S> | undefined
 
-  constructor(checks: Checks<S>, { fingerprints, maxDepth = Infinity }: SearchOptions, identity?: Identity<S>) {
+  constructor(
+    checks: Checks<S>,
+    { fingerprints, maxDepth = Infinity }: SearchOptions,
+    identity?: Identity<S>,
+    lookahead?: Lookahead<S>
+  ) {
     this.checks = checks
     this.identity = identity
+    this.lookahead = lookahead
     this.maxDepth = maxDepth
     this.seen = fingerprints ? new FingerprintSet() : new HashIndex()
     this.frontier = new Frontier(checks.twin)
@@ -79,16 +110,51 @@ export class Search<S extends object> {
 
   /** Expands up to `count` states, while there are at most `maxStates`. Throws a `Stopped`. */
   advance(count: number, maxStates: number): void {
+    const { frontier, lookahead } = this
+    lookahead?.startIfDue(frontier)
     this.checking(() => {
-      for (let k = 0; k < count && !this.isComplete && this.states <= maxStates; k++) this.expand()
+      for (let k = 0; k < count && !this.isComplete && this.states <= maxStates; k++) {
+        frontier.next()
+        const records = lookahead?.recordsOf(frontier)
+        if (records !== undefined && this.adopt(records, lookahead!.at)) continue
+        const before = this.generated
+        this.expand()
+        lookahead?.noteExpanded(frontier.node)
+        if (records && records[lookahead!.at + generatedAt] !== this.generated - before) throw new ThreadsDisagree()
+      }
     })
   }
 
+  /** Does what `expand` would do, by another thread's record of the node. False if that is not enough. */
+  private adopt(records: Int32Array, at: number): boolean {
+    const { checks: { twin }, frontier, seen } = this
+    const [first, end] = [records[at + stepsAt]!, records[at + endAt]!]
+    if (!seen.has(hashIn(records, at + hashAt))) throw new ThreadsDisagree()
+    if (frontier.depth < this.maxDepth || !this.isCutOff) {
+      for (let step = first; step < end; step += stepWords) {
+        if (records[step + statusAt] === unchecked && !seen.has(hashIn(records, step))) return false
+      }
+    }
+    if (!twin.sample.passOver(records.subarray(at + countsAt, first))) return false
+    this.generated += records[at + generatedAt]!
+    for (let step = first; step < end; step += stepWords) {
+      const status = records[step + statusAt]
+      if (status === unchecked || seen.has(hashIn(records, step))) continue
+      seen.add(hashIn(records, step))
+      if (status === inside) frontier.addMove(records[step + moveAt]!)
+      else this.beyond++
+    }
+    return true
+  }
+
+  /** `Helper.expand` runs the same checks in other threads. */
   private expand(): void {
     const { checks, frontier, identity } = this
-    const from = this.from = frontier.next()
+    const from = this.from = frontier.state()
     this.to = undefined
-    if (frontier.isRemade && !identity?.splits && !this.seen.has(identity?.of(from) ?? from)) throw impure("an action")
+    // A kept state was made again if another thread has found it.
+    const isRemade = frontier.isRemade || this.lookahead?.wasUsed
+    if (isRemade && !identity?.splits && !this.seen.has(identity?.of(from) ?? from)) throw impure("an action")
     const steps = checks.steps(from)
     const splits = identity?.splits === true
     if (splits) identity.visit(from, steps)
@@ -97,7 +163,7 @@ export class Search<S extends object> {
       for (let outcome = 0; outcome < outcomes.length; outcome++) {
         const to = outcomes[outcome]!
         if (splits || !to.isHidden) this.generated++
-        if ((splits || !areEqual(from, to)) && this.reach(to, frontier.moveOf(action, outcomes, outcome)))
+        if ((splits || !areEqual(from, to)) && this.reach(to, moveOf(checks.twin, action, outcomes, outcome)))
           checks.step(from, to)
       }
     }
@@ -118,6 +184,7 @@ export class Search<S extends object> {
       return false
     }
     seen.add(hash)
+    this.lookahead?.reached?.claim(hash, frontier.node)
     checks.state(state, this.addWitness)
     if (checks.isWithin(state)) frontier.add(state, move)
     else {

@@ -31,12 +31,11 @@ export class Symmetry<S extends object> implements Identity<S> {
   private readonly groups: ReadonlyArray<ReadonlyArray<string>>
   private readonly level: Audit
   private readonly renamings: Renamings
-  private classes = 0
   private audits = 0
   /** Whether a member of a class has been left out. */
   private isSampled = false
   /** The renamings that have changed a state. */
-  private readonly effective = new Set<Renaming>()
+  private effective = new Set<Renaming>()
 
   constructor(checks: Checks<S>, groups: ReadonlyArray<ReadonlyArray<string>>, level: Audit) {
     if (checks.leadsTo.length > 0)
@@ -45,6 +44,18 @@ export class Symmetry<S extends object> implements Identity<S> {
     this.groups = groups
     this.level = level
     this.renamings = new Renamings(groups)
+  }
+
+  /** What the audit has learned. The number of audits counts only while it can end the audit of whole classes. */
+  get learned(): readonly [isSampled: boolean, audits: number, effective: ReadonlyArray<boolean>] {
+    const audits = this.isSampled || this.level === "full" ? 0 : this.audits
+    return [this.isSampled, audits, this.renamings.swaps.map((swap) => this.effective.has(swap))]
+  }
+
+  set learned([isSampled, audits, effective]) {
+    this.isSampled = isSampled
+    this.audits = audits
+    this.effective = new Set(this.renamings.swaps.filter((_, k) => effective[k]))
   }
 
   /** After a whole search, a group in which no renaming has changed a state probably has misspelt names. */
@@ -68,11 +79,11 @@ export class Symmetry<S extends object> implements Identity<S> {
 
   /** Throws if a renaming of the state has other steps, or other truth values, than the state itself. */
   visit(state: State<S>, byAction: ReadonlyArray<Steps<S>> | undefined): void {
-    const number = this.classes++
-    if (this.isSampled && this.level === "quick" && number % classesPerQuickAudit !== 0) return
+    // The choices depend on the state alone, so that every thread makes the same.
+    if (this.isSampled && this.level === "quick" && state.b % classesPerQuickAudit !== 0) return
     const steps = byAction && ([] as Steps<S>).concat(...byAction)
     if (!this.isSampled) this.compareClass(state, steps)
-    if (this.isSampled) this.compare(state, steps, this.renamings.shuffle(number))
+    if (this.isSampled) this.compare(state, steps, this.renamings.shuffle(state.a))
   }
 
   private compareClass(first: State<S>, firstSteps: Steps<S> | undefined): void {

@@ -6,6 +6,12 @@ const chunkBytes = 2 ** 16
 /** Reading starts at the first of so many nodes. */
 const nodesPerBlock = 32
 
+/**
+ * The paths to some nodes. Each has the number of nodes that it shares with the path before it, and then the
+ * moves to its other nodes.
+ */
+export type Paths = ReadonlyArray<readonly [shared: number, ...moves: Array<number>]>
+
 export class Tree {
   size = 0
   private readonly chunks: Array<Uint8Array> = []
@@ -43,6 +49,29 @@ export class Tree {
       if (left % 2 === 0) parent += value
     }
     return { parent, move: value }
+  }
+
+  /** The paths to the nodes, unless they have more moves than `most`. */
+  pathsTo(ends: ReadonlyArray<number>, most: number): Paths | undefined {
+    const paths: Array<Paths[number]> = []
+    const path: Array<number> = []
+    let left = most
+    for (const last of ends) {
+      const nodes: Array<number> = []
+      const moves: Array<number> = []
+      for (let node = last;;) {
+        while (path.length > 0 && path.at(-1)! > node) path.pop()
+        if (node < 0 || path.at(-1) === node) break
+        if (left-- === 0) return undefined
+        const { move, parent } = this.edgeTo(node)
+        nodes.push(node)
+        moves.push(move)
+        node = parent
+      }
+      paths.push([path.length, ...moves.reverse()])
+      path.push(...nodes.reverse())
+    }
+    return paths
   }
 
   /** Seven bits in each byte, the lowest first. The highest bit says that more bytes follow. */

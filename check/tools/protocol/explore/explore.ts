@@ -1,5 +1,4 @@
 /** Checks a protocol's properties in its reachable states, without a specification and without Java. */
-import type { Audit } from "../finding/Audit.ts"
 import { checkOptions, Watch, withNotes } from "../finding/index.ts"
 import type { Finding, Limits, Method } from "../finding/index.ts"
 import { waysOn } from "../finding/waysOn.ts"
@@ -12,18 +11,17 @@ import { ProtocolError } from "../values/index.ts"
 import { Checks } from "./Checks.ts"
 import { findingOf } from "./conclusion.ts"
 import { methodOf } from "./method.ts"
-import type { SearchOptions } from "./method.ts"
 import { Search } from "./Search.ts"
 import type { Identity } from "./Search.ts"
-import { Symmetry } from "./Symmetry.ts"
+import { setUp } from "./setUp.ts"
+import type { Settings } from "./setUp.ts"
+import { ThreadsDisagree } from "./jobs.ts"
+import type { Threads } from "./jobs.ts"
+import { alone } from "./alone.ts"
+import { Lookahead } from "./Lookahead.ts"
 import { takeWalks } from "./walks.ts"
 
-export interface ExploreOptions extends SearchOptions, Limits {
-  /** A state in which no action is enabled is a violation (default false). */
-  readonly deadlock?: boolean | undefined
-  /** How many cases the audits of equal states and of symmetry take (default `standard`). */
-  readonly audit?: Audit | undefined
-}
+export interface ExploreOptions extends Settings, Limits {}
 
 /** The shapes of all states may have so many parts, and so many more for each step of the graph of values. */
 const [baseParts, partsPerStep] = [1_000_000, 250]
@@ -54,25 +52,27 @@ const run = async <S extends object>(search: Search<S>, watch: Watch, options: E
 const searching = async <S extends object>(
   protocol: Protocol<S>,
   watch: Watch,
-  options: ExploreOptions
+  options: ExploreOptions,
+  threads?: Threads
 ): Promise<Finding> => {
-  const { audit = "standard", deadlock = false, fingerprints } = options
-  const twin = new Twin(protocol, audit)
-  twin.lookups.isStrict = true
-  const checks = new Checks(protocol, twin, deadlock)
-  if (fingerprints && checks.leadsTo.length > 0) {
-    throw new ProtocolError("leadsTo needs the whole graph, which fingerprints do not keep: remove one of the two")
-  }
-  const symmetry = protocol.symmetry === undefined ? undefined : new Symmetry(checks, protocol.symmetry, audit)
-  const search = new Search(checks, options, symmetry)
-  const found = await run(search, watch, options)
+  const { deadlock = false } = options
+  const setup = setUp(protocol, options)
+  const { checks, checks: { twin }, symmetry } = setup
+  const lookahead = threads && checks.leadsTo.length === 0 ? new Lookahead(setup, threads) : undefined
+  const search = new Search(checks, options, symmetry, lookahead)
+  const found = await run(search, watch, options).catch((error: unknown) => {
+    // A step that another thread has taken may be one that this thread cannot repeat.
+    throw error instanceof ProtocolError && lookahead?.wasUsed ? new ThreadsDisagree() : error
+  })
+  const whyAlone = lookahead === undefined ? threads && "leadsTo needs the whole graph" : lookahead.whyAlone
   const isWhole = search.isComplete && !search.isCutOff && found.behaviour === undefined
-  const finding = { ...found, notes: [...symmetry?.notes(isWhole) ?? [], ...found.notes ?? []] }
+  const finding = alone({ ...found, notes: [...symmetry?.notes(isWhole) ?? [], ...found.notes ?? []] }, whyAlone)
   const classes = new HashIndex()
   const isFirstOfClass = (state: State<S>): boolean =>
     symmetry === undefined || classes.size === classes.numberOf(symmetry.of(state))
   try {
-    return await audited(twin, finding, watch, (state) => isFirstOfClass(state) && checks.isWithin(state))
+    const audit = () => audited(twin, finding, watch, (state) => isFirstOfClass(state) && checks.isWithin(state))
+    return await (lookahead?.audited(finding, watch, audit) ?? audit())
   } catch (error) {
     // Fairness and symmetry are defined on values.
     if (!(error instanceof DependsOnPath) || symmetry !== undefined || checks.leadsTo.length > 0) throw error
@@ -80,28 +80,30 @@ const searching = async <S extends object>(
     const identity = byShape(again, twin.sample.stepCount, error)
     const split = await run(new Search(new Checks(protocol, again, deadlock), options, identity), watch, options)
     const note = `equal states are counted apart where Node can distinguish them, because ${error.message}`
-    return audited(again, withNotes(split, [note]), watch)
+    return audited(again, alone(withNotes(split, [note]), threads && "it counts equal states apart"), watch)
   }
 }
 
 const walking = async <S extends object>(
   protocol: Protocol<S>,
   watch: Watch,
-  options: ExploreOptions
+  options: ExploreOptions,
+  threads?: Threads
 ): Promise<Finding> => {
   const { maxDepth, seed } = methodOf(options)
   const checks = new Checks(protocol, new Twin(protocol), options.deadlock ?? false)
   const finding = await takeWalks(checks, watch, { walks: options.walks!, seed: seed!, maxDepth: maxDepth! })
-  return audited(checks.twin, finding, watch)
+  return audited(checks.twin, alone(finding, threads && "it takes walks"), watch)
 }
 
 /**
- * Except on a walk, a violated invariant or step property comes with a shortest behaviour. Bad input rejects with a
- * ProtocolError.
+ * `explore` with further threads. Only a command has them, because each must load the protocol's file. After a
+ * `ThreadsDisagree`, the command loads the file anew and searches without them.
  */
-export const explore = async <S extends object>(
+export const exploreWith = async <S extends object>(
   protocol: Protocol<S>,
-  options: ExploreOptions = {}
+  options: ExploreOptions,
+  threads: Threads | undefined
 ): Promise<Finding> => {
   const ignored = checkOptions("explore", options)
   const { audit, fingerprints, seed, walks } = options
@@ -111,10 +113,17 @@ export const explore = async <S extends object>(
   if (audit !== undefined && walks !== undefined) throw new ProtocolError("audit applies to a search, and not to walks")
   if (seed !== undefined && walks === undefined) throw new ProtocolError("seed applies only to walks")
   const search = walks === undefined ? searching : walking
-  const { notes: own = [], ...finding } = await search(protocol, new Watch(options), options)
+  const { notes: own = [], ...finding } = await search(protocol, new Watch(options), options, threads)
   const method: Method = finding.method ?? methodOf(options)
   const detail = finding.limit === "memoryMb"
     ? { detail: [...finding.detail ?? [], waysOn(options, Object.keys(protocol.leadsTo ?? {}).length === 0)] }
     : {}
   return withNotes<Finding>({ ...finding, ...detail, method, firstIndex: 0 }, [...ignored, ...own])
 }
+
+/**
+ * Except on a walk, a violated invariant or step property comes with a shortest behaviour. Bad input rejects with a
+ * ProtocolError.
+ */
+export const explore = <S extends object>(protocol: Protocol<S>, options: ExploreOptions = {}): Promise<Finding> =>
+  exploreWith(protocol, options, undefined)

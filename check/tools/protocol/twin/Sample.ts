@@ -46,6 +46,8 @@ export class Sample<S extends object> {
   stepCount = 0
   /** Why equal states must be compared on all paths. */
   doubt: string | undefined
+  /** In a further thread of a search, forms are appended here, and `passOver` compares them in the first one. */
+  formLog: Array<number> | undefined
   private readonly twin: Twin<S>
   private readonly audit: Audit | undefined
   private visits = 0
@@ -88,10 +90,46 @@ export class Sample<S extends object> {
         }
       }
     }
-    if (isSampled) this.add(from, steps)
+    if (isSampled && this.formLog === undefined) this.add(from, steps)
     if (this.orderReaders.length > 0 && this.doubt === undefined) {
       this.compare(this.resultsIn(from, this.orderReaders), from, reversed, this.varies, this.orderReaders)
     }
+  }
+
+  /**
+   * Stands for `visit` in a state that another thread has visited. The record has the number of steps of each action,
+   * and then that thread's `formLog`. False if the state must be visited here: it joins the sample, or shows a variation.
+   */
+  passOver(record: Int32Array): boolean {
+    const { forms, kinds } = this
+    if (this.visits >= this.nextVisit) return false
+    let stepCount = 0
+    for (let action = 0; action < kinds.length; action++) {
+      if (kinds[action]![record[action]! & 7]! < firstOfKind) return false
+      stepCount += record[action]!
+    }
+    for (let at = kinds.length; at < record.length; at += 3) {
+      const slot = record[at]!
+      if (forms[slot] === record[at + 1] && forms[slot + 1] !== record[at + 2]) return false
+      forms[slot] = record[at + 1]!
+      forms[slot + 1] = record[at + 2]!
+    }
+    this.visits++
+    this.stepCount += stepCount
+    return true
+  }
+
+  /** What decides which audits a state gets, for the other threads of a search. */
+  get learned(): readonly [Array<boolean>, Array<boolean>, string | null] {
+    return [this.varies, this.repeats, this.doubt ?? null]
+  }
+
+  set learned([varies, repeats, doubt]) {
+    Object.assign(this.varies, varies)
+    Object.assign(this.repeats, repeats)
+    this.doubt = doubt ?? undefined
+    if (this.audit === "standard" && varies.includes(true))
+      this.orderReaders = this.twin.functions.filter(({ risks }) => risks.mayReadOrder)
   }
 
   /** Throws if a function no longer has the results that it had. Yields after each state. */
@@ -126,7 +164,7 @@ export class Sample<S extends object> {
     if (this.twin.lookups.isStrict) withCheckedSizes(() => this.resultsIn(state))
   }
 
-  private add(state: State<S>, steps: ReadonlyArray<ReadonlyArray<State<S>>>): void {
+  add(state: State<S>, steps: ReadonlyArray<ReadonlyArray<State<S>>>): void {
     const { twin, twin: { callers, lookups, observers } } = this
     twin.refuseChanges(state)
     lookups.isAudit = true
@@ -168,6 +206,7 @@ export class Sample<S extends object> {
     if (value.hasLooseKeys) this.repeats[place] ||= hasDuplicates(value)
     if (value.isFixed || this.varies[place]) return
     const slot = 2 * (value.a + place & recentValues - 1)
+    if (this.formLog !== undefined) return void this.formLog.push(slot, value.b, value.form)
     if (forms[slot] === value.b && forms[slot + 1] !== value.form) {
       this.varies[place] = true
       for (const kinds of this.kinds) kinds.fill(0)
