@@ -18,6 +18,8 @@ const [jobsPerThread, ownJobs] = [3, 8]
 /** A job that needs more calls than this for each node, only to make its states, is not worth sending. */
 const movesPerNode = 24
 
+const unused = "no result of another thread could be used"
+
 interface Sent {
   readonly first: number
   readonly end: number
@@ -85,7 +87,11 @@ export class Lookahead<S extends object> {
     const { sent } = this
     const node = frontier.node
     if (node >= this.nextLook) this.look(frontier)
-    while (sent.length > 0 && sent[0]!.end <= node) if (this.hasFailed(sent.shift()!)) throw new ThreadsDisagree()
+    while (sent.length > 0 && sent[0]!.end <= node) {
+      const passed = sent.shift()!
+      if (this.hasFailed(passed)) throw new ThreadsDisagree()
+      if (passed.report !== undefined) this.obstacle = unused
+    }
     const job = sent[0]
     const records = job?.report?.records
     if (records === undefined || node < job!.first || job!.report!.learned !== this.learnedNow()) return undefined
@@ -127,7 +133,7 @@ export class Lookahead<S extends object> {
       for (let report; jobs.length > 0 && (report = thread.receive());) {
         const job = jobs.shift()!
         job.report = report
-        if (job.end <= frontier.node) this.obstacle = "the other threads were too slow"
+        if (job.end <= frontier.node) this.obstacle = unused
       }
       while (jobs.length < jobsPerThread && this.offer(frontier, thread, jobs));
     }

@@ -16,7 +16,7 @@ const placesOf = <S extends object>(
     place(twin.lookups, "hasLooseKeys"),
     place(twin.sample, "learned"),
     ...twin.functions.map((user) => place(user, "assumedLookup")),
-    ...twin.callers.map((caller) => place(caller, "wasEnabled", "returnedUndefined")),
+    ...twin.callers.map((caller) => place(caller, "wasEnabled", "hasChangedState", "returnedUndefined")),
     ...symmetry === undefined ? [] : [place(symmetry, "learned")]
   ]
 }

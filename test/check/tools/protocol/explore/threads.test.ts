@@ -76,7 +76,18 @@ describe.each([[[2]], [[1, 3, 40]]])("with helpers that lag by %j, the finding i
     ["a goal that is never true", () => fan({ sometimes: { Never: (s) => s.n < 0 } }), {}, "violated"],
     ["within", () => fan({ within: (s) => s.n < rare + width }), {}, "holds"],
     ["an action that is enabled once", () => fan({ actions: { Once: (s) => s.n === rare && { n: 1 } } }), {}, "holds"],
-    ["a result undefined", () => fan({ actions: { Odd: (s) => s.n === rare ? undefined : { n: s.n } } }), {}, "holds"]
+    [
+      "an action that changes one state",
+      () => fan({ actions: { Once: (s) => ({ n: s.n === rare ? 1 : s.n }) } }),
+      {},
+      "holds"
+    ],
+    [
+      "a result undefined",
+      () => fan({ actions: { Odd: (s) => s.n === rare ? undefined : s.n === 1 && { n: 2 } } }),
+      {},
+      "holds"
+    ]
   ])("%s", async (_, load, options, verdict) => {
     const finding = await withHelpers(load, options, lags)
     expect(finding).toEqual(await explore(load(false), options))
@@ -98,6 +109,27 @@ test("the audit of order compares a form from a helper with one from the search"
     })
   const { verdict, behaviour } = await withHelpers(load)
   expect([verdict, behaviour?.at(-1)?.state]).toMatchObject(["violated", { n: -3 }])
+})
+
+describe("a helper tries the opposite of a state", () => {
+  const leader = { role: "leader" }
+  // Only the second path to the rare state has a form that differs, and the search merges it with the first.
+  const twice = (first: unknown, second: () => unknown, isOdd: (value: any) => boolean): any => ({
+    init: [{ n: 0, value: first }],
+    actions: {
+      Fan: each((s: any) => s.n === 0 ? leaves : [], (_, n) => [{ n, value: first }, { n, value: second() }]),
+      Back: (s) => s.n > 0 && { n: 0 },
+      Stay: each([...Array(300).keys()], () => ({}))
+    },
+    everyStep: { Even: (s) => s.n !== rare || !isOdd(s.value) }
+  })
+
+  test.each<[string, Load]>([
+    ["in another order", () => twice(new Set([1, 2]), () => new Set([2, 1]), ([first]) => first === 2)],
+    ["with a copy of a constant", () => twice(leader, () => ({ ...leader }), (value) => value !== leader)]
+  ])("%s", async (_, load) => {
+    expect(await withHelpers(load)).toMatchObject({ verdict: "violated", property: "Even" })
+  })
 })
 
 test("a helper's audit of symmetry tries the renaming that one thread tries", async () => {
@@ -169,7 +201,7 @@ describe("a search that uses no helper says why", () => {
   })
 
   test("every report comes late", async () => {
-    expect(await lastNote(withHelpers(() => fan(), {}, [45]))).toMatch(/were too slow$/)
+    expect(await lastNote(withHelpers(() => fan(), {}, [45]))).toMatch(/could be used$/)
   })
 
   test("a thread has ended", async () => {
