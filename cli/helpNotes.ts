@@ -85,8 +85,8 @@ docs/check/models.md.`,
 
   explore: `
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
-Java. The search has one thread, and knows a state by a 96-bit hash; docs/check/protocol-rules.md
-has its assumptions. --liveness applies only to Lockstep's models.
+Java. The search knows a state by a 96-bit hash; docs/check/protocol-rules.md has its assumptions.
+--liveness applies only to Lockstep's models.
 ${modelCheck}`,
 
   tlc: `

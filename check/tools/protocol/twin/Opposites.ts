@@ -54,6 +54,7 @@ export class Opposites<S> {
   private readonly made = new Set<number>()
   /** The constants of which a step has made a copy. */
   private readonly copied = new Map<number, Snapshot>()
+  private changesOfCopied = 0
 
   constructor(init: ReadonlyArray<State<S>>) {
     this.varies = init[0]!.parts.map(() => 0)
@@ -65,19 +66,36 @@ export class Opposites<S> {
     return this.copied.size > 0 || this.varies.some(Boolean)
   }
 
-  /** Gets each new value of a variable. True if it is the first to show that an order varies. */
-  noteForm({ a, b, isFixed, keyOrder, setOrder }: Snapshot, place: number): boolean {
+  /** For the other threads of a search. Constants cannot be set: each thread finds its own, in the same states. */
+  get learned(): readonly [varies: ReadonlyArray<number>, changesOfCopied: number] {
+    return [this.varies, this.changesOfCopied]
+  }
+
+  set learned([varies]) {
+    Object.assign(this.varies, varies)
+  }
+
+  /** Gets each new value of a variable. True if it is the first to show that an order varies. A `log` only records it. */
+  noteForm({ a, b, isFixed, keyOrder, setOrder }: Snapshot, place: number, log?: Array<number>): boolean {
     if (isFixed) return false
-    const { forms, varies } = this
-    const known = varies[place]!
     const slot = 3 * (a + place & recentValues - 1)
-    if (forms[slot] === b) {
-      varies[place] = known | (forms[slot + 1] === setOrder ? 0 : inSets) | (forms[slot + 2] === keyOrder ? 0 : inKeys)
+    if (log !== undefined) {
+      log.push(place, slot, b, setOrder, keyOrder)
+      return false
     }
-    forms[slot] = b
-    forms[slot + 1] = setOrder
-    forms[slot + 2] = keyOrder
-    return varies[place] !== known
+    const found = this.newVariation(place, slot, b, setOrder, keyOrder)
+    this.varies[place]! |= found
+    this.remember(slot, b, setOrder, keyOrder)
+    return found !== 0
+  }
+
+  /** Notes the forms in another thread's log. False at the first one for which `noteForm` would be true. */
+  replayForms(log: Int32Array, start: number): boolean {
+    for (let at = start; at < log.length; at += 5) {
+      if (this.newVariation(log[at]!, log[at + 1]!, log[at + 2]!, log[at + 3]!, log[at + 4]!) !== 0) return false
+      this.remember(log[at + 1]!, log[at + 2]!, log[at + 3]!, log[at + 4]!)
+    }
+    return true
   }
 
   /** Gets the steps of two equal calls. An object that both return, and that is no part of their state, is a constant. */
@@ -88,7 +106,10 @@ export class Opposites<S> {
     for (const [object, part] of objectsIn(partsOf(steps), given)) {
       if (repeated.has(object)) constants.set(part.a, part)
       else made.add(part.a)
-      if (made.has(part.a) && constants.has(part.a)) copied.set(part.a, constants.get(part.a)!)
+      const constant = made.has(part.a) ? constants.get(part.a) : undefined
+      if (constant === undefined) continue
+      if (copied.get(part.a)?.value !== constant.value) this.changesOfCopied++
+      copied.set(part.a, constant)
     }
   }
 
@@ -97,6 +118,19 @@ export class Opposites<S> {
     const used: Array<Snapshot> = []
     const parts = state.parts.map((part, place) => this.opposite(part, this.varies[place]!, used))
     return areSame(parts, state.parts) ? undefined : state.variables.stateOf(parts)
+  }
+
+  private newVariation(place: number, slot: number, word: number, setOrder: number, keyOrder: number): number {
+    const { forms, varies } = this
+    if (forms[slot] !== word) return 0
+    return ((forms[slot + 1] === setOrder ? 0 : inSets) | (forms[slot + 2] === keyOrder ? 0 : inKeys)) & ~varies[place]!
+  }
+
+  private remember(slot: number, word: number, setOrder: number, keyOrder: number): void {
+    const { forms } = this
+    forms[slot] = word
+    forms[slot + 1] = setOrder
+    forms[slot + 2] = keyOrder
   }
 
   /**

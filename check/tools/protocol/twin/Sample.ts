@@ -48,6 +48,8 @@ export class Sample<S extends object> {
   stepCount = 0
   /** Why equal states must be compared on all paths. */
   doubt: string | undefined
+  /** In a further thread of a search, forms are appended here, and `passOver` compares them in the first thread. */
+  formLog: Array<number> | undefined
   private readonly twin: Twin<S>
   private readonly audit: Audit | undefined
   private visits = 0
@@ -73,6 +75,17 @@ export class Sample<S extends object> {
     return this.audit === "quick" && this.opposites.exist
   }
 
+  /** What decides which audits a state gets, for the other threads of a search. */
+  get learned(): readonly [Opposites<S>["learned"], ReadonlyArray<boolean>, string | null] {
+    return [this.opposites.learned, this.repeats, this.doubt ?? null]
+  }
+
+  set learned([opposites, repeats, doubt]) {
+    this.opposites.learned = opposites
+    Object.assign(this.repeats, repeats)
+    this.doubt = doubt ?? undefined
+  }
+
   /** Must be called for each expanded state, with the steps of each action. */
   visit(from: State<S>, steps: StepsByAction<S>): void {
     let isSampled = this.visits++ >= this.nextVisit
@@ -88,8 +101,26 @@ export class Sample<S extends object> {
         }
       }
     }
-    if (isSampled) this.add(from, steps)
+    if (isSampled && this.formLog === undefined) this.add(from, steps)
     this.tryOpposite(from, steps)
+  }
+
+  /**
+   * Stands for `visit` in a state that another thread has visited. The record has the number of steps of each action,
+   * and then that thread's `formLog`. False if `visit` is needed: the state joins the sample, or shows a new variation.
+   */
+  passOver(record: Int32Array): boolean {
+    const { kinds } = this
+    if (this.visits >= this.nextVisit) return false
+    let stepCount = 0
+    for (let action = 0; action < kinds.length; action++) {
+      if (kinds[action]![record[action]! & 7]! < firstOfKind) return false
+      stepCount += record[action]!
+    }
+    if (!this.opposites.replayForms(record, kinds.length)) return false
+    this.visits++
+    this.stepCount += stepCount
+    return true
   }
 
   /** Without steps, as for a state outside `within`, only the predicates of states are called. */
@@ -134,7 +165,8 @@ export class Sample<S extends object> {
     if (this.twin.lookups.isStrict) withCheckedSizes(() => this.resultsIn(state))
   }
 
-  private add(state: State<S>, steps: StepsByAction<S>): void {
+  /** Adds a state to the sample. A further thread gets the states that the first one has added. */
+  add(state: State<S>, steps: StepsByAction<S>): void {
     const { twin, twin: { callers, lookups, observers } } = this
     twin.refuseChanges(state)
     lookups.isAudit = true
@@ -197,6 +229,6 @@ export class Sample<S extends object> {
   private noteForm(value: Snapshot, place: number): void {
     if (value.hasLooseKeys) this.twin.lookups.hasLooseKeys = true
     if (value.hasLooseKeys) this.repeats[place] ||= hasDuplicates(value)
-    if (this.opposites.noteForm(value, place)) this.kinds.forEach((kinds) => kinds.fill(0))
+    if (this.opposites.noteForm(value, place, this.formLog)) this.kinds.forEach((kinds) => kinds.fill(0))
   }
 }
