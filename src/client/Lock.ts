@@ -42,11 +42,16 @@ import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
 /** Another client has acquired the lock since, or an ephemeral lock has ended. The write had no effect, and never will. */
-export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: string; readonly token: number }> {
+export class LockLost extends Data.TaggedError("LockLost")<{ readonly lock: string; readonly token: number }> {
   override readonly message = isEphemeral(this.token)
-    ? `not done: the lock ${this.name} is no longer held with token ${this.token}`
-    : `not done: another client has taken the lock ${this.name} since token ${this.token}`
+    ? `not done: the lock ${this.lock} is no longer held with token ${this.token}`
+    : `not done: another client has taken the lock ${this.lock} since token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
+
+  /** The lock's `name` becomes the field `lock`, because an error's `name` is that of its class. */
+  constructor({ name, token }: { readonly name: string; readonly token: number }) {
+    super({ lock: name, token })
+  }
 }
 
 export interface LockOptions {

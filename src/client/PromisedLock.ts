@@ -4,6 +4,7 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import type { Said } from "../kv/Map.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
+import { expectTexts } from "./expectTexts.ts"
 import { lock } from "./Lock.ts"
 import type { LockLost, LockOptions } from "./Lock.ts"
 
@@ -15,7 +16,7 @@ export interface Lock {
   readonly token: number
   /**
    * The signal aborts when the lock was not renewed in time, as far as this client can tell, or another client holds
-   * it.
+   * it. It also aborts when the client is closed before `release`.
    */
   readonly lost: AbortSignal
   /** Writes a value. The promise rejects with `LockLost` if another client has acquired the lock since. */
@@ -26,32 +27,45 @@ export interface Lock {
   readonly release: () => Promise<void>
 }
 
-/** The client's way to run an effect. The promise rejects when the client is closed. */
-export type Run = <A>(effect: Effect.Effect<A, ClerkError | LockLost>) => Promise<A>
+/** What a lock uses of its client. */
+export interface LockingClient {
+  readonly clerk: Clerk
+  readonly scope: Scope.Scope
+  /** Aborted when the client begins to close. */
+  readonly closing: AbortSignal
+  /** The promise rejects when the client is closed, or the signal is aborted. */
+  readonly run: <A>(effect: Effect.Effect<A, ClerkError | LockLost>, signal?: AbortSignal) => Promise<A>
+}
 
-/** Acquires a lock for a caller that uses promises. `scope` is the client's scope. */
+/** Acquires a lock for a caller that uses promises. `signal` ends only the wait for the lock. */
 export const promisedLock = async (
-  clerk: Clerk,
-  scope: Scope.Scope,
-  run: Run,
+  { clerk, closing, run, scope }: LockingClient,
   name: string,
-  options?: LockOptions
+  { signal, ...options }: LockOptions & { readonly signal?: AbortSignal | undefined } = {}
 ): Promise<Lock> => {
   const lockScope = Scope.forkUnsafe(scope)
-  const release = () => Effect.runPromise(Scope.close(lockScope, Exit.void))
+  const lost = new AbortController()
+  // The holder must hear of `close` before the lock is released, so this does not wait for a finalizer of the scope.
+  const lose = (): void => lost.abort()
+  closing.addEventListener("abort", lose)
+  const release = (): Promise<void> => {
+    closing.removeEventListener("abort", lose)
+    return Effect.runPromise(Scope.close(lockScope, Exit.void))
+  }
   try {
-    const lost = new AbortController()
-    const watched = Effect.tap(
-      lock(clerk, name, options),
-      (held) => Effect.forkScoped(Effect.map(held.lost, () => lost.abort()))
-    )
-    const held = await run(Scope.provide(watched, lockScope))
+    const watched = Effect.tap(lock(clerk, name, options), (held) => Effect.forkScoped(Effect.map(held.lost, lose)))
+    const held = await run(Scope.provide(watched, lockScope), signal)
+    const swap: Lock["swap"] = async (from, to) => {
+      const operation = { op: "swap", from: [...from], to: [...to] } as const
+      expectTexts(operation)
+      return await run(held.swap(operation.from, operation.to))
+    }
     return {
       name,
       token: held.token,
       lost: lost.signal,
-      put: (key, value) => run(held.put(key, value)),
-      swap: (from, to) => run(held.swap(from, to)),
+      put: async (key, value) => void await swap([], [[key, value]]),
+      swap,
       release
     }
   } catch (error) {

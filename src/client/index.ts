@@ -27,11 +27,13 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
+import { setMaxListeners } from "node:events"
 import type { Operation, Said } from "../kv/Map.ts"
 import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import { makeClerk, OutcomeUnknown, Unavailable } from "./Clerk.ts"
 import type { ClerkError, ClerkOptions, ReadOptions } from "./Clerk.ts"
+import { expectTexts } from "./expectTexts.ts"
 import type { LockLost, LockOptions } from "./Lock.ts"
 import type { WatchUpdate } from "./PrefixView.ts"
 import { prefixWatches } from "./PrefixWatch.ts"
@@ -83,20 +85,14 @@ export interface Client {
   readonly put: (key: string, value: string, options?: PutOptions) => Promise<void>
   /** To an absent key it is a `put`. */
   readonly append: (key: string, value: string, options?: CallOptions) => Promise<void>
-  /** Puts `to` if the value is `from` (null: if the key is absent); whether it was. */
+  /** Puts `to` if the value is `from` (null: if the key is absent); whether it was. A written key loses its TTL. */
   readonly cas: (key: string, from: string | null, to: string, options?: CallOptions) => Promise<boolean>
   /** Whether the key was there. */
   readonly delete: (key: string, options?: CallOptions) => Promise<boolean>
-  /** A `cas` of several keys at one moment: if all have the values of `from`, they get those of `to`; null: absent. Whether they had. */
+  /** A `cas` of several keys at one moment: if all have the values of `from`, they get those of `to`; null: absent. Whether they had. A written key loses its TTL. */
   readonly swap: (from: Iterable<Said>, to: Iterable<Said>, options?: CallOptions) => Promise<boolean>
   /** Takes the lock as soon as it is free, and keeps it until it is released. Rejected with `Unavailable` if somebody else has it all the time. */
-  readonly lock: (name: string, options?: LockOptions) => Promise<Lock>
-  /** Ends the connections. Commands under way are rejected. */
-  readonly close: () => Promise<void>
-}
-
-/** What `connect` returns. */
-export interface WatchingClient extends Client {
+  readonly lock: (name: string, options?: LockOptions & CallOptions) => Promise<Lock>
   /** The keys that begin with `prefix`, sorted, with their values. The read of each shard is linearizable. */
   readonly list: (prefix: string, options?: CallOptions) => Promise<Map<string, string>>
   /**
@@ -104,10 +100,15 @@ export interface WatchingClient extends Client {
    * reconnects until the loop is left, `signal` aborts or the client is closed. A slow consumer gets merged changes.
    */
   readonly watch: (prefix: string, options?: WatchOptions & CallOptions) => AsyncIterableIterator<WatchUpdate>
+  /** Ends the connections. Commands under way are rejected. */
+  readonly close: () => Promise<void>
 }
 
+/** Another name of `Client`. */
+export interface WatchingClient extends Client {}
+
 /** Connections are made when they are needed. Throws without an address, or if one isn't any. */
-export const connect = ({ certificates, cluster, servers, ...options }: ConnectOptions): WatchingClient => {
+export const connect = ({ certificates, cluster, servers, ...options }: ConnectOptions): Client => {
   if (servers.length === 0) throw new TypeError("no servers")
   if (cluster !== undefined && typeof cluster !== "string") throw new TypeError("cluster: expected the name of the cluster")
   const addresses = new Map(servers.map((text) => [text, addressIn(text)]))
@@ -119,6 +120,8 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
     )
   )
   const closing = new AbortController()
+  // Each held lock listens.
+  setMaxListeners(0, closing.signal)
 
   const execute = (operation: Operation, options?: CallOptions) => run(operation, clerk.execute(operation), options)
 
@@ -148,18 +151,16 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
       if (closing.signal.aborted) throw new Unavailable({ operation, reason: "the client is closed" })
       return promisedWatch(watches.open(prefix, { onStatus }), signal === undefined ? [closing.signal] : [closing.signal, signal])
     },
-    lock: (name, options) => promisedLock(clerk, scope, (effect) => run({ op: "get", key: name }, effect), name, options),
+    lock: async (name, options) => {
+      const operation = { op: "get", key: name } as const
+      expectTexts(operation, "lock")
+      return promisedLock({ clerk, scope, closing: closing.signal, run: (effect, signal) => run(operation, effect, { signal }) }, name, options)
+    },
     close: () => {
       closing.abort()
       return Effect.runPromise(Scope.close(scope, Exit.void))
     }
   }
-}
-
-/** For callers whom no compiler tells. */
-const expectTexts = (operation: Operation): void => {
-  const texts: ReadonlyArray<unknown> = operation.op === "swap" ? [...operation.from, ...operation.to].flat() : Object.values(operation)
-  if (texts.includes(undefined)) throw new TypeError(`${operation.op}: a key or value is undefined`)
 }
 
 const checkedPrefix = (prefix: string): string => {

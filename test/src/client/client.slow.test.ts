@@ -4,8 +4,8 @@ import { spawn } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
-import { connect, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
-import { tableOf } from "../../../src/kv/Table.ts"
+import { connect, LockLost, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
+import { tableOf, walk } from "../../../src/kv/Table.ts"
 import { until } from "../../../check/tools/support/until.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
 import { RespCluster } from "./RespCluster.ts"
@@ -72,7 +72,60 @@ describe("lockstep/client and lockstep/clerk", () => {
     await expect(client.put("k", none)).rejects.toThrow("put: a key or value is undefined")
     await expect(client.get(none)).rejects.toThrow("get: a key or value is undefined")
     await expect(client.swap([["k", none]], [])).rejects.toThrow("swap: a key or value is undefined")
+    const [five, nothing] = [5, null] as unknown as [string, string]
+    await expect(client.put("k", five)).rejects.toThrow(new TypeError("put: a key or value is of type number: expected a string"))
+    await expect(client.put("k", five, { ttl: 1 })).rejects.toThrow("put: a key or value is of type number")
+    await expect(client.put("k", nothing)).rejects.toThrow("put: a key or value is null: expected a string")
+    await expect(client.cas("k", five, "v")).rejects.toThrow("cas: a key or value is of type number")
+    await expect(client.swap([[nothing, "v"]], [])).rejects.toThrow("swap: a key or value is null")
+    await expect(client.lock(five)).rejects.toThrow("lock: a key or value is of type number")
     expect(cluster.asked).toEqual([])
+    const lock = await client.lock("report")
+    await expect(lock.put("k", five)).rejects.toThrow("swap: a key or value is of type number")
+    await client.put("k", Buffer.from("bytes") as unknown as string)
+    expect(await client.get("k")).toBe("bytes")
+    await client.close()
+  })
+
+  test("a signal ends the wait for a lock, and has no effect on a lock that is held", async () => {
+    const client = connect({ servers: addresses() })
+    const [first, second] = [new AbortController(), new AbortController()]
+    const held = await client.lock("report", { signal: first.signal, lease: 600_000 })
+    const before = cluster.asked.length
+    const waiting = client.lock("report", { signal: second.signal, patience: 1e9 })
+    await until("the second caller to poll", () => cluster.asked.length > before)
+    first.abort()
+    second.abort()
+    await expect(waiting).rejects.toThrow("given up by its caller")
+    await held.put("k", "v")
+    expect([held.lost.aborted, await client.get("report")]).toEqual([false, `${held.token}`])
+    await client.close()
+  })
+
+  test("close tells the holder that its lock is lost, unless the holder has released it", async () => {
+    const client = connect({ servers: addresses() })
+    const [held, released] = [await client.lock("a", { lease: 600_000 }), await client.lock("b", { lease: 600_000 })]
+    await released.release()
+    const closed = client.close()
+    expect([held.lost.aborted, released.lost.aborted]).toEqual([true, false])
+    await closed
+  })
+
+  test("LockLost has the name of its class, and the lock's name in lock", () => {
+    const error = new LockLost({ name: "report", token: 7 })
+    expect([error.name, error.lock, error.token]).toEqual(["LockLost", "report", 7])
+    expect(String(error)).toBe("LockLost: not done: another client has taken the lock report since token 7")
+  })
+
+  test("put, cas and swap clear the TTL of a key that they write, and append keeps it", async () => {
+    const client = connect({ servers: addresses() })
+    for (const key of ["put", "cas", "failed", "swap", "append"]) await client.put(key, "a", { ttl: 600_000 })
+    await client.put("put", "b")
+    await client.cas("cas", "a", "b")
+    await client.cas("failed", "other", "b")
+    await client.swap([], [["swap", "b"]])
+    await client.append("append", "b")
+    expect(Array.from(walk(cluster.kv.ends!), ([key]) => key).sort()).toEqual(["append", "failed"])
     await client.close()
   })
 
