@@ -2,20 +2,21 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
-import { Voters } from "../../raft/Server.ts"
+import { Members, Voters } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import { replicaProblems } from "../../shell/monitoring/Health.ts"
 import type { Problem } from "../../shell/monitoring/Health.ts"
 import { changesOf } from "../../shell/admin/MembersHttp.ts"
 import type { Answered, Changing } from "../../shell/admin/MembersHttp.ts"
-import { nextStep } from "../../shell/admin/MembershipPlan.ts"
+import { meant, nextStep, successorOf } from "../../shell/admin/MembershipPlan.ts"
 import type { Aim } from "../../shell/admin/MembershipPlan.ts"
 import type { ReplicaStatus } from "../../shell/replica/Replicated.ts"
-import { isServerId, placeOf, placeText } from "../../wire/ServerAddresses.ts"
+import { diskOf, isServerId, placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { Hosted } from "../machine/Hosted.ts"
 import { OutcomeUnknown } from "./errors.ts"
 import type { Stopped } from "./errors.ts"
+import type { Probe } from "./probing.ts"
 import type { View } from "./View.ts"
 
 /** Only the leader makes this change. Repeat the call at `leader`, or later if that is `null`. */
@@ -67,6 +68,8 @@ export interface Administration {
   readonly promoteMember: (id: ServerId, options?: ChangeOptions) => Effect.Effect<void, ChangeError>
   /** At the leader: removes the server if it is a member. A removed server stops. */
   readonly removeMember: (id: ServerId, options?: ChangeOptions) => Effect.Effect<void, ChangeError>
+  /** At the leader: admits a member that was restarted with an empty directory, under a new id such as `s3.2`. */
+  readonly replaceMember: (id: ServerId, options?: ChangeOptions) => Effect.Effect<void, ChangeError>
   /** At the leader: lets this voter lead or, by default, any voter that has the whole log. */
   readonly transferLeadership: (to?: ServerId) => Effect.Effect<void, ChangeError>
 }
@@ -74,6 +77,8 @@ export interface Administration {
 export interface Administered extends Changing {
   /** The addresses in the option `cluster`. Absent: the server runs alone. */
   readonly addresses?: ClusterFile["addresses"] | undefined
+  /** Whether this peer has last introduced itself with another disk than the recorded one. */
+  readonly hasOtherDisk?: (id: ServerId) => boolean
 }
 
 /** The pause between two looks at a change that has to wait. */
@@ -99,7 +104,8 @@ const nodeStatus = (status: ReplicaStatus, version: number): NodeStatus => {
 export const administering = (
   replica: Administered,
   view: View<Hosted<unknown>>,
-  timeoutMs: number
+  timeoutMs: number,
+  responds: Probe
 ): Administration => {
   const { members, transfer } = changesOf(replica.addresses ?? new Map(), replica, false)
   /** A request lists all members, so concurrent ones could undo each other. */
@@ -110,13 +116,50 @@ export const administering = (
     return status.role === "leader" ? Effect.succeed(status) : Effect.fail(new NotLeader({ leader: status.leader }))
   })
 
-  const change = Effect.fnUntraced(function*(id: ServerId, aim: Aim, { force = false }: ChangeOptions = {}) {
+  const healthOf = Effect.fnUntraced(function*(member: ServerId, { id }: ReplicaStatus) {
+    if (member === id || (yield* responds(member))) return "responds"
+    return replica.hasOtherDisk?.(member) === true ? "has another disk" : "is silent"
+  })
+  /** The ids of a server in the configuration, oldest disk first. There are two while it is being replaced. */
+  const disksOf = (id: ServerId, { configuration }: ReplicaStatus): ReadonlyArray<ServerId> =>
+    meant(serverNameOf(id), Members(configuration)).toSorted((a, b) => diskOf(a) - diskOf(b))
+
+  const addition = Effect.fnUntraced(function*(aim: Aim & { readonly type: "add" }) {
+    const status = yield* leading
+    const member = disksOf(aim.id, status).at(-1)
+    if (member === undefined || (yield* healthOf(member, status)) !== "has another disk") return aim
+    return yield* refuse(`${member} is already a member, with another disk: if that one is lost, call replaceMember`)
+  })
+
+  const replacement = Effect.fnUntraced(function*(id: ServerId, force: boolean): Effect.fn.Return<Aim, ChangeError> {
+    const status = yield* leading
+    const disks = disksOf(id, status)
+    const latest = disks.at(-1)
+    if (latest === undefined) return yield* refuse(`${id} is not a member`)
+    const first = replica.addresses?.get(serverNameOf(id))
+    const place = status.configuration.places?.[latest] ?? (first && placeText(first))
+    if (place === undefined) return yield* refuse(`the address of ${id} is unknown`)
+    // The plan for the latest disk resumes a replacement, or is complete already.
+    const resumed: Aim = { type: "replace", by: latest, place }
+    if (disks.length > 1 && id !== latest) return resumed
+    const health = yield* healthOf(latest, status)
+    if (health === "responds") return resumed
+    if (health === "has another disk" || force) return { type: "replace", by: successorOf(disks), place }
+    return yield* refuse(`${latest} does not respond: start it with an empty data directory, or pass force`)
+  })
+
+  const change = Effect.fnUntraced(function*(
+    id: ServerId,
+    findAim: () => Effect.Effect<Aim, ChangeError>,
+    { force = false }: ChangeOptions = {}
+  ) {
     if (typeof id !== "string" || !isServerId(id)) return yield* refuse(`${id}: expected an id like s1`)
     if (replica.addresses === undefined) return yield* refuse("the server was started without the option cluster")
     /** The requests that the leader has taken, or may have. */
     let taken = 0
     let awaited = "an earlier change is complete"
     const steps = Effect.gen(function*() {
+      const aim = yield* findAim()
       for (;;) {
         const status = yield* leading
         const { configuration: from } = status
@@ -151,10 +194,11 @@ export const administering = (
     addMember: (id, member) => {
       const place = placeOf(JSON.stringify({ peers: member?.peers, http: member?.http }))
       if (place === undefined) return refuse(`the addresses of ${id}: expected HOST:PORT`)
-      return change(id, { type: "add", id, place: placeText(place), learner: member.learner === true })
+      return change(id, () => addition({ type: "add", id, place: placeText(place), learner: member.learner === true }))
     },
-    promoteMember: (id, options) => change(id, { type: "promote", ids: [id] }, options),
-    removeMember: (id, options) => change(id, { type: "remove", ids: [id] }, options),
+    promoteMember: (id, options) => change(id, () => Effect.succeed({ type: "promote", ids: [id] }), options),
+    removeMember: (id, options) => change(id, () => Effect.succeed({ type: "remove", ids: [id] }), options),
+    replaceMember: (id, options) => change(id, () => replacement(id, options?.force === true), options),
     transferLeadership: (to) =>
       leading.pipe(Effect.andThen(Effect.raceFirst(transfer(to), stopped)), Effect.flatMap(outcomeOf))
   }

@@ -18,6 +18,7 @@ import { administering } from "./administering.ts"
 import type { Administered, Administration } from "./administering.ts"
 import { askLeader } from "./askLeader.ts"
 import { draining } from "./draining.ts"
+import { probing } from "./probing.ts"
 import { leadershipOf, readWithin, statesOf } from "./reading.ts"
 import type { Leadership, ReadContext, StateAt } from "./reading.ts"
 import { submitting } from "./submitting.ts"
@@ -75,7 +76,7 @@ export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
   const timeoutMs = timeoutOf(options)
   const view = yield* watch(replica)
   const submit = yield* submitting(machine, { ask: yield* askLeader(replica, mail, view), view, timeoutMs })
-  const admin = administering(replica, view, timeoutMs)
+  const admin = administering(replica, view, timeoutMs, probing(mail))
   const track = yield* draining(replica, view, drainTimeoutOf(options))
   const span = { attributes: { machine: machine.name }, captureStackTrace: false }
   const traced = <A, E>(name: string, call: Effect.Effect<A, E>) =>
@@ -99,6 +100,7 @@ export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
     addMember: (id, member) => track(admin.addMember(id, member)),
     promoteMember: (id, how) => track(admin.promoteMember(id, how)),
     removeMember: (id, how) => track(admin.removeMember(id, how)),
+    replaceMember: (id, how) => track(admin.replaceMember(id, how)),
     transferLeadership: (to) => track(admin.transferLeadership(to)),
     states: Stream.map(statesOf(replica, view), ({ index, state }) => ({ state: ownState(machine, state), index })),
     canDeletePrevious: Effect.raceFirst(Effect.as(view.ended, false), replica.canDeletePrevious),

@@ -58,6 +58,12 @@ export interface Node<State, Command, Result> extends AsyncDisposable {
   readonly promoteMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
   /** At the leader: removes the server if it is a member. A removed server stops. */
   readonly removeMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
+  /**
+   * At the leader: admits a member that was restarted with an empty directory, under a new id such as `s3.2`.
+   *
+   * The call changes nothing if the member runs with its recorded disk, and a repeated call resumes the change.
+   */
+  readonly replaceMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
   /** At the leader: lets this voter lead or, by default, any voter that has the whole log. */
   readonly transferLeadership: (to?: ServerId) => Promise<void>
   /** Whether every member has a snapshot of this version, so that the next deployment may leave `previous` out. */
@@ -102,6 +108,7 @@ export const promised = <State, Command, Result, E>(
       addMember: (id, member) => run(node.addMember(id, member), member?.signal, true),
       promoteMember: (id, options) => run(node.promoteMember(id, options), options?.signal, true),
       removeMember: (id, options) => run(node.removeMember(id, options), options?.signal, true),
+      replaceMember: (id, options) => run(node.replaceMember(id, options), options?.signal, true),
       transferLeadership: (to) => run(node.transferLeadership(to)),
       states: () => Stream.toAsyncIterableWith(node.states, context),
       leadership: () => Stream.toAsyncIterableWith(node.leadership, context),

@@ -5,6 +5,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type { Pending } from "../../shell/admin/AwaitingAdmission.ts"
+import type { Admission } from "../../shell/identity/IdentityService.ts"
 import type { RunningReplica } from "../../shell/replica/Replica.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"
@@ -13,24 +14,27 @@ import type { Letter, Mail } from "../../shell/Transport.ts"
 export interface Life<State, Request, Reply, Gauges extends string> {
   readonly replica: Pending<State, Request, Reply, Gauges>
   readonly mail: Mail["Service"]
+  readonly hasOtherDisk: Admission["Service"]["hasOtherDisk"]
 }
 
 export interface Server<State, Request, Reply, Gauges extends string> {
   /** Until the server's disk is admitted, `id` may change, `applied` waits, and requests and reads find no leader. */
-  readonly replica: Pick<
-    RunningReplica<State, Request, Reply, Gauges>,
-    | "applied"
-    | "ask"
-    | "failed"
-    | "id"
-    | "read"
-    | "reconfigure"
-    | "removed"
-    | "snapshot"
-    | "status"
-    | "subscribe"
-    | "transfer"
-  >
+  readonly replica:
+    & Pick<
+      RunningReplica<State, Request, Reply, Gauges>,
+      | "applied"
+      | "ask"
+      | "failed"
+      | "id"
+      | "read"
+      | "reconfigure"
+      | "removed"
+      | "snapshot"
+      | "status"
+      | "subscribe"
+      | "transfer"
+    >
+    & Pick<Admission["Service"], "hasOtherDisk">
   readonly mail: Mail["Service"]
 }
 
@@ -72,6 +76,7 @@ export class Lasting<State, Request, Reply, Gauges extends string> {
         status: Effect.suspend(() => life().replica.status),
         snapshot: Effect.suspend(() => life().replica.snapshot),
         reconfigure: (request) => life().replica.reconfigure(request),
+        hasOtherDisk: (id) => life().hasOtherDisk(id),
         transfer: (to) => life().replica.transfer(to),
         read: (mode, view) => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null }),
         applied: Effect.flatMap(unlessFailed, ({ applied }) => applied),

@@ -44,7 +44,8 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
     const scope = yield* Scope.fork(lives)
     const front = () => layerProcessHealth(file.certificates, id)
     const { replica, services } = yield* Scope.provide(assemble({ ...server, file, id }, { ...service, front }), scope)
-    return { replica, scope, mail: Context.get(services, Mail), adopted: Context.get(services, Standing).adopted }
+    const { adopted, hasOtherDisk } = Context.get(services, Standing)
+    return { replica, scope, mail: Context.get(services, Mail), adopted, hasOtherDisk }
   })
   const first = yield* begin(yield* presentId(server.folder, server.id))
   yield* logStart(file, first.replica.id)

@@ -59,6 +59,8 @@ export class Admission extends Context.Service<Admission, {
    * and the peer may be accepted.
    */
   readonly meet: (peer: Introduction) => Effect.Effect<string | undefined, StorageError>
+  /** Whether the latest introduction of this peer was refused, because its disk is not the recorded one. */
+  readonly hasOtherDisk: (id: ServerId) => boolean
   /** Like `meet`, for a peer that has accepted this server, and has therefore recorded this server's disk. */
   readonly welcomed: (peer: Introduction) => Effect.Effect<string | undefined, StorageError>
   /**

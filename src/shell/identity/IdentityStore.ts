@@ -114,6 +114,8 @@ export const keep = Effect.fnUntraced(function*(
   const reported = new Map<GroupId, Position>()
   let participants: Participants = { voters: groups }
   const confirmedBy = new Set<ServerId>()
+  /** The names of the peers whose latest introduction had another disk than the recorded one. */
+  const withOtherDisk = new Set<ServerId>()
   /** Includes the data of groups that the server has joined since it started. */
   let hasData = options.hasData
   /** The groups whose directories lack promises. */
@@ -180,7 +182,9 @@ export const keep = Effect.fnUntraced(function*(
     if (marks === undefined || starts === undefined) return undefined
     const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
     const known = knownOf(j)
+    withOtherDisk.delete(serverNameOf(j))
     if (MayHaveForgotten(theirs, known)) {
+      withOtherDisk.add(serverNameOf(j))
       const what = Follows(theirs, known) ? "may have seen" : "has recorded"
       return `${id} ${what} a different disk of ${j}: the current disk may lack votes and log entries. `
         + `Run lockstep admin replace ${serverNameOf(j)}`
@@ -289,6 +293,7 @@ export const keep = Effect.fnUntraced(function*(
       return { disk: folder.marks, starts: folder.starts, blank: !isAdmitted() }
     },
     meet,
+    hasOtherDisk: (j) => withOtherDisk.has(serverNameOf(j)),
     welcomed: Effect.fnUntraced(function*(peer) {
       // Both sides have accepted each other's disks by now, so the peer's report is about this disk.
       const refused = (yield* meet(peer)) ?? (yield* confront(peer.acknowledged ?? []))

@@ -29,3 +29,42 @@ it("a cluster grows, changes its leader and shrinks", async () => {
   expect(await s3.readStale((sum, { mayBeStale }) => [sum, mayBeStale])).toEqual([2, true])
   expect(await s3.readWithContext((sum, { mayBeStale }) => [sum, mayBeStale])).toEqual([2, false])
 })
+
+it("a member that has lost its disk is not added again, but replaced", { timeout: 600_000 }, async () => {
+  const site = await Site.make()
+  const addressOf = (id: string) => ({ peers: site.address(id, "peers") })
+  const clusterOf = (...ids: ReadonlyArray<string>): ClusterOptions => ({
+    cluster: "c",
+    servers: Object.fromEntries(ids.map((id) => [id, addressOf(id)])),
+    electionTimeout: { min: 4000, max: 6000 }
+  })
+  const s1 = await site.start({ data: "s1", cluster: clusterOf("s1") })
+  await s1.submit(1)
+  const join = (id: string, data = id) => site.start({ data, id, join: true, cluster: clusterOf("s1", "s2", "s3") })
+  const [, s3] = [await join("s2"), await join("s3")]
+  for (const id of ["s2", "s3"]) await s1.addMember(id, addressOf(id))
+  const voters = async () => (await s1.status()).voters
+  const refusalOf = (call: Promise<void>) => call.then(() => "none", ({ message }) => message)
+  const patient = { timeout: 60_000 }
+
+  await expect.poll(() => refusalOf(s1.replaceMember("s3")), patient).toBe("none")
+  await expect(s1.replaceMember("s9")).rejects.toThrow("s9 is not a member")
+  await s3.close()
+  await s1.addMember("s3", addressOf("s3"))
+  await expect(s1.replaceMember("s3")).rejects.toThrow("s3 does not respond")
+  expect(await s1.status()).toMatchObject({ voters: ["s1", "s2", "s3"], learners: [] })
+
+  const successor = await join("s3", "empty")
+  await expect.poll(() => refusalOf(s1.addMember("s3", addressOf("s3"))), patient).toMatch(/call replaceMember/)
+  await s1.replaceMember("s3")
+  expect([await voters(), successor.id, await successor.submit(2)]).toEqual([["s1", "s2", "s3.2"], "s3.2", 3])
+  await expect.poll(() => refusalOf(s1.replaceMember("s3")), patient).toBe("none")
+  await s1.addMember("s3", addressOf("s3"))
+  expect(await voters()).toEqual(["s1", "s2", "s3.2"])
+
+  await successor.close()
+  await join("s3", "empty-again")
+  await expect.poll(() => refusalOf(s1.addMember("s3", addressOf("s3"))), patient).toMatch(/s3.2 is already a member/)
+  await s1.replaceMember("s3")
+  expect(await voters()).toEqual(["s1", "s2", "s3.3"])
+})
