@@ -18,6 +18,7 @@ import type { StateMachine } from "../machine/StateMachine.ts"
 import { problemOf } from "../machine/problemOf.ts"
 import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
+import { keyGuard } from "./keyGuard.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
 import type { Cluster, StartOptions } from "./options.ts"
@@ -84,6 +85,8 @@ export const openServer = <State, Command, Result>(
     if (problem !== undefined) return yield* new StartError({ message: `machine: ${problem}` })
     const server = yield* serverFor(machine.name, options)
     const guard = replayGuard(machine, server.folder)
+    const { refusing, warn } = keyGuard(machine, server.id)
+    yield* warn
     // A server with a new disk has no replica until it is admitted.
     let canDeletePrevious = Effect.succeed(machine.previous === undefined)
     const scope = yield* Scope.fork(yield* Effect.scope)
@@ -93,9 +96,9 @@ export const openServer = <State, Command, Result>(
       verify: guard.verify,
       gate: Effect.fnUntraced(function*(running) {
         yield* Effect.forkScoped(guard.discard(running))
-        const versioned = yield* withVersions(machine, running, yield* Mail)
+        const versioned = yield* withVersions(machine, refusing(running), yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious
-        return versioned
+        return refusing(versioned)
       })
     }, server).pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause))))
     const addresses = options.cluster === undefined ? undefined : server.file.addresses

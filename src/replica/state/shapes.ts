@@ -5,7 +5,15 @@ import type { AST } from "effect/SchemaAST"
 import { arrayShape, collections } from "./collections.ts"
 import { isPlain, objectShape } from "./objects.ts"
 import { isContainer, isPrimitive } from "./tokens.ts"
-import { changed, declarationShape, fitting, isClass, schemaOf, transformationShape } from "./transformations.ts"
+import {
+  changed,
+  declarationShape,
+  fitting,
+  isClass,
+  representationOf,
+  schemaOf,
+  transformationShape
+} from "./transformations.ts"
 import { unionShape } from "./unions.ts"
 import { expected, Misfit, unlabelled } from "./walk.ts"
 import type { Branch, Leaf, Shape } from "./walk.ts"
@@ -80,10 +88,8 @@ const build = (ast: AST): Shape => {
       return checked(objectShape(ast), ast)
     case "Union":
       return ast.types.every((type) => shapeOf(type).isLeaf) ? leafShape(ast) : checked(unionShape(ast, shapeOf), ast)
-    case "Declaration": {
-      const id = (ast.annotations?.["representation"] as { readonly id?: string } | undefined)?.id
-      return checked(collections[id ?? ""]?.(ast.typeParameters) ?? declarationShape(ast), ast)
-    }
+    case "Declaration":
+      return checked(collections[representationOf(ast) ?? ""]?.(ast.typeParameters) ?? declarationShape(ast), ast)
     case "Any":
     case "Unknown":
     case "ObjectKeyword":

@@ -31,12 +31,22 @@ export const changed = (ast: AST, changes: object): AST =>
   Object.assign(Object.create(Object.getPrototypeOf(ast)), ast, changes)
 
 /** What a declaration says that it is stored as. The link holds the type parameters, so they are walked in slices. */
-const linkOf = ({ annotations, typeParameters }: SchemaAST.Declaration): SchemaAST.Link | undefined => {
+export const linkOf = ({ annotations, typeParameters }: SchemaAST.Declaration): SchemaAST.Link | undefined => {
   const toCodec = annotations?.["toCodecJson"] ?? annotations?.["toCodec"]
   return typeof toCodec === "function" ? toCodec(typeParameters.map(schemaOf)) : undefined
 }
 
-const declaresClass = ({ annotations }: AST): boolean => annotations?.["~constructor"] !== undefined
+export const declaresClass = ({ annotations }: AST): boolean => annotations?.["~constructor"] !== undefined
+
+/** The id of one of Effect's own declarations, such as `effect/schema/HashMap`. */
+export const representationOf = ({ annotations }: AST): string | undefined =>
+  (annotations?.["representation"] as { readonly id?: string } | undefined)?.id
+
+/** Runs the link's transformation alone, without the Schemas on its two sides. */
+export const conversionOf = (link: SchemaAST.Link | undefined): Schema.Codec<unknown, unknown> =>
+  link === undefined
+    ? Schema.Unknown
+    : Schema.Unknown.pipe(Schema.decodeTo(Schema.Unknown, link.transformation as Transformation<unknown, unknown>))
 
 /** Whether the Schema is that of a `Schema.Class`, whose encoding is the link of its declaration. */
 export const isClass = (ast: AST): boolean =>
@@ -50,9 +60,7 @@ export const declarationShape = (ast: SchemaAST.Declaration): Branch => {
   const name = String(ast.annotations?.["expected"] ?? ast.annotations?.["identifier"] ?? "the declared type")
   const link = linkOf(ast)
   const stored = link?.to ?? SchemaAST.unknown
-  const conversion = link === undefined
-    ? Schema.Unknown
-    : Schema.Unknown.pipe(Schema.decodeTo(Schema.Unknown, link.transformation as Transformation<unknown, unknown>))
+  const conversion = conversionOf(link)
   const [encode, decode] = [Schema.encodeUnknownResult(conversion), Schema.decodeUnknownResult(conversion)]
   const ownPrototypes = new Set<unknown>()
   const fieldsOf = (instance: object): object => {
@@ -108,7 +116,7 @@ const wholeShape = (ast: AST): Branch => {
 }
 
 /** A default for a missing key, such as `withDecodingDefaultKey` gives. It leaves a value that is there as it is. */
-const isDefault = ({ encoding }: AST): boolean =>
+export const isDefault = ({ encoding }: AST): boolean =>
   encoding!.every(({ transformation }) => transformation.encode === SchemaGetter.passthrough())
   && SchemaAST.isOptional(encoding!.at(-1)!.to)
 
