@@ -29,6 +29,7 @@ test("an expired lease passes its job to the next worker, and the first can no l
 
 test("under faults, the servers agree on each lease, and no two leases have the same token", async () => {
   const { changes } = await simulate(jobs, {
+    module: new URL("./jobs.ts", import.meta.url),
     commands: fc.oneof(
       fc.record({ type: fc.constant("add"), task: fc.string() }),
       fc.record({ type: fc.constant("take"), leaseMs: fc.integer({ min: 1, max: 2000 }) }),

@@ -39,6 +39,7 @@ test("one of three competing guests gets the seats, and keeps them when a server
 test("under faults, a pair of seats is booked together or not at all", async () => {
   const guest = fc.constantFrom("ada", "grace", "alan")
   const { changes } = await simulate(seats, {
+    module: new URL("./seats.ts", import.meta.url),
     commands: fc.oneof(
       fc.record({ type: fc.constant("book"), seats: fc.constantFrom(["1A", "1B"], ["1B", "1C"], ["1C", "1D"]), guest }),
       fc.record({ type: fc.constant("cancel"), guest })

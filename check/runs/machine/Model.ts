@@ -16,6 +16,8 @@ export interface Subject extends Pick<SimulateOptions<unknown, unknown>, "invari
 
 export interface Application {
   readonly command: unknown
+  /** The command as the log has it. */
+  readonly text: string
   readonly context: ApplyContext
 }
 
@@ -79,7 +81,7 @@ export class Model {
   /** `text` encodes `command`. `isMixed`: a server still runs the previous version, so that one applies it too. */
   apply(command: unknown, text: string, context: ApplyContext, isMixed: boolean): void {
     const { current, mayThrow, previous } = this.#subject
-    const count = this.applications.push({ command, context }) - 1
+    const count = this.applications.push({ command, text, context }) - 1
     const applier = current.applier(context.version)
     const isOwn = applier === current
     const before = this.input(current, count, context)!

@@ -24,6 +24,13 @@ export interface SimulateOptions<State, Command, OldState = unknown, OldCommand 
     readonly machine?: StateMachine<OldState, OldCommand, OldResult>
     readonly commands: fc.Arbitrary<NoInfer<OldCommand>>
   }
+  /**
+   * The file that exports the machine, such as `new URL("./seats.ts", import.meta.url)`, or its path from the working
+   * directory. A fresh Node process imports it and replays one run, which finds what differs between processes, such as
+   * a random constant. So the file must do nothing but define things, and load without a bundler. A replay that cannot
+   * be done makes the simulation undecided. Without this option, no process starts, and such faults go unnoticed.
+   */
+  readonly module?: URL | string
   /** The default is 20. */
   readonly runs?: number
   /** The most commands in one run. The default is 50. */
@@ -60,6 +67,8 @@ export interface SimulationCounts {
 export interface SimulationResult extends SimulationCounts {
   readonly seed: number
   readonly runs: number
+  /** The commands that a fresh process has replayed with the same outcomes. It is 0 without the option `module`. */
+  readonly commandsInFreshProcess: number
 }
 
 /** The simulation found a violation, or met too little to decide. The message is the whole report. */
@@ -69,7 +78,8 @@ export class SimulationError extends Error {
   /**
    * What does not hold, such as `Deterministic` or `Invariant`.
    *
-   * - `NoThrow`, `ReturnsPair`, `Deterministic`, `Immutable`: `apply` or `migrate` breaks its contract.
+   * - `NoThrow`, `ReturnsPair`, `Deterministic`, `Immutable`: `apply` or `migrate` breaks its contract. `Deterministic`
+   *   also covers a difference between processes, as with a class in the keys of a HashMap.
    * - `CommandFits`, `StateFits`, `ResultFits`: A value does not fit its Schema, has an extra field, or cannot be
    *   stored.
    * - `SnapshotRestores`: A Schema's transformation alters the state, or what `apply` does with it.

@@ -6,7 +6,7 @@ import type { AnyMachine } from "./Audit.ts"
 import { show } from "./difference.ts"
 import type { SimulateOptions } from "./options.ts"
 
-const names = ["commands", "invariants", "mayThrow", "previous", "runs", "maxCommands", "seed", "signal"]
+const names = ["commands", "invariants", "mayThrow", "previous", "runs", "maxCommands", "seed", "signal", "module"]
 
 const expect = (holds: boolean, name: string, expected: string, value: unknown): void => {
   if (!holds) throw new TypeError(`simulate: ${name}: expected ${expected}, got ${show(value)}`)

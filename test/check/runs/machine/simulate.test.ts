@@ -47,7 +47,8 @@ describe("a correct machine", () => {
       onlyAsserts: (state: object) => void expect(state).not.toHaveProperty("3A")
     }
     const result = await simulate(seats, { commands: bookings, invariants, seed: 1, runs: 8 })
-    const { commandsInBothVersions, throws, unanswered: _, ...met } = result
+    const { commandsInBothVersions, commandsInFreshProcess, throws, unanswered: _, ...met } = result
+    expect(commandsInFreshProcess).toBe(0)
     expect({ commandsInBothVersions, throws }).toEqual({ commandsInBothVersions: 0, throws: 0 })
     expect(Object.entries(met).filter(([, count]) => !(count > 0))).toEqual([])
   })

@@ -1,0 +1,64 @@
+/** Machines for a fresh process to import. Each is deterministic within one process. */
+import * as HashSet from "effect/HashSet"
+import * as Schema from "effect/Schema"
+import * as SchemaGetter from "effect/SchemaGetter"
+import { randomUUID } from "node:crypto"
+import { defineMachine } from "../../../../../check/runs/machine/index.ts"
+
+const salt = randomUUID()
+const base = { version: 1, command: Schema.Number }
+const text = { ...base, state: Schema.String, initial: "" }
+
+export const randomInitial = defineMachine({ ...text, name: "initial", initial: salt, apply: (s, n) => [s + n, s] })
+export const saltedState = defineMachine({ ...text, name: "state", apply: (_, n) => [salt + n, null] })
+export const saltedResult = defineMachine({ ...text, name: "result", apply: (_, n) => [`${n}`, salt] })
+
+const plain = defineMachine({ ...text, name: "migration", apply: (s, n) => [s + n, null] })
+export const saltedMigration = defineMachine({ ...plain, version: 2, previous: plain, migrate: (s) => s + salt })
+
+class Seat extends Schema.Class<Seat>("Seat")({ n: Schema.Number }) {}
+
+export const classKeys = defineMachine({
+  ...base,
+  name: "classKeys",
+  state: Schema.HashSet(Seat),
+  initial: HashSet.empty(),
+  apply: (seats, n) => [HashSet.add(seats, new Seat({ n })), null]
+})
+
+export const repaired = defineMachine({
+  ...base,
+  name: "classKeys",
+  version: 2,
+  previous: classKeys,
+  migrate: (seats) => HashSet.map(seats, ({ n }) => ({ n })),
+  state: Schema.HashSet(Schema.Struct(Seat.fields)),
+  initial: HashSet.empty(),
+  apply: (seats, n) => [HashSet.add(seats, { n }), null]
+})
+
+class Row {
+  readonly n: number
+
+  constructor(n: number) {
+    this.n = n
+  }
+
+  next(): Row {
+    return new Row(this.n + 1)
+  }
+}
+
+const RowFromNumber = Schema.Number.pipe(Schema.decodeTo(Schema.instanceOf(Row), {
+  decode: SchemaGetter.transform((n) => new Row(n)),
+  encode: SchemaGetter.transform(({ n }) => n)
+}))
+
+/** The Schema does not show that the keys have a method. */
+export const declaredKeys = defineMachine({
+  ...base,
+  name: "declaredKeys",
+  state: Schema.HashSet(RowFromNumber),
+  initial: HashSet.empty(),
+  apply: (rows, n) => [HashSet.add(rows, new Row(n)), null]
+})
