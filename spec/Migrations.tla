@@ -24,6 +24,8 @@ MigrationsBetween(code, from, to) == {v \in Migrating(code) : from < v /\ v <= t
 
 NeedsPrevious(code, migrating, stored) == \E v \in migrating : stored < v /\ v <= Oldest(code)
 
+IsTooOld(code, oldestVersion, stored) == stored < oldestVersion /\ stored < Oldest(code)
+
 MayDeletePrevious(version, stored) == \A v \in stored : v >= version
 
 (* The group. *)
@@ -73,12 +75,17 @@ InstallSnapshotAction(s) ==
        /\ saved' = [saved EXCEPT ![s] = sent] /\ state' = [state EXCEPT ![s] = sent]
   /\ UNCHANGED <<log, intended, runs, migrating, left>>
 
-\* A crash, an upgrade, a rollback, or the deletion of a `previous` that this server has run. A refused start is no step.
+Refused(s, code, oldestVersion) ==
+  NeedsPrevious(code, migrating[s], saved[s].version) \/ IsTooOld(code, oldestVersion, saved[s].version)
+
+\* A crash, an upgrade, a rollback, or the deletion of a `previous`. A refused start is no step. A server that has never
+\* run the deleted migration, such as one restored from a backup, is safe only if the program sets `oldestVersion`.
 RestartAction(s) ==
   /\ Spend("restarts")
-  /\ \E oldest \in {1} \cup migrating[s] : \E newest \in oldest..Newest :
+  /\ \E oldest \in 1..Newest : \E newest \in oldest..Newest :
        LET code == {v \in 1..newest : v >= oldest}
-       IN /\ ApplierOf(code, saved[s].version) # 0 /\ ~ NeedsPrevious(code, migrating[s], saved[s].version)
+           oldestVersion == IF oldest \in migrating[s] THEN 1 ELSE oldest
+       IN /\ ApplierOf(code, saved[s].version) # 0 /\ ~ Refused(s, code, oldestVersion)
           /\ runs' = [runs EXCEPT ![s] = code] /\ migrating' = [migrating EXCEPT ![s] = @ \cup Migrating(code)]
   /\ state' = [state EXCEPT ![s] = saved[s]]
   /\ UNCHANGED <<log, intended, saved>>
@@ -91,6 +98,9 @@ PastIsKept == \A s \in Servers : state[s].ran = SubSeq(intended.ran, 1, Len(stat
 \* Once the library says that `previous` can be deleted, no server refuses to start without it.
 DeletionIsSafe ==
   MayDeletePrevious(intended.version, {saved[s].version : s \in Servers})
-    => \A s \in Servers : ~ NeedsPrevious({intended.version}, migrating[s], saved[s].version)
+    => \A s \in Servers : ~ Refused(s, {intended.version}, intended.version)
+
+\* A program that has every `previous` again starts on any data, even if it still sets `oldestVersion`.
+PreviousCanReturn == \A s \in Servers : ~ Refused(s, 1..intended.version, intended.version)
 
 =============================================================================

@@ -35,7 +35,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   [openServer]: [
     ...["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]
       .map((name) => `src/replica/machine/Versions.ts#${name}`),
-    ...["ApplierOf", "Migrating", "MigrationsBetween", "NeedsPrevious", "MayDeletePrevious"]
+    ...["ApplierOf", "Migrating", "MigrationsBetween", "NeedsPrevious", "IsTooOld", "MayDeletePrevious"]
       .map((name) => `src/replica/machine/Migrations.ts#${name}`)
   ],
   [models]: [

@@ -57,13 +57,15 @@ const InstallSnapshotAction: Next<string> = (w, s) =>
     .filter(({ ran, version }) => ran.length > w.state[s]!.ran.length && Rules.ApplierOf(w.runs[s]!, version) !== 0)
     .map((sent) => ({ ...w, saved: { ...w.saved, [s]: sent }, state: { ...w.state, [s]: sent } }))
 
-const isRefused = (w: World, s: string, code: Versions): boolean =>
+const Refused = (w: World, s: string, code: Versions, oldestVersion: number): boolean =>
   Rules.NeedsPrevious(code, w.migrating[s]!, w.saved[s]!.version)
+  || Rules.IsTooOld(code, oldestVersion, w.saved[s]!.version)
 
 const RestartAction: Next<string> = (w, s, versions) =>
-  [1, ...w.migrating[s]!]
+  versions
     .flatMap((oldest) => versions.slice(oldest - 1).map((newest) => versions.slice(oldest - 1, newest)))
-    .filter((code) => Rules.ApplierOf(code, w.saved[s]!.version) !== 0 && !isRefused(w, s, code))
+    .filter((code) => Rules.ApplierOf(code, w.saved[s]!.version) !== 0)
+    .filter((code) => !Refused(w, s, code, w.migrating[s]!.includes(code[0]!) ? 1 : code[0]!))
     .map((code) => ({
       ...w,
       runs: { ...w.runs, [s]: code },
@@ -95,14 +97,21 @@ const at = (servers: "every" | "some", name: string, holds: (w: World, s: string
 const mayDelete = ({ intended, saved }: World): boolean =>
   Rules.MayDeletePrevious(intended.version, Object.values(saved).map(({ version }) => version))
 
+const upTo = (version: number): Versions => Array.from({ length: version }, (_, n) => n + 1)
+
 export const properties: ReadonlyArray<Property> = [
   at("every", "PastIsKept", (w, s) => w.state[s]!.ran.every((ran, n) => ran.join() === w.intended.ran[n]!.join())),
-  at("every", "DeletionIsSafe", (w, s) => !mayDelete(w) || !isRefused(w, s, [w.intended.version]))
+  at("every", "DeletionIsSafe", (w, s) => !mayDelete(w) || !Refused(w, s, [w.intended.version], w.intended.version)),
+  at("every", "PreviousCanReturn", (w, s) => !Refused(w, s, upTo(w.intended.version), w.intended.version))
 ]
 
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   at("some", "OldCommandUnderNewCode", (w, s) => w.runs[s]!.length > 1 && w.state[s]!.ran[0]?.[0] === 1),
   at("some", "TwoMigrationsAtOnce", (w, s) => w.state[s]!.ran.some((ran) => ran.length > 1)),
-  at("some", "MigratedWithoutSnapshot", (w, s) => isRefused(w, s, [w.state[s]!.version])),
+  at("some", "MigratedWithoutSnapshot", (w, s) => Refused(w, s, [w.state[s]!.version], 1)),
+  at("some", "RefusedOnlyByOldestVersion", (w, s) => {
+    const { version } = w.intended
+    return Refused(w, s, [version], version) && !Refused(w, s, [version], 1)
+  }),
   at("some", "PreviousDeleted", (w, s) => mayDelete(w) && w.runs[s]![0]! > 1)
 ].map((predicate) => [predicate.name, predicate]))

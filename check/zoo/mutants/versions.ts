@@ -87,6 +87,20 @@ export const versionsMutants: ReadonlyArray<Mutant> = [
     rewritten
   ),
   migrationPair(
+    "OV1",
+    "a server serves a backup from just before oldestVersion, unmigrated",
+    ["stored < oldestVersion", "stored + 1 < oldestVersion"],
+    ["stored < oldestVersion", "stored + 1 < oldestVersion"],
+    rewritten
+  ),
+  migrationPair(
+    "OV2",
+    "oldestVersion refuses old data although previous is back",
+    [" && stored < code[0]!", ""],
+    [" /\\ stored < Oldest(code)", ""],
+    { model: "migrations", name: "PreviousCanReturn" }
+  ),
+  migrationPair(
     "V10",
     "previous is called needless once a single member has a new snapshot",
     ["stored.every(", "stored.some("],

@@ -24,6 +24,8 @@ export const book = (state: State, receipt: Receipt): readonly [State, Receipt |
 export const ledger = defineMachine({
   name: "ledger",
   version: 2,
+  // Without `v2FromV1.ts`, a backup of version 1 is refused.
+  oldestVersion: 2,
   state: State,
   command: Transfer,
   initial: {

@@ -32,6 +32,11 @@ export interface StateMachine<State, Command, Result> {
   readonly previous?: AnyMachine
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
   readonly migrate?: (oldState: any) => State
+  /**
+   * Set it to `version` when you delete `previous`. Data of a lower version, such as an old backup, is then refused
+   * unless `previous` has that version. Without it, the machine reads all older data as its own.
+   */
+  readonly oldestVersion?: number
 }
 
 export type AnyMachine = StateMachine<any, any, any>

@@ -2,7 +2,7 @@
 import { guardingBytes } from "../state/bytes.ts"
 import { freeze } from "../state/freeze.ts"
 import type { Hosted } from "./Hosted.ts"
-import { ApplierOf, MigrationsBetween } from "./Migrations.ts"
+import { ApplierOf, IsTooOld, MigrationsBetween } from "./Migrations.ts"
 import type { Code } from "./Migrations.ts"
 import { reasonOf } from "./reasons.ts"
 import type { AnyMachine } from "./StateMachine.ts"
@@ -13,8 +13,21 @@ export const lineageOf = (machine: AnyMachine): ReadonlyArray<AnyMachine> =>
 
 export const codeOf = (machine: AnyMachine): Code => lineageOf(machine).map(({ version }) => version)
 
+/** The oldest machine stands in for earlier versions, so its `oldestVersion` comes before those of its successors. */
+export const oldestVersionOf = ({ oldestVersion, previous }: AnyMachine): number | undefined =>
+  (previous && oldestVersionOf(previous)) ?? oldestVersion
+
+/** Why `oldestVersion` excludes data of this version; `undefined` if it does not. */
+export const whyTooOld = (machine: AnyMachine, stored: number): string | undefined => {
+  const oldest = oldestVersionOf(machine)
+  if (oldest === undefined || !IsTooOld(codeOf(machine), oldest, stored)) return undefined
+  return `oldestVersion is ${oldest}, but ${previousIsMissing(stored)}. Put its migrate back too`
+}
+
 /** The machine whose `apply` and Schemas count while the group is at this version. Throws if the program has none. */
 export const applierOf = (machine: AnyMachine, group: number = machine.version): AnyMachine => {
+  const refusal = whyTooOld(machine, group)
+  if (refusal !== undefined) throw new Error(refusal)
   const wanted = ApplierOf(codeOf(machine), group)
   const applier = lineageOf(machine).find(({ version }) => version === wanted)
   if (applier === undefined) throw new Error(previousIsMissing(group))

@@ -52,11 +52,14 @@ export const problemOf = <State, Command, Result>(
   machine: StateMachine<State, Command, Result>
 ): string | undefined => {
   if (typeof machine !== "object" || machine === null) return "the definition must be an object"
-  const { apply, command, initial, name, result, state, version } = machine
+  const { apply, command, initial, name, oldestVersion = 1, result, state, version } = machine
   if (typeof name !== "string" || !namePattern.test(name)) {
     return "name must be 1 to 63 letters, digits, dots, hyphens or underscores, and begin with a letter or digit"
   }
   if (!Number.isSafeInteger(version) || version < 1) return "version must be a whole number from 1"
+  if (!Number.isInteger(oldestVersion) || oldestVersion < 1 || oldestVersion > version) {
+    return `oldestVersion must be a whole number from 1 to the machine's version, ${version}`
+  }
   for (const [field, schema] of Object.entries({ state, command, ...result !== undefined && { result } })) {
     if (field === "command" && !Schema.isSchema(schema)) {
       return "command must be an Effect Schema, from version 4 of effect, or a Standard Schema given to defineMachine"

@@ -6,7 +6,7 @@ import { entryAt, lastIndex } from "../../raft/Server.ts"
 import { StorageError } from "../../shell/Storage.ts"
 import type { Durable } from "../../shell/Storage.ts"
 import { decodeEntry } from "../machine/entries.ts"
-import { codeOf, previousIsMissing } from "../machine/lineage.ts"
+import { codeOf, oldestVersionOf, previousIsMissing, whyTooOld } from "../machine/lineage.ts"
 import { NeedsPrevious } from "../machine/Migrations.ts"
 import { readHeader } from "../machine/snapshots.ts"
 import type { AnyMachine } from "../machine/StateMachine.ts"
@@ -34,8 +34,19 @@ export const checkStoredVersions = Effect.fnUntraced(function*(
   const [code, versions] = [codeOf(machine), versionsIn(found)]
   const stored = versions[0] ?? machine.version
   const latest = Math.max(stored, ...versions)
+  const tooOld = whyTooOld(machine, stored)
+  if (tooOld !== undefined) return yield* refusal(tooOld)
   if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
   // This server has skipped a deployment, which may have had a migration.
   if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
+  if (stored < code[0]! && oldestVersionOf(machine) === undefined) {
+    yield* Effect.logWarning(
+      `version ${
+        code[0]
+      } of ${machine.name} reads data of version ${stored} without a migration. If the data needs one, `
+        + "stop this server, put previous and migrate back, and restore the backup again. "
+        + `Set oldestVersion to ${code[0]} to refuse such data, or to ${stored} to accept it`
+    )
+  }
   return stored
 })
