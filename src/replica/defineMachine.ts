@@ -3,7 +3,7 @@ import type * as Schema from "effect/Schema"
 import type { StandardSchemaV1 } from "effect/StandardSchema"
 import { problemOf } from "./machine/problemOf.ts"
 import { fromStandard, isStandard } from "./machine/standardSchema.ts"
-import type { AnyMachine, ApplyContext, StateMachine } from "./machine/StateMachine.ts"
+import type { AnyMachine, ApplyContext, StateMachine, States } from "./machine/StateMachine.ts"
 
 export type { ApplyContext, StateMachine }
 
@@ -13,7 +13,7 @@ type Apply<State, Command, Pair> =
   & ((state: NoInfer<State>, command: NoInfer<Command>, context: ApplyContext) => Pair)
 
 /** The Schemas alone determine the types of states and commands. */
-export interface MachineDefinition<State, Command, Result, OldState = any>
+export interface MachineDefinition<State, Command, Result, OldState = any, Older extends States = States>
   extends Omit<StateMachine<State, Command, Result>, "apply" | "command" | "initial" | "migrate" | "previous">
 {
   /**
@@ -22,7 +22,7 @@ export interface MachineDefinition<State, Command, Result, OldState = any>
    */
   readonly command: Schema.Codec<Command, unknown> | StandardSchemaV1<unknown, Command>
   /** The machine of the version in production, unchanged. It applies all entries from before the upgrade. */
-  readonly previous?: StateMachine<OldState, any, any>
+  readonly previous?: StateMachine<OldState, any, any, Older>
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
   readonly migrate?: NoInfer<(oldState: OldState) => State>
   readonly initial: NoInfer<State>
@@ -30,16 +30,22 @@ export interface MachineDefinition<State, Command, Result, OldState = any>
 }
 
 /** Defines a state machine. Throws a `TypeError` if the definition is not valid. */
-export function defineMachine<State, Command, Result, OldState = any>(
-  definition: MachineDefinition<State, Command, Result, OldState>
-): StateMachine<State, Command, Result>
+export function defineMachine<State, Command, Result, OldState = any, Older extends States = States>(
+  definition: MachineDefinition<State, Command, Result, OldState, Older>
+): StateMachine<State, Command, Result, readonly [OldState, ...Older]>
 /** Defines a state machine whose result is the union of what the branches of `apply` return. */
-export function defineMachine<State, Command, Pair extends readonly [State, unknown], OldState>(
-  definition: Omit<MachineDefinition<State, Command, unknown, OldState>, "apply" | "result"> & {
+export function defineMachine<
+  State,
+  Command,
+  Pair extends readonly [State, unknown],
+  OldState = any,
+  Older extends States = States
+>(
+  definition: Omit<MachineDefinition<State, Command, unknown, OldState, Older>, "apply" | "result"> & {
     readonly result?: never
     readonly apply: Apply<State, Command, Pair>
   }
-): StateMachine<State, Command, Pair[1]>
+): StateMachine<State, Command, Pair[1], readonly [OldState, ...Older]>
 export function defineMachine(definition: MachineDefinition<any, any, any>): AnyMachine {
   const command = definition?.command
   const machine = (isStandard(command) ? { ...definition, command: fromStandard(command) } : definition) as AnyMachine

@@ -9,6 +9,7 @@ export { CommandFailed, InvalidCommand, OutcomeUnknown, Stopped, Unavailable } f
 export type { ReadError, SubmitError } from "./node/errors.ts"
 export type { EffectNode } from "./node/makeNode.ts"
 export type { CallOptions, Node } from "./node/promised.ts"
+export type { ReadOptions } from "./node/queries.ts"
 export type { Leadership, ReadContext, StateAt } from "./node/reading.ts"
 export { layer, open, start } from "./node/start.ts"
 export type { OpenOptions, PromiseOptions } from "./node/start.ts"

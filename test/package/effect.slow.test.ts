@@ -29,7 +29,7 @@ test("an application compiles and runs with the oldest and the newest Effect", a
     output(user, "npm", "install", "--no-audit", "--no-fund", "--save-exact", `effect@${version}`)
     expect(JSON.parse(output(user, "npm", "query", "#effect"))).toMatchObject([{ version }])
     const options = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--types", "node"]
-    output(user, "node_modules/.bin/tsc", ...options, "types.ts", "main.ts")
+    output(user, "node_modules/.bin/tsc", ...options, "types.ts", "upgrades.ts", "main.ts")
     expect(output(user, process.execPath, "main.ts")).toBe(files)
   }
 

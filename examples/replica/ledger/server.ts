@@ -3,6 +3,7 @@
  *
  *     node server.ts ./v1.ts s1 8001
  *     curl 127.0.0.1:8001/transfer -d '{ "from": "ada", "to": "grace", "amount": 5 }'
+ *     curl 127.0.0.1:8001/balance/ada
  *
  * To upgrade, restart one server after another with `./v2FromV1.ts`. Once `/can-delete-previous` is true, do the same
  * with `./v3.ts`.
@@ -13,13 +14,16 @@ import type { IncomingMessage } from "node:http"
 import { json } from "node:stream/consumers"
 
 const [deployment = "./v1.ts", id = "s1", port = "8001"] = process.argv.slice(2)
-const { ledger } = await import(deployment)
+const { balanceOf, ledger, previousBalanceOf } = await import(deployment)
 const node = await start(ledger, { cluster: "lockstep.json", id, data: `data/${id}` })
 
 const replyTo = async (request: IncomingMessage): Promise<unknown> => {
   if (request.url === "/transfer") return node.submit(await json(request))
   if (request.url === "/can-delete-previous") return node.canDeletePrevious()
-  return node.read((state) => state)
+  const account = request.url?.match(/^\/balance\/(.+)/)?.[1]
+  if (account === undefined) return node.read((state) => state)
+  // `previous` reads the old state until the group has moved. Without it, the read would migrate the whole state.
+  return node.read(balanceOf(account), { previous: previousBalanceOf?.(account) })
 }
 
 const server = createServer((request, response) =>

@@ -11,13 +11,15 @@ const State = Schema.Struct({
 })
 type State = typeof State.Type
 
+export const balanceOf = (name: string) => ({ balances }: State): number =>
+  Option.getOrElse(HashMap.get(balances, name), () => 0)
+
 /** Moves the amount, and takes the fee from the sender. */
 export const book = (state: State, receipt: Receipt): readonly [State, Receipt | null] => {
   const { amount, fee, from, index, to } = receipt
-  const balanceOf = (name: string): number => Option.getOrElse(HashMap.get(state.balances, name), () => 0)
-  if (from === to || balanceOf(from) < amount + fee) return [state, null]
-  const debited = HashMap.set(state.balances, from, balanceOf(from) - amount - fee)
-  const balances = HashMap.set(debited, to, balanceOf(to) + amount)
+  const [sender, recipient] = [balanceOf(from)(state), balanceOf(to)(state)]
+  if (from === to || sender < amount + fee) return [state, null]
+  const balances = HashMap.set(HashMap.set(state.balances, from, sender - amount - fee), to, recipient + amount)
   return [{ balances, receipts: HashMap.set(state.receipts, index, receipt) }, receipt]
 }
 

@@ -4,6 +4,9 @@ import { defineMachine } from "lockstep/replica"
 import { ledger as v1 } from "./v1.ts"
 import { ledger as v2 } from "./v2.ts"
 
+export { balanceOf as previousBalanceOf } from "./v1.ts"
+export { balanceOf } from "./v2.ts"
+
 export const ledger = defineMachine({
   ...v2,
   previous: v1,

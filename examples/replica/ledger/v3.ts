@@ -2,6 +2,8 @@
 import { defineMachine } from "lockstep/replica"
 import { book, ledger as v2 } from "./v2.ts"
 
+export { balanceOf, balanceOf as previousBalanceOf } from "./v2.ts"
+
 export const ledger = defineMachine({
   ...v2,
   version: 3,

@@ -15,7 +15,11 @@ export interface ApplyContext {
   readonly version: number
 }
 
-export interface StateMachine<State, Command, Result> {
+/** The types of the states along a chain of `previous`, newest first. */
+export type States = ReadonlyArray<any>
+
+/** `_Earlier` only types the option `previous` of a read: machines that differ in it are assignable to each other. */
+export interface StateMachine<State, Command, Result, _Earlier extends States = States> {
   /** A data directory and a group belong to one name: 1 to 63 letters, digits, dots, hyphens or underscores. */
   readonly name: string
   /** A whole number from 1. A server stops if its group has moved to a higher one. */

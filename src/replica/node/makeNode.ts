@@ -9,17 +9,19 @@ import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { RunningReplica } from "../../shell/replica/Replicated.ts"
 import type { Mail } from "../../shell/Transport.ts"
-import type { StateMachine } from "../machine/StateMachine.ts"
+import type { StateMachine, States } from "../machine/StateMachine.ts"
 import type { ReadError, Stopped, SubmitError } from "./errors.ts"
 import type { Hosted } from "../machine/Hosted.ts"
 import type { Versioned } from "../versions/withVersions.ts"
-import { ownState } from "../machine/lineage.ts"
 import { administering } from "./administering.ts"
 import type { Administered, Administration } from "./administering.ts"
 import { askLeader } from "./askLeader.ts"
 import { draining } from "./draining.ts"
+import { previewer } from "./previews.ts"
+import { queryFor } from "./queries.ts"
+import type { Query, ReadOptions } from "./queries.ts"
 import { leadershipOf, readWithin, statesOf } from "./reading.ts"
-import type { Leadership, ReadContext, StateAt } from "./reading.ts"
+import type { Leadership, StateAt } from "./reading.ts"
 import { submitting } from "./submitting.ts"
 import { watch } from "./View.ts"
 
@@ -30,17 +32,27 @@ export interface NodeOptions {
   readonly drainTimeout?: Duration.Input | undefined
 }
 
-export interface EffectNode<State, Command, Result> extends Administration, Versioned {
+/** No read infers its `Old`. As a mere default, `Earlier` keeps nodes that differ in it assignable to each other. */
+export interface EffectNode<State, Command, Result, Earlier extends States = States> extends Administration, Versioned {
   /** The server's id. It changes when `lockstep admin replace` admits a server that has lost its disk. */
   readonly id: ServerId
   /** Applies the command once, between the call and its return. Concurrent commands take effect in any order. */
   readonly submit: (command: Command) => Effect.Effect<Result, SubmitError>
   /** Queries a state that has every command completed before the call. A throw of `query` is a defect of this call. */
-  readonly read: <A>(query: (state: State) => A) => Effect.Effect<A, ReadError>
+  readonly read: <A, Old extends States = Earlier>(
+    query: (state: State) => A,
+    options?: NoInfer<ReadOptions<A, Old, []>>
+  ) => Effect.Effect<A, ReadError>
   /** `read`, with the index and the log time of the state. */
-  readonly readWithContext: <A>(query: (state: State, context: ReadContext) => A) => Effect.Effect<A, ReadError>
+  readonly readWithContext: <A, Old extends States = Earlier>(
+    query: Query<State, A>,
+    options?: NoInfer<ReadOptions<A, Old>>
+  ) => Effect.Effect<A, ReadError>
   /** Queries this server's own state, and asks no other. The state may be of any age, and older after a restart. */
-  readonly readStale: <A>(query: (state: State, context: ReadContext) => A) => Effect.Effect<A, ReadError>
+  readonly readStale: <A, Old extends States = Earlier>(
+    query: Query<State, A>,
+    options?: NoInfer<ReadOptions<A, Old>>
+  ) => Effect.Effect<A, ReadError>
   /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
   readonly states: Stream.Stream<StateAt<State>, Stopped>
   /** This server's view of the leadership, then its changes. A slow consumer skips to the latest. */
@@ -81,26 +93,36 @@ export const makeNode = Effect.fnUntraced(function*<State, Command, Result>(
   const traced = <A, E>(name: string, call: Effect.Effect<A, E>) =>
     // Even a disabled span has a cost for each call.
     Effect.withFiber((fiber) => fiber.getRef(References.TracerEnabled) ? Effect.withSpan(call, name, span) : call)
-  const read = <A>(mode: "follower" | "stale", query: (state: State, context: ReadContext) => A) => {
-    const found = track(readWithin(replica, view, mode, timeoutMs))
+  const preview = previewer(machine)
+  const read = <A>(mode: "follower" | "stale", own: Query<State, A>, how?: ReadOptions<A, any>, hasContext = true) => {
+    const found = track(readWithin(replica, view, mode, timeoutMs, (first) => {
+      const { query, version } = queryFor(machine, first.state.program!.version, own, how?.previous)
+      return Effect.map(preview(first, version), ({ data, index, state: { time } }) => {
+        const context = { index, time, now: Math.max(first.now, time), mayBeStale: first.mayBeStale }
+        // A query such as `Array.from` has its own use for a second argument.
+        return Effect.map(data, (state) => hasContext ? query(state, context) : (query as Query<unknown, A, []>)(state))
+      })
+    }))
     // The query runs outside the replica: states are values.
-    return traced("lockstep.read", Effect.map(found, ({ state, ...at }) => query(ownState(machine, state), at)))
+    return traced("lockstep.read", Effect.flatten(found))
   }
   return {
     get id() {
       return replica.id
     },
     submit: (command) => traced("lockstep.submit", track(submit(command))),
-    // A query such as `Array.from` has its own use for a second argument.
-    read: (query) => read("follower", (state) => query(state)),
-    readWithContext: (query) => read("follower", query),
-    readStale: (query) => read("stale", query),
+    read: (query, how) => read("follower", query, how, false),
+    readWithContext: (query, how) => read("follower", query, how),
+    readStale: (query, how) => read("stale", query, how),
     status: track(admin.status),
     addMember: (id, member) => track(admin.addMember(id, member)),
     promoteMember: (id, how) => track(admin.promoteMember(id, how)),
     removeMember: (id, how) => track(admin.removeMember(id, how)),
     transferLeadership: (to) => track(admin.transferLeadership(to)),
-    states: Stream.map(statesOf(replica, view), ({ index, state }) => ({ state: ownState(machine, state), index })),
+    states: Stream.mapEffect(
+      statesOf(replica, view, (found) => preview(found, machine.version)),
+      ({ data, index }) => Effect.map(data, (state) => ({ state: state as State, index }))
+    ),
     canDeletePrevious: Effect.raceFirst(Effect.as(view.ended, false), replica.canDeletePrevious),
     leadership: leadershipOf(replica, view),
     stopped: Effect.flatMap(view.ended, (stopped) => stopped.cause === undefined ? Effect.void : Effect.fail(stopped))

@@ -6,17 +6,20 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { ServerId } from "../../raft/Server.ts"
+import type { States } from "../machine/StateMachine.ts"
 import type { ChangeOptions, NewMember, NodeStatus } from "./administering.ts"
 import { OutcomeUnknown, Unavailable } from "./errors.ts"
 import type { EffectNode } from "./makeNode.ts"
-import type { Leadership, ReadContext, StateAt } from "./reading.ts"
+import type { Query, ReadOptions } from "./queries.ts"
+import type { Leadership, StateAt } from "./reading.ts"
 
 export interface CallOptions {
   /** Gives the call up. A command that is under way then ends with `OutcomeUnknown`. */
   readonly signal?: AbortSignal | undefined
 }
 
-export interface Node<State, Command, Result> extends AsyncDisposable {
+/** `Earlier` has the types of the states along the machine's chain of `previous`, newest first. */
+export interface Node<State, Command, Result, Earlier extends States = States> extends AsyncDisposable {
   readonly id: ServerId
   /**
    * Applies the command once, between the call and its return. Concurrent commands take effect in any order.
@@ -24,20 +27,34 @@ export interface Node<State, Command, Result> extends AsyncDisposable {
    * `apply` gets the exact command, apart from a Struct's field order.
    */
   readonly submit: (command: Command, options?: CallOptions) => Promise<Result>
-  /** Queries a state that has every command completed before the call. A throw of `query` rejects only this call. */
-  readonly read: <A>(query: (state: State) => A, options?: CallOptions) => Promise<A>
+  /**
+   * Queries a state that has every command completed before the call. A throw of `query` rejects only this call.
+   *
+   * During an upgrade, give the option `previous`. Without it, the read migrates the whole state first.
+   */
+  readonly read: <A, Old extends States = Earlier>(
+    query: (state: State) => A,
+    options?: CallOptions & NoInfer<ReadOptions<A, Old, []>>
+  ) => Promise<A>
   /** `read`, with the index and the log time of the state. */
-  readonly readWithContext: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
+  readonly readWithContext: <A, Old extends States = Earlier>(
+    query: Query<State, A>,
+    options?: CallOptions & NoInfer<ReadOptions<A, Old>>
+  ) => Promise<A>
   /**
    * Queries this server's own state, and asks no other. The state may be of any age, and older after a restart.
    *
    * A server without a snapshot must first hear from a leader.
    */
-  readonly readStale: <A>(query: (state: State, context: ReadContext) => A, options?: CallOptions) => Promise<A>
+  readonly readStale: <A, Old extends States = Earlier>(
+    query: Query<State, A>,
+    options?: CallOptions & NoInfer<ReadOptions<A, Old>>
+  ) => Promise<A>
   /**
    * A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest.
    *
    * The first is awaited without a timeout, and a server that is cut off falls silent. A failure throws `Stopped`.
+   * During an upgrade, each state is migrated, as for a read without `previous`.
    */
   readonly states: () => AsyncIterable<StateAt<State>>
   /**
@@ -95,9 +112,9 @@ export const promised = <State, Command, Result, E>(
         return node.id
       },
       submit: (command, options) => run(node.submit(command), options?.signal, true),
-      read: (query, options) => run(node.read(query), options?.signal),
-      readWithContext: (query, options) => run(node.readWithContext(query), options?.signal),
-      readStale: (query, options) => run(node.readStale(query), options?.signal),
+      read: (query, options) => run(node.read(query, options), options?.signal),
+      readWithContext: (query, options) => run(node.readWithContext(query, options), options?.signal),
+      readStale: (query, options) => run(node.readStale(query, options), options?.signal),
       status: () => run(node.status),
       addMember: (id, member) => run(node.addMember(id, member), member?.signal, true),
       promoteMember: (id, options) => run(node.promoteMember(id, options), options?.signal, true),

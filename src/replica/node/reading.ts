@@ -46,13 +46,17 @@ type Reader<State> = Pick<Readable<Hosted<State>, never, unknown>, "id" | "read"
 /** Milliseconds between the attempts of a read. */
 const retryPause = 20
 
-/** The read retries until the node stops, and reports each failed attempt to `onTrouble`. */
+const untilStopped = <A>(view: View<unknown>, call: Effect.Effect<A>): Effect.Effect<A, Stopped> => {
+  const ended = Effect.flatMap(view.ended, Effect.fail)
+  return Effect.suspend(() => view.stopped === undefined ? Effect.raceFirst(call, ended) : ended)
+}
+
+/** The read retries without end, and reports each failed attempt to `onTrouble`. */
 const current = <State>(
   replica: Reader<State>,
-  view: View<unknown>,
   mode: Mode,
   onTrouble: (reason: string) => void = () => {}
-): Effect.Effect<Found<State>, Stopped> => {
+): Effect.Effect<Found<State>> => {
   const attempt: Effect.Effect<Found<State>> = Effect.flatMap(
     replica.read(mode, (hosted, index, elapsed) => ({ hosted, index, elapsed })),
     (answer) => {
@@ -67,19 +71,24 @@ const current = <State>(
       return Effect.andThen(Effect.sleep(retryPause), attempt)
     }
   )
-  const ended = Effect.flatMap(view.ended, Effect.fail)
-  return Effect.suspend(() => view.stopped === undefined ? Effect.raceFirst(attempt, ended) : ended)
+  return attempt
 }
 
-export const readWithin = <State>(
+/** `convert` may wait, within the same timeout. */
+export const readWithin = <State, A>(
   replica: Reader<State>,
   view: View<unknown>,
   mode: Mode,
-  timeoutMs: number
-): Effect.Effect<Found<State>, ReadError> =>
+  timeoutMs: number,
+  convert: (found: Found<State>) => Effect.Effect<A>
+): Effect.Effect<A, ReadError> =>
   Effect.suspend(() => {
     let trouble = "no leader has confirmed it"
-    return Effect.timeoutOrElse(current(replica, view, mode, (reason) => trouble = reason), {
+    const converted = Effect.flatMap(current(replica, mode, (reason) => trouble = reason), (found) => {
+      trouble = "it waits for migrate, which the option previous avoids"
+      return convert(found)
+    })
+    return Effect.timeoutOrElse(untilStopped(view, converted), {
       duration: timeoutMs,
       orElse: () => Effect.fail(new Unavailable({ reason: `the read timed out after ${timeoutMs} ms: ${trouble}` }))
     })
@@ -103,18 +112,22 @@ const change = <A>(view: View<unknown>, find: () => A | undefined): Effect.Effec
     return found === undefined ? view.stopped && Effect.fail(view.stopped) : Effect.succeed(found)
   }))
 
-export const statesOf = <State>(
+/** `convert` may give a later state than it gets. */
+export const statesOf = <State, A extends StateAt<Hosted<unknown>>>(
   replica: Reader<State>,
-  view: View<Hosted<State>>
-): Stream.Stream<StateAt<Hosted<State>>, Stopped> =>
-  following<StateAt<Hosted<State>>>((last) =>
-    last === undefined ? current(replica, view, "follower") : change(view, () => {
+  view: View<Hosted<State>>,
+  convert: (found: StateAt<Hosted<State>>) => Effect.Effect<A>
+): Stream.Stream<A, Stopped> =>
+  following<A>((last) => {
+    if (last === undefined) return untilStopped(view, Effect.flatMap(current(replica, "follower"), convert))
+    const next = change(view, () => {
       const { applied } = view
       const isNew = applied !== undefined && applied.index > last.index
         && !Object.is(applied.state.data, last.state.data)
       return isNew ? { state: applied.state, index: applied.index } : undefined
     })
-  )
+    return Effect.flatMap(next, convert)
+  })
 
 /** The silence of a leader is no event, so the stream looks at the status this often. */
 const contactCheckMs = 100

@@ -6,7 +6,7 @@ import * as Logger from "effect/Logger"
 import * as LogLevel from "effect/LogLevel"
 import * as References from "effect/References"
 import type * as Scope from "effect/Scope"
-import type { StateMachine } from "../machine/StateMachine.ts"
+import type { StateMachine, States } from "../machine/StateMachine.ts"
 import { openServer } from "../server/openServer.ts"
 import { StartError } from "../server/options.ts"
 import type { Cluster, StartOptions } from "../server/options.ts"
@@ -34,10 +34,10 @@ const unknownOption = (options: object, names: ReadonlyArray<string>): StartErro
 }
 
 /** Starts the server, which runs until the scope closes. */
-export const open = <State, Command, Result>(
-  machine: StateMachine<State, Command, Result>,
+export const open = <State, Command, Result, Earlier extends States = States>(
+  machine: StateMachine<State, Command, Result, Earlier>,
   options: OpenOptions<Cluster>
-): Effect.Effect<EffectNode<State, Command, Result>, StartError, Scope.Scope> =>
+): Effect.Effect<EffectNode<State, Command, Result, Earlier>, StartError, Scope.Scope> =>
   closingOnFailure(Effect.gen(function*() {
     const unknown = unknownOption(options, openOptions)
     if (unknown !== undefined) return yield* unknown
@@ -50,17 +50,17 @@ export const open = <State, Command, Result>(
   }))
 
 /** Provides the node as a service, whose key the program declares with the types of its machine. */
-export const layer = <Id, State, Command, Result>(
-  key: Context.Key<Id, EffectNode<State, Command, Result>>,
+export const layer = <Id, State, Command, Result, Earlier extends States = States>(
+  key: Context.Key<Id, EffectNode<State, Command, Result, Earlier>>,
   machine: StateMachine<State, Command, Result>,
   options: OpenOptions<Cluster>
 ): Layer.Layer<Id, StartError> => Layer.effect(key, open(machine, options))
 
 /** Starts the server, which keeps the process alive until `close`. Rejects with a `StartError`. */
-export const start = async <State, Command, Result>(
-  machine: StateMachine<State, Command, Result>,
+export const start = async <State, Command, Result, Earlier extends States = States>(
+  machine: StateMachine<State, Command, Result, Earlier>,
   options: PromiseOptions<Cluster>
-): Promise<Node<State, Command, Result>> => {
+): Promise<Node<State, Command, Result, Earlier>> => {
   const { logLevel = "Warn", ...rest } = options ?? {}
   const unknown = unknownOption(rest, [...openOptions, "logLevel"])
   if (unknown !== undefined) throw unknown
