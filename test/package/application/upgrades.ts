@@ -3,7 +3,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { defineMachine, layer, open, start } from "lockstep/replica"
-import type { EffectNode, Node } from "lockstep/replica"
+import type { EffectNode, Node, StateMachine } from "lockstep/replica"
 
 type Same<A, B> = 0 extends 1 & A ? false : [A, B] extends [B, A] ? true : false
 
@@ -19,6 +19,51 @@ const v2 = defineMachine({
   apply: (s, n) => [{ total: s.total + n }, "added"]
 })
 const v3 = defineMachine({ ...v2, version: 3, previous: v2, migrate: (old) => old })
+
+// @ts-expect-error The state has another type, and migrate is missing.
+defineMachine({ ...total, version: 2, previous: v1, apply: (s) => [s, "added"] })
+
+// @ts-expect-error The same holds for a copy of a machine.
+defineMachine({ ...v2, previous: v1 })
+
+const wider = { ...count, version: 3, previous: v2, initial: { total: 0, fee: 0 } }
+const Fee = Schema.Struct({ total: Schema.Int, fee: Schema.Int })
+// @ts-expect-error The old state lacks a field.
+defineMachine({ ...wider, state: Fee, apply: (s) => [s, "added"] })
+defineMachine({
+  ...wider,
+  state: Schema.Struct({ total: Schema.Int, fee: Schema.optionalKey(Schema.Int) }),
+  apply: (s) => [s, "added"]
+})
+
+const same = { ...total, version: 3, previous: v2 }
+// @ts-expect-error Until the group has moved, the results are strings.
+defineMachine({ ...same, apply: (s) => [s, { ok: true }] })
+// @ts-expect-error A migration does not convert results.
+defineMachine({ ...same, migrate: (old) => old, result: Schema.Int, apply: (s) => [s, 1] })
+defineMachine({ ...same, apply: (s, n) => n > 0 ? [s, { ok: true }] : [s, "refused"] })
+defineMachine({ ...same, result: Schema.NullOr(Schema.String), apply: (s) => [s, null] })
+defineMachine({ ...same, apply: (s): [{ total: number }, string | { ok: boolean }] => [s, { ok: true }] })
+// The versions share no command, so no old result reaches a caller.
+defineMachine({ ...same, command: Schema.String, apply: (s) => [s, { ok: true }] })
+
+const answers = defineMachine({ ...total, version: 1, apply: (s, n) => n > 0 ? [s, "yes"] : [s, "no"] })
+defineMachine({ ...total, version: 2, previous: answers, apply: (s, n) => n > 1 ? [s, "yes"] : [s, "no"] })
+defineMachine({
+  ...total,
+  version: 2,
+  previous: answers,
+  apply: (s, n) => n > 1 ? [s, n > 2 ? "yes" : "no"] : [s, null]
+})
+
+// The compiler has widened the old results to string.
+defineMachine({ ...same, result: Schema.Literals(["added"]), apply: (s) => [s, "added" as const] })
+
+const json = defineMachine({ ...count, version: 1, state: Schema.Json, initial: null, apply: (s) => [s, s] })
+defineMachine({ ...json, version: 2, previous: json })
+
+export const raised = <S, C, R>(previous: StateMachine<S, C, R>): StateMachine<S, C, R> =>
+  defineMachine({ ...previous, version: previous.version + 1, previous })
 
 export const reads = async (): Promise<void> => {
   const node = await start(v3, { data: "data" })
