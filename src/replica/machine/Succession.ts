@@ -30,8 +30,12 @@ interface ReturnsResultsOfPrevious<Result> {
   readonly previous?: { readonly apply: (...args: never) => readonly [unknown, Result] } | undefined
 }
 
-/** Until the group has moved, `submit` returns the results of `previous` for the commands that both accept. */
+/**
+ * Until the group has moved, `submit` returns the results of `previous`. They do no harm if the new machine returns
+ * nothing for a caller to use, or shares no command with `previous`.
+ */
 export type CoversOldResults<OldCommand, Command, Result> =
   | ReturnsResultsOfPrevious<Result>
   | ReturnsResultsOfPrevious<Shape<Result>>
+  | ([Result] extends [null | undefined] ? unknown : never)
   | ([Extract<OldCommand, Command> | Extract<Command, OldCommand>] extends [never] ? unknown : never)

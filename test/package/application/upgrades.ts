@@ -44,6 +44,8 @@ defineMachine({ ...same, migrate: (old) => old, result: Schema.Int, apply: (s) =
 defineMachine({ ...same, apply: (s, n) => n > 0 ? [s, { ok: true }] : [s, "refused"] })
 defineMachine({ ...same, result: Schema.NullOr(Schema.String), apply: (s) => [s, null] })
 defineMachine({ ...same, apply: (s): [{ total: number }, string | { ok: boolean }] => [s, { ok: true }] })
+// A caller has no result to use.
+defineMachine({ ...same, apply: (s) => [s, null] })
 // The versions share no command, so no old result reaches a caller.
 defineMachine({ ...same, command: Schema.String, apply: (s) => [s, { ok: true }] })
 
