@@ -15,7 +15,11 @@ export interface ApplyContext {
   readonly version: number
 }
 
-export interface StateMachine<State, Command, Result> {
+/** The types of the states along a chain of `previous`, newest first. */
+export type States = ReadonlyArray<any>
+
+/** `_Earlier` only types the option `previous` of a read: machines that differ in it are assignable to each other. */
+export interface StateMachine<State, Command, Result, _Earlier extends States = States> {
   /** A data directory and a group belong to one name: 1 to 63 letters, digits, dots, hyphens or underscores. */
   readonly name: string
   /** A whole number from 1. A server stops if its group has moved to a higher one. */
@@ -32,6 +36,11 @@ export interface StateMachine<State, Command, Result> {
   readonly previous?: AnyMachine
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
   readonly migrate?: (oldState: any) => State
+  /**
+   * Set it to `version` when you delete `previous`. Data of a lower version, such as an old backup, is then refused
+   * unless `previous` has that version. Without it, the machine reads all older data as its own.
+   */
+  readonly oldestVersion?: number
 }
 
 export type AnyMachine = StateMachine<any, any, any>
