@@ -123,7 +123,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
 
 /** Those of the TypeScript and of the specification, by name. */
 const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...readsProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
-const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "digests", "transactions", "watch"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
+const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "rehearsals", "digests", "transactions", "watch"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
 const properties = [...new Set([...usual, ...ofShards, ...livenessNames])]
 
 /** Those that must each be violated by a mutant, and by a pair in TLC. */
@@ -174,7 +174,7 @@ const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title,
 export const zooIds: ReadonlyArray<string> = [...allMutants, ...allWatchers, vacuous.code, vacuous.spec].map(({ id }) => id)
 
 /** Or about locks, log time or digests: models of their own, too. */
-const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations)|shell\/digests\/Round)/.test(file))
+const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations|Rehearsals)|shell\/digests\/Round)/.test(file))
 
 const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src\/kv|check\/models\/kv|check\/runs\/fuzz)\//.test(file))
 

@@ -35,6 +35,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   [openServer]: [
     ...["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]
       .map((name) => `src/replica/machine/Versions.ts#${name}`),
+    ...["HasStateAt", "RunsOf", "Agree", "MayMigrate"].map((name) => `src/replica/machine/Rehearsals.ts#${name}`),
     ...["ApplierOf", "Migrating", "MigrationsBetween", "NeedsPrevious", "MayDeletePrevious"]
       .map((name) => `src/replica/machine/Migrations.ts#${name}`)
   ],

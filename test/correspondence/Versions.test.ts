@@ -2,8 +2,10 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import * as migrationsModel from "../../check/models/kv/Migrations.ts"
+import * as rehearsalsModel from "../../check/models/kv/Rehearsals.ts"
 import * as versionsModel from "../../check/models/kv/Versions.ts"
 import * as migrations from "../../src/replica/machine/Migrations.ts"
+import * as rehearsals from "../../src/replica/machine/Rehearsals.ts"
 import * as versions from "../../src/replica/machine/Versions.ts"
 import { operators } from "./Correspondence.ts"
 
@@ -11,6 +13,7 @@ const namesOf = (definitions: ReadonlyArray<{ readonly name: string }>): Readonl
   definitions.map(({ name }) => name)
 
 test.each([
+  ["Rehearsals", rehearsals, rehearsalsModel.actions, rehearsalsModel],
   ["Versions", versions, [...versionsModel.serverActions, ...versionsModel.versionActions], versionsModel],
   ["Migrations", migrations, [...migrationsModel.versionActions, ...migrationsModel.serverActions], migrationsModel]
 ])(

@@ -150,6 +150,8 @@ export const editsOf = (spec: ModelSpec): Edits => {
       }
     case "migrations":
       return { free: ["Newest"], ranges: { Servers: spec.founders, "1 .. Newest": upTo(spec.newest) } }
+    case "rehearsals":
+      return { free: [], ranges: { Servers: spec.founders } }
     case "watch":
       return { free: ["Patience"], ranges: { Servers: Object.keys(spec.groupOf) } }
     case "disk":

@@ -23,6 +23,7 @@ import { identity } from "./IdentityFamily.ts"
 import { locks } from "./LocksFamily.ts"
 import { logTime } from "./LogTimeFamily.ts"
 import { reads } from "./ReadsFamily.ts"
+import { rehearsals } from "./RehearsalsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
 import { migrations, versions } from "./VersionsFamily.ts"
@@ -38,6 +39,7 @@ const families = {
   "log-time": logTime,
   migrations,
   reads,
+  rehearsals,
   saving,
   transactions,
   versions,

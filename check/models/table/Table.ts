@@ -312,6 +312,16 @@ export const MigrationsSpec = Schema.Struct({
 })
 export type MigrationsSpec = typeof MigrationsSpec.Type
 
+/** A model of spec/Rehearsals.tla. */
+export const RehearsalsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("rehearsals"),
+  /** One or two members, the first of which is s1. */
+  founders: Schema.Array(Schema.String),
+  left: Schema.Struct({ entries: Count, installs: Count, questions: Count })
+})
+export type RehearsalsSpec = typeof RehearsalsSpec.Type
+
 /** A model of spec/Watch.tla, whose constants these are. */
 export const WatchSpec = Schema.Struct({
   ...common,
@@ -335,7 +345,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, DigestsSpec, WatchSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

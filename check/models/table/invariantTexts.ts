@@ -84,6 +84,9 @@ const store: Sentences = {
   EventuallyGone: "The entry that removes an expired key is written one tick later, even if no client reads the key.",
   NeverAgain: "No session id or fencing token is issued twice, and a restored cluster issues only greater ones.",
   CommandsAreDecodable: "A server that does not stop at the group's version can decode every command of the log.",
+  MigrateSucceeds: "The log entry that migrates a machine's state makes `migrate` throw on no server.",
+  MigratedStatesAgree:
+    "The log entry that migrates a machine's state gives one state on all servers, also in a replay.",
   NoEarlyUpgrade: "A group moves only to a version that all members have run during one survey.",
   PastIsKept: "The group's version at a command's index applies it, and each migration runs at one index everywhere.",
   DeletionIsSafe: "Once the library says that `previous` can be deleted, no server refuses to start without it."

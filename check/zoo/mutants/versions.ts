@@ -16,10 +16,12 @@ const pairIn =
     expected: [expected]
   })
 
-const [pair, migrationPair] = [pairIn("Versions"), pairIn("Migrations")]
+const [pair, migrationPair, rehearsalPair] = [pairIn("Versions"), pairIn("Migrations"), pairIn("Rehearsals")]
 
 const rewritten: Expected = { model: "migrations", name: "PastIsKept" }
 const early: Expected = { model: "versions", name: "NoEarlyUpgrade" }
+const throws: Expected = { model: "rehearsals", name: "MigrateSucceeds" }
+const diverges: Expected = { model: "rehearsals", name: "MigratedStatesAgree" }
 const undecodable: Expected = { model: "versions", name: "CommandsAreDecodable" }
 
 export const versionsMutants: ReadonlyArray<Mutant> = [
@@ -92,5 +94,47 @@ export const versionsMutants: ReadonlyArray<Mutant> = [
     ["stored.every(", "stored.some("],
     ["\\A v \\in stored", "\\E v \\in stored"],
     { model: "migrations", name: "DeletionIsSafe" }
+  ),
+  rehearsalPair(
+    "RH1",
+    "a leader migrates without the rehearsal of every member",
+    ["members.every(", "members.some("],
+    ["\\A s \\in members : Len", "\\E s \\in members : Len"],
+    diverges
+  ),
+  rehearsalPair(
+    "RH2",
+    "a leader does not compare the digests of the migrated states",
+    [".size === 1", ".size >= 1"],
+    ["members}) = 1", "members}) >= 1"],
+    diverges
+  ),
+  rehearsalPair(
+    "RH3",
+    "a single server runs a random migrate only once",
+    ["? 2 : 1", "? 1 : 1"],
+    ["THEN 2 ELSE 1", "THEN 1 ELSE 1"],
+    { ...diverges, model: "rehearsals-alone" }
+  ),
+  rehearsalPair(
+    "RH4",
+    "a rehearsal counts although a later command has changed the state",
+    ["progress.changed <= index && ", ""],
+    ["progress.changed <= index /\\ ", ""],
+    throws
+  ),
+  rehearsalPair(
+    "RH5",
+    "a leader migrates behind a command that it has not applied yet",
+    [" && progress.applied === last", ""],
+    [" /\\ progress.applied = last", ""],
+    throws
+  ),
+  rehearsalPair(
+    "RH6",
+    "a member that lags rehearses an earlier state",
+    [" && index <= progress.applied", ""],
+    [" /\\ index <= progress.applied", ""],
+    throws
   )
 ]

@@ -28,6 +28,9 @@ export const previousIsMissing = (stored: number): string =>
 /** The latest preview of each migration. Reads of one state, and the entry that migrates it, share one call. */
 const previews = new WeakMap<AnyMachine, { readonly before: unknown; readonly after: unknown }>()
 
+/** Makes the next preview call `migrate`. Servers that run one machine in one process share its previews. */
+export const forgetPreviews = (machine: AnyMachine): void => lineageOf(machine).forEach((one) => previews.delete(one))
+
 const migrateOnce = (machine: AnyMachine, before: unknown): unknown => {
   const known = previews.get(machine)
   if (known !== undefined && Object.is(known.before, before)) return known.after

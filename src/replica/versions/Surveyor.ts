@@ -1,19 +1,23 @@
 /**
- * Asks the members which programs they run, and answers their questions.
+ * Asks the members which programs they run and how their rehearsals have ended, and answers their questions. The
+ * letters are in the tokens of `src/kv/Netstrings.ts`. An earlier release ignores the fields that it does not know.
  *
- *     letter = "^?" round | "^!" round program stored?     in the tokens of `src/kv/Netstrings.ts`
+ *     letter = "^?" round (index obstacle)?               the obstacle may be empty
+ *            | "^!" round program stored? rehearsal?      a rehearsal (`reports.ts`) if the question has an index
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
 import { netstring, Reader } from "../../kv/Netstrings.ts"
-import type { ServerId } from "../../raft/Server.ts"
+import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"
 import { now } from "../../wire/Timer.ts"
 import { programText, readProgram } from "../machine/entries.ts"
 import { NewSurvey, Record } from "../machine/Versions.ts"
 import type { Program, Survey } from "../machine/Versions.ts"
+import { readRehearsal, rehearsalText } from "./reports.ts"
+import type { Rehearsal, Rehearsed } from "./reports.ts"
 
 /** How long a survey waits for answers before it asks again. */
 export const askingPeriodMs = 250
@@ -21,17 +25,40 @@ export const askingPeriodMs = 250
 /** How long a round lasts. A report is never older, and a member must answer within this time. */
 export const roundMs = 2000
 
+/** The part of a leader's question that concerns a migration. */
+export interface Question {
+  /** The index to rehearse; 0: none. */
+  readonly index: Index
+  /** Why the group stays at its version. */
+  readonly obstacle: string | undefined
+}
+
+export const noQuestion: Question = { index: 0, obstacle: undefined }
+
+/** This server's part in rehearsals. */
+export interface Rehearsing {
+  readonly question: () => Question
+  /** Takes each question of another server. The result is `undefined` if the question has no index. */
+  readonly answer: (source: ServerId, question: Question) => Rehearsal | undefined
+}
+
+export interface Findings extends Survey {
+  /** By member, for the index of the question. */
+  readonly rehearsals: Readonly<Record<ServerId, Rehearsed>>
+}
+
 export interface Surveyor {
   /** By member: a version that the group has in that member's latest snapshot, or below it. The caller sets its own. */
   readonly stored: Map<ServerId, number>
   /** Asks the members, and returns when all have answered again, or after `askingPeriodMs`. */
-  readonly ask: (members: ReadonlyArray<ServerId>) => Effect.Effect<Survey>
+  readonly ask: (members: ReadonlyArray<ServerId>) => Effect.Effect<Findings>
 }
 
 export const makeSurveyor = Effect.fnUntraced(function*(
   id: ServerId,
   own: Program,
-  mail: Mail["Service"]
+  mail: Mail["Service"],
+  rehearsing: Rehearsing
 ): Effect.fn.Return<Surveyor> {
   const clock = yield* Clock.Clock
   // Rounds must differ from those before a restart, whose answers may still arrive.
@@ -40,14 +67,24 @@ export const makeSurveyor = Effect.fnUntraced(function*(
   const stored = new Map<ServerId, number>()
   let survey = NewSurvey("")
   let [rounds, endsAt] = [0, -Infinity]
+  /** A round asks about one index, so that no report of another index counts. */
+  let index: Index = 0
+  let rehearsals: Findings["rehearsals"] = {}
 
+  const answer = (source: ServerId, round: string, reader: Reader): void => {
+    const question = reader.done ? noQuestion : { index: reader.number(), obstacle: reader.text() || undefined }
+    const rehearsal = rehearsing.answer(source, question)
+    const more = rehearsal === undefined ? "" : rehearsalText(rehearsal)
+    mail.post(source, `^!${netstring(round)}${programText(own)}${stored.get(id) ?? 0} ${more}`)
+  }
   const hear = ({ source, text }: Letter): void => {
     const reader = new Reader(text.slice(2))
     const round = reader.text()
-    if (text[1] === "?") mail.post(source, `^!${netstring(round)}${programText(own)}${stored.get(id) ?? 0} `)
+    if (text[1] === "?") answer(source, round, reader)
     if (text[1] !== "!") return
     survey = Record(survey, source, round, readProgram(reader))
     if (!reader.done) stored.set(source, reader.number())
+    if (round === survey.round && index > 0) rehearsals = { ...rehearsals, [source]: readRehearsal(reader) }
     heard.openUnsafe()
   }
   mail.listen((letter) => {
@@ -64,12 +101,16 @@ export const makeSurveyor = Effect.fnUntraced(function*(
     return heard.await
   })
   const ask = Effect.fnUntraced(function*(members: ReadonlyArray<ServerId>) {
-    if (now(clock) >= endsAt) {
+    const question = rehearsing.question()
+    if (now(clock) >= endsAt || question.index !== index) {
+      index = question.index
+      rehearsals = {}
       const round = `${life} ${rounds++}`
       survey = Record(NewSurvey(round), id, round, own)
       endsAt = now(clock) + roundMs
     }
-    for (const member of members) if (member !== id) mail.post(member, `^?${netstring(survey.round)}`)
+    const more = index === 0 ? "" : `${index} ${netstring(question.obstacle ?? "")}`
+    for (const member of members) if (member !== id) mail.post(member, `^?${netstring(survey.round)}${more}`)
     // Each report is a new object.
     const earlier = survey.reports
     const isIncomplete = (): boolean =>
@@ -77,7 +118,8 @@ export const makeSurveyor = Effect.fnUntraced(function*(
     const answers = Effect.whileLoop({ while: isIncomplete, body: () => next, step: () => {} })
     yield* Effect.timeoutOption(answers, askingPeriodMs)
     // A process that was paused must not act on old reports.
-    return now(clock) < endsAt + askingPeriodMs ? survey : NewSurvey(survey.round)
+    const isFresh = now(clock) < endsAt + askingPeriodMs
+    return isFresh ? { ...survey, rehearsals } : { ...NewSurvey(survey.round), rehearsals: {} }
   })
   return { ask, stored }
 })

@@ -1,25 +1,7 @@
-/** The work of a server around a migration: a trial before it, and a snapshot after it. */
+/** The snapshot that a server takes after a migration. */
 import * as Effect from "effect/Effect"
 import type { Readable } from "../../shell/replica/Replicated.ts"
 import { snapshotRetryMs } from "../../shell/replica/Snapshots.ts"
-import type { Hosted } from "../machine/Hosted.ts"
-import { ownState } from "../machine/lineage.ts"
-import { reasonOf } from "../machine/reasons.ts"
-import type { AnyMachine } from "../machine/StateMachine.ts"
-import { stateCodec } from "../state/stateCodec.ts"
-
-/** Why the state cannot be migrated; `undefined` if it can. A migration that failed in the log would stop every server. */
-export const tryMigration = Effect.fnUntraced(function*(
-  machine: AnyMachine,
-  state: Hosted<unknown>
-): Effect.fn.Return<string | undefined> {
-  try {
-    for (const _ of stateCodec(machine.state).parts(ownState(machine, state))) yield* Effect.yieldNow
-    return undefined
-  } catch (error) {
-    return reasonOf(error)
-  }
-})
 
 /** Completes once a durable snapshot covers all entries that the replica has applied so far. */
 export const compact = Effect.fnUntraced(function*(

@@ -1,4 +1,8 @@
-/** Serves the rules of `machine/Versions.ts` beside a replica: the leader's proposals, and its check of each command. */
+/**
+ * Serves the rules of `machine/Versions.ts` and `machine/Rehearsals.ts` beside a replica: the leader's proposals, and
+ * its check of each command.
+ */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
@@ -10,21 +14,24 @@ import type { Command, Reply } from "../../kv/Sessions.ts"
 import { Members } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
 import type { Mail } from "../../shell/Transport.ts"
+import { now } from "../../wire/Timer.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
 import type { Hosted, HostedRequest } from "../machine/Hosted.ts"
 import { stateCodec } from "../state/stateCodec.ts"
+import { Director } from "./Director.ts"
 import { makeGate, malformed } from "./Gate.ts"
 import { programOf } from "../machine/descriptions.ts"
 import { MayDeletePrevious } from "../machine/Migrations.ts"
-import { compact, tryMigration } from "./migrating.ts"
-import { askingPeriodMs, makeSurveyor } from "./Surveyor.ts"
+import { compact } from "./migrating.ts"
+import { makeRehearser } from "./Rehearser.ts"
+import { askingPeriodMs, makeSurveyor, noQuestion } from "./Surveyor.ts"
 import { MayPropose, Same } from "../machine/Versions.ts"
 
 /** How long a leader waits for its own entry before it proposes another. */
 const proposalTimeoutMs = 5000
 
-/** The pause after a trial of `migrate` has failed. A later state may be one that it can convert. */
-const trialRetryMs = 10_000
+/** The pause between two surveys while commands wait for a rehearsal. */
+const holdingPeriodMs = 10
 
 export interface Versioned {
   /** Whether every member has a snapshot of the machine's own version. It is true for a machine without `previous`. */
@@ -50,7 +57,21 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     const { id } = replica
     const own = programOf(machine)
     const gate = makeGate(machine, id, own)
-    const surveyor = yield* makeSurveyor(id, own, mail)
+    const clock = yield* Clock.Clock
+    const rehearser = yield* makeRehearser(machine)
+    if (machine.previous !== undefined) replica.onApplied(rehearser.follow)
+    /** Present from the survey in which all members report a program that migrates, until the term or that ends. */
+    let director: Director | undefined
+    /** Why the group stays at its version, in the words of the leader of this term. */
+    let obstacle: string | undefined
+    let reign: Pick<Applied<unknown>, "leader" | "term"> = { leader: null, term: 0 }
+    const surveyor = yield* makeSurveyor(id, own, mail, {
+      question: () => director === undefined ? noQuestion : { index: director.index, obstacle },
+      answer: (source, question) => {
+        if (source === reign.leader && mustMigrate()) obstacle = question.obstacle
+        return question.index === 0 ? undefined : rehearser.at(question.index, 1)
+      }
+    })
     const members = Effect.map(replica.status, ({ configuration }) => Members(configuration))
     const survey = Effect.flatMap(members, surveyor.ask)
 
@@ -62,13 +83,16 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     const hasMoved = Latch.makeUnsafe()
     /** Whether this leader's latest survey has found a member with another program. */
     let isHeldBack = false
-    /** Why the latest trial of `migrate` has failed, until the next trial. */
-    let failedTrial: string | undefined
     const mustMigrate = (): boolean => machine.previous !== undefined && group?.version !== own.version
-    const observe = ({ leader, state }: Applied<Hosted<State>>): void => {
+    /** Commands wait for the first survey of a term, and for a rehearsal that may still succeed. */
+    const holdsCommands = (): boolean => isDue.isOpen() && mustMigrate() && !isHeldBack && obstacle === undefined
+    const observe = ({ index, leader, state, term }: Applied<Hosted<State>>): void => {
+      rehearser.follow(index, state)
       if (state.program !== group) isCurrent = Same(own, state.program)
       group = state.program
       if (!mustMigrate()) hasMoved.openUnsafe()
+      if (term !== reign.term || leader !== reign.leader || !mustMigrate()) director = obstacle = undefined
+      reign = { leader, term }
       if (leader !== id) isHeldBack = false
       if (leader === id && !isCurrent) isDue.openUnsafe()
       else isDue.closeUnsafe()
@@ -83,32 +107,39 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       const initial = [...stateCodec(machine.state).parts(machine.initial)]
       yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
     })
-    const allAreReady = Effect.gen(function*() {
-      isHeldBack = !MayPropose(yield* survey, yield* members, own, group!)
-      return !isHeldBack
-    })
-    /** Tries `migrate` on the state after the whole log. `ask` lets no command change that state meanwhile. */
-    const passesTrial = Effect.gen(function*() {
-      const latest = yield* replica.read("linearizable", (state, index) => ({ state, index }))
-      if (latest.type !== "replied" || latest.reply.index < (yield* replica.status).lastIndex) return false
-      const problem = yield* tryMigration(machine, latest.reply.state)
-      if (problem === undefined) return true
-      failedTrial = `the group cannot move to version ${own.version} of ${machine.name}: ${problem}`
-      yield* Effect.andThen(Effect.logError(failedTrial), Effect.sleep(trialRetryMs))
-      failedTrial = undefined
-      return false
+    /** One survey, and what follows from it. The result tells whether to append the upgrade at once. */
+    const mayUpgrade = Effect.gen(function*() {
+      const [asking, findings] = [director, yield* survey]
+      const [all, status] = [yield* members, yield* replica.status]
+      if (asking !== director || !isDue.isOpen()) return false
+      const allAreReady = MayPropose(findings, all, own, group!)
+      // A member is silent while it runs `migrate`, so only another program ends a rehearsal.
+      const hasOther = all.some((member) => !Same(findings.reports[member] ?? own, own))
+      isHeldBack = director === undefined ? !allAreReady : hasOther
+      if (isHeldBack) director = obstacle = undefined
+      if (isHeldBack || !mustMigrate()) return allAreReady
+      director ??= new Director(id, rehearser)
+      const hasPassed = director.step(findings.rehearsals, all, status, now(clock))
+      const before = obstacle
+      obstacle = director.obstacle
+        && `the group cannot move to version ${own.version} of ${machine.name}: ${director.obstacle}`
+      if (obstacle !== undefined && obstacle !== before) yield* Effect.logError(obstacle)
+      return hasPassed && allAreReady
     })
     const upgrade = Effect.gen(function*() {
-      if (!(yield* allAreReady)) return
-      // The reports age during a trial.
-      if (mustMigrate() && !((yield* passesTrial) && (yield* allAreReady))) return
+      let asked = director?.index
+      while (!(yield* mayUpgrade)) {
+        // The question about a new index must reach the members before the next command does.
+        if (director === undefined || director.index === asked) return
+        asked = director.index
+      }
       yield* replica.ask({ type: "upgrade", program: own }, proposalTimeoutMs)
       if (!Same(own, (yield* replica.applied).state.program)) return
       yield* Effect.logInfo(`all members run version ${own.version} of ${machine.name}: the group has moved to it`)
     })
     yield* isDue.await.pipe(
       Effect.andThen(() => group === undefined ? begin : upgrade),
-      Effect.andThen(Effect.sleep(askingPeriodMs)),
+      Effect.andThen(() => Effect.sleep(director !== undefined && holdsCommands() ? holdingPeriodMs : askingPeriodMs)),
       Effect.forever,
       Effect.annotateLogs({ server: id }),
       Effect.forkScoped
@@ -141,9 +172,10 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       const { program } = latest.reply
       const reply = keptReply(latest.reply, command)
       if (reply !== undefined) return { type: "replied", reply }
+      if (holdsCommands()) return { type: "busy" }
       if (gate.admits(program, command.operation)) return yield* replica.ask(command)
       if (program === undefined) return { type: "busy" }
-      if (failedTrial !== undefined) return { type: "refused", reason: failedTrial }
+      if (obstacle !== undefined) return { type: "refused", reason: obstacle }
       const [reports, all] = [yield* sharedSurvey, yield* members]
       if (MayPropose(reports, all, own, program) || !Same(program, group)) return { type: "busy" }
       return { type: "refused", reason: gate.reason(program, command.operation, reports, all) }
@@ -153,10 +185,11 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       Effect.suspend(() => {
         const reason = malformed(request)
         if (reason !== undefined) return Effect.succeed<Answer<Reply>>({ type: "refused", reason })
-        const isAboutToMigrate = isDue.isOpen() && mustMigrate() && !isHeldBack && failedTrial === undefined
-        if (isAboutToMigrate) return Effect.succeed<Answer<Reply>>({ type: "busy" })
+        if (holdsCommands()) return Effect.succeed<Answer<Reply>>({ type: "busy" })
         if (request.type !== "command" || gate.admits(group, request.operation)) return replica.ask(request, timeoutMs)
         return timeoutMs === undefined ? reconsider(request) : patiently(reconsider(request), timeoutMs)
       })
-    return { ...replica, ask, canDeletePrevious }
+    const status = Effect.map(replica.status, (found) =>
+      obstacle === undefined ? found : { ...found, upgradeError: obstacle })
+    return { ...replica, ask, status, canDeletePrevious }
   })

@@ -21,7 +21,7 @@ const usage = (fraction: number, limit: string): ReadonlyArray<Problem> =>
 
 type Figures =
   & Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "snapshotError" | "stalledMs" | "writesRefused">
-  & Pick<ReplicaStatus, "replaying">
+  & Pick<ReplicaStatus, "replaying" | "upgradeError">
   & {
     readonly bytes?: number
   }
@@ -38,6 +38,7 @@ export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<
   if (snapshotError !== undefined) {
     problems.push(warning(`a snapshot failed, so the log keeps growing: ${snapshotError}`))
   }
+  if (status.upgradeError !== undefined) problems.push(warning(status.upgradeError))
   if (status.replaying === true) problems.push(error("this server is replaying the log"))
   if (catchingUp === true) problems.push(error("this server does not catch up with the leader"))
   for (const follower of lagging) problems.push(warning(`the follower ${follower} responds, but does not catch up`))

@@ -38,6 +38,8 @@ export interface ReplicaStatus extends MembersStatus {
   readonly stalledMs?: number
   /** Present while the latest attempt at a snapshot has failed: the error that encoding the state threw. */
   readonly snapshotError?: string
+  /** Present while the rehearsal of a migration keeps the group of a user's machine at its version: the reason. */
+  readonly upgradeError?: string
   /** Present while the server refuses all writes: the reason. */
   readonly writesRefused?: string
   /** The comparisons of states in which this server has agreed with a majority. Absent: it compares none. */

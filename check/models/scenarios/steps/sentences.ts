@@ -163,6 +163,14 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     InstallSnapshot: "% installs another server's snapshot",
     Restart: "% restarts, with the same program or another"
   },
+  rehearsals: {
+    Install: "% restarts with another migrate",
+    Append: "% appends a log entry",
+    Apply: "% applies the next log entry",
+    Ask: "% asks the members to rehearse the migration at its last index",
+    Rehearse: "% migrates its state, and reports the digest",
+    Upgrade: "% appends the entry that migrates"
+  },
   watch: {
     Write: "Group % commits a write",
     Freeze: "Group % freezes the shard",

@@ -74,7 +74,7 @@ test.each([
     expect(yield* group.settled(3000)).toEqual(everywhere(2, "a1 b1 >2 "))
   }))
 
-test("no command is appended between the leader's trial of a migration and the migration's entry", () =>
+test("no command is appended between the rehearsal of a migration and the migration's entry", () =>
   onGroup(v1, function*(group) {
     const seen = new Set()
     const watched = version(2, v1, { migrate: (old) => (seen.add(old.v1), { v2: old.v1 }) })
