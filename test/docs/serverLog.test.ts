@@ -14,6 +14,8 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "AwaitingAdmission.ts#whatFor",
     "AwaitingAdmission.ts#whatIsLost"
   ],
+  "Health.ts: warning(status.upgradeError)": ["withVersions.ts#cannotMove"],
+  "withVersions.ts: Effect.logError(obstacle)": ["withVersions.ts#cannotMove"],
   "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason", "Hasher.ts"],
   "Connectivity.ts: Effect.logWarning(problem)": ["Connectivity.ts#connectivityProblem"],
   "IdentityStore.ts: Effect.logWarning(text + recoveryHint(disk.folder))": ["IdentityStore.ts#lossText"],

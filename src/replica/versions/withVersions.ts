@@ -60,7 +60,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
     const clock = yield* Clock.Clock
     const rehearser = yield* makeRehearser(machine)
     if (machine.previous !== undefined) replica.onApplied(rehearser.follow)
-    /** Present from the survey in which all members report a program that migrates, until the term or that ends. */
+    /** Present at a leader once all members report its program, until one reports another or the term ends. */
     let director: Director | undefined
     /** Why the group stays at its version, in the words of the leader of this term. */
     let obstacle: string | undefined
@@ -107,6 +107,8 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       const initial = [...stateCodec(machine.state).parts(machine.initial)]
       yield* replica.ask({ type: "begin", program: own, initial }, proposalTimeoutMs)
     })
+    const cannotMove = (reason: string): string =>
+      `the group cannot move to version ${own.version} of ${machine.name}: ${reason}`
     /** One survey, and what follows from it. The result tells whether to append the upgrade at once. */
     const mayUpgrade = Effect.gen(function*() {
       const [asking, findings] = [director, yield* survey]
@@ -121,8 +123,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       director ??= new Director(id, rehearser)
       const hasPassed = director.step(findings.rehearsals, all, status, now(clock))
       const before = obstacle
-      obstacle = director.obstacle
-        && `the group cannot move to version ${own.version} of ${machine.name}: ${director.obstacle}`
+      obstacle = director.obstacle && cannotMove(director.obstacle)
       if (obstacle !== undefined && obstacle !== before) yield* Effect.logError(obstacle)
       return hasPassed && allAreReady
     })

@@ -78,7 +78,7 @@ test("previous applies the old commands, and the first new command gets the new 
   const data = await written(adding(1, plain), 70)
   const migrate = vi.fn((total) => 100 * total)
   expect(await run(adding(2, limited, { previous: adding(1, plain), migrate }), data, [80, 5], compacted)).toBe(7005)
-  expect(migrate).toHaveBeenCalledOnce()
+  expect(migrate).toHaveBeenCalledTimes(2)
   expect(await run(adding(2, limited), data)).toBe(7005)
 })
 
