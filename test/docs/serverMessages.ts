@@ -10,7 +10,9 @@ type Node = ESTree.Node
 /** The server's source files, by path. */
 export const serverSources = (): ReadonlyMap<string, string> =>
   new Map(
-    globSync(["src/{shell,wire}/**/*.ts", "src/replica/{versions/*,server/keyGuard}.ts", "cli/common/*.ts"], { cwd: root })
+    globSync(["src/{shell,wire}/**/*.ts", "src/replica/{versions/*,server/keyGuard}.ts", "cli/common/*.ts"], {
+      cwd: root
+    })
       .map((file) => [file, readFileSync(join(root, file), "utf8")])
   )
 
