@@ -3,27 +3,24 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type * as Scope from "effect/Scope"
 import { crc32 } from "node:zlib"
-import { epochIn } from "../../kv/Epochs.ts"
-import { Reader } from "../../kv/Netstrings.ts"
 import { entryAt, lastIndex } from "../../raft/Server.ts"
 import type { Entry, Index } from "../../raft/Server.ts"
 import type { Readable } from "../../shell/replica/Replicated.ts"
 import { Storage, StorageError } from "../../shell/Storage.ts"
 import type { Durable } from "../../shell/Storage.ts"
-import { decodeEntry } from "../machine/entries.ts"
 import { hasBegun } from "../machine/Hosted.ts"
 import type { Hosted } from "../machine/Hosted.ts"
 import { hostedMachine } from "../machine/hostedMachine.ts"
 import type { HostedMachine } from "../machine/hostedMachine.ts"
-import { applierOf, codeOf, previousIsMissing } from "../machine/lineage.ts"
-import { Migrating, NeedsPrevious } from "../machine/Migrations.ts"
+import { applierOf, codeOf } from "../machine/lineage.ts"
+import { Migrating } from "../machine/Migrations.ts"
 import { decodeResponse } from "../machine/responses.ts"
-import { readHeader } from "../machine/snapshots.ts"
 import type { AnyMachine, StateMachine } from "../machine/StateMachine.ts"
 import { fingerprintOf, isExtended, isSame } from "./fingerprint.ts"
-import { addMigrations, readMigrations } from "./migrationsFile.ts"
+import { addMigrations } from "./migrationsFile.ts"
 import { OutcomeFiles } from "./OutcomeFiles.ts"
 import type { Outcome } from "./OutcomeFiles.ts"
+import { checkStoredVersions } from "./storedVersions.ts"
 
 const discardIntervalMs = 1000
 
@@ -55,18 +52,6 @@ const outcomeOf = (
 const agree = ([, , v, a]: Outcome, [, , w, b]: Outcome): boolean =>
   isSame(a, b) || (v < w && isExtended(a, b)) || (w < v && isExtended(b, a))
 
-/** The versions of the group in the snapshot and then in the log. */
-const versionsIn = ({ log, snapshot }: Durable): ReadonlyArray<number> => {
-  const program = snapshot?.data.length ? readHeader(new Reader("", snapshot.data)).program : undefined
-  const versions = program === undefined ? [] : [program.version]
-  for (let index = log.lastIncludedIndex + 1; index <= lastIndex(log); index++) {
-    const entry = entryAt(log, index)
-    const request = entry.type === "command" && epochIn(entry) === undefined && decodeEntry(entry.value).request
-    if (request && "program" in request) versions.push(request.program.version)
-  }
-  return versions
-}
-
 /**
  * Replays the log as far as outcomes are recorded, and returns the index that it has reached. The effect fails if an
  * outcome differs or `previous` is missing, and dies if the machine cannot decode the data. It writes nothing.
@@ -79,12 +64,7 @@ export const verifyReplay = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Index, StorageError> {
   const { log, snapshot } = found
   const refusal = (reason: string): StorageError => new StorageError({ kind: "foreign", file: directory, reason })
-  const [code, versions] = [codeOf(machine), versionsIn(found)]
-  const stored = versions[0] ?? machine.version
-  const latest = Math.max(stored, ...versions)
-  if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
-  // This server has skipped a deployment, which may have had a migration.
-  if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
+  const [code, stored] = [codeOf(machine), yield* checkStoredVersions(machine, directory, found)]
 
   const recorded = new Map<Index, Outcome>()
   for (const outcome of outcomes) {
