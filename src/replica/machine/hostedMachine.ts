@@ -11,21 +11,20 @@ import type { Machine, Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
 import type { StateMachine } from "./StateMachine.ts"
 import type { HasBackups } from "../../shell/backup/BackupFile.ts"
-import { hashOf } from "../../shell/digests/hash.ts"
 import { freeze } from "../state/freeze.ts"
-import { digestFormat } from "../state/stateCodec.ts"
 import { describe, partsOf } from "./descriptions.ts"
+import { hostedDigest } from "./digests.ts"
 import { applierOf, codeOf, migrated, previousIsMissing } from "./lineage.ts"
 import { NeedsPrevious } from "./Migrations.ts"
 import { Adopt, Begin, CanRun } from "./Versions.ts"
 import type { Program } from "./Versions.ts"
 import { decodeCommand } from "./commands.ts"
-import { decodeEntry, encodeEntry, format } from "./entries.ts"
+import { decodeEntry, encodeEntry } from "./entries.ts"
 import type { Hosted, HostedRequest, ProgramRequest } from "./Hosted.ts"
 import { outcomeOf } from "./outcome.ts"
 import { CannotApply, reasonOf } from "./reasons.ts"
 import { failed } from "./responses.ts"
-import { digestOf, readBody, readData, readHeader, snapshotText } from "./snapshots.ts"
+import { readBody, readData, readHeader, snapshotText } from "./snapshots.ts"
 import { reportThrow } from "./throws.ts"
 
 export type HostedGauges = "sessions" | "bytes" | "machine_version"
@@ -36,12 +35,6 @@ export type HostedMachine<State> =
 
 /** Encoding a longer piece of a snapshot would block the server. */
 const maxPieceLength = 2 ** 16
-
-/** Servers compare digests only if they run the same version with the same Schemas, and know exact results. */
-const digestFormatOf = <State, Command, A>({ result, state, version }: StateMachine<State, Command, A>): string => {
-  const schemas = completed(hashOf([describe(state), result === undefined ? "" : describe(result)]))
-  return `${format}-exact-${digestFormat}-${version}-${schemas}`
-}
 
 const isClientRequest = (request: HostedRequest): request is Request<string> =>
   request.type === "command" || request.type === "open"
@@ -138,7 +131,7 @@ export const hostedMachine = <State, Command, A>(machine: StateMachine<State, Co
     backupPiecesOf: (state, size) => inPieces(snapshotText(machine, state, true), Math.min(size, maxPieceLength)),
     fromPieces: (pieces) => completed(restore(pieces)),
     restore,
-    digest: { format: digestFormatOf(machine), of: (state) => digestOf(machine, state) },
+    digest: hostedDigest(machine),
     once: {
       idOf: (request) => isClientRequest(request) ? once.idOf(request) : undefined,
       replyIn: (state, request) => isClientRequest(request) ? once.replyIn(state, request) : undefined

@@ -1,5 +1,5 @@
 /**
- * The snapshots and digests of a user's machine. A snapshot is written in the tokens of `src/kv/Netstrings.ts`.
+ * The snapshots of a user's machine. A snapshot is written in the tokens of `src/kv/Netstrings.ts`.
  *
  *     snapshot = "m1" name "new" sessions                  before the group has begun
  *              | "m1" name program sessions part* writer?  the parts of the encoded state
@@ -9,9 +9,7 @@
 import { readSessions, sessionsText } from "../../kv/Encoding.ts"
 import { netstring } from "../../kv/Netstrings.ts"
 import type { Reader } from "../../kv/Netstrings.ts"
-import * as Table from "../../kv/Table.ts"
 import type { Sliced } from "../../raft/Machine.ts"
-import { hashOf } from "../../shell/digests/hash.ts"
 import { stateCodec } from "../state/stateCodec.ts"
 import { applierOf } from "./lineage.ts"
 import type { AnyMachine } from "./StateMachine.ts"
@@ -19,7 +17,6 @@ import type { Program } from "./Versions.ts"
 import { format, programText, readFormat, readProgram } from "./entries.ts"
 import type { Hosted } from "./Hosted.ts"
 import { reasonOf } from "./reasons.ts"
-import { agreedPart } from "./responses.ts"
 
 export function* snapshotText(machine: AnyMachine, state: Hosted<unknown>, keepsUnfit = false): Generator<string> {
   const { data, program } = state
@@ -73,21 +70,4 @@ export function* readBody<State>(
   // The new fields of a later version hold only their defaults until the group has moved to that version.
   const isOfLaterVersion = (): boolean => !reader.done && reader.number() > applier.version
   return { ...sessions, program, data: yield* readData<State>(applier, remainingTexts(reader), isOfLaterVersion) }
-}
-
-/** The parts of the sessions that servers of this version must agree on. */
-function* agreedSessions({ restored, sessions, time }: Hosted<unknown>, version: number): Generator<string> {
-  yield `${time} ${restored?.epoch} ${restored?.offset} `
-  for (const [id, { first, replies, timeout, used }] of Table.walk(sessions)) {
-    yield `${id} ${timeout} ${used} ${first} ${replies.size} `
-    for (const [seq, response] of Table.walk(replies)) yield `${seq} ${netstring(agreedPart(response, version))}`
-  }
-}
-
-/** The digest of the whole replicated state, for servers that run the machine's version. */
-export function* digestOf(machine: AnyMachine, state: Hosted<unknown>): Sliced<string> {
-  const { data, program } = state
-  const codec = stateCodec(applierOf(machine, program?.version).state)
-  const own = program === undefined ? [] : [programText(program), yield* codec.digest(data)]
-  return yield* hashOf([...own, yield* hashOf(agreedSessions(state, machine.version))])
 }

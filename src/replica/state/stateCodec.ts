@@ -31,6 +31,8 @@ export interface StateCodec<State> {
    * because `apply` can observe it. The order of a struct's fields does not count. An unfit state has a digest too.
    */
   readonly digest: (state: State) => Sliced<string>
+  /** The digest of the lines that `select` keeps. It throws for a state that does not fit. */
+  readonly fittingDigest: (state: State, select: (lines: Iterable<string>) => Iterable<string>) => Sliced<string>
 }
 
 /** Only digests of one format are comparable. It covers Effect's hash function, which orders a HashMap's entries. */
@@ -86,6 +88,7 @@ export const stateCodec = <State>({ ast }: Schema.Codec<State, unknown>): StateC
   *restore(parts, mayDrop) {
     return yield* freezing(yield* read<State>(ast, parts, mayDrop))
   },
+  fittingDigest: (value, select) => hashOfLines(select(linesOf({ ast, value }, new Writer(true)))),
   *digest(value) {
     try {
       return yield* hashOfLines(linesOf({ ast, value }, new Writer(true)))

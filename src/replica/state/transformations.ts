@@ -108,7 +108,7 @@ const wholeShape = (ast: AST): Branch => {
 }
 
 /** A default for a missing key, such as `withDecodingDefaultKey` gives. It leaves a value that is there as it is. */
-const isDefault = ({ encoding }: AST): boolean =>
+export const isDefault = ({ encoding }: AST): boolean =>
   encoding!.every(({ transformation }) => transformation.encode === SchemaGetter.passthrough())
   && SchemaAST.isOptional(encoding!.at(-1)!.to)
 

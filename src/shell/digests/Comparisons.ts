@@ -1,7 +1,7 @@
 /**
  * Compares the states of a group's servers, without log entries. The leader names its last index. Each server keeps the
  * state that it has at that index, hashes it in slices, and asks the others for their digests. `Round.ts` has the rules;
- * this file adds letters and time, and `Hasher.ts` hashes.
+ * this file adds letters and time, `Hasher.ts` hashes, and `Outline.ts` selects what different programs compare.
  *
  * Only two different digests raise an alarm. A lost letter, a missed index or another format skips a comparison.
  * A server that cannot hash its state refuses writes.
@@ -9,8 +9,8 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import { isDeepStrictEqual } from "node:util"
 import packageJson from "../../../package.json" with { type: "json" }
-import type { Digest } from "../../raft/Machine.ts"
 import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
@@ -18,6 +18,8 @@ import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
 import { disputeReason, DivergenceError, OnDivergence, sidesOf } from "./DivergenceError.ts"
 import { Hasher } from "./Hasher.ts"
+import { abstention, coverageOf, unshared } from "./Outline.ts"
+import type { Omitted, Outline, OutlinedDigest } from "./Outline.ts"
 import { Hear, Name, NoRound, Refuses, Verdict } from "./Round.ts"
 import type { Round } from "./Round.ts"
 
@@ -52,7 +54,7 @@ export const comparisonPatienceMs = 1000
 
 interface Options<State> extends ComparisonOptions<State> {
   readonly mail: NonNullable<ComparisonOptions<State>["mail"]>
-  readonly digest: Digest<State>
+  readonly digest: OutlinedDigest<State>
   readonly replica: Compared
   readonly onDivergence: (error: DivergenceError) => void
 }
@@ -65,7 +67,13 @@ class Comparisons<State> {
   readonly #hasher: Hasher<State>
   /** The incarnations that wait for this server's digest. */
   readonly #askers = new Map<ServerId, string>()
+  /** The latest outline of each peer that has this server's format. */
+  readonly #outlines = new Map<ServerId, Outline>()
   #round: Round = NoRound
+  /** What the round's digests leave out. */
+  #omitted: Omitted = []
+  /** The outline of the state at the round's index, and the format of its digest, once this server has that state. */
+  #kept: { readonly outline: Outline; readonly format: string } | undefined
   /** The configuration at the round's index, once this server has reached that index. */
   #configuration: Configuration | undefined
   #verdict: Verdict = "open"
@@ -108,7 +116,19 @@ class Comparisons<State> {
     if (steps.server.lastApplied !== index || index === 0 || steps.isRestoring) return
     if (this.#configuration !== undefined) return
     this.#configuration = configurationAt(steps.server, index)
-    this.#hasher.begin(index, steps.state)
+    const outline = this.#outline
+    const format = outline === undefined ? this.#format : `${this.#format} ${coverageOf(outline, this.#omitted)}`
+    this.#kept = { outline: outline ?? {}, format }
+    this.#hasher.begin(index, steps.state, this.#omitted)
+  }
+
+  get #outline(): Outline | undefined {
+    return this.#options.digest.outlineOf?.(this.#options.steps.state)
+  }
+
+  get #unshared(): Omitted {
+    const others = Peers(this.#options.steps.server).flatMap((j) => this.#outlines.get(j) ?? [])
+    return unshared([this.#outline ?? {}, ...others])
   }
 
   get #id(): ServerId {
@@ -119,7 +139,7 @@ class Comparisons<State> {
     const { server } = this.#options.steps
     const time = now(this.#clock)
     const leads = server.role === "leader"
-    if (leads && this.#isDue(server, time)) this.#name(lastIndex(server.log))
+    if (leads && this.#isDue(server, time)) this.#name(lastIndex(server.log), this.#unshared)
     // The leader's question also reaches a server that has restarted in an idle group.
     if (leads || (this.#verdict !== "agrees" && this.#id in this.#round.digests)) this.#ask()
     const dispute = this.#dispute
@@ -140,10 +160,15 @@ class Comparisons<State> {
     return server.members.length > 1 && this.#hasher.budget.allows(time)
   }
 
-  #name(index: Index): void {
-    const round = Name(this.#round, index, this.#options.steps.server.lastApplied)
-    if (round !== this.#round) {
+  #name(index: Index, omitted: Omitted): void {
+    const { lastApplied } = this.#options.steps.server
+    // An idle group compares one index again when a member's program has changed.
+    const before = index >= lastApplied && !isDeepStrictEqual(omitted, this.#omitted) ? NoRound : this.#round
+    const round = Name(before, index, lastApplied)
+    if (round !== before) {
       this.#round = round
+      this.#omitted = omitted
+      this.#kept = undefined
       this.#verdict = "open"
       this.#configuration = undefined
       this.#hasher.abandon()
@@ -157,14 +182,16 @@ class Comparisons<State> {
     const { life, mail, steps } = this.#options
     const { index } = this.#round
     if (index === 0) return
-    for (const j of Peers(steps.server)) mail.post(j, encodeDigestLetter({ index, format: this.#format, life }))
+    const outline = this.#outline
+    const question = { index, format: this.#format, life, ...outline && { outline, omitted: this.#omitted } }
+    for (const j of Peers(steps.server)) mail.post(j, encodeDigestLetter(question))
   }
 
   #answer(): void {
     const { digests: { [this.#id]: digest }, index } = this.#round
     if (digest === undefined) return
     for (const [j, life] of this.#askers) {
-      this.#options.mail.post(j, encodeDigestLetter({ index, format: this.#format, life, digest }))
+      this.#options.mail.post(j, encodeDigestLetter({ index, format: this.#kept!.format, life, digest }))
     }
     this.#askers.clear()
   }
@@ -172,16 +199,18 @@ class Comparisons<State> {
   #receive({ source, text }: Letter): void {
     const letter = decodeDigestLetter(text)
     if (letter === undefined) return
-    const { digest, format, index, life } = letter
-    // Servers of one format compare their states also under a leader of another.
-    if (digest === undefined && source === this.#options.steps.leader) this.#name(index)
-    if (format !== this.#format) return
+    const { digest, format, index, life, omitted = [], outline } = letter
     if (digest !== undefined) {
-      if (life === this.#options.life) this.#hear(source, index, digest)
-    } else if (index === this.#round.index) {
-      this.#askers.set(source, life)
-      this.#answer()
+      if (format === this.#kept?.format && life === this.#options.life) this.#hear(source, index, digest)
+      return
     }
+    // Servers of one format compare their states also under a leader of another.
+    if (source === this.#options.steps.leader) this.#name(index, omitted)
+    if (format !== this.#format) return void this.#outlines.delete(source)
+    if (outline !== undefined) this.#outlines.set(source, outline)
+    if (index !== this.#round.index) return
+    this.#askers.set(source, life)
+    this.#answer()
   }
 
   #hear(j: ServerId, index: Index, digest: string): void {
@@ -201,8 +230,11 @@ class Comparisons<State> {
 
   #onHashed(index: Index, digest: string, milliseconds: number): void {
     this.#waitsUntil = now(this.#clock) + comparisonPatienceMs + milliseconds
-    this.#hear(this.#id, index, digest)
-    this.#answer()
+    if (digest !== abstention) {
+      this.#options.digest.onHashed?.({ index, outline: this.#kept!.outline, omitted: this.#omitted, digest })
+      this.#hear(this.#id, index, digest)
+      this.#answer()
+    }
     this.#ask()
   }
 
@@ -221,7 +253,7 @@ class Comparisons<State> {
 
 /** Lets the replica compare its state with those of its peers, if the machine has a digest and there is mail. */
 export const withComparisons = <State, Replica extends Compared>(
-  { digest }: { readonly digest?: Digest<State> },
+  { digest }: { readonly digest?: OutlinedDigest<State> },
   replica: Replica,
   { groups, life, mail, steps }: ComparisonOptions<State>
 ): Effect.Effect<Replica, never, Scope.Scope> =>

@@ -2,13 +2,14 @@
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import type { Digest, Sliced } from "../../raft/Machine.ts"
+import type { Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
+import type { Omitted, OutlinedDigest } from "./Outline.ts"
 
 export interface HasherOptions<State> {
   readonly clock: Clock.Clock
-  readonly digest: Digest<State>
+  readonly digest: OutlinedDigest<State>
   /** Completes once the applied state is durable. */
   readonly applied: Effect.Effect<unknown>
   /** The last index that the latest snapshot covers. */
@@ -55,10 +56,10 @@ export class Hasher<State> {
   }
 
   /** Replaces the hashing in progress. */
-  begin(index: Index, state: State): void {
+  begin(index: Index, state: State, omitted: Omitted): void {
     const { digest } = this.#options
     const slices = (function*() {
-      return yield* digest.of(state)
+      return yield* digest.of(state, omitted)
     })()
     this.#work = { index, slices }
     this.#hasWork.openUnsafe()

@@ -10,6 +10,9 @@ import { decodeCommand, encodeCommand } from "../../../../src/replica/machine/co
 import { programOf } from "../../../../src/replica/machine/descriptions.ts"
 import { decodeEntry, encodeEntry } from "../../../../src/replica/machine/entries.ts"
 import type { Hosted, HostedRequest } from "../../../../src/replica/machine/Hosted.ts"
+import { coverageOf } from "../../../../src/shell/digests/Outline.ts"
+import { hostedDigest } from "../../../../src/replica/machine/digests.ts"
+import type { AnyMachine } from "../../../../src/replica/machine/StateMachine.ts"
 import { hostedMachine } from "../../../../src/replica/machine/hostedMachine.ts"
 import type { HostedMachine } from "../../../../src/replica/machine/hostedMachine.ts"
 import { maxCommandLength, maxResultLength } from "../../../../src/replica/machine/limits.ts"
@@ -316,12 +319,11 @@ describe("the digest", () => {
     expect(digests[0]).toBe(digests[1])
   })
 
-  it("has another format for another version or Schema", () => {
-    const machines = [list, { ...list, version: 2 }, { ...list, state: Schema.Array(Schema.Finite) }, {
-      ...list,
-      result: Schema.Int
-    }]
-    expect(new Set(machines.map((machine) => hostedMachine<Numbers, number, unknown>(machine).digest!.format)).size)
-      .toBe(4)
+  it("covers something else for another version or Schema, unless previous applies the entries", () => {
+    const { state } = new Server(list)
+    const coverage = (machine: AnyMachine): string => coverageOf(hostedDigest(machine).outlineOf(state), [])
+    const others = [{ version: 2 }, { state: Schema.Array(Schema.Finite) }, { result: Schema.Int }]
+    expect(new Set([{}, ...others].map((change) => coverage({ ...list, ...change }))).size).toBe(4)
+    expect(coverage({ ...list, version: 2, state: Schema.Int, previous: list })).toBe(coverage(list))
   })
 })
