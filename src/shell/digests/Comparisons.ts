@@ -127,7 +127,8 @@ class Comparisons<State> {
   }
 
   get #unshared(): Omitted {
-    const others = Peers(this.#options.steps.server).flatMap((j) => this.#outlines.get(j) ?? [])
+    const peers = Peers(this.#options.steps.server)
+    const others = [...this.#outlines].filter(([j]) => peers.includes(j)).map(([, outline]) => outline)
     return unshared([this.#outline ?? {}, ...others])
   }
 
