@@ -110,6 +110,12 @@ export const decodeResponse = <A>(machine: HasResults<A>, response: Response): R
   })
 }
 
+/** `=` and the JSON of a result, or `!` for a throw, whose text varies between Node versions. */
+export const outcomeText = (response: Response): string => {
+  const { isResult, text } = partsOf(response)
+  return isResult ? `=${text}` : "!"
+}
+
 /** A replacer for `JSON.stringify`. */
 const withSortedKeys = (_: string, value: unknown): unknown =>
   isPlain(value) ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, value[key]])) : value

@@ -1,16 +1,26 @@
 /**
- * The files `outcomes-N` of a data directory, with one line of JSON for each applied entry. They are not fsynced: a
- * power cut may lose the last lines, whose entries a start then does not compare. Earlier releases ignore the files.
+ * The files `outcomes-N` of a data directory, with one line of JSON for each applied entry and each digest. They are not
+ * fsynced: a power cut may lose the last lines, whose entries a start then does not compare.
+ *
+ * Lockstep 0.3.0 wrote an array in the fourth place of a line. Each release skips the other's lines.
  */
 import * as fs from "node:fs"
 import { join } from "node:path"
 import type { Index } from "../../raft/Server.ts"
+import type { Omitted } from "../../shell/digests/Outline.ts"
 import { diskFailure } from "../../shell/storage/Disk.ts"
 import { fileMode } from "../../shell/storage/filePermissions.ts"
-import type { Fingerprint } from "./fingerprint.ts"
+import type { Recorded } from "./results.ts"
 
 /** `entry` is a checksum of the log entry and its term. `version` is that of the machine that applied the entry. */
-export type Outcome = readonly [index: Index, entry: number, version: number, fingerprint: Fingerprint]
+export type ResultLine = readonly [index: Index, entry: number, version: number, result: Recorded]
+
+/** The digest of the user's state after an entry. Only digests of one `format` are comparable. */
+export type DigestLine = readonly [index: Index, format: string, omitted: Omitted, digest: string]
+
+export type Outcome = ResultLine | DigestLine
+
+export const isResultLine = (outcome: Outcome): outcome is ResultLine => typeof outcome[1] === "number"
 
 /** A file is deleted as a whole, once a snapshot covers its entries. */
 const fileSize = 2 ** 20
@@ -18,7 +28,7 @@ const fileSize = 2 ** 20
 const outcomesIn = (line: string): ReadonlyArray<Outcome> => {
   try {
     const outcome = JSON.parse(line) as Outcome
-    return Array.isArray(outcome[3][3]) ? [outcome] : []
+    return typeof outcome[3] === "string" ? [outcome] : []
   } catch {
     // A crash has cut the line short.
     return []
@@ -51,9 +61,12 @@ export class OutcomeFiles {
     }
   }
 
-  /** The outcomes of one turn share a write, which precedes the replies in this process. Throws after a failed write. */
+  /**
+   * The outcomes of one turn share a write, which precedes the replies in this process. After a failed write, a result
+   * throws, so that the server applies no further entry.
+   */
   append(outcome: Outcome): void {
-    if (this.#failure !== undefined) throw this.#failure
+    if (this.#failure !== undefined && isResultLine(outcome)) throw this.#failure
     if (this.#pending === "") queueMicrotask(() => this.#write(false))
     this.#pending += `${JSON.stringify(outcome)}\n`
     this.#ends.set(this.#number, Math.max(this.#ends.get(this.#number) ?? 0, outcome[0]))

@@ -18,6 +18,7 @@ import type { StateMachine } from "../machine/StateMachine.ts"
 import { problemOf } from "../machine/problemOf.ts"
 import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
+import { snapshotOnClose } from "./closingSnapshot.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
 import type { Cluster, StartOptions } from "./options.ts"
@@ -93,6 +94,7 @@ export const openServer = <State, Command, Result>(
       verify: guard.verify,
       gate: Effect.fnUntraced(function*(running) {
         yield* Effect.forkScoped(guard.discard(running))
+        yield* snapshotOnClose(machine, server.file.configuration, running)
         const versioned = yield* withVersions(machine, running, yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious
         return versioned

@@ -38,7 +38,7 @@ const guard = (object: object, methods: PropertyDescriptorMap): void => {
 }
 
 /** A node of the tree inside a HashMap. The nodes cache hashes and sizes, so they are visited and not frozen. */
-export interface HashNode {
+interface HashNode {
   readonly children?: ReadonlyArray<HashNode | undefined>
   readonly entries?: ReadonlyArray<readonly [unknown, unknown]>
   readonly key?: unknown

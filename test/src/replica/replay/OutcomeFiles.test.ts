@@ -4,12 +4,12 @@ import { expect, test } from "vitest"
 import { OutcomeFiles } from "../../../../src/replica/replay/OutcomeFiles.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const outcome = (index) => [index, 7, 1, [1, 2, 1, [2]]]
+const outcome = (index) => [index, 7, 1, "=123456789"]
 const indexesIn = (directory) => [...new OutcomeFiles(directory).read()].map(([index]) => index)
 
 test("a line that a crash has cut short hides no other line", () => {
   const directory = temporaryDirectory()
-  appendFileSync(join(directory, "outcomes-9"), `${JSON.stringify(outcome(1))}\n\0\0\n[2,7,1,[1`)
+  appendFileSync(join(directory, "outcomes-9"), `${JSON.stringify(outcome(1))}\n\0\0\n[2,7,1,"=1`)
   const files = new OutcomeFiles(directory)
   expect([...files.read()]).toEqual([outcome(1)])
   files.append(outcome(3))
@@ -34,5 +34,6 @@ test("after a failed write of an outcome, the next entry is refused", async () =
   const files = new OutcomeFiles(join(temporaryDirectory(), "missing"))
   files.append(outcome(1))
   await Promise.resolve()
+  files.append([1, "format", [], "digest"])
   expect(() => files.append(outcome(2))).toThrow(/outcomes-1: cannot write/)
 })

@@ -1,15 +1,15 @@
 // Goal: no change of code rewrites acknowledged commands. Method: one server without ports, restarted with other code.
-import { Effect, HashMap, Schema } from "effect"
-import { copyFileSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { Effect, HashMap, Logger, Schema } from "effect"
+import { copyFileSync, cpSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test, vi } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
-import { backUp, defineMachine, start } from "../../../../src/replica/index.ts"
+import { backUp, defineMachine, open, start } from "../../../../src/replica/index.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const sum = { name: "sum", state: Schema.Int, command: Schema.Int, initial: 0 }
 const adding = (version, amount, more = {}) =>
-  defineMachine({ ...sum, version, apply: (total, n) => [total + amount(n), null], ...more })
+  defineMachine({ ...sum, version, apply: (total, n) => [total + amount(n), amount(n)], ...more })
 const [plain, limited, broken] = [(n) => n, (n) => n > 50 ? 0 : n, (n) => n.missing.field]
 const withDefault = Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0)))
 
@@ -20,14 +20,25 @@ const run = async (machine, data, commands = [], atEnd = () => {}) => {
   await atEnd(node)
   return await node.read((state) => state)
 }
-const written = async (machine, ...commands) => {
-  const data = temporaryDirectory()
-  await run(machine, data, commands)
-  return data
+/** The directory that a crash right after the last reply leaves. */
+const crashed = async (machine, data, commands) => {
+  const image = temporaryDirectory()
+  const crash = async (node) => {
+    await node.read(() => {})
+    for (const name of filesIn(data)) copyFileSync(join(data, name), join(image, name))
+  }
+  await run(machine, data, commands, crash)
+  return image
 }
+const written = (machine, ...commands) => crashed(machine, temporaryDirectory(), commands)
 const filesIn = (data) =>
   readdirSync(data, { withFileTypes: true }).filter((each) => each.isFile()).map(({ name }) => name)
-const contents = (data) => filesIn(data).map((name) => [name, readFileSync(join(data, name), "base64")])
+/** After a crash, even a refused start clears the lock, and ends the log with an empty frame. */
+const contents = (data) =>
+  filesIn(data).filter((name) => name !== "lock-journal").map((name) => {
+    const bytes = readFileSync(join(data, name))
+    return [name, bytes.toString("latin1", 0, bytes.findLastIndex(Boolean) + 1).replace(/[^]{12}\[\]$/, "")]
+  })
 const compacted = (node) => until("the snapshot after the migration", node.canDeletePrevious)
 
 test.each([
@@ -46,18 +57,39 @@ test.each([
   expect(await run(old, data)).toBe(total)
 })
 
-test("a crash right after the reply leaves the outcome on disk", async () => {
-  const [data, image] = [temporaryDirectory(), temporaryDirectory()]
-  const crash = () => filesIn(data).forEach((name) => copyFileSync(join(data, name), join(image, name)))
-  await run(adding(1, plain), data, [70], crash)
-  await expect(run(adding(2, limited), image)).rejects.toThrow("another outcome")
+test("a clean close leaves no entry for a changed rule to rewrite", async () => {
+  const data = temporaryDirectory()
+  await run(adding(1, plain), data, [70])
+  expect(await run(adding(2, limited), data, [5])).toBe(75)
+})
+
+test("close ends if the state cannot be encoded, and the log keeps its entries", async () => {
+  const [data, unfit] = [temporaryDirectory(), adding(1, (n) => n / 2)]
+  await run(unfit, data, [1])
+  expect(await run(unfit, data)).toBe(0.5)
+})
+
+test("a directory of Lockstep 0.3.0 opens whole, and gets results in place of its fingerprints", async () => {
+  // That release wrote `releasedData` with this machine, for the commands 70 and 5.
+  const totals = (amount) => adding(1, plain, { apply: (total, n) => [total + amount(n), total + amount(n)] })
+  const data = temporaryDirectory()
+  cpSync(new URL("releasedData", import.meta.url), data, { recursive: true })
+  const image = await crashed(totals(plain), data, [])
+  expect(await run(totals(plain), data)).toBe(75)
+  await expect(run(totals(limited), image)).rejects.toThrow("another outcome")
+})
+
+test("a higher version without previous says what it assumes", async () => {
+  const [data, lines] = [await written(adding(1, plain), 70), []]
+  const logger = Logger.make(({ message }) => lines.push(String(message)))
+  await Effect.runPromise(Effect.provide(Effect.scoped(open(adding(2, plain), { data })), Logger.layer([logger])))
+  expect(lines).toContainEqual(expect.stringContaining("assumes that its apply gives the states of version 1"))
 })
 
 test("a log without outcomes gets them at its next replay", async () => {
   const data = await written(adding(1, plain), 70)
   for (const file of globSync(`${data}/outcomes-*`)) rmSync(file)
-  expect(await run(adding(1, plain), data)).toBe(70)
-  await expect(run(adding(2, limited), data)).rejects.toThrow("another outcome")
+  await expect(run(adding(2, limited), await crashed(adding(1, plain), data, []))).rejects.toThrow("another outcome")
 })
 
 test("a version without previous may add fields, and change a rule by context.version", async () => {
@@ -120,7 +152,7 @@ test("previous must reach back to the group's version, so that a skipped deploym
   const data = await written(adding(1, plain), 5)
   const third = adding(3, plain, { previous: adding(2, plain) })
   await expect(run(third, data)).rejects.toThrow("still needs version 1")
-  const second = adding(2, plain, { apply: (total, n, { version }) => [total + n, version > 1 || null] })
+  const second = adding(2, plain, { apply: (total, n, { version }) => [total + n, version > 1 || n] })
   await run(second, data, [], (node) => until("version 2", () => node.submit(0)))
   expect(await run({ ...third, previous: second }, data)).toBe(5)
 })
