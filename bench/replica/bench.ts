@@ -3,8 +3,8 @@
  *
  *   node bench/replica/bench.ts [--rounds 5] [--seconds 3] [--warm-up 5]
  *
- * Both run a counter in three processes on loopback, and take turns. The exit code is 1 unless Lockstep is ahead with
- * 64 submitters.
+ * Both run a map of counters in three processes on loopback, and take turns. The exit code is 1 unless Lockstep reaches
+ * its goal with 64 submitters.
  */
 import { grouped } from "../../check/tools/pages/text.ts"
 import { median } from "../../check/tools/support/statistics.ts"
@@ -13,6 +13,9 @@ import { columns } from "../columns.ts"
 import { measureCounters } from "./measureCounters.ts"
 import type { Round } from "./measureCounters.ts"
 import type { Figures } from "./turn.ts"
+
+/** The ratio of the throughputs that Lockstep must reach. */
+const goal = 1.5
 
 const ratiosOf = (rounds: ReadonlyArray<Round>): ReadonlyArray<number> =>
   rounds.map(([theirs, ours]) => ours.perSecond / theirs.perSecond)
@@ -51,6 +54,6 @@ await program(
     console.log(columns([header, rowOf(1, one), rowOf(64, many)]))
     const disturbed = [...many, ...one].filter((both) => both.some(({ elections }) => elections > 0)).length
     if (disturbed > 0) console.log(`${disturbed} of the rounds had an election: repeat the run on an idle machine`)
-    return median(ratiosOf(many)) > 1
+    return median(ratiosOf(many)) >= goal
   }
 )

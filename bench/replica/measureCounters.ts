@@ -11,7 +11,7 @@ import type { Figures } from "./turn.ts"
 
 export type Round = readonly [theirs: Figures, ours: Figures]
 
-/** `applied` is the counter's value. Neither program counts its fsyncs. */
+/** `applied` is the sum of the counters. Neither program counts its fsyncs. */
 const control: Pick<Kind, "metrics" | "metricsPort"> = {
   metricsPort: ({ clients }) => clients,
   metrics: { leads: "leads", led: "led", syncs: "syncs", elections: "term", applied: "total" }

@@ -12,7 +12,7 @@ export interface Figures {
   readonly elections: number
 }
 
-/** Submits at the leader for `ms`. Throws unless every server's counter has grown by the number of commands. */
+/** Submits at the leader for `ms`. Throws unless every server's counters have grown by the number of commands. */
 export const turn = async (cluster: Cluster, submitters: number, ms: number): Promise<Figures> => {
   const leader = await cluster.leader()
   const highest = async (name: "applied" | "elections") => Math.max(...await cluster.each(name))

@@ -1,14 +1,16 @@
-// A counter on hashicorp/raft with BoltDB, and its submitters. ../counter.ts is the same program on lockstep/replica.
+// A map of counters on hashicorp/raft with BoltDB, and its submitters. ../counter.ts is the same program on
+// lockstep/replica.
 //
 //	counter ID DATA CONTROL ID=PEERS...
 package main
 
 import (
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
 	"log"
+	"maps"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -16,7 +18,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -24,28 +25,49 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-type counter struct{ total atomic.Uint64 }
+// Each command increments one of this many counters, chosen at random.
+const keys = 10_000
 
-func (c *counter) Apply(entry *raft.Log) any {
-	return c.total.Add(binary.BigEndian.Uint64(entry.Data))
+type counter struct {
+	lock   sync.Mutex
+	counts map[string]uint64
 }
 
-func (c *counter) Snapshot() (raft.FSMSnapshot, error) { return snapshot(c.total.Load()), nil }
+func (c *counter) Apply(entry *raft.Log) any {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	key := string(entry.Data)
+	c.counts[key]++
+	return c.counts[key]
+}
+
+func (c *counter) total() (sum uint64) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	for _, count := range c.counts {
+		sum += count
+	}
+	return sum
+}
+
+func (c *counter) Snapshot() (raft.FSMSnapshot, error) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	return snapshot(maps.Clone(c.counts)), nil
+}
 
 func (c *counter) Restore(from io.ReadCloser) error {
 	defer from.Close()
-	var total uint64
-	if err := binary.Read(from, binary.BigEndian, &total); err != nil {
-		return err
-	}
-	c.total.Store(total)
-	return nil
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	clear(c.counts)
+	return json.NewDecoder(from).Decode(&c.counts)
 }
 
-type snapshot uint64
+type snapshot map[string]uint64
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := binary.Write(sink, binary.BigEndian, uint64(s)); err != nil {
+	if err := json.NewEncoder(sink).Encode(s); err != nil {
 		sink.Cancel()
 		return err
 	}
@@ -99,7 +121,7 @@ func submit(node *raft.Raft, submitters int, duration time.Duration) []float64 {
 	for n := range submitters {
 		running.Go(func() {
 			for began := time.Now(); began.Before(end); began = time.Now() {
-				if err := node.Apply(binary.BigEndian.AppendUint64(nil, 1), 0).Error(); err != nil {
+				if err := node.Apply([]byte("key-"+strconv.Itoa(rand.IntN(keys))), 0).Error(); err != nil {
 					log.Fatal(err)
 				}
 				latencies[n] = append(latencies[n], time.Since(began).Seconds()*1000)
@@ -121,13 +143,13 @@ func main() {
 	if len(os.Args) < 5 {
 		log.Fatal("usage: counter ID DATA CONTROL ID=PEERS...")
 	}
-	machine := &counter{}
+	machine := &counter{counts: map[string]uint64{}}
 	node := start(os.Args[1], os.Args[2], os.Args[4:], machine)
 
 	http.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) {
 		_, leader := node.LeaderWithID()
 		fmt.Fprintf(w, "leads %d\nled %d\nterm %d\ntotal %d\n",
-			bit(node.State() == raft.Leader), bit(leader != ""), node.CurrentTerm(), machine.total.Load())
+			bit(node.State() == raft.Leader), bit(leader != ""), node.CurrentTerm(), machine.total())
 	})
 	http.HandleFunc("/submit", func(w http.ResponseWriter, r *http.Request) {
 		submitters, ms := must(strconv.Atoi(r.FormValue("submitters"))), must(strconv.Atoi(r.FormValue("ms")))
