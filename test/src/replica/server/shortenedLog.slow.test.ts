@@ -1,12 +1,13 @@
 // Goal: a user's machine with a shortened log stops when a leader reveals the loss, and can then be replaced. Method:
 // servers in this process. The identity file is given the old record that a crash would have left.
-import { readFileSync, rmSync, writeFileSync } from "node:fs"
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { Site } from "./Site.ts"
 
 test("a replica stops when a leader reports entries that its log lacks, and is replaced after a restart", async () => {
   const site = await Site.make()
-  const cluster = site.file("all.json", ["s1", "s2", "s3"])
+  // A snapshot at the close would keep the entries that the log is to lose.
+  const cluster = site.file("all.json", ["s1", "s2", "s3"], { maxRaftStateBytes: -1 })
   const start = (id: string) => site.start({ cluster, id, data: id })
   const admin = async (...args: ReadonlyArray<string>): Promise<void> => {
     while ((await site.lockstep("admin", ...args, "--cluster", cluster)).code !== 0);
@@ -36,6 +37,6 @@ test("a standalone server whose log was deleted does not start", async () => {
   const node = await site.start({ data: "s1" })
   await node.submit(7)
   await node.close()
-  rmSync(site.path("s1/log-1"))
+  for (const file of globSync(site.path("s1/{checkpoint,log-*}"))) rmSync(file)
   await expect(site.start({ data: "s1" })).rejects.toThrow("the log has lost its end")
 })
