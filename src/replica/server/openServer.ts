@@ -18,6 +18,7 @@ import type { StateMachine } from "../machine/StateMachine.ts"
 import { problemOf } from "../machine/problemOf.ts"
 import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
+import { snapshotOnClose } from "./closingSnapshot.ts"
 import { keyGuard } from "./keyGuard.ts"
 import { Lasting } from "./lasting.ts"
 import { serverFor, StartError } from "./options.ts"
@@ -97,6 +98,7 @@ export const openServer = <State, Command, Result>(
       verify: guard.verify,
       gate: Effect.fnUntraced(function*(running) {
         yield* Effect.forkScoped(guard.discard(running))
+        if (!guard.keepsLog()) yield* snapshotOnClose(machine, server.file.configuration, running)
         const versioned = yield* withVersions(machine, refusing(running), yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious
         return refusing(versioned)
