@@ -1,9 +1,9 @@
-// Goal: two rolling upgrades of a user's machine lose no acknowledged transfer. Method: the ledger example runs from
-// the installed package on three processes, which are stopped and killed while clients send transfers.
+// Goal: rolling upgrades of a user's machine lose no acknowledged transfer, and bad ones are reported. Method: the
+// ledger example runs from the installed package on three processes, which restart while clients send transfers.
 import { cpSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest"
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"
 import type { Receipt } from "../../examples/replica/ledger/transfers.ts"
@@ -24,6 +24,8 @@ const accounts = ["ada", "grace", "alan"]
 const ports = new Map<string, number>()
 const servers = new Map<string, Running>()
 const acknowledged: Array<{ readonly id: string; readonly receipt: Receipt }> = []
+/** The errors with which running servers have replied to transfers. */
+const failures: Array<string> = []
 
 beforeAll(async () => {
   output(clone(join(here, "clone")), "npm", "pack", "--pack-destination", here)
@@ -35,6 +37,11 @@ beforeAll(async () => {
   const cluster = { cluster: "bank", servers: peers, electionTimeout: { min: 1000, max: 2000 } }
   writeFileSync(join(user, "lockstep.json"), JSON.stringify(cluster))
 })
+afterEach(async () => {
+  await Promise.all(Array.from(servers.values(), (server) => server.end("SIGKILL")))
+  rmSync(join(user, "data"), { recursive: true, force: true })
+  acknowledged.length = 0
+})
 afterAll(() => {
   endAll()
   rmSync(here, { recursive: true })
@@ -43,7 +50,10 @@ afterAll(() => {
 /** The reply of a server; `undefined` if the server is down or the call fails. */
 const call = <A>(id: string, route: string, body: object = {}): Promise<A | undefined> =>
   fetch(`http://127.0.0.1:${ports.get(id)}/${route}`, { method: "POST", body: JSON.stringify(body) })
-    .then((response) => response.json() as Promise<A>)
+    .then(async (response) => {
+      if (response.ok) return await response.json() as A
+      if (route === "transfer") failures.push(`${id}: ${await response.text()}`)
+    })
     .catch(() => undefined)
 
 const serve = (id: string, deployment: string): Promise<void> => {
@@ -89,6 +99,69 @@ const expectNoLoss = async (id: string): Promise<void> => {
   }
   expect(Object.fromEntries(state!.balances.values)).toEqual(expected)
 }
+
+/** Writes a deployment that changes these fields of the second one. */
+const deploymentWith = (name: string, fields: string): string => {
+  const lines = [
+    `import * as HashMap from "effect/HashMap"`,
+    `import { defineMachine } from "lockstep/replica"`,
+    `import { book } from "./v2.ts"`,
+    `import { ledger as good } from "./v2FromV1.ts"`,
+    `export * from "./v2FromV1.ts"`,
+    `export const ledger = defineMachine({ ...good, ${fields} })`
+  ]
+  writeFileSync(join(user, name), lines.join("\n"))
+  return `./${name}`
+}
+
+const expectRefusal = async (deployment: string, reason: string): Promise<void> => {
+  for (const id of ids) await restart(id, "SIGKILL", deployment)
+  for (const id of ids) {
+    await until(`the reason at ${id}`, async () => {
+      const status = await call<{ problems: Array<{ text: string }> }>(id, "status")
+      return status?.problems.some(({ text }) => text.includes(reason)) === true
+    })
+    expect(await call(id, "status")).toMatchObject({ version: 1 })
+    expect(await call(id, "balance/ada")).toEqual(expect.any(Number))
+  }
+  await progress()
+  expect(failures).toEqual([])
+}
+
+test("three bad deployments are reported, and a migrate that throws or is random costs no write", async () => {
+  await Promise.all(ids.map((id) => serve(id, "./v1.ts")))
+  const load = new AbortController()
+  onTestFinished(() => load.abort())
+  const clients = [...ids, ...ids].map((id) => sendTransfers(id, load.signal))
+  await progress()
+  failures.length = 0
+
+  await expectRefusal(
+    deploymentWith("throws.ts", `migrate: () => { throw new Error("no account") }`),
+    "threw: no account"
+  )
+  const random = "migrate: (old) => ({ ...good.migrate(old), balances: HashMap.make([crypto.randomUUID(), 1]) })"
+  await expectRefusal(deploymentWith("random.ts", random), "migrate gives different states")
+  for (const id of ids) await restart(id, "SIGKILL", "./v2FromV1.ts")
+  await until("the end of version 1", canDeletePrevious)
+  expect(failures).toEqual([])
+
+  const withFee = "version: 3, previous: undefined, migrate: undefined, "
+    + "apply: (state, transfer, { index }) => book(state, { ...transfer, index, fee: 1 })"
+  await servers.get("s3")!.end("SIGTERM")
+  const before = acknowledged.length
+  await serve("s3", deploymentWith("withFee.ts", withFee))
+  const { stderr } = await servers.get("s3")!.ended
+  expect(stderr).toMatch(/has no previous, and assumes.*the state of s3 differs from that of a majority/s)
+  const { length } = acknowledged
+  await until("transfers without s3", () => acknowledged.length > length + 20)
+  load.abort()
+  await Promise.all(clients)
+
+  // If s3 has led before it stopped, it has replied with its own rule's fee.
+  for (const one of acknowledged.slice(before)) Object.assign(one.receipt, { fee: 0 })
+  for (const id of ["s1", "s2"]) await expectNoLoss(id)
+})
 
 test("the ledger keeps every acknowledged transfer through two rolling upgrades", async () => {
   await Promise.all(ids.map((id) => serve(id, "./v1.ts")))

@@ -19,6 +19,7 @@ const node = await start(ledger, { cluster: "lockstep.json", id, data: `data/${i
 
 const replyTo = async (request: IncomingMessage): Promise<unknown> => {
   if (request.url === "/transfer") return node.submit(await json(request))
+  if (request.url === "/status") return node.status()
   if (request.url === "/can-delete-previous") return node.canDeletePrevious()
   const account = request.url?.match(/^\/balance\/(.+)/)?.[1]
   if (account === undefined) return node.read((state) => state)

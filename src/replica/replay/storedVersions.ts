@@ -24,6 +24,10 @@ const versionsIn = ({ log, snapshot }: Durable): ReadonlyArray<number> => {
   return versions
 }
 
+/** Whether the machine reads the data as its own, although it is older and `oldestVersion` does not accept it. */
+export const mayLackMigration = (machine: AnyMachine, found: Durable): boolean =>
+  oldestVersionOf(machine) === undefined && (versionsIn(found)[0] ?? machine.version) < codeOf(machine)[0]!
+
 /** Returns the version at which the data begins, or fails if `previous` is missing. It writes nothing. */
 export const checkStoredVersions = Effect.fnUntraced(function*(
   machine: AnyMachine,
@@ -39,12 +43,10 @@ export const checkStoredVersions = Effect.fnUntraced(function*(
   if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
   // This server has skipped a deployment, which may have had a migration.
   if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
-  if (stored < code[0]! && oldestVersionOf(machine) === undefined) {
+  if (mayLackMigration(machine, found)) {
     yield* Effect.logWarning(
-      `version ${
-        code[0]
-      } of ${machine.name} reads data of version ${stored} without a migration. If the data needs one, `
-        + "stop this server, put previous and migrate back, and restore the backup again. "
+      `version ${code[0]} of ${machine.name} reads data of version ${stored} without a migration. `
+        + "If the data needs one, stop this server, put previous and migrate back, and restore the backup again. "
         + `Set oldestVersion to ${code[0]} to refuse such data, or to ${stored} to accept it`
     )
   }

@@ -52,6 +52,18 @@ test("without oldestVersion, older data is served with a warning", async () => {
     .toEqual({ state: 12, warnings: [expect.stringContaining("reads data of version 1 without a migration")] })
 })
 
+test("previous migrates data that has been served without it", async () => {
+  const data = await oldData()
+  /** The command 0 changes nothing, and tells the group's version. */
+  const apply = (old, n, context) => n === 0 ? [old, context.version] : [n, null]
+  await Effect.gen(function*() {
+    const node = yield* open(version(2, { apply }), { data, timeout: "1 minute" })
+    while ((yield* node.submit(0)) < 2) yield* Effect.sleep(20)
+  }).pipe(Effect.scoped, Effect.provideService(Logger.CurrentLoggers, new Set()), Effect.runPromise)
+  const restored = version(2, { ...migration, apply, previous: version(1, { apply }) })
+  expect((await run(restored, data)).state).toBe(1200)
+})
+
 test("an oldestVersion that includes the data ends the warning", async () => {
   expect(await run(version(2, { oldestVersion: 1 }), await oldData())).toEqual({ state: 12, warnings: [] })
 })
