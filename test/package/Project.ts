@@ -48,6 +48,8 @@ export interface Running {
   /** What it has written to stdout so far. */
   readonly stdout: () => string
   readonly type: (line: string) => void
+  /** Resolves when it has ended by itself. */
+  readonly ended: Promise<Ended>
   /** Sends it the signal; what it wrote until it ended. */
   readonly end: (signal: NodeJS.Signals) => Promise<Ended>
 }
@@ -78,6 +80,7 @@ export const start = (cwd: string, command: string, ...args: ReadonlyArray<strin
       }
     },
     stdout: () => written.stdout,
+    ended,
     type: (line) => void child.stdin.write(`${line}\n`),
     end: (signal) => {
       child.kill(signal)
