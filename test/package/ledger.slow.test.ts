@@ -146,11 +146,11 @@ test("three bad deployments are reported, and a migrate that throws or is random
   await until("the end of version 1", canDeletePrevious)
   expect(failures).toEqual([])
 
+  // The log has no large transfer yet, so the start cannot notice the new rule.
   const withFee = "version: 3, previous: undefined, migrate: undefined, "
-    + "apply: (state, transfer, { index }) => book(state, { ...transfer, index, fee: 1 })"
-  await servers.get("s3")!.end("SIGTERM")
-  const before = acknowledged.length
-  await serve("s3", deploymentWith("withFee.ts", withFee))
+    + "apply: (state, transfer, { index }) => book(state, { ...transfer, index, fee: transfer.amount > 100 ? 1 : 0 })"
+  await restart("s3", "SIGTERM", deploymentWith("withFee.ts", withFee))
+  await call("s1", "transfer", { from: "ada", to: "grace", amount: 500 })
   const { stderr } = await servers.get("s3")!.ended
   expect(stderr).toMatch(/has no previous, and assumes.*the state of s3 differs from that of a majority/s)
   const { length } = acknowledged
@@ -158,8 +158,6 @@ test("three bad deployments are reported, and a migrate that throws or is random
   load.abort()
   await Promise.all(clients)
 
-  // If s3 has led before it stopped, it has replied with its own rule's fee.
-  for (const one of acknowledged.slice(before)) Object.assign(one.receipt, { fee: 0 })
   for (const id of ["s1", "s2"]) await expectNoLoss(id)
 })
 

@@ -1,4 +1,4 @@
-/** A server takes a snapshot when it closes, so that the next program has no entries to replay with other rules. */
+/** A server takes a snapshot when it closes, so that the next program has few entries to replay with other rules. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Configuration } from "../../shell/Configuration.ts"
