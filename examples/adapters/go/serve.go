@@ -13,10 +13,11 @@ import (
 )
 
 const (
-	runVariable = "LOCKSTEP_RUN_DIRECTORY"
-	exitCrashed = 2 // Go's runtime exits with this code after a panic.
-	exitGaveUp  = 70
-	exitFailed  = 71
+	runVariable  = "LOCKSTEP_RUN_DIRECTORY"
+	seedVariable = "LOCKSTEP_RUN_SEED" // The build of a lab reads it before the lab's packages are initialized.
+	exitCrashed  = 2                   // Go's runtime exits with this code after a panic.
+	exitGaveUp   = 70
+	exitFailed   = 71
 )
 
 // wire is the real standard output. Whatever else is written to os.Stdout goes to standard error.
@@ -70,7 +71,7 @@ func supervise() (exitCode int) {
 		}
 		if step.Op == "reset" {
 			current.end()
-			current = spawn()
+			current = spawn(step.Seed)
 		}
 		fmt.Fprintln(current.requests, requests.Text())
 		reply, err := current.replies.ReadBytes('\n')
@@ -101,7 +102,7 @@ type child struct {
 	output              []byte // The end of what the process has printed.
 }
 
-func spawn() *child {
+func spawn(seed int64) *child {
 	check := func(err error) {
 		if err != nil {
 			giveUp("a run cannot be started: %v", err)
@@ -122,6 +123,7 @@ func spawn() *child {
 	spawned.replies = bufio.NewReader(replies)
 	// An old go.mod selects timers that bubbles do not support, and a new one disables rand.Seed.
 	process.Env = append(os.Environ(), runVariable+"="+dir, "GOMAXPROCS=1", "GODEBUG=asynctimerchan=0,randseednop=0")
+	process.Env = append(process.Env, fmt.Sprintf("%s=%d", seedVariable, seed))
 	process.Stdin, process.Stdout, process.Stderr = theirRequests, spawned, spawned
 	process.ExtraFiles = []*os.File{theirReplies}
 	check(process.Start())

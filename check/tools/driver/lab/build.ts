@@ -1,12 +1,13 @@
 /** Builds a lab's adapter outside the lab's tree, and lets it measure the lab. */
 import { spawn } from "node:child_process"
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { basename, join, relative } from "node:path"
 import type { Traits } from "../adapter/protocol.ts"
 import { draftsOf, unknown } from "./draft.ts"
 import { LabError, readGo } from "./Lab.ts"
-import type { Lab } from "./Lab.ts"
+import type { Lab, Sources } from "./Lab.ts"
 import { overlayOf, stateFile } from "./overlay.ts"
+import { seededLibrary } from "./standardLibrary.ts"
 
 export class MissingGo extends Error {}
 
@@ -62,8 +63,30 @@ const environmentOf = ({ directory, prefix }: Lab, scratch: string): NodeJS.Proc
     ? { GO111MODULE: "off", GOPATH: prefix === "" ? join(directory, "../..") : scratch }
     : {}
 
+interface Toolchain {
+  readonly go: string
+  readonly env: NodeJS.ProcessEnv
+  readonly library: Sources
+}
+
+/** The Go that the lab selects. An overlay cannot replace files in the module cache, so a Go there gets another path. */
+const toolchainOf = async (lab: Lab, scratch: string, execute: Execute): Promise<Toolchain> => {
+  const env = { GOTMPDIR: scratch, ...environmentOf(lab, scratch) }
+  const { ok, output } = await execute(["go", "env", "GOROOT", "GOMODCACHE"], lab.directory, env)
+  const [root, cache] = output.split("\n").slice(-2)
+  // The build reports why Go refuses the lab.
+  if (!ok || root === undefined) return { go: "go", env, library: new Map() }
+  if (cache === undefined || relative(cache, root).startsWith(".."))
+    return { go: "go", env, library: seededLibrary(root) }
+  const link = join(scratch, "goroot")
+  rmSync(link, { force: true })
+  symlinkSync(root, link)
+  return { go: join(link, "bin/go"), env: { ...env, GOROOT: link, GOTOOLCHAIN: "local" }, library: seededLibrary(link) }
+}
+
 const buildWith = async (lab: Lab, state: string, scratch: string, execute: Execute): Promise<Built> => {
-  const replacements = [...overlayOf(lab, state)].map(([file, text], n) => {
+  const { env, go, library } = await toolchainOf(lab, scratch, execute)
+  const replacements = [...overlayOf(lab, state), ...library].map(([file, text], n) => {
     if (text === undefined) return [file, ""] as const
     const copy = join(scratch, `overlay-${n}-${basename(file)}`)
     writeFileSync(copy, text)
@@ -72,8 +95,8 @@ const buildWith = async (lab: Lab, state: string, scratch: string, execute: Exec
   const overlay = join(scratch, "overlay.json")
   writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }))
   const program = join(scratch, "adapter")
-  const words = ["go", "test", "-c", "-vet=off", "-tags=lockstep", "-overlay", overlay, "-o", program]
-  const compiled = await execute(words, lab.directory, { GOTMPDIR: scratch, ...environmentOf(lab, scratch) })
+  const words = [go, "test", "-c", "-vet=off", "-tags=lockstep", "-overlay", overlay, "-o", program]
+  const compiled = await execute(words, lab.directory, env)
   if (!compiled.ok) {
     const errors = compiled.output.split("\n").filter((line) => !line.startsWith("#")).map((line) =>
       line.replace(/^.*overlay-\d+-|^\.\//, "")
