@@ -3,6 +3,7 @@ import { grouped } from "../../pages/text.ts"
 import type { ServerId, State } from "../adapter/protocol.ts"
 import type { Exchange, Run } from "../run/Run.ts"
 import { nameOf, type Violation } from "../run/Violation.ts"
+import { type Lag, lagOf } from "./lag.ts"
 import { type Calm, type Ending, lastQuarterOf } from "./phase.ts"
 
 export interface Repeated {
@@ -17,22 +18,31 @@ export interface Stuck extends Violation {
   readonly awaited: Ending["awaited"]
   /** The final states of the chosen servers. */
   readonly states: ReadonlyArray<State>
-  /** The last message of each form that the waiting servers have sent or received late in the phase. */
+  /** The different messages that the waiting servers have sent or received late in the phase, the latest last. */
   readonly cycle: ReadonlyArray<Repeated>
+  /** Present if only some of the chosen servers hold up a new value. */
+  readonly lag?: Lag
 }
 
 export const isStuck = (violation: Violation | undefined): violation is Stuck => violation?.rule === "Stuck"
 
+/** A report shows so many messages of a cycle. */
+export const shownMessages = 16
+
+/** Numbers may grow for ever. So the last message of each form stays, and the latest others fill the remaining room. */
 const cycleOf = (run: Run, { from, waiting }: Ending): Array<Repeated> => {
-  const forms = new Map<string, Repeated>()
+  const different = new Map<string, Repeated>()
   for (const { step, message } of run.transcript.slice(lastQuarterOf(run, from))) {
     if (step.op !== "deliver" || !waiting.some((server) => server === message!.from || server === message!.to)) continue
     const { from, to, text } = message!
-    const form = `${from} ${to} ${text.replace(/\d+/g, "")}`
-    forms.delete(form)
-    forms.set(form, { from, to, text })
+    const key = `${from} ${to} ${text}`
+    different.delete(key)
+    different.set(key, { from, to, text })
   }
-  return [...forms.values()]
+  const all = [...different.values()]
+  const kept = new Set(new Map(all.map((it) => [`${it.from} ${it.to} ${it.text.replace(/\d+/g, "")}`, it])).values())
+  for (const message of all.slice(-shownMessages).reverse()) if (kept.size < shownMessages) kept.add(message)
+  return all.filter((message) => kept.has(message))
 }
 
 const failures = {
@@ -48,6 +58,7 @@ export const stuckOf = (run: Run, calm: Calm, ending: Ending): Stuck => {
   const write = calm.losesAll ? "one write, whose first messages may be lost," : "one write"
   const idling = hasIdled ? `, after ${write} and no further write` : ""
   const among = calm.servers.length === run.servers.length ? "" : ` among ${calm.servers.map(nameOf).join(", ")}`
+  const lag = lagOf(run, calm, ending)
   return {
     rule: "Stuck",
     server: waiting[0]!,
@@ -56,7 +67,8 @@ export const stuckOf = (run: Run, calm: Calm, ending: Ending): Stuck => {
     calm,
     awaited,
     states,
-    cycle: cycleOf(run, ending)
+    cycle: cycleOf(run, ending),
+    ...lag && { lag }
   }
 }
 

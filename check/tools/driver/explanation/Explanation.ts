@@ -4,6 +4,7 @@
  */
 import { lessons } from "../../conformance/lessons.ts"
 import { type CitedRule, citedTexts } from "../../conformance/ruleTexts.ts"
+import { lagText } from "../calm/lag.ts"
 import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Exchange } from "../run/Run.ts"
 import { driverRuleTexts, nameOf, type Rule, type Violation } from "../run/Violation.ts"
@@ -53,7 +54,7 @@ export const explanationOf = (violation: Violation, transcript: ReadonlyArray<Ex
   const { rule } = cause ?? violation
   return {
     rule,
-    text: texts[rule],
+    text: isStuck(violation) && violation.lag ? lagText(violation.lag) : texts[rule],
     reason: cause === undefined ? violation.reason : `${nameOf(violation.server)} ${cause.action}`,
     lesson: cause?.lesson ?? lessonOfStep(violation, transcript) ?? driverLessons[rule]
   }

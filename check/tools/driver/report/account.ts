@@ -1,10 +1,10 @@
 /** A report in sentences and stories. The text and the page lay out the same account. */
 import { lessonLine } from "../../conformance/lessons.ts"
 import { amount, grouped } from "../../pages/text.ts"
-import { isStuck } from "../calm/Stuck.ts"
+import { isStuck, shownMessages } from "../calm/Stuck.ts"
 import type { AdapterFailure, FailingRun, Finding, Report, Summary } from "../campaign/Report.ts"
 import { explanationOf } from "../explanation/Explanation.ts"
-import { lossRules, nameOf, type Violation } from "../run/Violation.ts"
+import { nameOf, type Violation } from "../run/Violation.ts"
 import { metLines, unjudgedLines } from "./coverage.ts"
 import { stateText, storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
@@ -123,8 +123,7 @@ const lossNotes = ({ interrupted, loss, violation }: Finding): ReadonlyArray<str
       ...error < 0 ? [] : [`The loss follows an error in step ${error + 1}, at which a real server may have stopped.`]
     ]
   }
-  if (violation.stderr !== undefined) return ["The process has died, by a fault of the library or of the adapter."]
-  return lossRules.includes(violation.rule) ? [] : ["No scenario has led from here to a loss that a client can see."]
+  return violation.stderr === undefined ? [] : ["The process has died, by a fault of the library or of the adapter."]
 }
 
 const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
@@ -157,8 +156,6 @@ export const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArra
 }
 
 export const countsText = ({ runs, steps }: Summary): string => `${amount(runs, "run")}, ${amount(steps, "step")}`
-
-const shownMessages = 16
 
 /** The end of a calm phase in which a cluster is stuck, in a few lines. */
 const stuckLists = (violation: Violation): ReadonlyArray<List> => {

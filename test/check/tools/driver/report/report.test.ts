@@ -31,6 +31,13 @@ test("a loss within the finding's own steps is not printed twice", async () => {
   expect(text.match(/^Rule /gm)).toHaveLength(2)
 })
 
+test("a finding without a loss is not called harmless", async () => {
+  const report = await drive(createAdapter("unsaved-vote"))
+  if (report.verdict !== "violated") throw new Error(`the verdict is ${report.verdict}`)
+  const { loss: _, ...finding } = report.finding
+  expect(textOf({ ...report, finding })).not.toContain("loss")
+})
+
 test("a pass lists what could not be judged with this adapter", async () => {
   const whole = textOf(await drive(createAdapter(), { runs: 6 }))
   const limited = changed(
