@@ -4,7 +4,7 @@ import type { ChildProcess } from "node:child_process"
 import { AdapterError } from "./Adapter.ts"
 import type { Failure, ProcessOptions } from "./Adapter.ts"
 import { BlockingPipe } from "./BlockingPipe.ts"
-import { excerpt } from "./parseReply.ts"
+import { excerpt, whyNoReply } from "./parseReply.ts"
 import type { Reply, Request } from "./protocol.ts"
 
 const longestReply = 2 ** 24
@@ -33,7 +33,9 @@ export class AdapterProcess {
   #timer: ReturnType<typeof setTimeout> | undefined
   #replies = 0
   #partial = ""
-  #waiting: { resolve(reply: Reply): void; reject(reason: unknown): void } | undefined
+  #waiting:
+    | { readonly part: "state" | "traits"; resolve(reply: Reply): void; reject(reason: unknown): void }
+    | undefined
   #failure: { readonly reason: unknown } | undefined
   #isKilled = false
 
@@ -78,7 +80,7 @@ export class AdapterProcess {
 
   ask(request: Request): Promise<Reply> {
     return new Promise((resolve, reject) => {
-      this.#waiting = { resolve, reject }
+      this.#waiting = { part: request.op === "reset" ? "traits" : "state", resolve, reject }
       if (this.#failure !== undefined) return this.#end(this.#failure.reason)
       if (this.#replies > 1) this.#timer!.refresh()
       else this.#startTimer(this.#timeoutMs * (this.#replies === 0 ? 10 : 1))
@@ -124,6 +126,9 @@ export class AdapterProcess {
       return this.#fail("nonsense", `the adapter wrote ${excerpt(line)}, which is not JSON: logs belong on stderr`)
     }
     const waiting = this.#waiting
+    // If a log line and the reply arrive together, the reply must not be blamed as a second line.
+    const problem = waiting && whyNoReply(reply, waiting.part)
+    if (problem !== undefined) return this.#fail("nonsense", problem)
     if (waiting === undefined || end + 1 < text.length) {
       const extra = waiting === undefined ? line : text.slice(end + 1).split("\n", 1)[0]
       return this.#fail("flooded", `the adapter wrote a second line, ${excerpt(extra)}: logs belong on stderr`)

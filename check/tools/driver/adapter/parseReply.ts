@@ -5,9 +5,17 @@ import type { Entry, Machine, Outcome, Sent, ServerId, State, Traits, Value } fr
 
 type Fields = Readonly<Record<string, unknown>>
 
+const jsonOf = (value: unknown): string => {
+  try {
+    return JSON.stringify(value) ?? "nothing"
+  } catch {
+    return "a value that is nested too deeply"
+  }
+}
+
 /** The beginning of a value as JSON, in which no control character reaches a terminal. */
 export const excerpt = (value: unknown): string => {
-  const text = (JSON.stringify(value) ?? "nothing").slice(0, 101).replace(/\p{Cc}/gu, "?")
+  const text = jsonOf(value).slice(0, 101).replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, "?")
   return text.length > 100 ? `${text.slice(0, 100)}…` : text
 }
 
@@ -18,10 +26,10 @@ const wrong = (field: string, expected: string, found: unknown): never => {
 
 const isAbsent = (value: unknown): value is null | undefined => value === undefined || value === null
 
-const object = (field: string, value: unknown): Fields =>
+const isObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value)
-    ? value as Fields
-    : wrong(field, "a JSON object", value)
+
+const object = (field: string, value: unknown): Fields => isObject(value) ? value : wrong(field, "a JSON object", value)
 
 const isWhole = (value: unknown, least: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= least
@@ -109,18 +117,31 @@ const readOf = (pair: unknown, n: number): readonly [read: number, index: number
 
 export const replyFields: ReadonlySet<string> = new Set("state sent applied acked reads error traits".split(" "))
 
-/** A JSON logger also writes objects with a field `error`. Their other fields tell them from a reply. */
-const refuseLogLine = (it: Fields): void => {
-  const unknown = Object.keys(it).find((field) => !replyFields.has(field) && !isAbsent(it[field]))
-  if (unknown === undefined) return
-  const problem = `has an error, no state and the unknown field ${excerpt(unknown)}`
-  throw new AdapterError("nonsense", `the line ${excerpt(it)} ${problem}: logs belong on stderr`)
+/**
+ * Why a line is no reply at all. A reply has the object `part`, or else nothing but a reply's fields: a JSON logger also
+ * writes fields such as `error` and `state`, and its other fields give it away.
+ */
+export const whyNoReply = (line: unknown, part: "state" | "traits"): string | undefined => {
+  const advice = "logs belong on stderr"
+  if (!isObject(line)) return `the reply is ${excerpt(line)}, and must be a JSON object: ${advice}`
+  if (isObject(line[part])) return undefined
+  const fields = Object.keys(line)
+  const unknown = fields.find((field) => !replyFields.has(field) && !isAbsent(line[field]))
+  if (unknown === undefined && fields.some((field) => replyFields.has(field))) return undefined
+  const lack = `${part} is ${isAbsent(line[part]) ? "missing" : "no object"}`
+  const extra = unknown === undefined ? "" : `, and the field ${excerpt(unknown)} is unknown`
+  return `the adapter wrote ${excerpt(line)}, which is no reply (${lack}${extra}): ${advice}`
+}
+
+const replyOf = (line: unknown, part: "state" | "traits"): Fields => {
+  const problem = whyNoReply(line, part)
+  if (problem !== undefined) throw new AdapterError("nonsense", problem)
+  return line as Fields
 }
 
 /** The reply to a step of a server whose previous state is `before`. Throws an `AdapterError`. */
 export const parseOutcome = (reply: unknown, servers: number, before?: State): Outcome => {
-  const it = object("the reply", reply)
-  if (it["error"] && isAbsent(it["state"])) refuseLogLine(it)
+  const it = replyOf(reply, "state")
   const error = text("error", it["error"] ?? "")
   const reads = list("reads", it["reads"]).map(readOf)
   return {
@@ -137,7 +158,7 @@ export const parseOutcome = (reply: unknown, servers: number, before?: State): O
 
 /** The reply to `reset`. Throws an `AdapterError`. */
 export const parseTraits = (reply: unknown): Traits => {
-  const { error, traits } = object("the reply", reply)
+  const { error, traits } = replyOf(reply, "traits")
   if (isAbsent(traits) && typeof error === "string") {
     throw new AdapterError("nonsense", `the reply to reset is the error ${excerpt(error)}`)
   }

@@ -45,3 +45,31 @@ test("traits have defaults, and wrong ones are named", () => {
   expect(() => parseTraits({ traits: { ...traits, transport: "tcp" } })).toThrow("one of datagrams, connections, calls")
   expect(() => parseTraits({ traits: { ...traits, heartbeatMs: 0 } })).toThrow("traits.heartbeatMs is 0")
 })
+
+test.for<unknown>([
+  { level: "info", msg: "became leader" },
+  { level: "info", state: "leader" },
+  { level: "warn", error: "timeout" },
+  { msg: "flushed", sent: 3 },
+  {},
+  [["info"]],
+  "leader",
+  7
+])("the line %j is quoted as no reply", (line) => {
+  for (const parse of [() => parseOutcome(line, 3), () => parseTraits(line)]) {
+    expect(parse).toThrow(JSON.stringify(line))
+    expect(parse).toThrow(/logs belong on stderr$/)
+  }
+})
+
+test("a quoted line is short, and has no control characters", () => {
+  const line = { msg: `\u001B[2J\u009B\u202E\u2028${"x".repeat(10_000)}` }
+  expect(() => parseOutcome(line, 3)).toThrow(/^[ -~…]{100,250}$/)
+  expect(() => parseOutcome(JSON.parse("[".repeat(100_000) + "]".repeat(100_000)), 3)).toThrow("logs belong on stderr")
+})
+
+test("a reply that lacks a field is not taken for a log", () => {
+  expect(() => parseOutcome({ sent: [] }, 3)).toThrow(/^state is missing, and must be a JSON object$/)
+  expect(() => parseOutcome({ state: { ...state, leader: undefined }, debug: 1 }, 3))
+    .toThrow(/^state.leader is missing, and must be true or false$/)
+})

@@ -46,6 +46,7 @@ test.for(
     ["exits", "echo boom >&2; exit 3", "died", "exited with code 3"],
     ["is killed", "kill -9 $$", "died", "was ended by SIGKILL"],
     ["logs to stdout", "printf 'hello \\033[2J\\n'", "nonsense", `"hello \\u001b[2J", which is not JSON`],
+    ["logs JSON before its reply", `printf '%s\\n%s\\n' '{"msg":"up"}' '${state}'`, "nonsense", '{"msg":"up"}'],
     ["omits the state", "echo {}", "nonsense", "state is missing"],
     ["writes two lines", `printf '%s\\n%s\\n' '${state}' '${state}'`, "flooded", "a second line"],
     ["writes an endless line", "yes | tr -d '\\n'", "flooded", "more than 16 MiB"]
