@@ -252,10 +252,13 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
       import { connect, Unavailable } from "lockstep/client"
       import { checkLinearizable, kv } from "lockstep/linearizability"
       import { linearizable } from "lockstep/linearizability/fast-check"
-      const command = { op: "get", key: "k", run: async (answer) => answer }
-      const fails = async (answer) => (await fc.check(linearizable(kv, { system: () => answer, commands: fc.constant(command) }), { numRuns: 5 })).failed
+      const commands = fc.constantFrom(
+        { op: "put", key: "k", value: "v", run: async (store) => void (store.value = "v") },
+        { op: "get", key: "k", run: async (store) => store.value }
+      )
+      const fails = async (value) => (await fc.check(linearizable(kv, { system: () => ({ value }), commands }), { seed: 1 })).failed
       const client = connect({ servers: ["127.0.0.1:${nobody}"], patience: 100 })
-      console.log(checkLinearizable([], kv).verdict, await fails("v"), await fails(null), await client.get("k").catch((error) => error instanceof Unavailable))
+      console.log(checkLinearizable([], kv).verdict, await fails("other"), await fails(null), await client.get("k").catch((error) => error instanceof Unavailable))
       await client.close()`
     )
     // The matcher belongs into vitest.
