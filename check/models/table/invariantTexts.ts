@@ -89,7 +89,8 @@ const store: Sentences = {
     "The log entry that migrates a machine's state gives one state on all servers, also in a replay.",
   NoEarlyUpgrade: "A group moves only to a version that all members have run during one survey.",
   PastIsKept: "The group's version at a command's index applies it, and each migration runs at one index everywhere.",
-  DeletionIsSafe: "Once the library says that `previous` can be deleted, no server refuses to start without it."
+  DeletionIsSafe: "Once the library says that `previous` can be deleted, no server refuses to start without it.",
+  PreviousCanReturn: "A program that has every `previous` again starts on any data, even if it sets `oldestVersion`."
 }
 
 const locks: Sentences = {
