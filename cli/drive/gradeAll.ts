@@ -7,11 +7,12 @@ import { countsText } from "../../check/tools/driver/report/account.ts"
 import { storyOf } from "../../check/tools/driver/report/story.ts"
 import { statesTable } from "../../check/tools/driver/report/text.ts"
 import { grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
+import { gradeInChild } from "../../check/tools/driver/stages/gradeInChild.ts"
 import { interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import type { Flags } from "./flags.ts"
-import { conclude, publish, searchOptions, withAdapter } from "./run.ts"
+import { conclude, publish, searchOptions, timeoutMsOf, withAdapter } from "./run.ts"
 
 const numberOf = (stage: Stage): number => stages.indexOf(stage) + 1
 
@@ -33,7 +34,10 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
     const onProgress = ({ phase, summary }: Progress): void => progress(`${phase}: ${countsText(summary)}`)
     const { value: report, wasInterrupted } = yield* withAdapter(
       given,
-      (adapter, signal) => grade(adapter, stage, { ...searchOptions(given), signal, onProgress })
+      async (adapter, signal) => {
+        const options = { ...searchOptions(given), signal, onProgress, timeoutMs: timeoutMsOf(given) }
+        return await gradeInChild(given.words[0]!, stage, options) ?? grade(adapter, stage, options)
+      }
     )
     const staged = { ...given, stage: Option.some(stage) }
     const fields = { stage, passed }

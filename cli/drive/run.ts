@@ -38,6 +38,8 @@ const adapterOf = ({ adapter: built, replay, stage, words }: Flags, options: Pro
   return Option.isSome(stage) ? atStage(adapter, stage.value) : adapter
 }
 
+export const timeoutMsOf = ({ timeout }: Flags): number => 1000 * Option.getOrElse(timeout, () => defaultTimeout)
+
 /** The work's value, or `undefined` if a signal prevents it. The adapter's processes have ended in either case. */
 export const withAdapter = <A>(
   given: Flags,
@@ -46,8 +48,7 @@ export const withAdapter = <A>(
   honouringInterrupts((signal) =>
     Effect.tryPromise({
       try: async () => {
-        const timeoutMs = 1000 * Option.getOrElse(given.timeout, () => defaultTimeout)
-        const adapter = adapterOf(given, { timeoutMs, signal })
+        const adapter = adapterOf(given, { timeoutMs: timeoutMsOf(given), signal })
         try {
           return await work(adapter, signal)
         } finally {

@@ -23,7 +23,7 @@ export interface Incomplete {
 
 export type Grade = Report | Incomplete
 
-type GradeOptions = Pick<Options, "seed" | "runs" | "signal" | "onProgress">
+export type GradeOptions = Pick<Options, "seed" | "runs" | "signal" | "onProgress">
 
 const goalRuns = 4
 const electionSteps = 100

@@ -1,0 +1,71 @@
+/** Grades a stage without a pipe between the driver and the Raft, in a process that the student's code may break. */
+import { spawn } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import type { Progress } from "../campaign/Report.ts"
+import type { Grade, GradeOptions, Stage } from "./grade.ts"
+
+export interface Job extends Pick<GradeOptions, "runs" | "seed"> {
+  readonly directory: string
+  readonly stage: Stage
+}
+
+/** A message without a grade shows that the steps still return. */
+export interface GraderMessage {
+  readonly progress?: Progress | undefined
+  readonly grade?: Grade
+}
+
+const grader = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "grader.ts" : "grader.js", import.meta.url))
+
+/** The longest silence of the process. To give up early costs only time, since the pipe then decides. */
+const patienceMs = 3000
+const startMs = 30_000
+
+/**
+ * Returns nothing if the adapter cannot be loaded, dies, hangs, writes to stdout or breaks the protocol. The caller then
+ * grades through the pipe, which knows the step and the stderr of such a failure. After a signal, only a finding is
+ * returned.
+ */
+export const gradeInChild = (
+  directory: string,
+  stage: Stage,
+  { onProgress, runs, seed, signal, timeoutMs = patienceMs }: GradeOptions & { readonly timeoutMs?: number }
+): Promise<Grade | undefined> =>
+  new Promise((resolve) => {
+    if (signal?.aborted) return resolve(undefined)
+    const job: Job = { directory, stage, runs, seed }
+    const child = spawn(process.execPath, [grader, JSON.stringify(job)], {
+      // In a group of its own, the process gets no Ctrl-C, and can still hand over a finding.
+      detached: process.platform !== "win32",
+      stdio: ["ignore", "pipe", "ignore", "ipc"],
+      serialization: "advanced"
+    })
+    let result: Grade | undefined
+    const kill = (): void => void child.kill("SIGKILL")
+    let timer = setTimeout(kill, startMs)
+    const interrupt = (): void => {
+      clearTimeout(timer)
+      timer = setTimeout(kill, 1000)
+      child.send("stop", () => {})
+    }
+    const end = (): void => {
+      clearTimeout(timer)
+      process.off("exit", kill)
+      signal?.removeEventListener("abort", interrupt)
+      resolve(result)
+    }
+    process.on("exit", kill)
+    signal?.addEventListener("abort", interrupt)
+    child.stdout?.on("data", kill)
+    child.on("error", end).on("exit", end)
+    child.on("message", ({ grade, progress }: GraderMessage) => {
+      if (grade !== undefined) {
+        if (grade.verdict !== "failed") result = grade
+        return kill()
+      }
+      if (signal?.aborted) return
+      clearTimeout(timer)
+      timer = setTimeout(kill, Math.min(timeoutMs, patienceMs))
+      if (progress !== undefined) onProgress?.(progress)
+    })
+  })
