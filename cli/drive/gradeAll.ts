@@ -6,8 +6,9 @@ import type { Progress } from "../../check/tools/driver/campaign/Report.ts"
 import { countsText } from "../../check/tools/driver/report/account.ts"
 import { storyOf } from "../../check/tools/driver/report/story.ts"
 import { statesTable } from "../../check/tools/driver/report/text.ts"
-import { grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
+import { earlyRuns, grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
 import { gradeInChild } from "../../check/tools/driver/stages/gradeInChild.ts"
+import { printable } from "../../check/tools/pages/text.ts"
 import { interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
@@ -36,7 +37,8 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
       given,
       async (adapter, signal) => {
         const options = { ...searchOptions(given), signal, onProgress, timeoutMs: timeoutMsOf(given) }
-        return await gradeInChild(given.words[0]!, stage, options) ?? grade(adapter, stage, options)
+        const runs = options.runs ?? (Option.isNone(given.stage) && stage !== stages.at(-1) ? earlyRuns : undefined)
+        return await gradeInChild(given.words[0]!, stage, { ...options, runs }) ?? grade(adapter, stage, options)
       }
     )
     const staged = { ...given, stage: Option.some(stage) }
@@ -56,6 +58,7 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
     }
     if (report.verdict === "passed") passed.push(stage)
     if (report.verdict !== "passed" || stage === chosen.at(-1)) return yield* conclude(staged, report, fields)
-    yield* say(`passed    ${countsText(report.summary)}\n`)
+    const unchecked = (report.summary.unchecked ?? []).map((text) => `          Not judged: ${printable(text)}\n`)
+    yield* say(`passed    ${countsText(report.summary)}\n${unchecked.join("")}`)
   }
 })

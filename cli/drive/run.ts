@@ -18,6 +18,7 @@ import { checksText, textOf } from "../../check/tools/driver/report/text.ts"
 import { checkAdapter } from "../../check/tools/driver/run/checkAdapter.ts"
 import type { Rule } from "../../check/tools/driver/run/Violation.ts"
 import { atStage } from "../../check/tools/driver/stages/grade.ts"
+import { spawnStarter } from "../../check/tools/driver/stages/spawnStarter.ts"
 import { amount, printable } from "../../check/tools/pages/text.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
@@ -30,11 +31,13 @@ import type { Flags } from "./flags.ts"
 import { isStarter } from "./isStarter.ts"
 
 /** The replay of a starter shows what its Raft prints. */
-const adapterOf = ({ adapter: built, replay, stage, words }: Flags, options: ProcessOptions): Adapter => {
+const adapterOf = ({ adapter: built, check, replay, stage, words }: Flags, options: ProcessOptions): Adapter => {
   const [command, ...args] = built ?? words
   if (!isStarter(words)) return spawnAdapter(command!, args, options)
   const onStderr = Option.isSome(replay) ? (text: string): void => void process.stderr.write(text) : undefined
-  const adapter = spawnAdapter(process.execPath, [resolve(command!, "main.ts")], { ...options, onStderr })
+  const adapter = check
+    ? spawnAdapter(process.execPath, [resolve(command!, "main.ts")], options)
+    : spawnStarter(command!, Option.getOrUndefined(stage), { ...options, onStderr })
   return Option.isSome(stage) ? atStage(adapter, stage.value) : adapter
 }
 

@@ -3,6 +3,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { starterFiles } from "../../check/tools/driver/stages/starter.ts"
 import packageJson from "../../package.json" with { type: "json" }
 import { waitingTwin } from "../cli/waitingTwin.ts"
 import { blocksOf } from "../docs/Page.ts"
@@ -176,6 +177,11 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     const directory = `my raft for ${which}`
     expect(lockstep("drive", "--starter", directory).status).toBe(0)
     expect(lockstep("drive", directory)).toMatchObject({ status: 1, stdout: expect.stringContaining("INCOMPLETE") })
+    const raft = join(user, directory, "raft.ts")
+    writeFileSync(raft, starterFiles(1)["raft.ts"]!.replace("this.vote = candidate", ""))
+    for (const flags of [[], ["--replay", "drive-finding.json", "--stage", "election"]]) {
+      expect(lockstep("drive", directory, ...flags).stdout).toContain("The mistake is in `grantVote`")
+    }
   })
 
   test("the playground is prebuilt, and opens scenarios and counterexamples", () => {

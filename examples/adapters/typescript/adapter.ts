@@ -25,7 +25,7 @@ interface State {
 
 interface Effects {
   sent: { id: number; to: number; text: string }[]
-  applied: [index: number, value: number][]
+  applied: [index: number, value: number | null][]
   acked: number[]
   reads: [read: number, index: number][]
 }

@@ -79,6 +79,19 @@ export interface Sent {
   readonly replyTo?: number
 }
 
+/** A rule that a step of a starter breaks. Only Lockstep's own check of such steps reports one. */
+export interface Breach {
+  /** The rule's label in the course, and the lesson that teaches it. */
+  readonly rule: string
+  readonly lesson: string
+  /** What the server does, without the subject. */
+  readonly action: string
+  /** The student's method with the mistake, its callers, and the position of the step in which it has run. */
+  readonly handler: string
+  readonly callers: ReadonlyArray<string>
+  readonly step: number
+}
+
 /** A validated reply to a step, with its defaults filled in. */
 export interface Outcome {
   /** Only a reply with an `error` may lack the state. */
@@ -89,6 +102,7 @@ export interface Outcome {
   /** The reads that the server has served, each with the index of its state machine. Absent if there are none. */
   readonly reads?: ReadonlyArray<readonly [read: number, index: number]>
   readonly error?: string
+  readonly breach?: Breach
 }
 
 /** The fields `Required` of `A`, and the others as optional ones. */
@@ -105,6 +119,9 @@ export interface Reply {
   readonly acked?: Outcome["acked"] | null | undefined
   readonly reads?: Outcome["reads"] | null | undefined
   readonly error?: string | null | undefined
+  readonly breach?: Breach
+  /** What the check of a starter's steps cannot judge. */
+  readonly unchecked?: ReadonlyArray<string>
 }
 
 /** The index and term of a server's last entry. */

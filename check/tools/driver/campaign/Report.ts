@@ -73,6 +73,8 @@ export interface Summary {
   recovery?: { recovered: number; unjudged: number; slowestMs: number; flooded?: number }
   /** Of a search: the scenarios that it may play, and whose point no run has reached. */
   unreached?: ReadonlyArray<string>
+  /** Of a stage: what the check of single steps could not judge. Absent if it has judged everything. */
+  unchecked?: ReadonlyArray<string>
   /** Present if the option `seconds` has ended the search. */
   outOfTime?: true
 }

@@ -8,14 +8,17 @@ import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Exchange } from "../run/Run.ts"
 import { driverRuleTexts, nameOf, type Rule, type Violation } from "../run/Violation.ts"
 import { causeOf, namesSnapshot } from "./causes.ts"
+import { isLabel, type Label, stepTexts } from "./stepRules.ts"
 
 export interface Explanation {
   /** The rule that the step breaks, and its text. */
-  readonly rule: Rule | CitedRule
+  readonly rule: Rule | Label
   readonly text: string
   readonly reason: string
   /** A name for `lockstep playground --lesson`. */
   readonly lesson: string
+  /** Of a starter: the student's method that has the mistake. */
+  readonly handler?: string
 }
 
 const texts = { ...driverRuleTexts, ...citedTexts }
@@ -29,6 +32,7 @@ export const driverLessons: Readonly<Record<Rule | CitedRule, string>> = {
   AppliedUncommitted: "replication",
   ApplyOrder: "replication",
   MachineDiffers: "applied",
+  Step: "how-raft-agrees",
   Stuck: "log-repair",
   Error: "how-raft-agrees"
 }
@@ -49,6 +53,14 @@ const lessonOfStep = (violation: Violation, transcript: ReadonlyArray<Exchange>)
 }
 
 export const explanationOf = (violation: Violation, transcript: ReadonlyArray<Exchange>): Explanation => {
+  const breach = violation.rule === "Step" ? transcript[violation.step]?.outcome.breach : undefined
+  if (breach !== undefined && isLabel(breach.rule)) {
+    const { callers, handler, lesson, rule, step } = breach
+    const caller = callers.length === 0 ? "" : `, called by \`${callers.toReversed().join("` in `")}\``
+    const when = step === violation.step ? "" : `, in step ${step + 1}`
+    const reason = `${violation.reason}. The mistake is in \`${handler}\`${caller}${when}`
+    return { rule, text: stepTexts[rule], reason, lesson, handler }
+  }
   const cause = causeOf(violation, transcript)
   const { rule } = cause ?? violation
   return {

@@ -52,7 +52,9 @@ const conclusionOf = ({ transcript, violation }: FailingRun): ReadonlyArray<stri
   const { reason, rule, text } = explanationOf(violation, transcript)
   return [
     `${rule === "Stuck" ? "After step" : "Step"} ${step + 1}: ${reason}`
-    + `${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
+    + `${
+      against === undefined || against === step || violation.rule === "Step" ? "" : ` (compare step ${against + 1})`
+    }.`,
     `Rule ${rule}. ${text}.`
   ]
 }

@@ -47,6 +47,7 @@ export const unjudgedLines = (met: Summary, traits: Traits | undefined): Readonl
     [met.reordered, `reordered messages: none was delivered${traits ? ` (transport: ${traits.transport})` : ""}`]
   ]
   return [
+    ...met.unchecked ?? [],
     ...gaps.flatMap(([count, line]) => count === 0 ? [line] : []),
     ...met.recovery?.unjudged ? [`recovery in ${amount(met.recovery.unjudged, "run")}: ${unjudgedRecovery}`] : [],
     ...traits?.reads && !traits.followerReads

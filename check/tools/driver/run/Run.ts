@@ -5,6 +5,7 @@ import type { Adapter } from "../adapter/Adapter.ts"
 import { parseOutcome, parseTraits } from "../adapter/parseReply.ts"
 import type { Outcome, Request, Reset, ServerId, State, Step, Traits } from "../adapter/protocol.ts"
 import { ApplyJudge } from "./ApplyJudge.ts"
+import { breachOf } from "./breachOf.ts"
 import { Findings } from "./Findings.ts"
 import { blank } from "./lines.ts"
 import type { Line } from "./lines.ts"
@@ -279,7 +280,14 @@ export class Run {
     }
     if (message !== undefined && !(step.op === "deliver" && step.keep === true)) this.#network.remove(message)
     try {
-      const outcome = parseOutcome(await this.#adapter.ask(step), this.servers.length, this.#states.get(server))
+      const reply = await this.#adapter.ask(step)
+      const breach = breachOf(reply)
+      const parsed = parseOutcome(
+        breach ? { ...reply, breach: undefined } : reply,
+        this.servers.length,
+        this.#states.get(server)
+      )
+      const outcome = breach ? { ...parsed, breach } : parsed
       this.#transcript.push({ step, outcome, message, entailed })
       for (const sent of outcome.sent) this.#network.add({ ...sent, from: server, step: at })
       this.#judge(step, outcome, at)
@@ -298,7 +306,11 @@ export class Run {
   #judge(step: Step, outcome: Outcome, at: number): void {
     const { op, server } = step
     const before = this.state(server)
-    const { error, state = before } = outcome
+    const { breach, error, state = before } = outcome
+    if (breach !== undefined) {
+      const reason = `${nameOf(server)} ${breach.action}`
+      this.#findings.add({ rule: "Step", server, reason, step: at, ...breach.step < at && { against: breach.step } })
+    }
     if (error !== undefined) {
       this.#findings.add({ rule: "Error", server, reason: `${nameOf(server)} fails: ${error}`, step: at })
     }

@@ -16,6 +16,7 @@ export const driverRuleTexts = {
   AppliedUncommitted: "Figure 2, All servers: a server applies only the committed entries of its log",
   ApplyOrder: "Figure 2, All servers: a server applies its entries in order, each once between restarts",
   MachineDiffers: "A state machine holds the committed values up to its index, also after a snapshot or a restart",
+  Step: "Each step of a starter follows Figures 2 and 13",
   Stuck: "A majority of the servers commits a new value once the faults have ended",
   Error: "The library neither throws nor panics"
 } as const

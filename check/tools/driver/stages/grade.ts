@@ -1,6 +1,7 @@
 /** Grades one stage of a Raft: first its goals, and then a search with only the faults of that stage. */
 import { Random } from "../../support/Random.ts"
 import type { Adapter } from "../adapter/Adapter.ts"
+import type { Reply } from "../adapter/protocol.ts"
 import { drive } from "../campaign/drive.ts"
 import { beginning, findingOf, verdictOf } from "../campaign/finding.ts"
 import { defaults, type Options, type Report, type Summary, type Verdict } from "../campaign/Report.ts"
@@ -10,6 +11,7 @@ import { Schedule } from "../moves/schedule.ts"
 import type { Exchange } from "../run/Run.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { compacts, elects, type Goal, keepsAndReplacesLeader, replicates } from "./goals.ts"
+import { disturbsTimers, repeatsTimeouts } from "./timerProbes.ts"
 
 export const stages = ["election", "replication", "persistence", "snapshots"] as const
 export type Stage = typeof stages[number]
@@ -25,7 +27,11 @@ export type Grade = Report | Incomplete
 
 export type GradeOptions = Pick<Options, "seed" | "runs" | "signal" | "onProgress">
 
+/** The runs of a stage that the last one follows, whose search repeats all its faults. */
+export const earlyRuns = 200
+
 const goalRuns = 4
+const timerRuns = 100
 const electionSteps = 100
 
 const goals: Readonly<Record<Stage, ReadonlyArray<Goal>>> = {
@@ -45,6 +51,7 @@ export const atStage = (adapter: Adapter, stage: Stage): Adapter => ({
     const compact = stage === "snapshots"
     const restart = compact || stage === "persistence"
     return {
+      ...reply,
       traits: { deterministic, electionTimeoutMs, heartbeatMs, recoveryMs, stickyMs, transport, compact, restart }
     }
   }
@@ -102,13 +109,41 @@ const doubtOf = (stage: Stage, { recovery, restarts, snapshotsInstalled }: Summa
   return stage === "snapshots" && snapshotsInstalled === 0 ? "no server installed a snapshot" : undefined
 }
 
-/** The caller closes the adapter. */
-export const grade = async (whole: Adapter, stage: Stage, options: GradeOptions = {}): Promise<Grade> => {
-  const adapter = atStage(whole, stage)
+const probeTimers = async (adapter: Adapter, stage: Stage, options: GradeOptions): Promise<Grade> => {
+  // Both runs have the same seed, so the second meets the timeout that the first has measured.
+  const repeats = repeatsTimeouts()
+  for (let n = 0; n < 2; n++) {
+    const result = await pursue(adapter, [repeats], { ...options, runs: 1 })
+    if (result.verdict !== "passed") return result
+  }
+  const runs = Math.min(options.runs ?? timerRuns, timerRuns)
+  return pursue(adapter, [disturbsTimers(stage !== "election")], { ...options, runs })
+}
+
+const search = async (adapter: Adapter, stage: Stage, options: GradeOptions): Promise<Grade> => {
   const first = await pursue(adapter, goals[stage], { ...options, runs: goalRuns })
   if (first.verdict !== "passed") return first
+  const timers = stage === "persistence" ? first : await probeTimers(adapter, stage, options)
+  if (timers.verdict !== "passed") return timers
   if (stage === "election") return pursue(adapter, [electsAfterFaults], options)
   const report = await drive(adapter, options)
   const reason = report.verdict === "passed" ? doubtOf(stage, report.summary) : undefined
   return reason === undefined ? report : { ...report, verdict: "undecided", reason }
+}
+
+/** The caller closes the adapter. */
+export const grade = async (whole: Adapter, stage: Stage, options: GradeOptions = {}): Promise<Grade> => {
+  const unchecked = new Set<string>()
+  const note = (reply: Reply): Reply => {
+    const foreign = reply?.traits ? ["single steps: the directory does not have the starter's adapter"] : undefined
+    for (const text of reply?.unchecked ?? foreign ?? []) unchecked.add(text)
+    return reply
+  }
+  const ask: Adapter["ask"] = (request) => {
+    const reply = whole.ask(request)
+    return reply instanceof Promise ? reply.then(note) : note(reply)
+  }
+  const result = await search(atStage({ ...whole, ask }, stage), stage, options)
+  if (result.verdict === "incomplete" || unchecked.size === 0) return result
+  return { ...result, summary: { ...result.summary, unchecked: [...unchecked] } }
 }

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import type { Progress } from "../campaign/Report.ts"
 import type { Grade, GradeOptions, Stage } from "./grade.ts"
+import { isLoadable } from "./loadAdapter.ts"
 
 export interface Job extends Pick<GradeOptions, "runs" | "seed"> {
   readonly directory: string
@@ -15,7 +16,7 @@ export interface GraderMessage {
   readonly grade?: Grade
 }
 
-const grader = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "grader.ts" : "grader.js", import.meta.url))
+const grader = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "./grader.ts" : "./grader.js", import.meta.url))
 
 /** The longest silence of the process. To give up early costs only time, since the pipe then decides. */
 const patienceMs = 3000
@@ -32,7 +33,7 @@ export const gradeInChild = (
   { onProgress, runs, seed, signal, timeoutMs = patienceMs }: GradeOptions & { readonly timeoutMs?: number }
 ): Promise<Grade | undefined> =>
   new Promise((resolve) => {
-    if (signal?.aborted) return resolve(undefined)
+    if (signal?.aborted || !isLoadable(directory)) return resolve(undefined)
     const job: Job = { directory, stage, runs, seed }
     const child = spawn(process.execPath, [grader, JSON.stringify(job)], {
       // In a group of its own, the process gets no Ctrl-C, and can still hand over a finding.

@@ -13,9 +13,14 @@ const stop = new AbortController()
 process.on("message", () => stop.abort())
 process.on("disconnect", () => process.exit())
 
-const loaded = await loadAdapter(directory)
+const loaded = await loadAdapter(directory, stage)
 // Only a replay shows what the student prints.
-console.log = console.info = console.debug = console.warn = console.error = (): void => {}
+console.log =
+  console.info =
+  console.debug =
+  console.warn =
+  console.error =
+    (): void => {}
 
 let progress: Progress | undefined
 let lastBeat = -Infinity

@@ -7,6 +7,7 @@ import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import { verdictText } from "../../../../../check/tools/conformance/report.ts"
 import type { State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { driverLessons, explanationOf } from "../../../../../check/tools/driver/explanation/Explanation.ts"
+import { stepLessons } from "../../../../../check/tools/driver/explanation/stepRules.ts"
 import { drive, pageOf, textOf } from "../../../../../check/tools/driver/index.ts"
 import { blank } from "../../../../../check/tools/driver/run/lines.ts"
 import type { Exchange } from "../../../../../check/tools/driver/run/Run.ts"
@@ -20,6 +21,7 @@ const names = readdirSync(new URL("../../../../../check/playground/lessons", imp
 
 test("each rule's lesson exists, and no two lessons share a name", () => {
   expect(names).toEqual(expect.arrayContaining(Object.values(driverLessons)))
+  expect(names).toEqual(expect.arrayContaining(Object.values(stepLessons)))
   expect(new Set(names).size).toBe(names.length)
 })
 
