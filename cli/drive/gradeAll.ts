@@ -6,12 +6,14 @@ import type { Progress } from "../../check/tools/driver/campaign/Report.ts"
 import { countsText } from "../../check/tools/driver/report/account.ts"
 import { storyOf } from "../../check/tools/driver/report/story.ts"
 import { statesTable } from "../../check/tools/driver/report/text.ts"
-import { grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
+import { earlyRuns, grade, type Incomplete, type Stage, stages } from "../../check/tools/driver/stages/grade.ts"
+import { gradeInChild } from "../../check/tools/driver/stages/gradeInChild.ts"
+import { printable } from "../../check/tools/pages/text.ts"
 import { interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import type { Flags } from "./flags.ts"
-import { conclude, publish, searchOptions, withAdapter } from "./run.ts"
+import { conclude, publish, searchOptions, timeoutMsOf, withAdapter } from "./run.ts"
 
 const numberOf = (stage: Stage): number => stages.indexOf(stage) + 1
 
@@ -33,7 +35,11 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
     const onProgress = ({ phase, summary }: Progress): void => progress(`${phase}: ${countsText(summary)}`)
     const { value: report, wasInterrupted } = yield* withAdapter(
       given,
-      (adapter, signal) => grade(adapter, stage, { ...searchOptions(given), signal, onProgress })
+      async (adapter, signal) => {
+        const options = { ...searchOptions(given), signal, onProgress, timeoutMs: timeoutMsOf(given) }
+        const runs = options.runs ?? (Option.isNone(given.stage) && stage !== stages.at(-1) ? earlyRuns : undefined)
+        return await gradeInChild(given.words[0]!, stage, { ...options, runs }) ?? grade(adapter, stage, options)
+      }
     )
     const staged = { ...given, stage: Option.some(stage) }
     const fields = { stage, passed }
@@ -52,6 +58,7 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
     }
     if (report.verdict === "passed") passed.push(stage)
     if (report.verdict !== "passed" || stage === chosen.at(-1)) return yield* conclude(staged, report, fields)
-    yield* say(`passed    ${countsText(report.summary)}\n`)
+    const unchecked = (report.summary.unchecked ?? []).map((text) => `          Not judged: ${printable(text)}\n`)
+    yield* say(`passed    ${countsText(report.summary)}\n${unchecked.join("")}`)
   }
 })
