@@ -80,6 +80,7 @@ const edits: ReadonlyArray<readonly [ModelSpec, constants: Readonly<Record<strin
   [model("migrations", { restarts: 1 }), { Newest: "4" }, { newest: 4 }],
   [model("watch", { moves: 0, interruptions: 0 }), { Patience: "1" }, { patience: 1 }],
   [model("transactions", { calls: 1, failures: 0 }), {}, {}],
+  [model("rehearsals-alone"), {}, {}],
   [model("disk", { saves: 1 }), {}, {}]
 ]
 
