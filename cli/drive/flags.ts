@@ -14,6 +14,7 @@ import { html } from "../common/html.ts"
 import { json } from "../common/results.ts"
 import { areSame, writeProblem } from "../protocols/files.ts"
 import { isStarter } from "./isStarter.ts"
+import { storeProblem, storeStage } from "./storeStage.ts"
 
 const defaultSave = "drive-finding.json"
 export const defaultTimeout = 10
@@ -69,7 +70,10 @@ export const flags = {
     Flag.withDescription("write a Raft in TypeScript with empty handlers into the directory"),
     Flag.withDefault(false)
   ),
-  stage: Flag.Literals("stage", stages).pipe(Flag.withDescription("grade only this stage of a starter"), Flag.optional),
+  stage: Flag.Literals("stage", [...stages, storeStage]).pipe(
+    Flag.withDescription("grade only this stage of a starter"),
+    Flag.optional
+  ),
   html,
   json
 }
@@ -138,6 +142,9 @@ const modeProblem = (given: Flags): string | undefined => {
       : undefined
   }
   if (isGiven("stage") && !isStarter(given.words)) return "--stage needs a directory that --starter has written"
+  const ofStore = Option.contains(given.stage, storeStage)
+    && storeProblem(given.words, (["check", ...fileFlags] as const).find(isGiven))
+  if (ofStore) return ofStore
   if (isGrading(given)) {
     const name = (["seconds", "shard", "steps", "servers", "scenario", "ignore", "known"] as const).find(isGiven)
     const command = `node ${join(given.words[0]!, "main.ts")}`

@@ -13,7 +13,9 @@ import { interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import type { Flags } from "./flags.ts"
-import { conclude, publish, searchOptions, timeoutMsOf, withAdapter } from "./run.ts"
+import { gradeSessions } from "./gradeSessions.ts"
+import { conclude, publish, searchOptions, timeoutMsOf, withAdapter, writePage } from "./run.ts"
+import { hasStore, storeStage } from "./storeStage.ts"
 
 const numberOf = (stage: Stage): number => stages.indexOf(stage) + 1
 
@@ -28,10 +30,12 @@ const incompleteText = (stage: Stage, { reason, transcript }: Incomplete): strin
 
 export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
   const say = (line: string): Effect.Effect<void> => given.json ? Effect.void : Console.log(line)
-  const chosen = Option.isSome(given.stage) ? [given.stage.value] : stages
+  const all = hasStore(given.words) ? [...stages, storeStage] as const : stages
+  const chosen = Option.isSome(given.stage) ? [given.stage.value] : all
   const passed: Array<Stage> = []
   for (const stage of chosen) {
-    yield* say(`Stage ${numberOf(stage)} of ${stages.length}: ${stage}`)
+    if (stage === storeStage) return yield* gradeSessions(given, passed)
+    yield* say(`Stage ${numberOf(stage)} of ${all.length}: ${stage}`)
     const onProgress = ({ phase, summary }: Progress): void => progress(`${phase}: ${countsText(summary)}`)
     const { value: report, wasInterrupted } = yield* withAdapter(
       given,
@@ -58,6 +62,7 @@ export const gradeAll = Effect.fnUntraced(function*(given: Flags) {
     }
     if (report.verdict === "passed") passed.push(stage)
     if (report.verdict !== "passed" || stage === chosen.at(-1)) return yield* conclude(staged, report, fields)
+    if (stage === stages.at(-1)) yield* writePage(given, report)
     const unchecked = (report.summary.unchecked ?? []).map((text) => `          Not judged: ${printable(text)}\n`)
     yield* say(`passed    ${countsText(report.summary)}\n${unchecked.join("")}`)
   }

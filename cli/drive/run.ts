@@ -29,6 +29,7 @@ import { result } from "../common/results.ts"
 import { defaultTimeout, parseShard, saveFile } from "./flags.ts"
 import type { Flags } from "./flags.ts"
 import { isStarter } from "./isStarter.ts"
+import { storeStage } from "./storeStage.ts"
 
 /** The replay of a starter shows what its Raft prints. */
 const adapterOf = ({ adapter: built, check, replay, stage, words }: Flags, options: ProcessOptions): Adapter => {
@@ -38,7 +39,7 @@ const adapterOf = ({ adapter: built, check, replay, stage, words }: Flags, optio
   const adapter = check
     ? spawnAdapter(process.execPath, [resolve(command!, "main.ts")], options)
     : spawnStarter(command!, Option.getOrUndefined(stage), { ...options, onStderr })
-  return Option.isSome(stage) ? atStage(adapter, stage.value) : adapter
+  return Option.isSome(stage) && stage.value !== storeStage ? atStage(adapter, stage.value) : adapter
 }
 
 export const timeoutMsOf = ({ timeout }: Flags): number => 1000 * Option.getOrElse(timeout, () => defaultTimeout)
@@ -132,6 +133,9 @@ export const replayWords = (given: Flags, file: string | undefined): ReadonlyArr
 
 const write = (file: Option.Option<string>, text: () => string): Effect.Effect<void, Ending> =>
   Option.isSome(file) ? replaceFile(file.value, text()) : Effect.void
+
+export const writePage = (given: Flags, report: Report): Effect.Effect<void, Ending> =>
+  write(given.html, () => pageOf(report, {}))
 
 /** Prints the report before it writes any file, so that a full disk loses no finding. */
 export const publish = Effect.fnUntraced(function*(given: Flags, report: Report, fields: object = {}) {

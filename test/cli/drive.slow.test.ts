@@ -1,7 +1,7 @@
 // Goal: `lockstep drive` prints and exits as documented. Method: run it with the example adapter and with broken ones.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { starterFiles } from "../../check/tools/driver/stages/starter.ts"
@@ -173,5 +173,7 @@ test("a starter has no type error, is never overwritten, and is graded up to its
     status: 0,
     stdout: expect.stringContaining("is gone")
   })
+  expect(JSON.parse(graded().stdout)).toMatchObject({ verdict: "incomplete", stage: "sessions", raft: "own" })
+  rmSync(join(cwd, "my raft/store.ts"))
   expect(graded().status).toBe(0)
 })

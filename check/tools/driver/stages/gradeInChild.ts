@@ -2,18 +2,21 @@
 import { spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import type { Progress } from "../campaign/Report.ts"
+import type { StoreJob } from "../store/gradeFile.ts"
 import type { Grade, GradeOptions, Stage } from "./grade.ts"
 import { isLoadable } from "./loadAdapter.ts"
 
 export interface Job extends Pick<GradeOptions, "runs" | "seed"> {
   readonly directory: string
   readonly stage: Stage
+  /** Grades this store on the Raft, and not the Raft. */
+  readonly store?: StoreJob | undefined
 }
 
 /** A message without a grade shows that the steps still return. */
-export interface GraderMessage {
+export interface GraderMessage<Result> {
   readonly progress?: Progress | undefined
-  readonly grade?: Grade
+  readonly grade?: Result
 }
 
 const grader = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "./grader.ts" : "./grader.js", import.meta.url))
@@ -27,21 +30,23 @@ const startMs = 30_000
  * grades through the pipe, which knows the step and the stderr of such a failure. After a signal, only a finding is
  * returned.
  */
-export const gradeInChild = (
+export const gradeInChild = <Result extends { readonly verdict: string } = Grade>(
   directory: string,
   stage: Stage,
-  { onProgress, runs, seed, signal, timeoutMs = patienceMs }: GradeOptions & { readonly timeoutMs?: number }
-): Promise<Grade | undefined> =>
+  { onProgress, runs, seed, signal, store, timeoutMs = patienceMs }: GradeOptions & Pick<Job, "store"> & {
+    readonly timeoutMs?: number
+  }
+): Promise<Result | undefined> =>
   new Promise((resolve) => {
     if (signal?.aborted || !isLoadable(directory)) return resolve(undefined)
-    const job: Job = { directory, stage, runs, seed }
+    const job: Job = { directory, stage, runs, seed, store }
     const child = spawn(process.execPath, [grader, JSON.stringify(job)], {
       // In a group of its own, the process gets no Ctrl-C, and can still hand over a finding.
       detached: process.platform !== "win32",
       stdio: ["ignore", "pipe", "ignore", "ipc"],
       serialization: "advanced"
     })
-    let result: Grade | undefined
+    let result: Result | undefined
     const kill = (): void => void child.kill("SIGKILL")
     let timer = setTimeout(kill, startMs)
     const interrupt = (): void => {
@@ -59,7 +64,7 @@ export const gradeInChild = (
     signal?.addEventListener("abort", interrupt)
     child.stdout?.on("data", kill)
     child.on("error", end).on("exit", end)
-    child.on("message", ({ grade, progress }: GraderMessage) => {
+    child.on("message", ({ grade, progress }: GraderMessage<Result>) => {
       if (grade !== undefined) {
         if (grade.verdict !== "failed") result = grade
         return kill()

@@ -1,19 +1,21 @@
 /** The process that `gradeInChild` starts. It holds both the driver and the student's Raft, so a step is a call. */
 import type { Adapter } from "../adapter/Adapter.ts"
 import type { Progress } from "../campaign/Report.ts"
-import { grade } from "./grade.ts"
+import { gradeFile } from "../store/gradeFile.ts"
+import { atStage, grade } from "./grade.ts"
 import type { GraderMessage, Job } from "./gradeInChild.ts"
-import { loadAdapter } from "./loadAdapter.ts"
+import { loadAdapter, loadUnchecked } from "./loadAdapter.ts"
 
 const beatMs = 100
 
-const { directory, runs, seed, stage }: Job = JSON.parse(process.argv[2]!)
-const send = (message: GraderMessage): void => void process.send!(message)
+const { directory, runs, seed, stage, store }: Job = JSON.parse(process.argv[2]!)
+const send = (message: GraderMessage<unknown>): void => void process.send!(message)
 const stop = new AbortController()
 process.on("message", () => stop.abort())
 process.on("disconnect", () => process.exit())
 
-const loaded = await loadAdapter(directory, stage)
+// The Raft under a store has passed its stages, and a check of each step would only cost time.
+const loaded = await (store ? loadUnchecked(directory) : loadAdapter(directory, stage))
 // Only a replay shows what the student prints.
 console.log =
   console.info =
@@ -35,4 +37,5 @@ const adapter: Adapter = {
   close: () => loaded.close()
 }
 const onProgress = (latest: Progress): void => void (progress = latest)
-send({ grade: await grade(adapter, stage, { runs, seed, signal: stop.signal, onProgress }) })
+const options = { runs, seed, signal: stop.signal, onProgress }
+send({ grade: await (store ? gradeFile(store, atStage(adapter, stage), options) : grade(adapter, stage, options)) })

@@ -35,6 +35,9 @@ const importTraced = async (adapter: string, raft: string, tracer: Tracer): Prom
   }
 }
 
+export const loadUnchecked = async (directory: string): Promise<Adapter> =>
+  (await import(pathToFileURL(resolve(directory, "adapter.ts")).href)).createAdapter()
+
 /** Whether `main.ts` serves the `createAdapter` of `adapter.ts`, as the starter's does. */
 export const isLoadable = (directory: string): boolean => {
   try {

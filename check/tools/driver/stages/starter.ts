@@ -1,5 +1,6 @@
 /** Derives the starter from the TypeScript example, without its injected bugs, reads and leadership transfer. */
 import { readFileSync } from "node:fs"
+import { storeStarter } from "../store/starter.ts"
 
 const root = import.meta.url.endsWith(".ts") ? "../../../.." : "../../../../.."
 
@@ -81,8 +82,11 @@ export const starterFiles = (solved: number = 0): Readonly<Record<string, string
     (whole: string, head: string, stage: string, type: string) =>
       Number(stage) <= solved ? whole : head + emptyBody(type)
   ),
+  "store.ts": storeStarter(edited("store.ts", []), solved >= 5),
   "adapter.ts": edited("adapter.ts", adapterEdits),
   "main.ts": edited("main.ts", mainEdits),
   "package.json": `{ "private": true, "type": "module" }\n`,
-  "tsconfig.json": `${JSON.stringify({ compilerOptions, files: ["raft.ts", "adapter.ts"] }, undefined, 2)}\n`
+  "tsconfig.json": `${
+    JSON.stringify({ compilerOptions, files: ["raft.ts", "adapter.ts", "store.ts"] }, undefined, 2)
+  }\n`
 })

@@ -1,0 +1,102 @@
+/** The events of a run. It calls the student's methods, so that each effect, fault and exception has its event. */
+import { format } from "node:util"
+import { Script } from "node:vm"
+import type { Breach } from "./Calls.ts"
+import type { Fault } from "./Fault.ts"
+import type { Method } from "./Store.ts"
+
+export interface Effect {
+  readonly text: string
+  /** Present for a message. */
+  isDelivered?: boolean
+}
+
+export interface Event {
+  /** Such as `c1` or `s2`. */
+  readonly actor: string
+  readonly text: string
+  /** Absent for an event of Raft. */
+  readonly method?: Method
+  readonly effects: Array<Effect>
+  /** The values that the event has changed. */
+  change?: string
+}
+
+/** Ends a run in which a method has thrown. */
+export class Halt extends Error {}
+
+/** With the line of `store.ts`, if the stack has one. */
+export const errorText = (error: unknown): string => {
+  const place = /\bstore\.ts:\d+/.exec(error instanceof Error ? error.stack ?? "" : "")
+  return `${String(error)}${place ? ` (${place[0]})` : ""}`
+}
+
+const mostEffects = 100
+const patienceMs = 1000
+const runWork = new Script("globalThis[Symbol.for('lockstep.work')]()")
+
+/** A watchdog for each call would take most of a stage's time, so only a second attempt after a hang has one. */
+const withWatchdog = (work: () => void): void => {
+  Object.assign(globalThis, { [Symbol.for("lockstep.work")]: work })
+  runWork.runInThisContext({ timeout: patienceMs })
+}
+
+export class Timeline {
+  readonly events: Array<Event> = []
+  /** The first fault. The run goes on, to show what it does to the clients. */
+  fault: Fault & { readonly at: number } | undefined
+  halt: { readonly reason: string; readonly isHang: boolean } | undefined
+  readonly #hasWatchdog: boolean
+
+  constructor(hasWatchdog: boolean) {
+    this.#hasWatchdog = hasWatchdog
+  }
+
+  get now(): number {
+    return this.events.length - 1
+  }
+
+  get current(): Event {
+    return this.events.at(-1)!
+  }
+
+  note(actor: string, text: string): void {
+    this.events.push({ actor, text, effects: [] })
+  }
+
+  effect(effect: Effect): Effect {
+    if (this.current.effects.length === mostEffects) {
+      this.current.effects.length = 3
+      throw new Error(`more than ${mostEffects} messages in one call`)
+    }
+    this.current.effects.push(effect)
+    return effect
+  }
+
+  blame(breach: Breach | undefined, method: Method = this.current.method!): void {
+    if (breach !== undefined) this.fault ??= { ...breach, method, at: this.now }
+  }
+
+  invoke(actor: string, method: Method, argumentText: string, work: () => void): void {
+    const effects: Array<Effect> = []
+    this.events.push({ actor, text: `${method.split(".")[1]}(${argumentText})`, method, effects })
+    const { log } = console
+    const printed: Array<Effect> = []
+    console.log = (...words: Array<unknown>): void => {
+      if (printed.length < mostEffects) printed.push({ text: `prints ${format(...words)}` })
+    }
+    try {
+      if (this.#hasWatchdog) withWatchdog(work)
+      else work()
+    } catch (error) {
+      const isHang = (Object(error) as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT"
+      const text = isHang ? "does not return" : `throws ${errorText(error)}`
+      this.blame({ text, section: "exercise" })
+      this.halt = { reason: `${method} ${text}`, isHang }
+      throw new Halt()
+    } finally {
+      console.log = log
+      effects.push(...printed)
+    }
+  }
+}
