@@ -90,6 +90,8 @@ export interface Breach {
   readonly handler: string
   readonly callers: ReadonlyArray<string>
   readonly step: number
+  /** The methods whose results `handler` has used. The mistake may be in one of them. */
+  readonly helpers: ReadonlyArray<string>
 }
 
 /** A validated reply to a step, with its defaults filled in. */

@@ -79,9 +79,12 @@ export class Elections {
   #requestFault(turn: Turn): Fault | undefined {
     for (const sending of turn.sent) {
       const { message } = sending
-      if (message.type !== "RequestVote" || isSame(message.last, lastOf(turn.after))) continue
-      const action = `asks for votes with last ${shown(message.last)}, but its log ends at ${shown(lastOf(turn.after))}`
-      return fault("Fig2.C1", author(turn, sending), action, "longest-log")
+      // A candidate that wins in this very step may append a no-op after its requests.
+      const last = lastOf(wins(turn) ? turn.before : turn.after)
+      if (message.type !== "RequestVote" || isSame(message.last, last)) continue
+      const action = `asks for votes with last ${shown(message.last)}, but its log ends at ${shown(last)}`
+      const source = turn.calls.findLast(({ result }) => result !== undefined && result === message.last)
+      return fault("Fig2.C1", source ?? author(turn, sending), action, "longest-log")
     }
     return undefined
   }

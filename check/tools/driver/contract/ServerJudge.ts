@@ -17,7 +17,7 @@ import { hearsLeader, isReplication, type Turn, wins } from "./Turn.ts"
 /** The rules that apply in a run. */
 export interface Scope {
   /** In the first stage, heartbeats and their replies may be placeholders. */
-  replication: boolean
+  readonly replication: boolean
   /** With PreVote, a timeout need not start an election. */
   timers: boolean
 }

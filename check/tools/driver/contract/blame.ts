@@ -44,9 +44,6 @@ export const dispatcher = (turn: Turn): Call => {
   return calls.find(isHandler) ?? root
 }
 
-/** The method that does the work for the delivered message. */
-export const handler = (turn: Turn): Call => (turn.input && named(turn, suggested[turn.input.type])) ?? dispatcher(turn)
-
 /** The method that has written a message, and has not merely passed it on. */
 export const author = ({ calls }: Turn, { call, message: { type } }: Omit<Sending, "turn">): Call => {
   let sender = call
@@ -55,6 +52,33 @@ export const author = ({ calls }: Turn, { call, message: { type } }: Omit<Sendin
   for (let it: Call | undefined = call; it && it !== sender; it = it.parent) for (const arg of it.args) bodies.add(arg)
   return calls.findLast(({ result }) => hasType(result, type) && bodies.has(result)) ?? sender
 }
+
+/** The innermost method that has got the delivered message, among this call and its callers. */
+const takerAbove = (turn: Turn, call: Call | undefined): Call | undefined =>
+  call?.parent === undefined
+    ? undefined
+    : call.args.includes(entry(turn).args[0]) && !isHelper(call)
+    ? call
+    : takerAbove(turn, call.parent)
+
+/** The method that does the work for the delivered message. One that only checks its term has none of these effects. */
+export const handler = (turn: Turn): Call => {
+  const { changers: { commit, log, snapshot }, input, sent } = turn
+  if (input === undefined) return dispatcher(turn)
+  const reply = sent.at(-1)
+  return named(turn, suggested[input.type])
+    ?? takerAbove(turn, log ?? snapshot ?? commit)
+    ?? takerAbove(turn, reply && author(turn, reply))
+    ?? dispatcher(turn)
+}
+
+/** The methods whose results this call has used. The starter's finished helpers are left out. */
+export const helpersOf = ({ calls }: Turn, call: Call): ReadonlyArray<string> => [
+  ...new Set(
+    calls.filter((it) => it.parent === call && it.result !== undefined && !isHelper(it) && it.name !== call.name)
+      .map(({ name }) => name)
+  )
+]
 
 /** The method that has chosen the new commit index. One that only advances to its argument has not. */
 export const committer = (turn: Turn): Call => {

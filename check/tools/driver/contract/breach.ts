@@ -1,7 +1,7 @@
 /** Puts a fault into the words of a finding. */
 import type { Breach } from "../adapter/protocol.ts"
 import { stepLessons } from "../explanation/stepRules.ts"
-import { isHelper, named } from "./blame.ts"
+import { helpersOf, isHelper } from "./blame.ts"
 import type { Context } from "./Context.ts"
 import { isMajority } from "./Context.ts"
 import type { Fault } from "./Fault.ts"
@@ -10,8 +10,10 @@ import { type Call, entryAt, isSame, lastIndexOf, lastOf, type Turn, termAt } fr
 /** The starter's helper that gives a wrong result, if the student has changed one. */
 const brokenHelper = (turn: Turn, context: Context): string | undefined => {
   const { after } = turn
-  const vote = named(turn, "isMajority")
-  if (typeof vote?.args[0] === "number" && vote.result !== isMajority(context, vote.args[0])) return "isMajority"
+  const miscount = turn.calls.find(({ args: [count], name, result }) =>
+    /^is(Majority|Quorum)$/.test(name) && typeof count === "number" && result !== isMajority(context, count)
+  )
+  if (miscount !== undefined) return miscount.name
   const last = lastIndexOf(after)
   const checks: Readonly<Record<string, readonly [number, (result: never) => boolean]>> = {
     lastIndex: [0, (result: number) => result === last],
@@ -43,6 +45,7 @@ export const breachOf = ({ action, call, lesson, rule }: Fault, turn: Turn, cont
     action,
     handler: helper ?? call.name,
     callers: helper === undefined ? [...new Set(callersOf(call))] : [],
+    helpers: helper === undefined ? helpersOf(turn, call) : [],
     step: helper === undefined ? call.at : turn.at,
     lesson: lesson ?? stepLessons[rule]
   }

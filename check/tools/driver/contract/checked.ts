@@ -133,7 +133,7 @@ class CheckedRun {
       if (isPreVote(message)) hasPreVote = true
       else if (!isKnown(message) || to === id || !this.#ids.includes(to)) {
         return this.#giveUp(reply, "a server sends a message that the starter does not have")
-      } else if (message.type === "AppendEntries" && message.entries.length > 0) this.#scope.replication = true
+      }
       this.#sendings.set(reply.sent![n]!.id, { message, to, call: sending.call, turn })
     }
     const old = this.#servers.get(id)

@@ -56,10 +56,12 @@ const lessonOfStep = (violation: Violation, transcript: ReadonlyArray<Exchange>)
 export const explanationOf = (violation: Violation, transcript: ReadonlyArray<Exchange>): Explanation => {
   const breach = violation.rule === "Step" ? transcript[violation.step]?.outcome.breach : undefined
   if (breach !== undefined && isLabel(breach.rule)) {
-    const { callers, handler, lesson, rule, step } = breach
+    const { callers, handler, helpers, lesson, rule, step } = breach
     const caller = callers.length === 0 ? "" : `, called by \`${callers.toReversed().join("` in `")}\``
     const when = step === violation.step ? "" : `, in step ${step + 1}`
-    const reason = `${violation.reason}. The mistake is in \`${handler}\`${caller}${when}`
+    const names = helpers.map((name) => `\`${name}\``).join(", ").replace(/, (?=[^,]*$)/, " or ")
+    const others = names === "" ? "" : `, or in ${names}, whose results it uses`
+    const reason = `${violation.reason}. The mistake is in \`${handler}\`${caller}${when}${others}`
     return { rule, text: stepTexts[rule], reason, lesson, handler }
   }
   const cause = causeOf(violation, transcript)

@@ -82,7 +82,7 @@ const actionOf = ({ message, step }: Exchange, isRepeat: boolean, isChanged: boo
 }
 
 const appliedText = ([index, value]: readonly [number, Value]): string =>
-  `${value ?? "an entry of the library"} at index ${index}`
+  `${value ?? "an entry without a value"} at index ${index}`
 
 const effectsOf = ({ outcome: { acked, applied, error, reads = [] } }: Exchange): ReadonlyArray<string> => [
   ...applied.length === 0 ? [] : [

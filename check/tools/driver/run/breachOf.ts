@@ -5,8 +5,8 @@ import type { Breach, Reply } from "../adapter/protocol.ts"
 export const breachOf = (reply: Reply | null): Breach | undefined => {
   const breach = reply?.breach
   if (!breach) return undefined
-  const { action, callers, handler, lesson, rule, step } = breach
-  const hasTexts = Array.isArray(callers)
-    && [action, handler, lesson, rule, ...callers].every((text) => typeof text === "string")
-  return hasTexts && Number.isSafeInteger(step) ? { rule, lesson, action, handler, callers, step } : undefined
+  const { action, callers, handler, helpers, lesson, rule, step } = breach
+  const hasTexts = Array.isArray(callers) && Array.isArray(helpers)
+    && [action, handler, lesson, rule, ...callers, ...helpers].every((text) => typeof text === "string")
+  return hasTexts && Number.isSafeInteger(step) ? { rule, lesson, action, handler, callers, helpers, step } : undefined
 }

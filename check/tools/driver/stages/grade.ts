@@ -30,7 +30,8 @@ export type GradeOptions = Pick<Options, "seed" | "runs" | "signal" | "onProgres
 /** The runs of a stage that the last one follows, whose search repeats all its faults. */
 export const earlyRuns = 200
 
-const goalRuns = 4
+/** The servers of the runs that pursue the goals. Only an even number tells a majority from a half. */
+const goalSizes = [3, 5, 3, 5, 4]
 const timerRuns = 100
 const electionSteps = 100
 
@@ -67,11 +68,12 @@ const electsAfterFaults: Goal = async (run) => {
   return missed && `${missed} after the faults had ended`
 }
 
-/** Pursues the goals in each run, with three and five servers in turn. */
+/** Pursues the goals in each run, with each number of servers in turn. */
 const pursue = async (
   adapter: Adapter,
   wanted: ReadonlyArray<Goal>,
-  { onProgress, runs = defaults.runs, seed = defaults.seed, signal }: GradeOptions
+  { onProgress, runs = defaults.runs, seed = defaults.seed, signal }: GradeOptions,
+  sizes: ReadonlyArray<number> = [3, 5]
 ): Promise<Grade> => {
   const begin = beginning(adapter, signal)
   const summary = emptySummary()
@@ -80,7 +82,7 @@ const pursue = async (
   const verdict = await verdictOf(async (): Promise<Verdict> => {
     while (summary.runs < runs && incomplete === undefined) {
       const setup = {
-        servers: summary.runs % 2 === 0 ? 3 : 5,
+        servers: sizes[summary.runs % sizes.length]!,
         seed: seeds.below(2 ** 31),
         aside: [],
         judgesDeath: true
@@ -121,7 +123,7 @@ const probeTimers = async (adapter: Adapter, stage: Stage, options: GradeOptions
 }
 
 const search = async (adapter: Adapter, stage: Stage, options: GradeOptions): Promise<Grade> => {
-  const first = await pursue(adapter, goals[stage], { ...options, runs: goalRuns })
+  const first = await pursue(adapter, goals[stage], { ...options, runs: goalSizes.length }, goalSizes)
   if (first.verdict !== "passed") return first
   const timers = stage === "persistence" ? first : await probeTimers(adapter, stage, options)
   if (timers.verdict !== "passed") return timers

@@ -96,7 +96,7 @@ const linesOfGrade = (grade: StoreGrade): ReadonlyArray<string> => {
     ...timeline,
     "",
     consequence,
-    `See store.ts, and "${section}" in ${chapter}.`,
+    `See that method in store.ts, with the methods that it calls, and "${section}" in ${chapter}.`,
     ...section === sections.reads ? [`Chapter 7 has the repair: "A read through the log".`] : []
   ]
 }

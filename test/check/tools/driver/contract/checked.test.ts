@@ -38,6 +38,77 @@ test.for(
   expect(result).not.toHaveProperty("summary.unchecked")
 })
 
+const findingOf = async (edits, stage) => {
+  const report = await graded(other, edits, stage, 50)
+  return report.verdict === "violated" ? report.finding.explanation : report.verdict
+}
+
+const withMethod = (text) => ["  private end()", `  ${text}\n  private end()`]
+
+test("a helper that only checks the term is not blamed for the log", async () => {
+  const sharedHelper = [
+    ...withMethod('accept(m) { this.rearm(); this.role = "follower" }'),
+    '    this.rearm()\n    this.role = "follower"',
+    "    this.accept(m)"
+  ]
+  const keepsNothing = ["this.termOf(index) === term ? this.log.slice(index - this.snapshot[0]) : []", "[]"]
+  expect(await findingOf([...sharedHelper, ...keepsNothing], "snapshots")).toMatchObject({ handler: "onSnapshot" })
+})
+
+test("a finding lists the helpers whose results the method has used", async () => {
+  const edits = [...withMethod("isFresh() { return true }"), "&& isFresh &&", "&& this.isFresh() &&"]
+  expect(await findingOf(edits, "replication")).toMatchObject({
+    handler: "onRequestVote",
+    reason: expect.stringMatching(/, or in `end`, `termOf` or `isFresh`, whose results it uses$/)
+  })
+})
+
+test("a wrong last entry is blamed on the method that has returned it", async () => {
+  const edits = [
+    ...withMethod("last() { return [this.end(), 0] }"),
+    "[this.end(), this.termOf(this.end())!]",
+    "this.last()"
+  ]
+  expect(await findingOf(edits, "replication")).toMatchObject({ handler: "last", rule: "Fig2.C1" })
+})
+
+test("a quorum of half the servers is found, with four of them", async () => {
+  const edits = [
+    ...withMethod("isQuorum(count) { return 2 * count >= this.peers.length + 1 }"),
+    "2 * this.ballots.length > this.peers.length + 1",
+    "this.isQuorum(this.ballots.length)"
+  ]
+  expect(await findingOf(edits, "election")).toMatchObject({ handler: "isQuorum", rule: "Fig2.C2" })
+})
+
+const noOp = ['    this.role = "leader"\n', '    this.role = "leader"\n    this.log.push([this.term, null])\n']
+
+test("a candidate that wins at once with old votes is not blamed for its no-op", async () => {
+  const edits = [
+    ...noOp,
+    "this.ballots = [this.id]",
+    "this.ballots = [...new Set([...this.ballots, this.id])]",
+    "this.termOf(this.end())!] })\n",
+    "this.termOf(this.end())!] })\n    if (2 * this.ballots.length > this.peers.length + 1) this.becomeLeader()\n",
+    " || this.ballots.includes(m.from)) return\n    this.ballots.push(m.from)",
+    ") return\n    this.ballots = [...new Set([...this.ballots, m.from])]"
+  ]
+  expect(await findingOf(edits, "election")).toMatchObject({ reason: expect.stringContaining("kept the votes") })
+})
+
+test("the first stage does not ask a follower to store a no-op", async () => {
+  const edits = [
+    ...noOp,
+    "next: this.end() + 1, match: 0",
+    "next: this.end(), match: 0",
+    "    const [prev, term] = m.prev\n",
+    '    if (m.prev) return this.post(m.from, { type: "Rejected", next: 1 })\n    const [prev, term] = m.prev\n',
+    "    this.sendTo(m.from)\n",
+    ""
+  ]
+  expect(await findingOf(edits, "election")).toBe("passed")
+})
+
 test("an exception names its method", async () => {
   expect(await graded(other, ["this.term++", "this.absent()"], "election")).toMatchObject({
     finding: { violation: { rule: "Error", reason: expect.stringMatching(/raft\.ts:\d+\), in `startElection`$/) } }
