@@ -85,7 +85,8 @@ export class Leadership {
       + `again and again, with next ${reply.next}`
     if (peer.badMatch)
       return fault("Fig2.L3a", peer.badMatch, `${action}: its matchIndex of s${reply.from} is too high`)
-    return fault("Fig2.L3b", reply.next > prev ? author(answer, turn.origin!) : handler(turn), action)
+    if (reply.next <= prev) return fault("Fig2.L3b", handler(turn), action)
+    return fault("Fig2.L3b", author(answer, turn.origin!), `${action}: a rejection's next must not be above the prev`)
   }
 
   /** Notes where the leader's private tables go wrong. Only a wrong message or commit makes that a fault. */

@@ -8,6 +8,7 @@ import { lagText } from "../calm/lag.ts"
 import { isStuck, type Stuck } from "../calm/Stuck.ts"
 import type { Exchange } from "../run/Run.ts"
 import { driverRuleTexts, nameOf, type Rule, type Violation } from "../run/Violation.ts"
+import { alternatives } from "./alternatives.ts"
 import { causeOf, namesSnapshot } from "./causes.ts"
 import { isLabel, type Label, stepTexts } from "./stepRules.ts"
 
@@ -59,8 +60,7 @@ export const explanationOf = (violation: Violation, transcript: ReadonlyArray<Ex
     const { callers, handler, helpers, lesson, rule, step } = breach
     const caller = callers.length === 0 ? "" : `, called by \`${callers.toReversed().join("` in `")}\``
     const when = step === violation.step ? "" : `, in step ${step + 1}`
-    const names = helpers.map((name) => `\`${name}\``).join(", ").replace(/, (?=[^,]*$)/, " or ")
-    const others = names === "" ? "" : `, or in ${names}, whose results it uses`
+    const others = helpers.length === 0 ? "" : `, or in ${alternatives(helpers)}, whose results it uses`
     const reason = `${violation.reason}. The mistake is in \`${handler}\`${caller}${when}${others}`
     return { rule, text: stepTexts[rule], reason, lesson, handler }
   }

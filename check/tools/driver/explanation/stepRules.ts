@@ -26,8 +26,11 @@ export const stepTexts = {
     + "position before them and its commitIndex",
   "Fig2.L3a":
     "Figure 2, Leaders: when a follower accepts, its matchIndex moves to the end of the accepted request, and "
-    + "its nextIndex past it",
+    + "its nextIndex past it. A new leader begins with a matchIndex of 0",
   "Fig2.L3b": "Figure 2, Leaders: when a follower rejects, the leader lowers its nextIndex and sends again from there",
+  "Fig13.IS8":
+    "Figure 13, InstallSnapshot 8: the state machine continues from the snapshot's state and index, unless it has "
+    + "already applied more",
   "Fig2.RV1": "Figure 2, RequestVote 1: a server refuses its vote to a candidate of an earlier term",
   "Fig2.RV2":
     "Figure 2, RequestVote 2: a server grants and records its vote, unless it has voted for another server in "

@@ -170,7 +170,7 @@ export class StoreRun {
           from,
           leader: server,
           peer,
-          fault: whyStuck(call, this.timeline.events.slice(from), server, peer)
+          fault: whyStuck(call, this.timeline.events, from, server, peer)
         }
         return
       }

@@ -3,6 +3,7 @@ import { format } from "node:util"
 import { Script } from "node:vm"
 import type { Breach } from "./Calls.ts"
 import type { Fault } from "./Fault.ts"
+import { recordHelpers } from "./helpers.ts"
 import type { Method } from "./Store.ts"
 
 export interface Effect {
@@ -18,6 +19,8 @@ export interface Event {
   /** Absent for an event of Raft. */
   readonly method?: Method
   readonly effects: Array<Effect>
+  /** The private methods that `method` has called. */
+  readonly helpers?: ReadonlySet<string>
   /** The values that the event has changed. */
   change?: string
 }
@@ -79,15 +82,15 @@ export class Timeline {
 
   invoke(actor: string, method: Method, argumentText: string, work: () => void): void {
     const effects: Array<Effect> = []
-    this.events.push({ actor, text: `${method.split(".")[1]}(${argumentText})`, method, effects })
+    const helpers = new Set<string>()
+    this.events.push({ actor, text: `${method.split(".")[1]}(${argumentText})`, method, effects, helpers })
     const { log } = console
     const printed: Array<Effect> = []
     console.log = (...words: Array<unknown>): void => {
       if (printed.length < mostEffects) printed.push({ text: `prints ${format(...words)}` })
     }
     try {
-      if (this.#hasWatchdog) withWatchdog(work)
-      else work()
+      recordHelpers(helpers, this.#hasWatchdog ? () => withWatchdog(work) : work)
     } catch (error) {
       const isHang = (Object(error) as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT"
       const text = isHang ? "does not return" : `throws ${errorText(error)}`

@@ -4,6 +4,7 @@ import type { Adapter } from "../adapter/Adapter.ts"
 import { beginning } from "../campaign/finding.ts"
 import { defaults, type Options } from "../campaign/Report.ts"
 import { blame } from "./blame.ts"
+import { traceHelpers } from "./helpers.ts"
 import { type Met, nothingMet, situations } from "./met.ts"
 import { findingOf, type StoreFinding, type StoreGrade } from "./report.ts"
 import { schedule } from "./schedule.ts"
@@ -24,6 +25,7 @@ const furtherFindings = 4
 /** `raft` must allow restarts and compaction. The caller closes it. */
 export const gradeStore = async (store: Store, raft: Adapter, options: StoreOptions = {}): Promise<StoreGrade> => {
   const { hasWatchdog = false, runs = defaults.runs, seed = defaults.seed, signal } = options
+  traceHelpers(store)
   const begin = beginning(raft, signal)
   const random = new Random(seed)
   const summary = { runs: 0, ...nothingMet() }

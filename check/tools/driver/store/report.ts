@@ -1,5 +1,6 @@
 /** The grade of a store, as plain data and as text. */
 import { amount, grouped, printable, wrap } from "../../pages/text.ts"
+import { alternatives } from "../explanation/alternatives.ts"
 import { chapter, type Fault, sections } from "./Fault.ts"
 import { type Met, situations } from "./met.ts"
 import type { Failure } from "./shrinkRun.ts"
@@ -10,6 +11,8 @@ import type { Event } from "./Timeline.ts"
 export interface StoreFinding {
   /** Absent if the history is illegal, and no method has broken a rule. */
   readonly method?: Method
+  /** The private methods that `method` has called in its faulty call. The mistake may be in one of them. */
+  readonly helpers: ReadonlyArray<string>
   readonly reason: string
   /** A heading of chapter 6. */
   readonly section: string
@@ -67,8 +70,10 @@ const endOf = ({ clients: { calls }, stuck, timeline }: StoreRun, failure: Failu
 export const findingOf = (run: StoreRun, failure: Failure, fault: Fault | undefined): StoreFinding => {
   const [consequence, end] = endOf(run, failure)
   const at = run.timeline.fault?.at
+  const event = at === undefined ? undefined : run.timeline.events[at]
   return {
     ...fault && { method: fault.method },
+    helpers: event?.method === fault?.method ? [...event?.helpers ?? []] : [],
     reason: fault === undefined ? "the clients' results contradict each other" : `${fault.method} ${fault.text}`,
     section: sections[fault?.section ?? "reads"],
     consequence,
@@ -88,15 +93,16 @@ const linesOfGrade = (grade: StoreGrade): ReadonlyArray<string> => {
       ...Object.entries(situations).map(([name, text]) => `${grouped(summary[name as keyof Met]).padStart(15)} ${text}`)
     ]
   }
-  const { consequence, reason, section, timeline } = grade.finding
+  const { consequence, helpers, reason, section, timeline } = grade.finding
+  const others = helpers.length === 0 ? "" : ` The mistake is there, or in ${alternatives(helpers)}, which it calls.`
   return [
-    ...headline(grade.verdict.toUpperCase(), `${reason}.`),
+    ...headline(grade.verdict.toUpperCase(), `${reason}.${others}`),
     "",
     `The run (#1 is a sequence number${timeline.some((line) => line[0] === "!") ? ", and ! marks the mistake" : ""}):`,
     ...timeline,
     "",
     consequence,
-    `See that method in store.ts, with the methods that it calls, and "${section}" in ${chapter}.`,
+    `See store.ts, and "${section}" in ${chapter}.`,
     ...section === sections.reads ? [`Chapter 7 has the repair: "A read through the log".`] : []
   ]
 }

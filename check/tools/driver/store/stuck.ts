@@ -11,8 +11,9 @@ export const noResult: Fault = {
   symptom: "noResult"
 }
 
-/** `events` are those of the calm, in which `leader` and `peer` are up. */
-export const whyStuck = (call: Call, events: ReadonlyArray<Event>, leader: number, peer: number): Fault => {
+/** The calm begins at the event `from`. In it, `leader` and `peer` are up. */
+export const whyStuck = (call: Call, all: ReadonlyArray<Event>, from: number, leader: number, peer: number): Fault => {
+  const events = all.slice(from)
   const of = (method: Method, actor: string): ReadonlyArray<Event> =>
     events.filter((event) => event.method === method && event.actor === actor)
   const does = (some: ReadonlyArray<Event>, verb: string): boolean =>
@@ -32,6 +33,7 @@ export const whyStuck = (call: Call, events: ReadonlyArray<Event>, leader: numbe
       ? { method: "Client.timeout", text, section: "leader" }
       : { method: "Client.receive", text: `${text}, although s${peer} refuses`, section: "leader" }
   }
+  if (!does(all, "proposes")) return { method: "Server.request", text: "proposes no request", section: "exercise" }
   if (!does(requests.slice(-1), "proposes")) {
     const text =
       `gives no result at the leader s${leader}, and does not propose the request: an earlier copy may be lost`

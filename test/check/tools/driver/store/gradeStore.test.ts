@@ -45,6 +45,18 @@ test.for(classics)("%s is blamed on %s, in a short illegal history", async ([, m
   })
 })
 
+test("a finding lists the private methods of the faulty call", async () => {
+  const grade = await graded(edited([["seq <= session.seq", "seq === session.seq"]]))
+  expect(grade).toMatchObject({ finding: { method: "Server.apply", helpers: ["execute"] } })
+  expect(storeText(grade, "", undefined).replaceAll(/\s+/g, " ")).toContain("The mistake is there, or in `execute`")
+})
+
+test("a server that proposes nothing is sent to the exercise", async () => {
+  const text = solved.slice(0, solved.indexOf("export class Server"))
+    + empty.slice(empty.indexOf("export class Server"))
+  expect(await graded(text)).toMatchObject({ finding: { reason: "Server.request proposes no request" } })
+})
+
 test("a timeline shows what the store prints, without control characters", async () => {
   const grade = await graded(edited([["this.seq += 1", `console.log("\\x1b[2J", 7); this.absent()`]]))
   expect(storeText(grade, "", undefined)).toMatch(
