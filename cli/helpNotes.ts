@@ -105,9 +105,9 @@ ${modelCheck}`,
 of every obligation. Another solver confirms a saved obligation by printing unsat, for example
 \`cvc5 --full-saturate-quant FILE\`.
 
-The digest of --pin covers the TLA+ modules without their comments, the hints, src/raft, src/kv,
-check/models/proof and Z3's version. A test fails when it differs, so the whole proof has run for
-every commit that passes CI.
+The digest of --pin covers the TLA+ modules except spec/MC*, without their comments, and the hints,
+src/raft, src/kv, check/models/proof and Z3's version. A test fails when it differs, so the whole
+proof has run for every commit that passes CI.
 
 Exit codes:
   0  proved: Z3 proved every obligation. With --only, the result establishes no property
@@ -194,7 +194,7 @@ is violated, even if the file records that violation.`,
 
   labs: `
 check/runs/labs/README.md lists the IDs, such as RB-9. The seed selects a combination of PreVote and
-CheckQuorum. \`lockstep check\` runs the labs on real replicas with one seed, and
+CheckQuorum. \`lockstep check labs\` runs them on real replicas with one seed, and
 \`lockstep check --require-tlc\` spreads the other three combinations over them.`,
 
   zoo: `
