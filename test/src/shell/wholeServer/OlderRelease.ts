@@ -1,4 +1,7 @@
-/** Earlier releases: the server of 0.1.0, and the sources of dcf1bf7, the last one without intents, from the git history. */
+/**
+ * Earlier releases: the server of 0.1.0 and, from the git history, the sources of the last release and of dcf1bf7, the
+ * last one without intents.
+ */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
@@ -17,28 +20,55 @@ export const firstRelease = (): string => {
   return file
 }
 
-const commit = "dcf1bf7"
-const root = join(import.meta.dirname, "../../../..")
+/** The commit from which lastRelease.slow.test.ts upgrades. Each release changes it (CONTRIBUTING.md). */
+export const lastRelease = "2e41d69a"
+
+const withoutIntents = "dcf1bf7"
+export const root = join(import.meta.dirname, "../../../..")
 
 /** False in a shallow clone and in an exported tree. */
-export const hasRelease = (): boolean =>
+export const hasRelease = (commit: string = withoutIntents): boolean =>
   spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0
 
-/** The path of one of the release's files. They lie below this checkout, so they find its dependencies. */
-export const releaseFile = (path: string): string => {
+/** A directory with these files of a commit. It lies below this checkout, so the files find its dependencies. */
+const extract = (commit: string, files: ReadonlyArray<string>, prepare?: (directory: string) => void): string => {
   const directory = join(root, ".cache", commit)
   if (!existsSync(directory)) {
     const partial = `${directory}-${process.pid}`
-    const files = ["package.json", "src", "check/*.ts", ":!*.test.ts"]
     mkdirSync(partial, { recursive: true })
-    const input = execFileSync("git", ["archive", commit, ...files], { cwd: root, maxBuffer: 2 ** 28 })
+    const input = execFileSync("git", ["archive", commit, ...files, ":!*.test.ts"], { cwd: root, maxBuffer: 2 ** 28 })
     execFileSync("tar", ["x", "-C", partial], { input })
+    prepare?.(partial)
     // Another process may have been faster.
     if (existsSync(directory)) rmSync(partial, { recursive: true })
     else renameSync(partial, directory)
   }
-  return join(directory, path)
+  return directory
 }
+
+/** The path of a file of the last release. `joined/main.js` is its command line, bundled as in Program.ts. */
+export const lastReleaseFile = (path: string): string => {
+  const config = "test/support/joined.config.mjs"
+  const files = [
+    "package.json",
+    "tsconfig.json",
+    "rolldown.config.mjs",
+    config,
+    "src",
+    "check",
+    "cli",
+    "examples/replica"
+  ]
+  const bundle = (cwd: string): void => {
+    const rolldown = join(root, "node_modules/rolldown/bin/cli.mjs")
+    execFileSync(process.execPath, [rolldown, "-c", config, "-d", "joined"], { cwd, stdio: "pipe" })
+  }
+  return join(extract(lastRelease, files, bundle), path)
+}
+
+/** The path of a file of dcf1bf7, which is "the release" below. */
+export const releaseFile = (path: string): string =>
+  join(extract(withoutIntents, ["package.json", "src", "check/*.ts"]), path)
 
 /** A command of the release: its program and arguments. */
 export const releaseCommand = (
