@@ -20,10 +20,11 @@ const explored = (source: string, ...flags: Array<string>) => {
   return { status, text: stdout || stderr }
 }
 
+// The faults are in the last state. An earlier one could end the search before it has used any helper's job.
 test.each([
   ["a pass", "", 0],
-  ["a violation", "always: { Not: (s) => s.n !== 6500 }", 1],
-  ["a mistake", "always: { Odd: (s) => s.n !== 6500 || 1 }", 2]
+  ["a violation", "always: { Not: (s) => s.n !== 10_000 }", 1],
+  ["a mistake", "always: { Odd: (s) => s.n !== 10_000 || 1 }", 2]
 ])("three threads print what one prints for %s", (_, fields, status) => {
   const found = explored(waitingTwin(fields), "--workers", "3")
   expect([found, found.status]).toEqual([explored(waitingTwin(fields)), status])
