@@ -38,7 +38,7 @@ import { decodeParcels, type Way } from "./Parcels.ts"
 import { isFragment, Reassembler } from "./Fragments.ts"
 import type { Inbox } from "./Inboxes.ts"
 import { peerAccount } from "./peerAccount.ts"
-import { Beginning } from "./Peers.ts"
+import { Beginning, votersLifetimeMs } from "./Peers.ts"
 import type { PeerDirectory, Refusal } from "./Peers.ts"
 import { followRenewals } from "./RenewableCertificates.ts"
 import { makeReports } from "./Reports.ts"
@@ -109,6 +109,7 @@ export const accept = Effect.fnUntraced(function*(
     const account = peerAccount(budget)
     let way: Way | undefined
     let line: PriorityChannel | undefined
+    let expiry: NodeJS.Timeout | undefined
     /** Dropped or refused: what else comes isn't heard. */
     let over = false
     /** Who it is, is being written down: nothing comes before the welcome. */
@@ -161,6 +162,9 @@ export const accept = Effect.fnUntraced(function*(
       splitter.longest = longestFrame
       socket.write(frame(encodeWelcome(standing.own, acknowledgements.welcome(id, hello.starts))))
       called(hello)
+      if (hello.voters !== undefined && standing.own.blank) {
+        expiry = setTimeout(() => standing.own.blank && socket.destroy(), votersLifetimeMs)
+      }
     }
 
     const take = (from: Way, body: Buffer): void => {
@@ -212,6 +216,7 @@ export const accept = Effect.fnUntraced(function*(
     socket.on("error", () => {})
     socket.on("close", () => {
       clearTimeout(patience)
+      clearTimeout(expiry)
       account(0)
       const known = way === undefined ? undefined : current.get(way.source)
       if (way !== undefined && known?.socket === socket) {

@@ -33,6 +33,12 @@ export const Beginning: Point = { term: 0, index: 0 }
  */
 export const isLater = (a: Point, b: Point): boolean => a.term > b.term || (a.term === b.term && a.index > b.index)
 
+/**
+ * A server whose disk waits for admission has no log, and learns the voters only from its peers' hellos. The voters may
+ * change meanwhile, so that server closes a connection this long after such a hello, and the peer sends a new one.
+ */
+export const votersLifetimeMs = 5000
+
 /** The refusal of a peer's connection. */
 export interface Refusal {
   /** One line of text. */

@@ -11,7 +11,7 @@ import type { Transport } from "../../../../src/shell/Transport.ts"
 import { Acknowledgements } from "../../../../src/shell/transport/Acknowledgements.ts"
 import { meet, protocolVersion, refusal } from "../../../../src/shell/transport/Handshake.ts"
 import type { Hello } from "../../../../src/shell/transport/Handshake.ts"
-import { Beginning, isLater } from "../../../../src/shell/transport/Peers.ts"
+import { Beginning, isLater, votersLifetimeMs } from "../../../../src/shell/transport/Peers.ts"
 import type { PeerDirectory } from "../../../../src/shell/transport/Peers.ts"
 import { addressOf } from "../../../../src/wire/Address.ts"
 import { diskOf, placeText, serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
@@ -28,6 +28,8 @@ export interface Party<Program> {
   /** Whom it has called, and when; and who has let it in: those take its messages. */
   readonly called: Map<ServerId, number>
   readonly reaches: Map<ServerId, Party<Program>>
+  /** For each peer, when the voters in the latest hello to it expire. */
+  readonly votersExpire: Map<ServerId, number>
   /** Why it wasn't let in: each is told once. */
   readonly refused: Set<string>
   readonly acknowledgements: Acknowledgements
@@ -161,6 +163,7 @@ export class IdentityHandshakes<Program extends Serving> {
       ...newcomer,
       called: new Map(),
       reaches: new Map(),
+      votersExpire: new Map(),
       refused: new Set(),
       acknowledgements: new Acknowledgements()
     }
@@ -173,9 +176,12 @@ export class IdentityHandshakes<Program extends Serving> {
       const { now } = this.#world.simulator
       for (const dest of from.peers.dialled().keys()) {
         const to = from.reaches.get(dest)
-        if (to?.life.over === false || now < (from.called.get(dest) ?? -Infinity) + callLasts) continue
+        const hasExpired = to?.standing.own.blank === true && now >= (from.votersExpire.get(dest) ?? Infinity)
+        const isConnected = to?.life.over === false && !hasExpired
+        if (isConnected || now < (from.called.get(dest) ?? -Infinity) + callLasts) continue
         from.called.set(dest, now)
         const hello = helloOf(from, dest)
+        if (hello.voters !== undefined) from.votersExpire.set(dest, now + votersLifetimeMs)
         this.#world.network.connection(from.machine, serverNameOf(dest), () => this.#hear(from, hello), () => {})
       }
       return Effect.sleep(callEvery)

@@ -2,11 +2,13 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as net from "node:net"
+import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, describe, expect, test } from "vitest"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import type { Introduction, Participants } from "../../../../src/shell/identity/IdentityService.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
+import { votersLifetimeMs } from "../../../../src/shell/transport/Peers.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, type Running, start as startOne, vote } from "./transports.ts"
@@ -54,22 +56,39 @@ describe("a new server", () => {
     await talk(s2, s3)
   })
 
-  test("learns the voters from the handshake, which the admission of its disk needs", async () => {
+  /** The new server s2 beside s1. The result has each membership that s2 learns, and the disk that it reports. */
+  const joining = async () => {
     const [o1, o2] = await cluster(2, 1)
     const told: Array<Participants> = []
-    const own = Layer.effect(
-      Standing,
-      Standing.useSync((trusting) =>
-        Standing.of({
-          ...trusting,
-          goBy: (participants) => Effect.sync(() => void told.push(participants))
-        })
-      )
-    ).pipe(Layer.provide(layerTrusting))
-    const [s1] = [await start(o1!), await start(o2!, { standing: own })]
-    await s1.goBy(5, [["s1"], ["s1", "s2"]], { ports: { s2: o2!.listen.port } })
-    await until("it is told", () => told.length > 0)
-    expect(told).toEqual([{ voters: [["s1"], ["s1", "s2"]], places: {} }])
+    const own = { disk: "", starts: 1, blank: true }
+    const goBy = (participants: Participants) => Effect.sync(() => void told.push(participants))
+    const standing = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({ ...trusting, own, goBy })))
+      .pipe(Layer.provide(layerTrusting))
+    const [s1, s2] = [await start(o1!), await start(o2!, { standing })]
+    await s1.goBy(5, [["s1"], ["s1", "s2"]], { ports: { s2: s2.port } })
+    await until("s2 learns the voters", () => told.length > 0)
+    return { s1, s2, told, own }
+  }
+
+  test("learns the voters from the handshake, which the admission of its disk needs", async () => {
+    const { told } = await joining()
+    expect(told[0]).toEqual({ voters: [["s1"], ["s1", "s2"]], places: {} })
+  })
+
+  test("learns of later voters while its disk waits for admission", async () => {
+    const { s1, s2, told } = await joining()
+    await s1.goBy(6, [["s1", "s2"]], { ports: { s2: s2.port } })
+    await until("s2 learns the later voters", () => told.at(-1)!.voters.length === 1)
+    expect(told.at(-1)).toEqual({ voters: [["s1", "s2"]], places: {} })
+  })
+
+  test("keeps its connections once its disk is admitted", async () => {
+    const { own, s1, s2 } = await joining()
+    own.blank = false
+    await talk(s1, s2)
+    const { connections } = s1.counts("s2").out
+    await sleep(votersLifetimeMs + 500)
+    expect(s1.counts("s2").out).toMatchObject({ connected: true, connections })
   })
 })
 
