@@ -9,7 +9,7 @@ import { runScenario } from "../../models/scenarios/runner/Scenario.ts"
 import { decode, encode, readSessions, sessionsText, toPieces } from "../../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../../src/kv/expiringKeys.ts"
 import { epochFrom, epochKey, epochOf, restoredEntry } from "../../../src/kv/Epochs.ts"
-import { counterFloor, countOf, ephemeralToken, isCount, isToken, Keep, TakeFor } from "../../../src/kv/Locks.ts"
+import { counterFloor, countOf, ephemeralToken, isCount, isEphemeral, isToken, Keep, TakeFor } from "../../../src/kv/Locks.ts"
 import { Anchored, Carried, MayStamp, Pulses, ReadingAt, Reset } from "../../../src/kv/LogTime.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
@@ -154,6 +154,8 @@ BeginRound({ ...leader, commitIndex: 0 }, 1)
 for (const term of [1, 2]) Ticket({ ...leader, answered: { s2: 1 } }, "s1", term)
 for (const greatest of [null, "1"]) isToken(greatest)
 isCount(`${countOf(ephemeralToken(counterFloor(10 ** 14), 10 ** 14))}`)
+// The tokens of models are small, and a served cluster's ephemeral tokens have 14 digits.
+isEphemeral(ephemeralToken(counterFloor(10 ** 14) + 1, 10 ** 14))
 // Only a served leader begins the first epoch.
 mapMachine.firstEpoch!.isDue(init)
 // Models read the epoch without an entry, and find nothing else under its key.
