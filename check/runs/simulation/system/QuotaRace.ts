@@ -32,7 +32,7 @@ export const raceQuota = (
     let [hasTtl, wasRefused] = [false, false]
     while (goesOn(client) && !hasTtl) hasTtl = (yield* perform(["SET", key, "v", "PX", `${ttlMs}`])).type === "done"
     for (let n = 0; goesOn(client); n++) {
-      const { type } = yield* perform(chance.percent(50) ? ["APPEND", key, "+"] : ["SET", key, `v${n}`, "KEEPTTL"])
+      const { type } = yield* perform(chance.percent(50) ? ["APPEND", key, "+"] : ["SET", key, `q${n}`, "KEEPTTL"])
       if (type === "done" && wasRefused) world.happens("ttlWritesAfterRefusal")
       wasRefused = type === "refused"
       if (type === "done") yield* perform(["PTTL", key])
