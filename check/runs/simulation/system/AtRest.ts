@@ -4,6 +4,7 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Stage } from "./Stage.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
+import { longestPauseMs } from "./Watchers.ts"
 
 const limitMs = 3000
 
@@ -39,8 +40,9 @@ const checkConnections = ({ clients, world }: Stage, id: ServerId): Effect.Effec
     }), [id])
 
 export const awaitRest = Effect.fnUntraced(function*(stage: Stage) {
-  const { world } = stage
-  const end = world.now + limitMs
+  const { watchers, world } = stage
+  // The watchers are still connected, and a server keeps the pushes for one that has stopped reading.
+  const end = world.now + limitMs + (watchers === undefined ? 0 : longestPauseMs)
   for (const id of world.ids) {
     while (leftAt(world, id).length > 0 && world.now < end) yield* Effect.sleep(25)
     const left = leftAt(world, id)

@@ -33,6 +33,8 @@ import type { Workload } from "./Workload.ts"
 export const catchUpLimitMs = 10_000
 /** A connection to a watcher is full with so many bytes in flight. */
 export const windowBytes = 200
+/** The longest time for which a watcher stops reading. The library takes that pause for the silence of its servers. */
+export const longestPauseMs = 4000
 /** The history's numbers of watchers begin here, above those of the other clients. */
 const firstNumber = 100_000
 
@@ -151,11 +153,10 @@ export class Watchers {
     return this.#calls.at(-1)!
   }
 
-  /** The longest pause is one that the library takes for the silence of its servers. */
   readonly #readAtTimes = Effect.fnUntraced({ self: this }, function*({ withoutReading }: Program) {
     for (;;) {
       yield* Effect.sleep(this.#chance.between(200, 1500))
-      if (this.#awaiting === 0) yield* withoutReading(Effect.sleep(this.#chance.pick([100, 400, 400, 4000])))
+      if (this.#awaiting === 0) yield* withoutReading(Effect.sleep(this.#chance.pick([100, 400, 400, longestPauseMs])))
     }
   })
 
