@@ -12,6 +12,15 @@ import type { SystemWorld } from "./SystemWorld.ts"
 /** The time for both ways through the network, and for a slow clock. A lost segment is retransmitted after 60 ms. */
 const slackMs = { lossless: 300, lossy: 1000 }
 
+/** The most steps of a command, each of which has a whole `commandTimeout`. A shard's keys fit on one page. */
+const stepsOf = ([name, ...keys]: Words, { shards, sharing }: SystemWorld): number => {
+  if (name === "DEL" || name === "EXISTS") return keys.length
+  if (sharing === undefined) return 1
+  // A page takes two reads if it has undecided keys. DBSIZE reads all shards at once, before and after an expiry.
+  if (name === "KEYS") return 2 * shards
+  return name === "DBSIZE" ? 5 : 1
+}
+
 interface Arrival {
   readonly server: ServerId
   readonly at: number
@@ -51,8 +60,7 @@ export class Deadlines {
   #arrives(server: ServerId, words: Words): Due {
     const world = this.#world
     const [name, , value] = words
-    const timeouts = name === "DEL" || name === "EXISTS" ? words.length - 1 : 1
-    const limitMs = timeouts * commandTimeoutMs
+    const limitMs = stepsOf(words, world) * commandTimeoutMs
       + slackMs[world.network.conditions.lossPercent > 0 ? "lossy" : "lossless"]
     const arrival: Arrival = { server, at: world.now, deadline: world.now + limitMs }
     // Only the workload's values are unique.
