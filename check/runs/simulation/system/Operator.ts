@@ -14,6 +14,11 @@ import type { Stage } from "./Stage.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 
 const migrationLimitMs = 15_000
+/**
+ * With 10 % loss, most migrations end within 10 s, and a rare one of 150 chunks takes over 20 s. A much higher limit
+ * would miss rounds of the copy that overlap, which take up to a minute.
+ */
+const lossyMigrationLimitMs = 30_000
 
 /** Asks the controller's leader until it replies, or until the timeout. */
 const askController = Effect.fnUntraced(function*(
@@ -75,7 +80,7 @@ export const drain = Effect.fnUntraced(function*(stage: Stage) {
   const writers = yield* Effect.forkChild(clients.writeSteadily)
   yield* Effect.sleep(500)
   yield* reconfigure(world, leave(1), migrationLimitMs)
-  yield* settle(stage, migrationLimitMs)
+  yield* settle(stage, lossyMigrationLimitMs)
   world.happens("migrationsUnderLoss")
   yield* Fiber.interrupt(writers)
 })
