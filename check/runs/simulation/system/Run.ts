@@ -4,7 +4,7 @@
  * Every run checks five general properties, each in a file of its own:
  *
  * - `Answered` (`Deadlines.ts`): A running server replies to a command by its deadline, and never begins it later.
- * - `AtRest`: Within 3 s after the clients have gone, every queue and counter is empty.
+ * - `AtRest`: Soon after the clients have gone, every queue and counter is empty.
  * - `HealthyServes` (`HealthProbes.ts`): A server that reports health serves within the deadline.
  * - `Progress`: A group with a working majority applies its entries, whatever happens to the others.
  * - `TrueStates`: Whatever a replica hands out is the state at its index.
