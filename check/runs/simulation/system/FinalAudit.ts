@@ -17,19 +17,21 @@ import type { Task } from "./Workload.ts"
 
 export const recoveryLimitMs = 10_000
 
-/** Retries, each time on a new connection, until the request is done. */
+/** Retries, each time on a new connection, until the request is done or its outcome `isFinal`. Returns that outcome. */
 export const insist = Effect.fnUntraced(function*(
   { clients, world }: Stage,
   what: string,
   request: (client: RedisClient) => Effect.Effect<Outcome>,
-  servers = world.ids
+  servers = world.ids,
+  isFinal: (outcome: Outcome) => boolean = () => false
 ) {
   let outcome: Outcome | undefined
   for (const end = world.now + recoveryLimitMs; world.now < end; yield* Effect.sleep(100)) {
     outcome = yield* clients.withRedis(request, servers)
-    if (outcome?.type === "done") return
+    if (outcome !== undefined && (outcome.type === "done" || isFinal(outcome))) return outcome
   }
   world.violate("Available", `${what} fails for ${recoveryLimitMs} ms without any fault: ${JSON.stringify(outcome)}`)
+  return outcome
 })
 
 const forAllFamilies = (stage: Stage, taskFor: (keys: ReadonlyArray<string>) => Task): Effect.Effect<void> =>

@@ -10,6 +10,7 @@ import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { meant, successorOf } from "../../../../src/shell/admin/MembershipPlan.ts"
 import type { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { insist } from "./FinalAudit.ts"
+import type { Outcome } from "./History.ts"
 import { changeMembers, placeOf } from "./Operator.ts"
 import { folderOfLog } from "./SimulatedFiles.ts"
 import type { Stage } from "./Stage.ts"
@@ -17,6 +18,8 @@ import type { SystemWorld } from "./SystemWorld.ts"
 
 /** Long enough for an election among servers that should not have a quorum. */
 const withoutOthersMs = 1000
+
+const isAtQuota = (outcome: Outcome): boolean => outcome.type === "refused" && outcome.reason.includes("maxStateBytes")
 
 /** The log's files get their earlier content, and the file `identity` stays as it is. */
 const rollBack = (disk: ForgetfulDisk, earlier: ForgetfulDisk, log: string): void => {
@@ -51,13 +54,15 @@ const loseOnce = Effect.fnUntraced(function*(stage: Stage, crashes: boolean) {
   const stop = (ids: ReadonlyArray<ServerId>): Effect.Effect<void> =>
     Effect.forEach(ids, (id) => world.stop(id), { discard: true })
   const key = workload.newFamily("mixed", world.shards).keys.find((one) => shardOf(one, world.shards) === 1)!
-  const perform = (...words: ReadonlyArray<string>): Effect.Effect<void> =>
-    insist(stage, words.join(" "), (client) => client.perform({ commands: [words] }), [victim, ...others])
+  /** Whether the command is done. A group at its quota refuses a write, and then has none to lose. */
+  const perform = (...words: ReadonlyArray<string>): Effect.Effect<boolean> =>
+    insist(stage, words.join(" "), (client) => client.perform({ commands: [words] }), [victim, ...others], isAtQuota)
+      .pipe(Effect.map((outcome) => outcome?.type === "done"))
   yield* perform("SET", key, workload.value(key))
   const earlier = world.copyOfDisk(victim)
   yield* stop(minority)
-  yield* perform("SET", key, workload.value(key))
-  if (crashes && world.leaderOf(log) === victim) {
+  const isWritten = yield* perform("SET", key, workload.value(key))
+  if (!isWritten || (crashes && world.leaderOf(log) === victim)) {
     for (const id of minority) world.start(id)
     return
   }
