@@ -40,6 +40,17 @@ const asOf = (operations: ReadonlyArray<Operation>, moment: number): ReadonlyArr
     .filter(({ call }) => call <= moment)
     .map((x) => x.return !== null && x.return > moment ? { ...x, return: null, output: null } : x)
 
+/**
+ * The history without each request that has no reply and writes only values that nobody has read. Such a request need
+ * not take effect, so the whole history is linearizable if this one is.
+ */
+const withoutUnseen = (operations: ReadonlyArray<Operation>): ReadonlyArray<Operation> => {
+  const valuesIn = (part: unknown): ReadonlyArray<string> => JSON.stringify(part ?? null).match(/v\d+/g) ?? []
+  const seen = new Set(operations.flatMap(({ output }) => valuesIn(output)))
+  const isUnseen = (written: ReadonlyArray<string>): boolean => written.length > 0 && !written.some((v) => seen.has(v))
+  return operations.filter((x) => x.return !== null || !isUnseen(valuesIn(x.value)))
+}
+
 export interface Judgement extends Violation {
   /** The requests that show the violation, a line each. */
   readonly requests: ReadonlyArray<string>
@@ -74,7 +85,8 @@ export const judgeHistory = (
   for (const operations of Map.groupBy(history, ({ key }) => key).values()) {
     const verdict = verdictOn(operations, timing, undefined, memoryBytes)
     if (verdict === "illegal") return explain(operations, timing)
-    if (verdict === "unknown") undecided ??= { ...searchGivenUp, requests: operations.map(describe) }
+    if (verdict === "ok" || verdictOn(withoutUnseen(operations), timing, undefined, memoryBytes) === "ok") continue
+    undecided ??= { ...searchGivenUp, requests: operations.map(describe) }
   }
   return undecided
 }

@@ -52,6 +52,27 @@ describe("A key with a TTL", () => {
   })
 })
 
+describe("Many writes with unknown outcomes, whose orders exceed the search's memory,", () => {
+  const appends = Array.from({ length: 14 }, (_, n) => at(n, `APPEND k0b v${n}`))
+  const reading = (value: string) => {
+    const history = [
+      ...appends,
+      at(20, "SET k0a v20", ["OK"]),
+      at(21, "SET k0a v21", ["OK"]),
+      at(50, "GET k0a", [value])
+    ]
+    return judgeHistory(history, { drift, deadline: new ExpiryDelays(drift, () => 1).deadline }, 2 ** 20)?.property
+  }
+
+  it("are left out if nobody has read them, which decides a correct history", () => {
+    expect([reading("v20"), reading("v21")]).toEqual([undefined, undefined])
+  })
+
+  it("do not let a wrong reply pass", () => {
+    expect(reading("v22")).toBe("LinearizabilityUndecided")
+  })
+})
+
 describe("A transaction", () => {
   it("with an unknown outcome takes effect as a whole or not at all", () => {
     const seeing = (values: Json) => verdict([at(0, "MSET k0a 1 k0b 2"), at(100, "MGET k0a k0b", [values])])
