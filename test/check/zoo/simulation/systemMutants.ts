@@ -305,7 +305,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "leaked-id": {
     title: "a queued request that is dropped because its callers gave up stays registered under its id",
     profile: "conversion",
-    properties: ["AtRest"],
+    // The leaked request counts as waiting. In a run with watchers, the limit of Progress is the shorter one.
+    properties: ["AtRest", "Progress"],
     edits: [edit("src/shell/replica/Requests.ts", "if (!isAwaited && id !== undefined) this.#byId.delete(id)", "")]
   },
   "late-reader": {
