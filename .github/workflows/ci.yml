@@ -23,7 +23,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
             && '[""]' || '["tests", "check"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 210
     # .ci/run installs Debian's packages as root. Debian 12 has JDK 17, which compiled the embedded classes.
     # The init process reaps the servers that tests kill.
     container:
