@@ -76,8 +76,8 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
     const parser = new ReplyParser((bytes) => waiting[answered]?.keeps?.(bytes) ?? true)
     const end = Deferred.makeUnsafe<ConnectionLost>()
     let lost: ConnectionLost | undefined
-    /** Who waits, in the order of the commands; the first `answered` of them don't any more. */
-    let waiting: Array<Tell> = []
+    /** The callers, in the order of their commands. The first `answered` places are empty. */
+    let waiting: Array<Tell | undefined> = []
     let answered = 0
     let unsent = ""
     let received = 0
@@ -91,7 +91,7 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       const left = waiting.slice(answered)
       waiting = []
       answered = 0
-      for (const tell of left) tell(error)
+      for (const tell of left) tell!(error)
       Deferred.doneUnsafe(end, Effect.succeed(error))
       resume(Effect.fail(error))
     }
@@ -142,7 +142,9 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
           continue
         }
         if (answered === waiting.length) return lose(reply.type === "error" ? reply.text : "answers what nobody asked")
-        const tell = waiting[answered++]!
+        const tell = waiting[answered]!
+        // The caller's fiber refers to the reply's values, which a server's memory budget soon stops counting.
+        waiting[answered++] = undefined
         // Not one by one, which would move all the others each time.
         if (2 * answered >= waiting.length) {
           waiting.splice(0, answered)

@@ -120,22 +120,22 @@ test("an interrupted attempt to connect leaves no socket open", async () => {
   expect(socket.destroyed).toBe(true)
 })
 
-test("a connection keeps nothing of a request that it has answered", async () => {
+test.each([3, 10])("a connection keeps nothing of the three requests of %i that it has answered", async (count) => {
   setFlagsFromString("--expose-gc")
   const collect = runInNewContext("gc") as () => void
   const { address, held, sockets } = await heldServer()
   await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
     const { send } = yield* connect({ ...address, connectTimeout: never })
     let replies = 0
-    const callers = ["1", "2", "3"].map((word) => {
+    const callers = Array.from({ length: count }, (_, n) => {
       const tell = (): void => void replies++
-      send([word], tell)
+      send([`${n}`], tell)
       return new WeakRef(tell)
     })
-    yield* until(() => held.length === callers.length)
-    sockets[0]!.write(held.join(""))
-    yield* until(() => replies === callers.length)
+    yield* until(() => held.length === count)
+    sockets[0]!.write(held.slice(0, 3).join(""))
+    yield* until(() => replies === 3)
     collect()
-    expect(callers.filter((caller) => caller.deref() !== undefined)).toEqual([])
+    expect(callers.slice(0, 3).filter((caller) => caller.deref() !== undefined)).toEqual([])
   })))
 })
