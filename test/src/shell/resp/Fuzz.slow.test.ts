@@ -8,7 +8,7 @@ import { MemoryGateway, testServer } from "./fakes.ts"
 test("20,000 inputs in memory: nothing breaks, and all kinds of answers were heard", () => {
   const { answers, heap, kinds } = fuzzInMemory(20_000, 1)
   expect(answers).toBeGreaterThan(40_000)
-  expect(heap).toBeLessThan(128)
+  expect(heap).toBeLessThan(64)
   const least = {
     "simple": 1000, "bulk": 1000, "integer": 1000, "array": 1000, "map": 500, "null": 300, "ERR unknown command": 1000,
     "ERR Protocol error:": 1000, "ERR wrong number": 1000, "ERR syntax error": 300, "ERR key longer": 300,

@@ -136,18 +136,17 @@ const answersTo = (input: Bytes, output: Bytes): ReadonlyArray<string> => {
   throw new Error(`${kinds.length} answers to ${expected} commands: ${JSON.stringify(input)}, ${JSON.stringify(output)}`)
 }
 
-const heapInUse = (): number => process.memoryUsage().heapUsed / 2 ** 20
+setFlagsFromString("--expose-gc")
+const collect = runInNewContext("gc") as () => void
 
-/** What the process holds before there is a server, in MB, without garbage. */
-const heapBefore = (): number => {
-  setFlagsFromString("--expose-gc")
-  const collect = runInNewContext("gc") as () => void
+/** The live heap, in MB. The amount of garbage would depend on the tests that this process has run before. */
+const heapInUse = (): number => {
   collect()
-  return heapInUse()
+  return process.memoryUsage().heapUsed / 2 ** 20
 }
 
 class Tally {
-  readonly #before = heapBefore()
+  readonly #before = heapInUse()
   readonly kinds = new Map<string, number>()
   inputs = 0
   bytes = 0
@@ -159,7 +158,7 @@ class Tally {
     this.bytes += input.length
     this.answers += kinds.length
     for (const kind of kinds) this.kinds.set(kind, (this.kinds.get(kind) ?? 0) + 1)
-    if (this.inputs % 100 === 0) this.heap = Math.max(this.heap, heapInUse() - this.#before)
+    if (this.inputs % 1000 === 0) this.heap = Math.max(this.heap, heapInUse() - this.#before)
   }
 }
 
