@@ -62,9 +62,11 @@ export class World extends Machines<Replica["Service"]> {
       count,
       step: (change) => {
         this.tellStep(this.observed, change)
-        const { before, server, step } = change.taken
-        // While leadership is handed on, clients wait for the next leader.
-        if (before.role === "leader" && !before.handedOver && step.server.role !== "leader") this.nobodyWaitsInVain(server, this.replica(serverNameOf(server)))
+        const { action, before, server, step } = change.taken
+        // After TimeoutNow, clients wait for the next leader. A removed leader first replies to the requests that
+        // committed with C_new, and redirects the other clients in its next turn.
+        const redirectsLater = before.handedOver || action === "FinishChangeAction"
+        if (before.role === "leader" && step.server.role !== "leader" && !redirectsLater) this.nobodyWaitsInVain(server, this.replica(serverNameOf(server)))
         onStep(change)
       },
       violation: ({ detail, property }) => this.violate(property, detail)
