@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
+import { startTask } from "../../shell/Tasks.ts"
 import { Stopped } from "./errors.ts"
 
 export class View<State> {
@@ -68,7 +69,10 @@ export const watch = Effect.fnUntraced(function*<State>(
 ): Effect.fn.Return<View<State>, never, Scope.Scope> {
   const view = new View<State>()
   const unsubscribe = replica.subscribe((applied) => view.update(applied))
-  yield* Effect.forkScoped(Effect.map(replica.applied, (first) => view.applied ?? view.update(first)))
+  yield* startTask(
+    Effect.map(replica.applied, (first) => view.applied ?? view.update(first)),
+    "first view of the state"
+  )
   const removed = Effect.flatMap(replica.removed, () => Effect.fail(new Error("it was removed from the cluster")))
   const stopBy = (failure: Cause.Cause<unknown>): void => {
     if (Cause.hasInterruptsOnly(failure)) return
@@ -78,7 +82,7 @@ export const watch = Effect.fnUntraced(function*<State>(
   }
   yield* Effect.raceFirst(replica.failed, removed).pipe(
     Effect.catchCause((failure) => Effect.sync(() => stopBy(failure))),
-    Effect.forkScoped
+    startTask("supervision of the replica")
   )
   yield* Effect.addFinalizer(() => Effect.sync(unsubscribe))
   return view

@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
+import { startTask, withOwnDeadTasks } from "../../shell/Tasks.ts"
 import type { EffectNode } from "./makeNode.ts"
 
 /** Opens the node in a scope of its own, which closes with the caller's scope or when the server fails. */
@@ -12,12 +13,12 @@ export const closingOnFailure = Effect.fnUntraced(function*<State, Command, Resu
   // A second `Scope.close` would return before the first has finished.
   const close = Effect.uninterruptible(yield* Effect.cached(Scope.close(scope, Exit.void)))
   yield* Effect.addFinalizer(() => close)
-  const node = yield* Effect.onError(Scope.provide(open, scope), () => close)
+  const node = yield* Effect.onError(Scope.provide(withOwnDeadTasks(open), scope), () => close)
   yield* node.stopped.pipe(
     Effect.catch(({ message }) =>
       Effect.andThen(Effect.annotateLogs(Effect.logError(message), { server: node.id }), close)
     ),
-    Effect.forkScoped({ startImmediately: true })
+    startTask("closing after a failure", { startImmediately: true })
   )
   return Object.assign(node, { stopped: Effect.tapError(Effect.tap(node.stopped, close), () => close) })
 })

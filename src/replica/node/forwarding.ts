@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import type { Answer } from "../../client/Servers.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
+import { startTask, taskRunner } from "../../shell/Tasks.ts"
 import type { Mail } from "../../shell/Transport.ts"
 import { makeReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
 import { now } from "../../wire/Timer.ts"
@@ -44,7 +45,7 @@ export const forwarding = Effect.fnUntraced(function*(
   serve: Ask
 ): Effect.fn.Return<Forwarding, never, Scope.Scope> {
   const clock = yield* Clock.Clock
-  const fork = Effect.runForkWith(yield* Effect.context())
+  const fork = yield* taskRunner("forwarded request")
   // The time tells runs apart even if the program seeds its random numbers.
   const life = `${clock.currentTimeMillisUnsafe()} ${yield* Random.next}`
   const incoming = new Channels(life)
@@ -113,7 +114,7 @@ export const forwarding = Effect.fnUntraced(function*(
     if (letter.type === "hello" || letter.type === "request") hearQuestion(source, letter)
     else hearReply(source, letter)
   })
-  yield* Effect.forkScoped(timeouts.run)
+  yield* startTask(timeouts.run, "timeouts of forwarded requests")
   yield* Effect.addFinalizer(() => Effect.sync(() => isOpen = false))
 
   return {

@@ -12,6 +12,7 @@ import type { ServerOptions, Service } from "../../shell/startup/Assembly.ts"
 import { presentId } from "../../shell/startup/Identity.ts"
 import { logStart } from "../../shell/startup/Ports.ts"
 import { layerProcessHealth } from "../../shell/monitoring/ProcessHealth.ts"
+import { startTask, startTaskIn } from "../../shell/Tasks.ts"
 import { Mail } from "../../shell/Transport.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
@@ -59,7 +60,11 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
       if (typeof next !== "string") {
         // A replica starts at most once, so the program must restart. The server then waits for its replacement.
         const reason = `its log has lost its end. Restart it, and run lockstep admin replace ${serverNameOf(id)}`
-        yield* Effect.forkIn(Effect.map(life.adopted, () => next.fail(new Error(reason))), life.scope)
+        yield* startTaskIn(
+          Effect.map(life.adopted, () => next.fail(new Error(reason))),
+          "check of the log's end",
+          life.scope
+        )
         return next
       }
       const news = next === id ? `${id} restarts, because its log has lost its end` : `${next} replaces ${id}`
@@ -69,7 +74,7 @@ const open = Effect.fnUntraced(function*<State extends Restorable, Request, Repl
       lasting.restart(life)
     }
   })
-  yield* Effect.forkScoped(lasting.attach(started), { startImmediately: true })
+  yield* startTask(lasting.attach(started), "start of the replica", { startImmediately: true })
   return lasting.server
 })
 
@@ -97,7 +102,7 @@ export const openServer = <State, Command, Result>(
       machine: guard.machine,
       verify: guard.verify,
       gate: Effect.fnUntraced(function*(running) {
-        yield* Effect.forkScoped(guard.discard(running))
+        yield* startTask(guard.discard(running), "deletion of old outcomes")
         if (!guard.keepsLog()) yield* snapshotOnClose(machine, server.file.configuration, running)
         const versioned = yield* withVersions(machine, refusing(running), yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious

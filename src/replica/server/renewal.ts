@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises"
 import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import { reloadCertificates } from "../../shell/startup/CertificateReload.ts"
+import { startTask } from "../../shell/Tasks.ts"
 import { RenewableCertificates } from "../../shell/transport/RenewableCertificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { decodeText } from "../../wire/decodeText.ts"
@@ -31,6 +32,6 @@ export const withRenewal = Effect.fnUntraced(function*(
     if (found === tried) return
     tried = found
     yield* reloadCertificates(certificates, paths, id)
-  }).pipe(Effect.forever, Effect.annotateLogs({ server: id }), Effect.forkScoped)
+  }).pipe(Effect.forever, startTask("certificate renewal"), Effect.annotateLogs({ server: id }))
   return { ...file, certificates }
 })

@@ -4,6 +4,7 @@ import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import type { Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
+import { startTask } from "../../shell/Tasks.ts"
 import type { Hosted } from "../machine/Hosted.ts"
 import { forgetPreviews, ownState } from "../machine/lineage.ts"
 import { reasonOf } from "../machine/reasons.ts"
@@ -73,7 +74,12 @@ export const makeRehearser = Effect.fnUntraced(function*(
     work!.report = next.value
     hasWork.closeUnsafe()
   })
-  yield* hasWork.await.pipe(Effect.andThen(Effect.yieldNow), Effect.andThen(slice), Effect.forever, Effect.forkScoped)
+  yield* hasWork.await.pipe(
+    Effect.andThen(Effect.yieldNow),
+    Effect.andThen(slice),
+    Effect.forever,
+    startTask("trial of a migration")
+  )
 
   return {
     follow: (index, state) => {

@@ -13,6 +13,7 @@ import { keptReply } from "../../kv/Machine.ts"
 import type { Command, Reply } from "../../kv/Sessions.ts"
 import { Members } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
+import { startDetachedTask, startTask } from "../../shell/Tasks.ts"
 import type { Mail } from "../../shell/Transport.ts"
 import { now } from "../../wire/Timer.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
@@ -39,10 +40,10 @@ export interface Versioned {
 }
 
 /** Lets callers join a run that is under way. The run must end by itself, since no caller interrupts it. */
-const shared = <A>(effect: Effect.Effect<A>): Effect.Effect<A> => {
+const shared = <A>(effect: Effect.Effect<A>, name: string): Effect.Effect<A> => {
   let run: Fiber.Fiber<A> | undefined
   return Effect.gen(function*() {
-    if (run === undefined || run.pollUnsafe() !== undefined) run = yield* Effect.forkDetach(effect)
+    if (run === undefined || run.pollUnsafe() !== undefined) run = yield* startDetachedTask(effect, name)
     return yield* Fiber.join(run)
   })
 }
@@ -98,7 +99,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       else isDue.closeUnsafe()
     }
     yield* Effect.acquireRelease(Effect.sync(() => replica.subscribe(observe)), (cancel) => Effect.sync(cancel))
-    yield* Effect.forkScoped(Effect.map(replica.applied, observe))
+    yield* startTask(Effect.map(replica.applied, observe), "first view of the version")
 
     const begin = Effect.gen(function*() {
       // An earlier leader's `begin` may be in the log, and not applied yet.
@@ -142,12 +143,12 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       Effect.andThen(() => group === undefined ? begin : upgrade),
       Effect.andThen(() => Effect.sleep(director !== undefined && holdsCommands() ? holdingPeriodMs : askingPeriodMs)),
       Effect.forever,
-      Effect.annotateLogs({ server: id }),
-      Effect.forkScoped
+      startTask("version upgrade"),
+      Effect.annotateLogs({ server: id })
     )
 
     /** Concurrent commands share a survey. With one each, every answer would wake them all. */
-    const sharedSurvey = shared(survey)
+    const sharedSurvey = shared(survey, "survey of versions")
 
     const { stored } = surveyor
     const canDeletePrevious = Effect.gen(function*() {
@@ -161,7 +162,7 @@ export const withVersions = <State, Cmd, A, R extends RunningReplica<Hosted<Stat
       stored.set(id, own.version)
       while (!(yield* canDeletePrevious)) yield* Effect.sleep(askingPeriodMs)
       yield* Effect.logInfo(`all members have a snapshot of version ${own.version}: previous can be deleted`)
-    }).pipe(Effect.annotateLogs({ server: id }), Effect.forkScoped)
+    }).pipe(startTask("snapshot after an upgrade"), Effect.annotateLogs({ server: id }))
 
     /**
      * A refusal says that the command has had no effect. So it needs a leader that has applied all entries of earlier

@@ -11,22 +11,27 @@ import { build } from "../../wire/build.ts"
 import { placeText } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { Replicated } from "../replica/Replica.ts"
-import { healthOf, outageOf, unshardedDiagnosis } from "../monitoring/Health.ts"
+import { healthOf, outageOf, taskProblems, unshardedDiagnosis } from "../monitoring/Health.ts"
 import type { Diagnosis } from "../monitoring/Health.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
 import { ProcessHealth, processProblems } from "../monitoring/ProcessHealth.ts"
+import { DeadTasks } from "../Tasks.ts"
 
 /** `/status` and `/health`. */
 export const healthRoutes = <Status extends object>(
   status: Effect.Effect<Status>,
   diagnosis: Diagnosis<Status>
 ) =>
-  Layer.unwrap(ProcessHealth.useSync((figures) => {
+  Layer.unwrap(Effect.gen(function*() {
+    const [figures, deadTasks] = [yield* ProcessHealth, yield* DeadTasks]
     const examined = Effect.zipWith(
       status,
       figures,
-      (found, process) => ({ ...found, problems: [...diagnosis.problems(found), ...processProblems(process)] })
+      (found, process) => ({
+        ...found,
+        problems: [...diagnosis.problems(found), ...processProblems(process), ...taskProblems(deadTasks)]
+      })
     )
     return Layer.mergeAll(
       HttpRouter.add(

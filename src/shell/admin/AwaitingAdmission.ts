@@ -11,6 +11,7 @@ import type { Changed } from "../replica/MembershipStatus.ts"
 import type { Replicated, ReplicaStatus, RunningReplica, Status } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { StorageError } from "../Storage.ts"
+import { startTask } from "../Tasks.ts"
 import type { GroupId } from "../Transport.ts"
 
 export interface ServerStatus extends Omit<Status, "keys"> {
@@ -123,7 +124,7 @@ export const awaited = Effect.fnUntraced(function*<State, Request, Reply, Gauges
     Scope.provide(replicaScope),
     Effect.tap((replica) => Effect.sync(() => attach(replica))),
     Deferred.into(started),
-    Effect.forkScoped
+    startTask("start of the replica")
   )
   return pending
 })

@@ -14,6 +14,7 @@ import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import type { Answer } from "../../client/Servers.ts"
 import type { Index, Term } from "../../raft/Server.ts"
+import { startTaskIn } from "../Tasks.ts"
 import type { GroupId } from "../Transport.ts"
 import type { Pieces } from "./BackupFile.ts"
 import type { Placement } from "./cutCompleteness.ts"
@@ -88,7 +89,7 @@ export const makeConsistentCuts = Effect.fnUntraced(
           if (held !== undefined && !held.isOver) return Effect.succeed("another backup is being made")
           const current = held = { id, taken: new Map(), isOver: false }
           gate.closeUnsafe()
-          return Effect.as(Effect.forkIn(Effect.delay(open(current), maxHoldMs), scope), undefined)
+          return Effect.as(startTaskIn(Effect.delay(open(current), maxHoldMs), "backup timeout", scope), undefined)
         }),
       take: Effect.fnUntraced(function*(id, groups) {
         const current = held

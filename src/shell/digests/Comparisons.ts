@@ -14,6 +14,7 @@ import packageJson from "../../../package.json" with { type: "json" }
 import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
+import { startTask } from "../Tasks.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
 import { disputeReason, DivergenceError, OnDivergence, sidesOf } from "./DivergenceError.ts"
@@ -105,7 +106,7 @@ class Comparisons<State> {
   readonly start: Effect.Effect<void, never, Scope.Scope> = Effect.gen({ self: this }, function*() {
     const ticks = Effect.andThen(Effect.sleep(comparisonPeriodMs), Effect.suspend(() => this.#tick()))
     for (const work of [ticks, this.#hasher.next]) {
-      yield* Effect.forever(work).pipe(Effect.annotateLogs({ server: this.#id }), Effect.forkScoped)
+      yield* Effect.forever(work).pipe(startTask("state comparison"), Effect.annotateLogs({ server: this.#id }))
     }
   })
 

@@ -13,6 +13,7 @@ import { StorageError } from "../Storage.ts"
 import { replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { FileName } from "../storage/Files.ts"
+import { startTask } from "../Tasks.ts"
 import { defaultGroup } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
@@ -250,7 +251,7 @@ export const keep = Effect.fnUntraced(function*(
       `${id} does not vote until more peers have recorded its disk: waiting for ${waiting.join(", ")}`
         + (options.hasData ? recoveryHint(disk.folder) : "")
     )
-  }).pipe(Effect.delay(warningDelayMs), Effect.forkScoped)
+  }).pipe(Effect.delay(warningDelayMs), startTask("warning about an unrecorded disk"))
 
   const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart, partLog) {
     const place = `groups/${group}`

@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { FileName } from "../storage/Files.ts"
+import { startTask } from "../Tasks.ts"
 import { IsOutdated, RecordEnd } from "./DiskIdentity.ts"
 import type { Folder } from "./DiskIdentity.ts"
 import { readIdentity } from "./IdentityFile.ts"
@@ -30,7 +31,7 @@ export const recordEnds = Effect.fnUntraced(
         Effect.catch(({ message }) => Effect.logWarning(`the end of the log was not recorded: ${message}`))
       )
     yield* Effect.addFinalizer(() => record(true))
-    yield* Effect.forkScoped(Effect.forever(Effect.andThen(log.newSegment, record(false))))
+    yield* startTask(Effect.forever(Effect.andThen(log.newSegment, record(false))), "recording of the log's end")
   }
 )
 

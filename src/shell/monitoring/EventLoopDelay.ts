@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { monitorEventLoopDelay } from "node:perf_hooks"
+import { startTask } from "../Tasks.ts"
 
 /** The window advances in steps, so it covers 60 to 70 seconds. */
 const stepMs = 10_000
@@ -20,7 +21,7 @@ export const recentMaximum = Effect.fnUntraced(
     yield* Effect.sync(() => {
       earlier = [...earlier, monitor.max].slice(-steps)
       monitor.reset()
-    }).pipe(Effect.delay(stepMs), Effect.forever, Effect.forkScoped)
+    }).pipe(Effect.delay(stepMs), Effect.forever, startTask("measurement of the event loop"))
     return () => Math.max(monitor.max, ...earlier) / 1e9
   }
 )

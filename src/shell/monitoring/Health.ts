@@ -1,6 +1,7 @@
 /** Health means that a server can serve. `/health`, `/status` and `lockstep admin status` report the same problems. */
 import { nearLimit } from "../replica/Quota.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
+import { deadTaskText } from "../Tasks.ts"
 
 export interface Problem {
   /** An error keeps the server from serving. With a warning, the server still serves. */
@@ -48,6 +49,10 @@ export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<
   }
   return group === undefined ? problems : problems.map((one) => ({ ...one, text: `group ${group}: ${one.text}` }))
 }
+
+/** The server may still serve without the task, so a dead task is a warning. Only the log has the error's text. */
+export const taskProblems = (deadTasks: ReadonlySet<string>): ReadonlyArray<Problem> =>
+  [...deadTasks].map((name) => warning(deadTaskText(name)))
 
 /** What a server's status means for its health. */
 export interface Diagnosis<Status> {

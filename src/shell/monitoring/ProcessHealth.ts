@@ -13,6 +13,7 @@ import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
 import type { CertificateReport } from "./CertificateChecks.ts"
 import { descriptorLimit } from "./Descriptors.ts"
 import { nearLimit } from "../replica/Quota.ts"
+import { startTask } from "../Tasks.ts"
 import { warning } from "./Health.ts"
 import type { Problem } from "./Health.ts"
 
@@ -109,8 +110,8 @@ export const layerProcessHealth = (
       })
       yield* logChanges(Effect.map(figures, processProblems)).pipe(
         Effect.repeat(Schedule.spaced("1 second")),
-        Effect.annotateLogs({ server: id }),
-        Effect.forkScoped
+        startTask("process health check"),
+        Effect.annotateLogs({ server: id })
       )
       return figures
     })

@@ -20,6 +20,8 @@ import type { Configuration } from "../Configuration.ts"
 import { SliceSizes } from "../SliceSizes.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
+import { taskRunnerWith } from "../Tasks.ts"
+import type { RunTask } from "../Tasks.ts"
 import { emptyWeight, Transport, weight } from "../Transport.ts"
 import type { Parcel } from "../Transport.ts"
 import { peerAccount } from "../transport/peerAccount.ts"
@@ -115,7 +117,7 @@ export class Group {
   peersUpdated: Effect.Effect<unknown> = Effect.void
   onTurnEnd: (() => void) | undefined
 
-  readonly #runFork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>
+  readonly #runTask: RunTask
   /** Completes once the group has failed or stopped, and no further reply leaves it. */
   readonly #ended: Deferred.Deferred<void> = Deferred.makeUnsafe()
   readonly #startedAt: number
@@ -135,7 +137,7 @@ export class Group {
     this.loop = loop
     this.#budget = Context.get(context, Budget)
     this.#holdInBudget = peerAccount(this.#budget)
-    this.#runFork = Effect.runForkWith(context)
+    this.#runTask = taskRunnerWith(context, "replica")
     this.#startedAt = time()
     this.life = `${server.id} ${random.nextDoubleUnsafe()}`
     this.machine = machine
@@ -347,7 +349,7 @@ export class Group {
 
   /** Starts work whose failure stops the group. */
   fork<A>(work: Effect.Effect<A, StorageError>): Fiber.Fiber<A, StorageError> {
-    const fiber = this.#runFork(work)
+    const fiber = this.#runTask(work)
     fiber.addObserver((exit) => {
       if (Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause)) this.#fail(exit.cause)
     })

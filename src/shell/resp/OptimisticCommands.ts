@@ -17,6 +17,7 @@ import { operationBytes } from "../../kv/Limits.ts"
 import { keysOf } from "../../kv/Map.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
+import { startDetachedTask } from "../Tasks.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
 import { readStored } from "./storedValues.ts"
 import { View } from "./TransactionView.ts"
@@ -125,7 +126,8 @@ export class OptimisticCommands {
   /** Starts all queued jobs whose keys are free. */
   readonly #startBatches: Effect.Effect<void> = Effect.suspend(() => {
     const batches: Array<Effect.Effect<unknown>> = []
-    for (let jobs; (jobs = this.#nextBatch()).length > 0;) batches.push(Effect.forkDetach(this.#runBatch(jobs)))
+    for (let jobs; (jobs = this.#nextBatch()).length > 0;)
+      batches.push(startDetachedTask(this.#runBatch(jobs), "batch of commands"))
     return Effect.all(batches, { discard: true })
   })
 
@@ -165,7 +167,7 @@ export class OptimisticCommands {
       )
       return Effect.andThen(Effect.all(completions, { discard: true }), this.#startBatches)
     }
-    return Effect.ignoreCause(Effect.onExit(this.#outcomes(jobs), end))
+    return Effect.asVoid(Effect.onExit(this.#outcomes(jobs), end))
   }
 
   /** A batch whose content is refused is halved, so that no job is refused for the size of another. */

@@ -6,6 +6,7 @@ import { patiently, Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Watch, WatchHandle, WatchSink } from "../../client/WatchEvents.ts"
 import type { ServerId } from "../../raft/Server.ts"
+import { taskRunner } from "../Tasks.ts"
 import type { KeyRange } from "./Channels.ts"
 
 /** Why a watch did not open. `isFinal`: a server refused it, so a retry fails too. */
@@ -25,9 +26,9 @@ const unavailable: Watch = (_, sink) => {
 }
 
 const remoteWatch = (watch: NonNullable<Servers["Service"]["watch"]>, server: ServerId): Effect.Effect<Watch> =>
-  Effect.map(Effect.context<never>(), (context) => ({ prefix, shard }, sink) => {
+  Effect.map(taskRunner("watch at another server"), (run) => ({ prefix, shard }, sink) => {
     const ended = watch(server, { prefix, shard, mode: "changes" }, attemptTimeout, (part) => void sink.send(part))
-    const fiber = Effect.runForkWith(context)(Effect.map(ended, (answer) => sink.end(answer as Answer<never>)))
+    const fiber = run(Effect.map(ended, (answer) => sink.end(answer as Answer<never>)))
     return { resume() {}, close: () => fiber.interruptUnsafe() }
   })
 

@@ -36,6 +36,7 @@ import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { Front } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
 import { hasNoRoom, Servers } from "../../client/Servers.ts"
+import { startTask, taskRunner } from "../Tasks.ts"
 
 export interface RespServerOptions {
   /** Port 0: any that is free. */
@@ -94,7 +95,13 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   RespError,
   Scope.Scope | Front | Gateway | Replica
 > {
-  const { addresses, commandTimeout = usualPatience, maxClients = defaultMaxClients, maxForwarders = 0, maxPending = 1000 } = options
+  const {
+    addresses,
+    commandTimeout = usualPatience,
+    maxClients = defaultMaxClients,
+    maxForwarders = 0,
+    maxPending = 1000
+  } = options
   const limits = options.limits === undefined ? yield* CurrentLimits : limitsFor(options.limits)
   const front = yield* Front
   const replica = yield* Replica
@@ -102,7 +109,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   const now = () => monotonicNow(clock)
   const budget = yield* Budget
   const gateway = withBudgetedReads(yield* Gateway, budget, now, commandTimeout)
-  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const fork = yield* taskRunner("client command")
 
   const connected = new Map<Client, Conversation>()
   const server: Surroundings = {
@@ -122,7 +129,10 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     startedAt: now(),
     clients: () => [...connected.keys()]
   }
-  yield* Effect.forkScoped(Effect.forever(Effect.map(Effect.sleep(budget.periodMs), () => server.intake.check(connected.values()))))
+  yield* startTask(
+    Effect.forever(Effect.map(Effect.sleep(budget.periodMs), () => server.intake.check(connected.values()))),
+    "check for stalled clients"
+  )
   const pushPool = new PushPool(budget)
   const reportDrop = yield* dropReporter
   let lastId = 0
@@ -145,7 +155,10 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       since: now(),
       role: options.roles === true ? roleOf(socket) : unrestricted,
-      pushes: new Pushes(pushPool, () => reportDrop(`${client.address} left more unread than the memory budget allows`)),
+      pushes: new Pushes(
+        pushPool,
+        () => reportDrop(`${client.address} left more unread than the memory budget allows`)
+      ),
       ...atFirst,
       library: { name: "", version: "" },
       leaving: false
@@ -210,30 +223,38 @@ const listen = (
   welcome: Welcome,
   maxConnections: number
 ): Effect.Effect<net.Server, RespError> =>
-  Effect.flatMap(failedHandshakes("the client port"), (logHandshakes) => Effect.callback((resume) => {
-    const { listen: { host, port }, tls: secure } = options
-    const fail = (kind: RespError["kind"], reason: string) =>
-      resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
-    const exposed = exposure(host, options)
-    if (exposed !== undefined) return fail("insecure", `the address ${exposed}`)
-    // Who has said everything may still wait for answers (`printf ... | nc`).
-    const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
-    const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
-    const connected = (socket: net.Socket): void => welcome(socket, pool)
-    let listener: net.Server
-    try {
-      listener = secure === undefined
-        ? net.createServer(plain, connected)
-        : followRenewals(tls.createServer({ ...plain, ...mutual, ...contextOf(secure) }, connected), secure, contextOf)
-    } catch (cause) {
-      return fail("bad certificate", (cause as Error).message)
-    }
-    const pool = new ConnectionPool(listener, maxConnections)
-    logHandshakes(listener)
-    listener.once("error", ({ code, message }: NodeJS.ErrnoException) =>
-      code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message))
-    listener.listen({ host, port }, () => {
-      listener.removeAllListeners("error")
-      resume(Effect.succeed(listener))
-    })
-  }))
+  Effect.flatMap(failedHandshakes("the client port"), (logHandshakes) =>
+    Effect.callback((resume) => {
+      const { listen: { host, port }, tls: secure } = options
+      const fail = (kind: RespError["kind"], reason: string) =>
+        resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
+      const exposed = exposure(host, options)
+      if (exposed !== undefined) return fail("insecure", `the address ${exposed}`)
+      // Who has said everything may still wait for answers (`printf ... | nc`).
+      const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
+      const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
+      const connected = (socket: net.Socket): void => welcome(socket, pool)
+      let listener: net.Server
+      try {
+        listener = secure === undefined
+          ? net.createServer(plain, connected)
+          : followRenewals(
+            tls.createServer({ ...plain, ...mutual, ...contextOf(secure) }, connected),
+            secure,
+            contextOf
+          )
+      } catch (cause) {
+        return fail("bad certificate", (cause as Error).message)
+      }
+      const pool = new ConnectionPool(listener, maxConnections)
+      logHandshakes(listener)
+      listener.once(
+        "error",
+        ({ code, message }: NodeJS.ErrnoException) =>
+          code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message)
+      )
+      listener.listen({ host, port }, () => {
+        listener.removeAllListeners("error")
+        resume(Effect.succeed(listener))
+      })
+    }))

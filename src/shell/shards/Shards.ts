@@ -1,12 +1,12 @@
 /** The sharding runtime of a process: its tasks in each of its groups and in the controller. */
 import * as Effect from "effect/Effect"
-import * as FiberSet from "effect/FiberSet"
 import * as Queue from "effect/Queue"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
+import { scopedTaskRunner, startTask } from "../Tasks.ts"
 import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
 import { ConfigCache, hear, syncConfigs } from "./ConfigCache.ts"
@@ -70,7 +70,7 @@ export const serveShards = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
-  const fork = yield* FiberSet.makeRuntime()
+  const fork = yield* scopedTaskRunner("reply to a claim")
   const catalogue = new ConfigCache(sharing.shards)
   const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
@@ -125,11 +125,16 @@ export const serveShards = Effect.fnUntraced(function*(
   // A message to this process arrives while its sender runs, so it is queued. No handler waits, so the queue stays short.
   const letters = yield* Effect.acquireRelease(Queue.unbounded<Letter>(), Queue.shutdown)
   mail.listen((letter) => Queue.offerUnsafe(letters, letter))
-  yield* Queue.takeAll(letters).pipe(Effect.map((all) => all.forEach(dispatch)), Effect.forever, Effect.forkScoped)
-  yield* Effect.forkScoped(
-    syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied }))
+  yield* Queue.takeAll(letters).pipe(
+    Effect.map((all) => all.forEach(dispatch)),
+    Effect.forever,
+    startTask("shard message dispatch")
   )
-  if (roster !== undefined && id !== undefined) yield* Effect.forkScoped(gossipMembership(roster, id))
+  yield* startTask(
+    syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied })),
+    "configuration polling"
+  )
+  if (roster !== undefined && id !== undefined) yield* startTask(gossipMembership(roster, id), "membership gossip")
   return {
     catalogue,
     handovers,

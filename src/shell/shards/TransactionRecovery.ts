@@ -9,6 +9,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import type { Gateway } from "../../client/Gateway.ts"
 import { now } from "../../wire/Timer.ts"
+import { startTask } from "../Tasks.ts"
 import type { Router, Unfinished } from "./Router.ts"
 
 /**
@@ -31,7 +32,10 @@ export const recoverTransactions = Effect.fnUntraced(function*(
   const start = (name: string, recovery: Effect.Effect<void, unknown>): Effect.Effect<unknown, never, Scope.Scope> => {
     if (inFlight.has(name)) return Effect.void
     inFlight.add(name)
-    return Effect.forkScoped(Effect.ensuring(Effect.ignore(recovery), Effect.sync(() => inFlight.delete(name))))
+    return Effect.ignore(recovery).pipe(
+      Effect.ensuring(Effect.sync(() => inFlight.delete(name))),
+      startTask("recovery of a transaction")
+    )
   }
 
   const observe = ({ recovery, timeoutMs }: Unfinished): Effect.Effect<unknown, never, Scope.Scope> => {
@@ -53,7 +57,7 @@ export const recoverTransactions = Effect.fnUntraced(function*(
       typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : observe(blocker)
     ),
     Effect.forever,
-    Effect.forkScoped
+    startTask("recovery of blocking transactions")
   )
-  yield* Effect.forkScoped(Effect.repeat(sweep, Schedule.spaced(sweepIntervalMs)))
+  yield* startTask(Effect.repeat(sweep, Schedule.spaced(sweepIntervalMs)), "sweep for unfinished transactions")
 })

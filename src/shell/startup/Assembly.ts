@@ -33,6 +33,7 @@ import { isFor, ownerOf, refuseForeign } from "./Identity.ts"
 import { membersRoutes } from "../admin/MembersHttp.ts"
 import { peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import type { ProcessHealth } from "../monitoring/ProcessHealth.ts"
+import { startTask } from "../Tasks.ts"
 
 export interface ServerOptions {
   readonly file: ClusterFile
@@ -133,7 +134,7 @@ export const assemble = Effect.fnUntraced(function*<State extends Restorable, Re
   const health = yield* build(front(replica, addressBook))
   // Until its disk is admitted, the server logs what it waits for instead.
   const leader = Effect.map(replica.status, (status) => status.leader)
-  yield* Effect.forkScoped(Effect.andThen(counts, scoped(watch(file, id, leader))))
+  yield* startTask(Effect.andThen(counts, scoped(watch(file, id, leader))), "connectivity check")
   const routes = Layer.mergeAll(
     adminRoutes(replica, machine.gauges, name, addresses),
     membersRoutes(addresses, replica, name === undefined),

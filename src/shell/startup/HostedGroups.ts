@@ -38,6 +38,7 @@ import { serveGroup } from "./GroupReplica.ts"
 import type { Heeded } from "./GroupReplica.ts"
 import type { GroupFolder, openData } from "./GroupData.ts"
 import type { ShardedGroups, Watched } from "../admin/ShardedGroups.ts"
+import { startTask, startTaskIn, taskRunner } from "../Tasks.ts"
 
 export interface HostedGroupsOptions<E> {
   readonly file: Pick<ClusterFile, "addresses" | "configuration">
@@ -179,21 +180,24 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     })
     const replica = yield* started.pipe(Scope.provide(own.scope), Effect.annotateLogs({ group: name }))
     running.set(name, { scope: own.scope, replica, leaves: false })
-    yield* Effect.forkIn(stopOnFailure(replica.failed), own.scope)
+    yield* startTaskIn(stopOnFailure(replica.failed), `supervision of group ${name}`, own.scope)
     const contact = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
-    yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(contact, ""), { server: id, group: name }), own.scope)
+    yield* startTaskIn(watchConnectivity(contact, ""), `connectivity check of group ${name}`, own.scope).pipe(
+      Effect.annotateLogs({ server: id, group: name })
+    )
     const untilLeaderKnown = Effect.repeat(replica.status, {
       until: ({ leader }) => leader !== null,
       schedule: Schedule.spaced("200 millis")
     })
     if (!hasJoined)
-      yield* Effect.forkIn(
+      yield* startTaskIn(
         Effect.andThen(
           untilLeaderKnown,
           Effect.sync(() => {
             hasJoined = true
           })
         ),
+        `wait for a leader of group ${name}`,
         own.scope
       )
   })
@@ -226,7 +230,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     for (const [name, hosted] of running) {
       if (hosted.leaves || !roster.isWithout(name, id)) continue
       hosted.leaves = true
-      yield* Effect.forkIn(stopGroup(name), scope)
+      yield* startTaskIn(stopGroup(name), `shutdown of group ${name}`, scope)
     }
     for (const name of lost) {
       if (!roster.isWithout(name, id)) continue
@@ -236,7 +240,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   })
 
   const membershipChanged = Latch.makeUnsafe(false)
-  const run = Effect.runForkWith(yield* Effect.context())
+  const run = yield* taskRunner("update of the disk's peers")
   roster.watch(() => {
     membershipChanged.openUnsafe()
     const names = [...new Set([...running.keys(), ...roster.namesOf(id, first.length === 0)])]
@@ -251,7 +255,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     ? Effect.andThen(standing.counts, Effect.andThen(start, keepReconciling))
     : keepReconciling
   if (!standing.own.blank) yield* start
-  yield* Effect.forkScoped(stopOnFailure(lifecycle))
+  yield* startTask(stopOnFailure(lifecycle), "start of groups")
   return {
     id,
     groups,

@@ -18,6 +18,7 @@ import type { Contact } from "../monitoring/Connectivity.ts"
 import type { AddressBook } from "./AddressBook.ts"
 import { budgetOf } from "../monitoring/Descriptors.ts"
 import { layerProcessHealth } from "../monitoring/ProcessHealth.ts"
+import { startTask } from "../Tasks.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
 
 /** The addresses on which the server listens. */
@@ -92,8 +93,8 @@ export const watch = Effect.fnUntraced(
       reaches: [...peers].filter(([, peer]) => peer.out.connected).map(([j]) => j)
     }))
     yield* watchConnectivity(contact, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(
-      Effect.annotateLogs({ server: id }),
-      Effect.forkScoped
+      startTask("connectivity check"),
+      Effect.annotateLogs({ server: id })
     )
   }
 )

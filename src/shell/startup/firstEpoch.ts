@@ -9,7 +9,6 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import * as FiberSet from "effect/FiberSet"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import { patiently } from "../../client/Servers.ts"
@@ -21,6 +20,7 @@ import type { Configuration } from "../Configuration.ts"
 import { replicate } from "../replica/Replica.ts"
 import type { RunningReplica } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
+import { scopedTaskRunner } from "../Tasks.ts"
 import { Transport } from "../Transport.ts"
 
 /** `replicate`, where requests and reads wait until a new state has its epoch. */
@@ -31,7 +31,7 @@ export const replicateWithEpoch = Effect.fnUntraced(function*<State, Request, Re
 ): Effect.fn.Return<RunningReplica<State, Request, Reply, Gauges>, StorageError, Scope.Scope | Storage | Transport> {
   if (machine.firstEpoch === undefined) return yield* replicate(machine, id, configuration)
   const { isDue, placeholder } = machine.firstEpoch
-  const [clock, transport, fork] = [yield* Clock.Clock, yield* Transport, yield* FiberSet.makeRuntime()]
+  const [clock, transport, fork] = [yield* Clock.Clock, yield* Transport, yield* scopedTaskRunner("first epoch")]
   const settled = Latch.makeUnsafe(false)
   let isSettled = false
   /** Versions without intents may not know the entry either. */

@@ -7,6 +7,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import { Replica } from "../replica/Replica.ts"
 import type { StorageError } from "../Storage.ts"
+import { withOwnDeadTasks } from "../Tasks.ts"
 import { presentId } from "./Identity.ts"
 
 /** Why a server has ended. `restart`: the process goes on with this id. */
@@ -31,7 +32,7 @@ export const withRestarts = Effect.fnUntraced(function*<E, R>(
   serve: (id: ServerId) => Effect.Effect<ServerEnd, E, R>
 ): Effect.fn.Return<{ readonly type: "stopped" | "removed"; readonly id: ServerId }, E | StorageError, R> {
   for (let id = yield* presentId(folder, name);;) {
-    const end: ServerEnd = yield* serve(id)
+    const end: ServerEnd = yield* withOwnDeadTasks(serve(id))
     if (end.type !== "restart") return { type: end.type, id }
     const line = end.id === id ? `${id} restarts, because its log has lost its end` : `${end.id} replaces ${id}`
     yield* Effect.annotateLogs(Effect.logInfo(line), { server: end.id })

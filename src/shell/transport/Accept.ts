@@ -44,6 +44,7 @@ import { followRenewals } from "./RenewableCertificates.ts"
 import { makeReports } from "./Reports.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
+import { startTask, taskRunner } from "../Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
 import { TransportError } from "./TransportError.ts"
 
@@ -86,7 +87,7 @@ export const accept = Effect.fnUntraced(function*(
   const reports = yield* makeReports
   const standing = yield* Standing
   const budget = yield* Budget
-  const run = Effect.runForkWith(yield* Effect.context())
+  const run = yield* taskRunner("handshake with a peer")
   const { id: own } = self()
   const acknowledgements = new Acknowledgements()
   const sockets = new Set<net.Socket>()
@@ -135,7 +136,9 @@ export const accept = Effect.fnUntraced(function*(
       if (typeof hello === "string") return drop(hello)
       const { id, incarnation } = hello
       const refused = refusal(self(), peers, hello) ?? notCertified(socket, id)
-        ?? (starts.get(id)?.before === incarnation ? { reason: `a newer process of ${id} has already connected` } : undefined)
+        ?? (starts.get(id)?.before === incarnation
+          ? { reason: `a newer process of ${id} has already connected` }
+          : undefined)
       if (refused !== undefined) return refuse(id, refused)
       meeting = true
       run(Effect.map(Effect.catch(meet(standing, own, hello), ({ message }) => Effect.succeed(message)), (reason) => {
@@ -229,7 +232,11 @@ export const accept = Effect.fnUntraced(function*(
 
   const server = files === undefined
     ? net.createServer(connected)
-    : followRenewals(tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected), files, tlsOptions)
+    : followRenewals(
+      tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected),
+      files,
+      tlsOptions
+    )
   const pending = new ConnectionPool(server, maxPending)
   // With TLS, before it is agreed upon: a close must not wait for that.
   server.on("connection", (socket: net.Socket) => {
@@ -249,7 +256,7 @@ export const accept = Effect.fnUntraced(function*(
       reports.info(id, `${id} is connected to ${own}`)
     }
     busy.clear()
-  }).pipe(Effect.repeat(Schedule.spaced(pulseInterval)), Effect.forkScoped)
+  }).pipe(Effect.repeat(Schedule.spaced(pulseInterval)), startTask("check of incoming connections"))
   return {
     counts: (peer) => ({ ...countsOf(peer) }),
     review: () => {

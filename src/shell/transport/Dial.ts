@@ -26,6 +26,7 @@ import type { Address } from "../../wire/Address.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
+import { startTask, taskRunner } from "../Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
 
 export interface Outgoing {
@@ -75,11 +76,18 @@ export const keepDialling = Effect.fnUntraced(function*(
   }
 ): Effect.fn.Return<Dialler, never, Scope.Scope | Standing> {
   const standing = yield* Standing
-  const run = Effect.runForkWith(yield* Effect.context())
+  const run = yield* taskRunner("handshake with a peer")
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
-  const departures = new SendQueue((bytes) =>
-    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`), yield* Budget, sendLimitsOf(yield* SliceSizes))
+  const departures = new SendQueue(
+    (bytes) =>
+      reports.warn(
+        `${dest}, too long`,
+        `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`
+      ),
+    yield* Budget,
+    sendLimitsOf(yield* SliceSizes)
+  )
   const arriving = Buffer.alloc(longestHello)
   let connections = 0
   /** Once it is welcome. */
@@ -191,7 +199,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   yield* Effect.suspend(() => {
     woken.closeUnsafe()
     return Effect.raceFirst(Effect.retry(session, backOff), woken.await)
-  }).pipe(Effect.forever, Effect.forkScoped)
+  }).pipe(Effect.forever, Effect.orDie, startTask("connection to a peer"))
   return {
     send: (parcel) => departures.add(parcel),
     post: (text) => departures.post(text),

@@ -1,5 +1,6 @@
 /** Log lines of what goes on again and again: one about the same thing, until it changes. */
 import * as Effect from "effect/Effect"
+import { taskRunner } from "../Tasks.ts"
 
 export interface Reports {
   readonly info: (about: string, line: string) => void
@@ -11,7 +12,7 @@ const longest = 256
 
 /** For callbacks: a line is written at once. */
 export const makeReports: Effect.Effect<Reports> = Effect.gen(function*() {
-  const run = Effect.runForkWith(yield* Effect.context())
+  const run = yield* taskRunner("logging")
   const latest = new Map<string, string>()
   const unlessSaid = (log: (line: string) => Effect.Effect<void>) => (about: string, line: string) => {
     if (latest.get(about) === line) return

@@ -3,6 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { Server, Socket } from "node:net"
 import type { TLSSocket } from "node:tls"
+import { taskRunner } from "../Tasks.ts"
 import { reasonOf } from "./Tls.ts"
 
 const periodMs = 60_000
@@ -11,7 +12,7 @@ const linesPerPeriod = 10
 
 /** Yields a function that attaches the log to a listener. `subject` begins each line. */
 export const failedHandshakes = Effect.fnUntraced(function*(subject: string) {
-  const run = Effect.runForkWith(yield* Effect.context())
+  const run = yield* taskRunner("logging")
   const clock = yield* Clock.Clock
   const logged = new Set<string>()
   let since = -Infinity

@@ -2,6 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { now } from "../../wire/Timer.ts"
+import { taskRunner } from "../Tasks.ts"
 import { watchMetrics } from "./WatchMetrics.ts"
 
 /** The shortest time between two lines. */
@@ -9,7 +10,7 @@ const quietMs = 10_000
 
 export const dropReporter: Effect.Effect<(reason: string) => void> = Effect.gen(function*() {
   const clock = yield* Clock.Clock
-  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const fork = yield* taskRunner("logging")
   let [loggedAt, unlogged] = [-Infinity, 0]
   return (reason) => {
     watchMetrics.endedByLag++

@@ -9,6 +9,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Shard } from "../../shards/Configs.ts"
+import { startTask } from "../Tasks.ts"
 import { KeyIndex } from "./KeyIndex.ts"
 import type { WatchSource } from "./WatchSource.ts"
 import { sliceCost } from "./Worker.ts"
@@ -39,6 +40,6 @@ export const keepIndexes = Effect.fnUntraced(function*(
       }
     }
   })
-  yield* Effect.forkScoped(Effect.forever(update, { disableYield: true }))
+  yield* startTask(Effect.forever(update, { disableYield: true }), "key indexing")
   return indexOf
 })

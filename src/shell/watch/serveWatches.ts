@@ -13,6 +13,7 @@ import { keepaliveMs } from "../../client/WatchEvents.ts"
 import type { Watch, WatchHandle, WatchSink } from "../../client/WatchEvents.ts"
 import { now } from "../../wire/Timer.ts"
 import { Budget } from "../Budget.ts"
+import { startTask } from "../Tasks.ts"
 import { dropReporter } from "./dropReporter.ts"
 import { Hub, tickMs } from "./Hub.ts"
 import type { HubOptions } from "./Hub.ts"
@@ -100,7 +101,7 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
     })
   )
   for (const step of [worker.step, Effect.andThen(hasWatchers.await, Effect.delay(tick, tickMs))])
-    yield* Effect.forkScoped(Effect.forever(Effect.catchDefect(step, recover), { disableYield: true }))
+    yield* startTask(Effect.forever(Effect.catchDefect(step, recover), { disableYield: true }), "watch delivery")
 
   return (request, sink) => {
     const { prefix, shard = 0 } = request
