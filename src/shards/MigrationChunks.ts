@@ -113,27 +113,8 @@ export class Copy {
 
 /** A group's progress through the configurations, as reported to the groups that migrate shards to it. */
 export interface Readiness {
-  /** The group's current configuration, or the next one if the group could apply that immediately. */
+  /** The group's current configuration, or the next one if the group has nearly finished its own copies for that. */
   readonly num: number
-  /** Whether the group lags only because it is copying the outgoing shards of the next configuration. */
+  /** Always true. Without it, a source of version 0.4.0 or older stops waiting for the group after one second. */
   readonly copies: boolean
-}
-
-/**
- * Decides when a group applies configuration `num`, which migrates its shards to `targets` (`undefined`: that target
- * does not reply). A shard that is frozen before its target is ready is unavailable for longer, and two groups that
- * exchange shards are each other's targets.
- *
- * - `now`
- * - `later`: once this group or a target has copied more
- * - `soon`: after a timeout, because a target that is down or waits for other groups must not block the cluster
- */
-export const turn = (
-  num: number,
-  isNear: boolean,
-  targets: ReadonlyArray<Readiness | undefined>
-): "now" | "later" | "soon" => {
-  const behind = targets.filter((target) => target === undefined || target.num < num)
-  if (!isNear || behind.some((target) => target?.copies === true)) return "later"
-  return behind.length > 0 ? "soon" : "now"
 }

@@ -6,6 +6,10 @@
  *
  * The leader acts only on state that is on its own disk (`applied`). Its memory may be ahead, and a crash would undo
  * state that other groups had acted on.
+ *
+ * A copy is named by its leader's term, and the target relies on this rule: for one shard, configuration and copy, the
+ * chunk at an offset never changes. So a leader keeps each copy until the shard has arrived or the term has ended, and
+ * the driver must not be restarted within a term.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -13,14 +17,15 @@ import * as FiberSet from "effect/FiberSet"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import type { ServerId, Term } from "../../raft/Server.ts"
-import type { Config, GroupId } from "../../shards/Configs.ts"
+import { holderOf } from "../../shards/Configs.ts"
+import type { Config, GroupId, Shard } from "../../shards/Configs.ts"
 import { withCarriedTime } from "../../shards/Expiry.ts"
 import { awaited } from "../../shards/Group.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
 import { replyTo } from "../../shards/Machine.ts"
 import type { GroupCommand, GroupReply, GroupState } from "../../shards/Machine.ts"
-import { departuresOf, turn } from "../../shards/MigrationChunks.ts"
-import type { Departure, Readiness } from "../../shards/MigrationChunks.ts"
+import { departuresOf } from "../../shards/MigrationChunks.ts"
+import type { Departure } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable, Supervised } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
@@ -49,8 +54,13 @@ const proposalTimeoutMs = 1000
 
 export type GroupMessage = Extract<ShardMessage, { readonly type: "offer" | "piece" | "opinion" | "owner" }>
 
-/** The maximum time that the next configuration waits for groups that are down or that wait for other groups. */
-const maxTargetWaitMs = 1000
+/** The state of a group's migrations, as far as only its leader knows it. */
+export interface MigrationProgress {
+  /** The outgoing shards that the group still serves while it copies them. */
+  readonly copies: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
+  /** The sources of the shards that the group awaits, and the targets that are down or not ready. */
+  readonly waitsForGroups: ReadonlyArray<GroupId>
+}
 
 export interface MigrationDriverOptions {
   readonly group: GroupId
@@ -73,6 +83,7 @@ export interface MigrationDriver {
   readonly seen: () => Applied<GroupState> | undefined
   /** At the leader: why the group cannot take its shards, if only an operator can change that. */
   readonly refusal: () => string | undefined
+  readonly progress: () => MigrationProgress
   /** Handles a message for this group. */
   readonly hear: (source: ServerId, message: GroupMessage) => void
 }
@@ -93,10 +104,10 @@ export const driveMigrations = Effect.fnUntraced(function*(
   /** The latch opens when the driver should poll early. */
   const wakeUp = Latch.makeUnsafe(false)
   let seen: Applied<GroupState> | undefined
-  /** The readiness that this group reports to the sources of its incoming shards. */
-  let readiness: Readiness = { num: 0, copies: false }
-  /** The time since which the next configuration waits only for groups that are down or that wait for others. */
-  let waitsSince: number | undefined
+  /** The outgoing shards at the latest poll, including those of the next configuration. */
+  let departures: ReadonlyArray<Departure> = []
+  /** The configuration for which this group reports to its sources that it is ready. */
+  let readyFor = 0
   let refusal: string | undefined
 
   const sendAll = (messages: ReadonlyArray<OutgoingMessage>): void =>
@@ -108,7 +119,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
       if (type === "replied") wakeUp.openUnsafe()
     })
 
-  const follow = (departures: ReadonlyArray<Departure>, term: Term) => {
+  const follow = (term: Term): void => {
     const byTarget = Map.groupBy(departures, ({ dest }) => dest)
     for (const to of queues.keys()) if (!byTarget.has(to)) queues.delete(to)
     for (const [to, outgoing] of byTarget) {
@@ -137,20 +148,23 @@ export const driveMigrations = Effect.fnUntraced(function*(
     )
   }
 
-  /** Whether the group applies the next configuration now. */
-  const shouldReconfigure = ({ num }: Config, at: number): boolean => {
-    const all = [...queues.values()].filter(({ isAhead }) => isAhead)
-    const targets = all.map((queue) => queue.readiness(at))
-    // A shard cannot be copied to a group that is down.
-    const isNear = all.every((queue, n) => queue.isNear || targets[n] === undefined)
-    readiness = isNear ? { num, copies: false } : { num: num - 1, copies: true }
-    const when = turn(num, isNear, targets)
-    waitsSince = when === "soon" ? waitsSince ?? at : undefined
-    return when === "now" || (waitsSince !== undefined && at - waitsSince > maxTargetWaitMs)
+  const isTargetReady = ({ dest, num }: Departure, at: number): boolean =>
+    queues.get(dest)?.isReadyFor(num, at) === true
+
+  const progress = (): MigrationProgress => {
+    if (seen?.leader !== replica.id) return { copies: [], waitsForGroups: [] }
+    const previous = catalogue.at(seen.state.config.num - 1)
+    const sources = awaited(seen.state, group).flatMap((shard) => (previous && holderOf(previous, shard)) ?? [])
+    const targets = departures.filter((departure) => !isTargetReady(departure, now(clock))).map(({ dest }) => dest)
+    return {
+      copies: departures.filter(({ frozen }) => !frozen).map(({ dest, shard }) => ({ shard, to: dest })),
+      waitsForGroups: [...new Set([...sources, ...targets])].toSorted((a, b) => a - b)
+    }
   }
 
   const stepDown = (): void => {
     refusal = undefined
+    departures = []
     queues.clear()
     incoming.dropEarly()
   }
@@ -176,12 +190,19 @@ export const driveMigrations = Effect.fnUntraced(function*(
     if (leader !== replica.id) return stepDown()
     const waiting = awaited(state, group).length
     yield* logProgress(state, waiting)
-    const next = yield* admitted(state, waiting === 0 ? catalogue.at(state.config.num + 1) : undefined)
-    follow(departuresOf(state, group, next).map((departure) => withCarriedTime(state, departure)), term)
+    const upcoming = waiting === 0 ? catalogue.at(state.config.num + 1) : undefined
+    const next = yield* admitted(state, upcoming)
+    // The copies go on while the configuration is not admitted, because a dropped copy would begin again in this term.
+    departures = departuresOf(state, group, upcoming).map((departure) => withCarriedTime(state, departure))
+    follow(term)
     const at = polledAt = now(clock)
     for (const queue of queues.values()) sendAll(queue.tick(at))
-    if (next === undefined) readiness = { num: state.config.num, copies: false }
-    else if (shouldReconfigure(next, at)) yield* propose({ type: "reconfigure", config: next })
+    // The group's readiness does not depend on that of its targets, or groups that exchange shards would deadlock.
+    const isReady = next !== undefined && [...queues.values()].every(({ isNear }) => isNear)
+    readyFor = isReady ? next.num : state.config.num
+    // A frozen shard is unavailable until its target has applied the configuration, and a freeze cannot be undone.
+    if (isReady && departures.every((departure) => departure.frozen || isTargetReady(departure, at)))
+      yield* propose({ type: "reconfigure", config: next })
   })
 
   /** The group's reply to a chunk or to an offer. */
@@ -192,8 +213,10 @@ export const driveMigrations = Effect.fnUntraced(function*(
     switch (reply.status) {
       case "ARRIVED":
         return { type: "arrived" }
-      case "EXPECTS":
+      case "EXPECTS": {
+        const readiness = { num: readyFor, copies: true }
         return { type: "expects", copy: reply.copy, offset: reply.offset, readiness, ...more }
+      }
       default:
         return { type: "notYet" }
     }
@@ -279,5 +302,5 @@ export const driveMigrations = Effect.fnUntraced(function*(
     ),
     Effect.forkScoped
   )
-  return { group, replica: served, seen: () => seen, refusal: () => refusal, hear: handleMessage }
+  return { group, replica: served, seen: () => seen, refusal: () => refusal, progress, hear: handleMessage }
 })

@@ -5,7 +5,7 @@
 import type { ServerId, Term } from "../../raft/Server.ts"
 import type { GroupId } from "../../shards/Configs.ts"
 import type { Arrival } from "../../shards/Group.ts"
-import type { Departure, Readiness } from "../../shards/MigrationChunks.ts"
+import type { Departure } from "../../shards/MigrationChunks.ts"
 import type { Pacer } from "./Pacer.ts"
 import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import { ShardTransfer, weightOf } from "./ShardTransfer.ts"
@@ -56,9 +56,10 @@ export class MigrationQueue {
   #server: ServerId
   /** When `#server` was chosen or any server last replied, and when a leader last replied. */
   #repliedAt: number
-  #leaderRepliedAt: number
+  #leaderRepliedAt = -Infinity
   #pausedUntil = -Infinity
-  #readiness: Readiness | undefined
+  /** The latest configuration for which the target has reported that it is ready. */
+  #readyFor = 0
   /** Frozen shards come first. */
   #transfers: ReadonlyMap<string, ShardTransfer> = new Map()
 
@@ -74,7 +75,7 @@ export class MigrationQueue {
       encode: (piece) => encodeShardMessage({ type: "piece", from, to, piece })
     }
     this.#server = servers[0]!
-    this.#repliedAt = this.#leaderRepliedAt = now
+    this.#repliedAt = now
   }
 
   /** Sets the shards to send, as the leader of `term` has applied them. */
@@ -93,18 +94,14 @@ export class MigrationQueue {
     return [...this.#transfers.values()].filter(({ departure }) => !departure.frozen)
   }
 
-  get isAhead(): boolean {
-    return this.#ahead.length > 0
-  }
-
   /** Whether little is left to copy ahead. */
   get isNear(): boolean {
     return this.#ahead.every(({ isNear }) => isNear)
   }
 
-  /** The target's readiness; `undefined` if it is down. */
-  readiness(now: number): Readiness | undefined {
-    return now - this.#leaderRepliedAt > groupTimeoutMs ? undefined : this.#readiness ?? { num: 0, copies: true }
+  /** Whether the target has reported that it is ready for configuration `num`, and has not gone down since. */
+  isReadyFor(num: number, now: number): boolean {
+    return this.#readyFor >= num && now - this.#leaderRepliedAt <= groupTimeoutMs
   }
 
   /** When `tick` should be called next, if no reply comes first. */
@@ -135,7 +132,7 @@ export class MigrationQueue {
       if (source === this.#server) this.#redirect(now, reply.leader)
     } else {
       this.#leaderRepliedAt = now
-      if (reply.type === "expects") this.#readiness = reply.readiness
+      if (reply.type === "expects") this.#readyFor = reply.readiness.num
       transfer.hear(now, reply)
     }
     return now < this.#pausedUntil ? [] : this.#due(now)

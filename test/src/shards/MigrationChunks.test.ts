@@ -8,7 +8,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
 import { InitGroup, InitShard, joined } from "../../../src/shards/Group.ts"
 import type { Content, Piece } from "../../../src/shards/Group.ts"
-import { Copy, departuresOf, turn } from "../../../src/shards/MigrationChunks.ts"
+import { Copy, departuresOf } from "../../../src/shards/MigrationChunks.ts"
 import type { Departure } from "../../../src/shards/MigrationChunks.ts"
 import { log, stamped } from "../kv/arbitraries.ts"
 
@@ -93,13 +93,4 @@ it("the outgoing shards are the frozen ones and those that the next configuratio
   expect(departuresOf(group, 1, two)).toEqual([{ shard: 2, num: 2, dest: 2, content: InitShard, frozen: false }])
   const leaving = [{ shard: 2, num: 2, dest: 2, content: InitShard }]
   expect(departuresOf({ ...group, leaving }, 1)).toEqual([{ ...leaving[0], frozen: true }])
-})
-
-it("a group applies a configuration once it and its targets have nearly finished copying, or after a timeout", () => {
-  const [there, copies, behind] = [{ num: 2, copies: false }, { num: 1, copies: true }, { num: 1, copies: false }]
-  expect(turn(2, true, [])).toBe("now")
-  expect(turn(2, true, [there, there])).toBe("now")
-  expect(turn(2, false, [there])).toBe("later")
-  expect(turn(2, true, [behind, copies])).toBe("later")
-  for (const target of [behind, undefined]) expect(turn(2, true, [there, target])).toBe("soon")
 })

@@ -95,17 +95,20 @@ export class InMemoryGroups {
   /** What arrives in place of a message, and after how many milliseconds. */
   alters: (word: ShardMessage) => ShardMessage = (word) => word
   delayMs: (word: ShardMessage) => number = () => latency.mail
+  /** The groups whose servers all know group identities. */
+  readonly upgraded = new Set<GroupId>()
   /** By server, once `run` has started them. */
   readonly handovers = new Map<ServerId, MigrationDriver>()
   /** By server: its process's view of clients. */
   readonly traffic = new Map<ServerId, ClientTraffic>()
   readonly #simulator = new Simulator(new Choices([]))
   readonly #host = new Host(this.#simulator, new Chance(1))
-  readonly #servers: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
+  /** The groups of the cluster file. */
+  readonly servers: Map<GroupId, ReadonlyArray<ServerId>>
 
   constructor(count: number) {
     const groups = Array.from({ length: count }, (_, n) => n + 1)
-    this.#servers = new Map(groups.map((g) => [g, [`s${g}1`, `s${g}2`]]))
+    this.servers = new Map(groups.map((g) => [g, [`s${g}1`, `s${g}2`]]))
     this.logs = new Map(groups.map((g) => [g, new LogInMemory(g, `s${g}1`)]))
   }
 
@@ -114,6 +117,12 @@ export class InMemoryGroups {
     const config = change(this.#catalogue.latest ?? InitConfig(shards), wish)!
     this.#catalogue.learn([config])
     return config
+  }
+
+  /** The next configuration has these holders. The controller itself never lets a group both give and get shards. */
+  assign(holder: Config["holder"]): void {
+    const { groups, num } = this.#catalogue.latest
+    this.#catalogue.learn([{ num: num + 1, groups, holder }])
   }
 
   /** Lets all groups do their part while the story is told, to its end. */
@@ -135,18 +144,18 @@ export class InMemoryGroups {
           group: g,
           replica: this.logs.get(g)!.replicaOf(id),
           catalogue: this.#catalogue,
-          groups: this.#servers
+          groups: this.servers
         }
         const traffic = new ClientTraffic()
         // There is no controller, so the groups run as they do beside an earlier version.
-        const support = () => ({ members: "lacking", controller: "lacking" }) as const
+        const support = () => ({ members: this.upgraded.has(g) ? "all" : "lacking", controller: "lacking" }) as const
         const tenures = new TenureClaims({ group: g, catalogue: this.#catalogue, support, send: () => {} })
         const handover: MigrationDriver = yield* driveMigrations({ ...options, tenures, traffic })
         this.traffic.set(id, traffic)
         this.handovers.set(id, handover)
       }).pipe(Effect.provideService(Mail, mailOf(id)))
 
-    const all = Effect.forEach(this.#servers, ([g, ids]) => Effect.forEach(ids, (id) => serve(g, id)))
+    const all = Effect.forEach(this.servers, ([g, ids]) => Effect.forEach(ids, (id) => serve(g, id)))
     const ending = this.#simulator.run(Effect.scoped(Effect.andThen(all, story)), this.#host.context)
     if (ending.type !== "done") throw new Error(`the story is ${ending.type}`)
     if (Exit.isFailure(ending.exit)) throw Cause.squash(ending.exit.cause)

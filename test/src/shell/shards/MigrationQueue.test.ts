@@ -84,14 +84,15 @@ describe("The target's leader", () => {
     expect(probes).toEqual(["0 a", "60 a", "150 a", "285 a", "488 a", "791 b", "1247 b", "1930 c"])
   })
 
-  test("counts as copying until it replies, and as down 1.5 s after its latest reply", () => {
+  test("is ready once it has said so, and until 1.5 s after its leader's latest reply", () => {
     const { hear, queue, tick } = queueOf(departure(1, 1))
     tick(0)
-    expect([queue.readiness(1_500), queue.readiness(1_501)]).toEqual([{ num: 0, copies: true }, undefined])
+    expect(queue.isReadyFor(2, 0)).toBe(false)
     hear(1_000, expects(0))
     hear(1_100, { type: "notYet" })
     hear(1_200, notLeader("b"))
-    expect([queue.readiness(2_600), queue.readiness(2_601)]).toEqual([readiness, undefined])
+    expect([queue.isReadyFor(2, 2_600), queue.isReadyFor(3, 2_600), queue.isReadyFor(2, 2_601)])
+      .toEqual([true, false, false])
   })
 })
 
@@ -164,12 +165,12 @@ describe("A transfer", () => {
 
   test("keeps its progress when the shard is frozen, and begins anew in a new term", () => {
     const { hear, queue, tick } = started(false)
-    expect([queue.isAhead, queue.isNear]).toEqual([true, false])
+    expect(queue.isNear).toBe(false)
     hear(1, expects(2))
     // The offer asks for the target's readiness.
     expect([tick(2), queue.isNear]).toEqual([["a offer 1"], true])
     queue.follow([departure(1, 3)], term)
-    expect([tick(3), queue.isAhead]).toEqual([["a 1.2"], false])
+    expect(tick(3)).toEqual(["a 1.2"])
     queue.follow([departure(1, 3)], term + 1)
     expect([tick(4), hear(5, expects(0, { copy: term + 1 }))]).toEqual([["a offer 1"], ["a 1.0", "a 1.1", "a 1.2"]])
   })

@@ -116,7 +116,9 @@ test("a former log that still runs cannot claim a tenure once the cluster files 
 test("a shard that was frozen for a lost log is kept, and its successor does not report it as arrived", () =>
   after([join(1, 2)], [], function*(cluster) {
     yield* cluster.stop("b")
-    yield* cluster.change({ type: "move", shard: 1, group: 2 })
+    const { config } = yield* cluster.change({ type: "move", shard: 1, group: 2 })
+    // The source freezes the shard, as if the target had reported that it is ready just before it was lost.
+    cluster.logs.get("a")!.enter({ type: "reconfigure", config })
     yield* cluster.change(leave(2))
     yield* cluster.start("c", 2)
     yield* cluster.settle
