@@ -13,7 +13,6 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import * as FiberSet from "effect/FiberSet"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import type { ServerId, Term } from "../../raft/Server.ts"
@@ -28,6 +27,7 @@ import { departuresOf } from "../../shards/MigrationChunks.ts"
 import type { Departure } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable, Supervised } from "../replica/Replica.ts"
+import { scopedTaskRunner, startTask } from "../Tasks.ts"
 import { Mail } from "../Transport.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import type { ClientTraffic } from "./ClientTraffic.ts"
@@ -94,7 +94,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
 ): Effect.fn.Return<MigrationDriver, never, Mail | Scope.Scope> {
   const mail = yield* Mail
   const clock = yield* Clock.Clock
-  const fork = yield* FiberSet.makeRuntime()
+  const fork = yield* scopedTaskRunner(`migration messages of group ${group}`)
   /** One queue for each target group, so a group that is down blocks no other. */
   const queues = new Map<GroupId, MigrationQueue>()
   const pacer = new Pacer(traffic)
@@ -294,13 +294,6 @@ export const driveMigrations = Effect.fnUntraced(function*(
 
   const served = traffic.watch(group, replica)
   yield* Effect.addFinalizer(() => Effect.sync(() => traffic.unwatch(group)))
-  yield* poll.pipe(
-    Effect.andThen(pause),
-    Effect.forever,
-    Effect.tapDefect((defect) =>
-      Effect.logError(`the migrations of group ${group} stopped after an internal error`, defect)
-    ),
-    Effect.forkScoped
-  )
+  yield* poll.pipe(Effect.andThen(pause), Effect.forever, startTask(`migrations of group ${group}`))
   return { group, replica: served, seen: () => seen, refusal: () => refusal, progress, hear: handleMessage }
 })
