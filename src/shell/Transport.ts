@@ -92,7 +92,7 @@ export class Mail extends Context.Service<Mail, {
   readonly ask?: (dest: ServerId, text: string) => void
   /**
    * Adds a listener. Every listener hears each letter as it arrives; earlier letters are lost. A listener ignores the letters
-   * of others, which it tells by the first character: `{` ReadIndex, `>` forwarded commands, `^` versions, `#` digests, `@` a group.
+   * of others: it decodes its own through its row in `control/ControlMessages.ts`.
    */
   readonly listen: (listener: (letter: Letter) => void) => void
   /** A client waits for the answer to what was just posted, while `isAwaited`: the process stays awake for it a moment. Absent: it sleeps. */

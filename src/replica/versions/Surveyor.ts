@@ -1,22 +1,21 @@
 /**
- * Asks the members which programs they run and how their rehearsals have ended, and answers their questions. The
- * letters are in the tokens of `src/kv/Netstrings.ts`. An earlier release ignores the fields that it does not know.
- *
- *     letter = "^?" round (index obstacle)?               the obstacle may be empty
- *            | "^!" round program stored? rehearsal?      a rehearsal (`reports.ts`) if the question has an index
+ * Asks the members which programs they run and how their rehearsals have ended, and answers their questions.
+ * `src/shell/control/surveys.ts` has the grammar. An earlier release ignores the fields that it does not know.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
-import { netstring, Reader } from "../../kv/Netstrings.ts"
+import { netstring } from "../../kv/Netstrings.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
-import type { Letter, Mail } from "../../shell/Transport.ts"
+import { controlMessages } from "../../shell/control/ControlMessages.ts"
+import type { SurveyQuestion, SurveyReport } from "../../shell/control/surveys.ts"
+import type { Mail } from "../../shell/Transport.ts"
 import { now } from "../../wire/Timer.ts"
-import { programText, readProgram } from "../machine/entries.ts"
+import { programText } from "../machine/entries.ts"
 import { NewSurvey, Record } from "../machine/Versions.ts"
 import type { Program, Survey } from "../machine/Versions.ts"
-import { readRehearsal, rehearsalText } from "./reports.ts"
+import { rehearsalText } from "./reports.ts"
 import type { Rehearsal, Rehearsed } from "./reports.ts"
 
 /** How long a survey waits for answers before it asks again. */
@@ -71,29 +70,24 @@ export const makeSurveyor = Effect.fnUntraced(function*(
   let index: Index = 0
   let rehearsals: Findings["rehearsals"] = {}
 
-  const answer = (source: ServerId, round: string, reader: Reader): void => {
-    const question = reader.done ? noQuestion : { index: reader.number(), obstacle: reader.text() || undefined }
-    const rehearsal = rehearsing.answer(source, question)
+  const { decode, prefix } = controlMessages.surveys
+  const answer = (source: ServerId, { index, obstacle, round }: SurveyQuestion): void => {
+    const rehearsal = rehearsing.answer(source, { index, obstacle })
     const more = rehearsal === undefined ? "" : rehearsalText(rehearsal)
-    mail.post(source, `^!${netstring(round)}${programText(own)}${stored.get(id) ?? 0} ${more}`)
+    mail.post(source, `${prefix}!${netstring(round)}${programText(own)}${stored.get(id) ?? 0} ${more}`)
   }
-  const hear = ({ source, text }: Letter): void => {
-    const reader = new Reader(text.slice(2))
-    const round = reader.text()
-    if (text[1] === "?") answer(source, round, reader)
-    if (text[1] !== "!") return
-    survey = Record(survey, source, round, readProgram(reader))
-    if (!reader.done) stored.set(source, reader.number())
-    if (round === survey.round && index > 0) rehearsals = { ...rehearsals, [source]: readRehearsal(reader) }
+  const hear = (source: ServerId, report: SurveyReport): void => {
+    const { program, rehearsal, round } = report
+    survey = Record(survey, source, round, program)
+    if (report.stored !== undefined) stored.set(source, report.stored)
+    if (round === survey.round && index > 0 && rehearsal !== undefined)
+      rehearsals = { ...rehearsals, [source]: rehearsal }
     heard.openUnsafe()
   }
-  mail.listen((letter) => {
-    if (letter.text[0] !== "^") return
-    try {
-      hear(letter)
-    } catch {
-      // A letter of a later format counts as lost.
-    }
+  mail.listen(({ source, text }) => {
+    const message = decode(text)
+    if (message?.type === "question") answer(source, message)
+    else if (message !== undefined) hear(source, message)
   })
 
   const next = Effect.suspend(() => {
@@ -110,7 +104,7 @@ export const makeSurveyor = Effect.fnUntraced(function*(
       endsAt = now(clock) + roundMs
     }
     const more = index === 0 ? "" : `${index} ${netstring(question.obstacle ?? "")}`
-    for (const member of members) if (member !== id) mail.post(member, `^?${netstring(survey.round)}${more}`)
+    for (const member of members) if (member !== id) mail.post(member, `${prefix}?${netstring(survey.round)}${more}`)
     // Each report is a new object.
     const earlier = survey.reports
     const isIncomplete = (): boolean =>

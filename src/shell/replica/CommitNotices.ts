@@ -6,6 +6,7 @@
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import { lastIndex } from "../../raft/Server.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
+import { controlMessages } from "../control/ControlMessages.ts"
 import type { Mail } from "../Transport.ts"
 import type { Steps } from "./Steps.ts"
 
@@ -20,7 +21,7 @@ export const announceCommit = (steps: LeaderSteps, j: ServerId, committed: Index
   && steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(steps.server), [], undefined, [j])
 
 /** Older versions take this for a ReadIndex message without a question, and ignore it. */
-const request = `{"commits":true}`
+const request = `${controlMessages.commitNotices.prefix}true}`
 const renewalMs = 1000
 export const lapseMs = 3 * renewalMs
 
@@ -38,7 +39,8 @@ export class CommitNotices {
     this.#mail = mail
     this.#now = now
     mail?.listen(({ source, text }) => {
-      if (text === request && steps.server.members.includes(source)) this.#peers.set(source, now() + lapseMs)
+      if (controlMessages.commitNotices.decode(text) === true && steps.server.members.includes(source))
+        this.#peers.set(source, now() + lapseMs)
     })
   }
 

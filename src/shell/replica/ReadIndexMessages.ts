@@ -5,6 +5,7 @@
  */
 import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { Vouches } from "../../raft/Vouch.ts"
+import { controlMessages } from "../control/ControlMessages.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import type { ReadIndexRequest, Reads } from "./Reads.ts"
 
@@ -23,32 +24,9 @@ export interface ReadIndexOptions {
   readonly announce: (j: ServerId, committed: Index) => void
 }
 
-/**
- * A request to confirm the leader of this term and round, or its reply, which repeats both. The text is JSON, but a
- * template and a regular expression are faster.
- */
+/** The text is JSON, but a template is faster. */
 const confirmationText = (kind: "vouch" | "vouched", term: Term, round: number): string =>
   `{"${kind}":[${term},${round}]}`
-const confirmationPattern = /^\{"vouch(ed)?":\[(\d{1,16}),(\d{1,16})\]\}$/
-
-/** The fields of a request for the read index, and of its reply. */
-interface IndexMessage {
-  /** The id of the request: an incarnation and a round. */
-  readonly question?: string
-  /** The term whose leader the request confirms. Older versions omit it, and confirm no leader. */
-  readonly term?: Term
-  readonly answers?: string
-  readonly index?: Index
-}
-
-const parseIndexMessage = (text: string): IndexMessage => {
-  try {
-    const parsed = JSON.parse(text) as unknown
-    return typeof parsed === "object" && parsed !== null ? parsed : {}
-  } catch {
-    return {}
-  }
-}
 
 /** Sends the ReadIndex requests of this incarnation of the server. */
 export const readIndexSender = (
@@ -61,7 +39,7 @@ export const readIndexSender = (
       to,
       asks === "vouch"
         ? confirmationText("vouch", term, round)
-        : JSON.stringify({ question: `${incarnation} ${round}`, term } satisfies IndexMessage)
+        : JSON.stringify({ question: `${incarnation} ${round}`, term })
     )
   }
 }
@@ -69,27 +47,32 @@ export const readIndexSender = (
 /** Replies to the peers' ReadIndex requests, and receives their replies. */
 export const serveReadIndex =
   ({ announce, index: ownIndex, life: incarnation, mail, proceed, reads, server }: ReadIndexOptions) =>
-  (message: Letter): void => {
-    const { source, text, reply = (response) => mail.post(source, response) } = message
-    if (!text.startsWith("{")) return
-    const match = confirmationPattern.exec(text)
-    if (match !== null) {
-      const [isReply, term, round] = [match[1] !== undefined, Number(match[2]), Number(match[3])]
-      if (!isReply && Vouches(server(), term)) reply(confirmationText("vouched", term, round))
-      if (isReply && reads.vouched(source, term, round)) proceed()
-      return
-    }
-    const { answers, index, question, term } = parseIndexMessage(text)
-    if (typeof question === "string") {
-      const respond = (committed: Index | undefined) => {
-        if (committed === undefined) return
-        reply(JSON.stringify({ answers: question, index: committed } satisfies IndexMessage))
-        announce(source, committed)
+  (letter: Letter): void => {
+    const { source, text, reply = (response) => mail.post(source, response) } = letter
+    const message = controlMessages.readIndex.decode(text)
+    switch (message?.type) {
+      case undefined:
+        return
+      case "vouch":
+        if (Vouches(server(), message.term)) reply(confirmationText("vouched", message.term, message.round))
+        return
+      case "vouched":
+        if (reads.vouched(source, message.term, message.round)) proceed()
+        return
+      case "question": {
+        const { question, term } = message
+        const respond = (committed: Index | undefined) => {
+          if (committed === undefined) return
+          reply(JSON.stringify({ answers: question, index: committed }))
+          announce(source, committed)
+        }
+        const known = term === undefined ? undefined : reads.ticket(source, term)
+        return known === undefined ? ownIndex(respond) : respond(known)
       }
-      const known = term === undefined ? undefined : reads.ticket(source, term)
-      if (known === undefined) ownIndex(respond)
-      else respond(known)
-    } else if (typeof answers === "string" && answers.startsWith(`${incarnation} `) && Number.isSafeInteger(index)) {
-      if (reads.told(Number(answers.slice(incarnation.length + 1)), index!)) proceed()
+      case "answer": {
+        const { answers, index } = message
+        if (answers.startsWith(`${incarnation} `) && reads.told(Number(answers.slice(incarnation.length + 1)), index))
+          proceed()
+      }
     }
   }

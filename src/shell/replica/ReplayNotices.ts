@@ -4,11 +4,12 @@
  * renews it, and it lapses otherwise. A wrong notice costs only time: any voter with the whole log is a safe successor.
  */
 import type { ServerId } from "../../raft/Server.ts"
+import { controlMessages } from "../control/ControlMessages.ts"
 import type { Mail } from "../Transport.ts"
 import type { Steps } from "./Steps.ts"
 
 /** Older versions take these for ReadIndex messages without a question, and ignore them. */
-const [begun, ended] = [`{"replaying":true}`, `{"replaying":false}`]
+const notice = (isReplaying: boolean): string => `${controlMessages.replayNotices.prefix}${isReplaying}}`
 
 export interface ReplayNoticesOptions {
   readonly steps: Pick<Steps<never>, "leader" | "server">
@@ -29,8 +30,9 @@ export class ReplayNotices {
   constructor(options: ReplayNoticesOptions) {
     const { lapseMs, mail, now, steps } = this.#options = options
     mail?.listen(({ source, text }) => {
-      if (text === begun && steps.server.members.includes(source)) this.#peers.set(source, now() + lapseMs)
-      else if (text === ended) this.#peers.delete(source)
+      const isReplaying = controlMessages.replayNotices.decode(text)
+      if (isReplaying === true && steps.server.members.includes(source)) this.#peers.set(source, now() + lapseMs)
+      else if (isReplaying === false) this.#peers.delete(source)
     })
   }
 
@@ -44,7 +46,7 @@ export class ReplayNotices {
   proceed(isReplaying: boolean): void {
     const { mail, now, renewalMs, steps } = this.#options
     if (!isReplaying) {
-      if (this.#sent !== undefined) mail?.post(this.#sent.leader, ended)
+      if (this.#sent !== undefined) mail?.post(this.#sent.leader, notice(false))
       this.#sent = undefined
       return
     }
@@ -52,6 +54,6 @@ export class ReplayNotices {
     if (leader === null || leader === server.id) return
     if (this.#sent?.leader === leader && now() < this.#sent.at + renewalMs) return
     this.#sent = { leader, at: now() }
-    mail?.post(leader, begun)
+    mail?.post(leader, notice(true))
   }
 }

@@ -1,9 +1,10 @@
 /** The control messages between processes for shard migration. A message may be lost, delayed or duplicated. */
 import type { Config, GroupId } from "../../shards/Configs.ts"
-import { pieceIn, pieceText } from "../../shards/Encoding.ts"
+import { pieceText } from "../../shards/Encoding.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
 import type { Readiness } from "../../shards/MigrationChunks.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
+import { controlMessages } from "../control/ControlMessages.ts"
 import type { Enrolled } from "../GroupMembership.ts"
 import type { Owner, Tenure, TenureClaim } from "./TenureRecords.ts"
 
@@ -63,28 +64,14 @@ export type ShardMessage =
     readonly opinion: MigrationReply
   }
 
+const { chunks, sharding } = controlMessages
+
 /** Encodes a chunk in the log's format, because it may be large, and every other message as JSON. */
 export const encodeShardMessage = (message: ShardMessage): string =>
-  message.type === "piece" ? `piece ${message.from} ${message.to} ${pieceText(message.piece)}` : JSON.stringify(message)
+  message.type === "piece"
+    ? `${chunks.prefix}${message.from} ${message.to} ${pieceText(message.piece)}`
+    : JSON.stringify(message)
 
-/** Decodes a message, which only a server of the cluster can have sent; `undefined` if it is from a newer version. */
-export const decodeShardMessage = (text: string): ShardMessage | undefined => {
-  const [head, from, to] = /^piece (\d+) (\d+) /.exec(text) ?? []
-  if (head === undefined) {
-    const message = JSON.parse(text) as ShardMessage
-    return jsonMessageTypes.has(message.type) ? message : undefined
-  }
-  const piece = pieceIn(text.slice(head.length))
-  return piece && { type: "piece", from: Number(from), to: Number(to), piece }
-}
-
-const jsonMessageTypes: ReadonlySet<string> = new Set<ShardMessage["type"]>([
-  "configsAfter",
-  "configs",
-  "membersAfter",
-  "members",
-  "claim",
-  "owner",
-  "offer",
-  "opinion"
-])
+/** `undefined` for a malformed message, or one of a later version. `control/sharding.ts` checks the fields. */
+export const decodeShardMessage = (text: string): ShardMessage | undefined =>
+  chunks.decode(text) ?? sharding.decode(text)

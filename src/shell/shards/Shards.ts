@@ -6,7 +6,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
-import { scopedTaskRunner, startTask } from "../Tasks.ts"
+import { scopedTaskRunner, startTask, taskRunner } from "../Tasks.ts"
 import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
 import { ConfigCache, hear, syncConfigs } from "./ConfigCache.ts"
@@ -71,6 +71,7 @@ export const serveShards = Effect.fnUntraced(function*(
   const { groups } = sharing
   const mail = yield* Mail
   const fork = yield* scopedTaskRunner("reply to a claim")
+  const handle = yield* taskRunner("handling of a shard message")
   const catalogue = new ConfigCache(sharing.shards)
   const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
@@ -126,7 +127,8 @@ export const serveShards = Effect.fnUntraced(function*(
   const letters = yield* Effect.acquireRelease(Queue.unbounded<Letter>(), Queue.shutdown)
   mail.listen((letter) => Queue.offerUnsafe(letters, letter))
   yield* Queue.takeAll(letters).pipe(
-    Effect.map((all) => all.forEach(dispatch)),
+    // Each message is a task of its own, so the defect of a handler ends neither the dispatcher nor the batch.
+    Effect.map((all) => all.forEach((letter) => handle(Effect.sync(() => dispatch(letter))))),
     Effect.forever,
     startTask("shard message dispatch")
   )

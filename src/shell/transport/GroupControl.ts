@@ -2,6 +2,7 @@
  * The routing of control messages between a process and its groups. A group's message starts with the group's name; all
  * other messages belong to the process.
  */
+import { controlMessages } from "../control/ControlMessages.ts"
 import { Mail } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { Inbox } from "./Inboxes.ts"
@@ -12,17 +13,19 @@ export interface GroupControl {
   readonly of: (group: GroupId) => Mail["Service"]
 }
 
-const groupPrefix = /^@([a-z0-9-]+) /
+const envelope = (group: GroupId, text: string): string => `${controlMessages.group.prefix}${group} ${text}`
 
 /** Routes the messages of `mail` by group. */
 export const routeByGroup = (mail: Mail["Service"]): GroupControl => {
   const own = new Inbox()
   const inboxes = new Map<GroupId, Inbox>()
-  mail.listen(({ reply, source, text }) => {
-    const [head = "", group] = groupPrefix.exec(text) ?? []
-    const inbox = group === undefined ? own : inboxes.get(group)
-    const message = { source, text: text.slice(head.length) }
-    inbox?.put(reply === undefined ? message : { ...message, reply: (response) => reply(head + response) })
+  mail.listen((letter) => {
+    const addressed = controlMessages.group.decode(letter.text)
+    if (addressed === undefined) return own.put(letter)
+    const [{ group, text }, { reply, source }] = [addressed, letter]
+    inboxes.get(group)?.put(
+      reply === undefined ? { source, text } : { source, text, reply: (response) => reply(envelope(group, response)) }
+    )
   })
   return {
     own: Mail.of({ post: mail.post, listen: own.listen }),
@@ -30,8 +33,8 @@ export const routeByGroup = (mail: Mail["Service"]): GroupControl => {
       const inbox = new Inbox()
       inboxes.set(group, inbox)
       return Mail.of({
-        post: (dest, text) => mail.post(dest, `@${group} ${text}`),
-        ask: (dest, text) => (mail.ask ?? mail.post)(dest, `@${group} ${text}`),
+        post: (dest, text) => mail.post(dest, envelope(group, text)),
+        ask: (dest, text) => (mail.ask ?? mail.post)(dest, envelope(group, text)),
         listen: inbox.listen,
         poll: mail.poll
       })
