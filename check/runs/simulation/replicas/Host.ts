@@ -6,6 +6,8 @@ import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
+import { DefectObserver } from "../../../../src/shell/Tasks.ts"
+import type { OnDefect } from "../../../../src/shell/Tasks.ts"
 import type { Chance } from "../rules/Chance.ts"
 import { MachineClock } from "./SimulatedClocks.ts"
 import type { Simulator } from "./Simulator.ts"
@@ -28,7 +30,7 @@ export class Host {
   #busyUntil = 0
   readonly #backlog: Array<() => void> = []
 
-  constructor(simulator: Simulator, chance: Chance, ahead = 0, speed = 1) {
+  constructor(simulator: Simulator, chance: Chance, ahead = 0, speed = 1, onDefect: OnDefect = () => {}) {
     this.#simulator = simulator
     this.chance = chance
     this.clock = new MachineClock(simulator.clock, speed)
@@ -39,6 +41,7 @@ export class Host {
         nextIntUnsafe: () => chance.below(2 ** 32)
       }),
       Context.add(Scheduler.Scheduler, simulator.scheduler),
+      Context.add(DefectObserver, onDefect),
       // What they log is in the world's story, too.
       Context.add(Logger.CurrentLoggers, new Set())
     )
@@ -121,7 +124,9 @@ export class Host {
           // In whole microseconds, as the clock reads, and at least one: who finds that it is too early by a rounding, and
           // sleeps again, must come to an end.
           const milliseconds = Math.max(1, Math.ceil(1000 * ms)) / 1000
-          return Effect.sync(clock.after(milliseconds + clock.speed * this.busyMs, () => this.arrives(() => resume(Effect.void))))
+          return Effect.sync(
+            clock.after(milliseconds + clock.speed * this.busyMs, () => this.arrives(() => resume(Effect.void)))
+          )
         })
       }
     }

@@ -24,6 +24,8 @@ import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
+import { deadTaskText } from "../../../../src/shell/Tasks.ts"
+import type { OnDefect } from "../../../../src/shell/Tasks.ts"
 import type { Letter, Mail, Parcel, Transport } from "../../../../src/shell/Transport.ts"
 import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Change } from "../../fuzz/Change.ts"
@@ -149,7 +151,11 @@ export abstract class Machines<Program extends Serving> {
     this.#syncDelayMs = syncDelayMs
     this.simulator = new Simulator(choices)
     this.network = new Network(this.simulator.clock, chance.branch(), conditions, count)
-    this.#hosts = new Map(ids.map((id, n) => [id, new Host(this.simulator, chance.branch(), skews[n], speeds[n])]))
+    const onDefectOf = (id: ServerId): OnDefect => (task, cause) =>
+      this.violate("Exception", `${id}: ${deadTaskText(task)}: ${Cause.pretty(cause)}`)
+    this.#hosts = new Map(
+      ids.map((id, n) => [id, new Host(this.simulator, chance.branch(), skews[n], speeds[n], onDefectOf(id))])
+    )
     this.#outside = new Host(this.simulator, chance.branch())
     this.#disks = new Map(ids.map((id) => [id, new ForgetfulDisk()]))
   }
