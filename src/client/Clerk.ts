@@ -35,6 +35,7 @@ import type { InternalReadMode, ReadMode } from "./ReadMode.ts"
 import { lockedReadMs } from "./ServerReads.ts"
 import { isDoubted, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
+import { intercepted, ShardReplies } from "./ShardReplies.ts"
 import { transactions } from "./Transactions.ts"
 import { withinLimits } from "./withinLimits.ts"
 import { putWithTtl } from "./withTtl.ts"
@@ -267,7 +268,8 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   const servers = yield* Servers
   const clock = yield* Clock.Clock
   const limits = yield* CurrentLimits
-  const makeLeader = yield* leaders
+  const replies = new ShardReplies(clock)
+  const makeLeader = yield* Effect.provideService(leaders, Servers, intercepted(servers, replies.record))
   const leaderOf = perShard((shard) => withinLimits(makeLeader(null, shard), limits))
   const performerOf = perShard((shard) => performer(leaderOf(shard), clock, sessionTimeout, limits))
   const whole = performerOf(undefined)
@@ -291,6 +293,7 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
     read: readShard,
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : leaderOf,
+    repliedAt: replies.repliedAt,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
     notDone: (operation, reason) => new Unavailable({ operation, reason }),
     unknown: (operation, reason) => new OutcomeUnknown({ operation, reason })

@@ -7,6 +7,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import { keysOf } from "../kv/Map.ts"
 import type { Operation, Response, Swap } from "../kv/Map.ts"
@@ -23,6 +24,8 @@ import { asHolder, reservations } from "./Reservations.ts"
 import { asNotDone, serverReads } from "./ServerReads.ts"
 import { knowsNoOperation, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
+import { intercepted, ShardReplies } from "./ShardReplies.ts"
+import { silentShards } from "./SilentShards.ts"
 import { transactions } from "./Transactions.ts"
 import { withinLimits } from "./withinLimits.ts"
 import { now } from "../wire/Timer.ts"
@@ -37,11 +40,14 @@ export const layerClerks = (first: ServerId, options: ClerkOptions = {}): Layer.
 const make = Effect.fnUntraced(function*(
   first: ServerId,
   { patience: usual = usualPatience, sessionTimeout }: ClerkOptions
-): Effect.fn.Return<Gateway["Service"], never, Servers> {
-  const servers = yield* Servers
+): Effect.fn.Return<Gateway["Service"], never, Servers | Scope.Scope> {
   const clock = yield* Clock.Clock
+  const replies = new ShardReplies(clock)
+  const recorded = intercepted(yield* Servers, replies.record)
+  const { guard, hasSilentShard } = yield* silentShards(recorded, replies)
+  const servers = intercepted(recorded, guard)
   const limits = yield* CurrentLimits
-  const makeLeader = yield* leaders
+  const makeLeader = yield* Effect.provideService(leaders, Servers, servers)
   /** One for each, so that a shard whose servers don't answer holds up no commands on the others. */
   const poolOf = perShard((shard) => {
     const leader = withinLimits(makeLeader(first, shard), limits)
@@ -74,6 +80,7 @@ const make = Effect.fnUntraced(function*(
     read: readShard,
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
+    repliedAt: replies.repliedAt,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
     notDone: (_, reason) => notDone(reason),
     unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}`, reason })
@@ -107,6 +114,7 @@ const make = Effect.fnUntraced(function*(
     reserve: (keys, patience, work) =>
       Effect.suspend(() => reserve(keys, "write", now(clock) + patience, (id) => work(id === undefined ? { execute, read } : holderOf(id)))),
     free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual)),
-    recover: several.recover
+    recover: several.recover,
+    hasSilentShard
   })
 })

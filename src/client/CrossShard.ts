@@ -19,6 +19,8 @@ export interface OneShard<E extends Refusal> {
   readonly shardOf: (key: string) => Shard
   /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
   readonly leaderOf: ((shard: Shard) => Leader) | undefined
+  /** The time of the shard's latest reply to this client. */
+  readonly repliedAt: (shard: Shard) => number
   readonly sessionTimeoutMs: number
   /** The error for an operation that had no effect and will have none. */
   readonly notDone: (operation: Operation, reason: string) => E

@@ -46,4 +46,6 @@ export class Gateway extends Context.Service<Gateway, KeyAccess & {
   readonly free: (key: string) => Effect.Effect<void, Refusal>
   /** Runs the recovery of a transaction to its end. Not there: there are no shards. */
   readonly recover?: (coordinator: Coordinator) => Effect.Effect<void>
+  /** Whether commands on the key's shard are refused at once (SilentShards.ts). Absent: none are. */
+  readonly hasSilentShard?: (key: string) => boolean
 }>()("lockstep/shell/resp/Gateway") {}

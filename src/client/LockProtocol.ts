@@ -30,6 +30,7 @@ import type { OneShard } from "./CrossShard.ts"
 import { CurrentLimits } from "./CurrentLimits.ts"
 import type { Refusal } from "./Gateway.ts"
 import { transferTime } from "./Leader.ts"
+import { EndsTransaction } from "./SilentShards.ts"
 
 export interface LockProtocol<E> {
   /** Executes the swap atomically, across any shards. */
@@ -164,7 +165,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       }
       yield* now(clock) < abortAt ? pause : perform(Undo(home, lock), deadline)
     }
-  })
+  }, Effect.provideService(EndsTransaction, true))
 
   /** Frees the keys of a decided transaction, and then drops its record; null: it has none, and is aborted. */
   const finish = (
@@ -179,7 +180,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
         discard: true
       }),
       record === null ? Effect.void : perform({ op: "cas", key: recordOf(id), from: record, to: null }, deadline)
-    )
+    ).pipe(Effect.provideService(EndsTransaction, true))
 
   /** Frees these keys of one shard from the locks that were found on them. */
   const freeAll = (

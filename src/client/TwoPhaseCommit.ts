@@ -19,6 +19,7 @@ import type { Refusal } from "./Gateway.ts"
 import { transferTime } from "./Leader.ts"
 import type { Leader } from "./Leader.ts"
 import { perShard } from "./perShard.ts"
+import { probeKey } from "./ShardReplies.ts"
 import { TransactionSessions } from "./TransactionSessions.ts"
 import type { Reserved } from "./TransactionSessions.ts"
 
@@ -39,6 +40,9 @@ const maxInFlight = 1_024
 /** A record blocks no key, so the `forget` requests of this period leave together, and share a batch and an fsync. */
 const forgetDelayMs = 50
 
+/** A home that has not replied for this long is asked before any key is locked. */
+const homeSilenceMs = 1000
+
 /** An event. `trouble` says why the shard did not vote. */
 interface Reported extends Event {
   readonly trouble?: string
@@ -51,7 +55,7 @@ interface Attempted {
 }
 
 export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
-  { notDone, sessionTimeoutMs, shardOf, unknown }: OneShard<E>,
+  { notDone, repliedAt, sessionTimeoutMs, shardOf, unknown }: OneShard<E>,
   leaderOf: (shard: Shard) => Leader
 ): Effect.fn.Return<TwoPhaseCommit<E>> {
   const clock = yield* Clock.Clock
@@ -116,6 +120,13 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       return Effect.ensuring(send(shard, request, deadline, slot), Effect.sync(() => sessionsOf(shard).release(slot)))
     })
 
+  /** Why the home does not reply; `undefined`: it does. The log is used only if a read, which needs no fsync, is refused. */
+  const askHome = Effect.fnUntraced(function*(home: Shard, deadline: number): Effect.fn.Return<string | undefined> {
+    const { reply, trouble } = yield* leaderOf(home).read([probeKey(home)], "linearizable", deadline)
+    if (reply !== undefined) return undefined
+    return now(clock) < deadline ? (yield* send(home, { type: "convert" }, deadline)).trouble : trouble
+  })
+
   const attempt = Effect.fnUntraced(function*(
     parts: ReadonlyMap<Shard, Swap>,
     timeoutMs: number,
@@ -125,8 +136,13 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     const home = participants.pop()!
     const slot = yield* sessionsOf(home).reserve(deadline)
     if (typeof slot === "string") return { outcome: "aborted", trouble: slot }
+    // Once `decide` is sent, only the home can end the intents. A dead one would leave other groups' keys locked.
+    let trouble = now(clock) - repliedAt(home) > homeSilenceMs ? yield* askHome(home, deadline) : undefined
+    if (trouble !== undefined) {
+      sessionsOf(home).release(slot)
+      return { outcome: "aborted", trouble }
+    }
     let m = Begin(transactionId(home, slot), participants)
-    let trouble: string | undefined
 
     const next = (): Effect.Effect<Reported> => {
       const [shard] = Wanted(m) as [Shard]

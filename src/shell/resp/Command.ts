@@ -145,11 +145,13 @@ const told = (answer: Effect.Effect<RespValue, Refusal>): Effect.Effect<RespValu
 export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: InternalReadMode }, server: Surroundings, said: (values: Values) => RespValue): Later => {
   const { commandTimeout, front, gateway, now } = server
   const until = now() + commandTimeout + extraTimeoutMs(keys.length)
+  // The replica of a silent shard would keep the read waiting.
+  const needsGateway = keys.length === 0 || keys.some(hasEpochPrefix) || gateway.hasSilentShard?.(keys[0]!) === true
   return {
     type: "later",
     alone: true,
     answer: Effect.suspend(() => told(Effect.map(readStored(gateway, keys, Math.max(1, until - now()), read), said))),
-    soon: keys.some(hasEpochPrefix) ? undefined : soonBy(front, keys, read, said)
+    soon: needsGateway ? undefined : soonBy(front, keys, read, said)
   }
 }
 

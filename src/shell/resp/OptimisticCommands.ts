@@ -13,6 +13,7 @@ import * as Random from "effect/Random"
 import { isVersionRefusal, notDone } from "../../client/Gateway.ts"
 import type { Gateway, KeyAccess, Refusal } from "../../client/Gateway.ts"
 import { shouldReserve } from "../../client/Reservations.ts"
+import { silentForTooLong } from "../../client/SilentShards.ts"
 import { operationBytes } from "../../kv/Limits.ts"
 import { keysOf } from "../../kv/Map.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
@@ -71,8 +72,9 @@ const repliesOf = (jobs: ReadonlyArray<Pick<Job, "run">>, view: View): ReadonlyA
   }
 }
 
-/** Whether the content of the batch was refused, by a limit or the quota. Some of its jobs may succeed alone. */
-const isContentRefusal = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\b(ERR|OOM) /.test(message)
+/** Whether a limit, the quota or a silent shard has refused a part of the batch. Some of its jobs may succeed alone. */
+const isContentRefusal = ({ _tag, message }: Refusal): boolean =>
+  _tag === "Unavailable" && (/\b(ERR|OOM) /.test(message) || message.includes(silentForTooLong))
 
 export class OptimisticCommands {
   readonly #options: OptimisticCommandsOptions

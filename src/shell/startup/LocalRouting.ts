@@ -38,7 +38,10 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
           : { ...reply, leader: named(reply.leader) }
       }
       return Servers.of({
-        ...shards === undefined ? {} : { shardOf: (key) => shardOfBytes(key, shards, hashTags) },
+        ...shards === undefined ? {} : {
+          shardOf: (key) => shardOfBytes(key, shards, hashTags),
+          sharding: () => ({ shards, hashTags: hashTags === true })
+        },
         ids: others.ids,
         ask: (server, request, timeoutMs, shard) =>
           server === front.id

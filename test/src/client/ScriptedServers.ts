@@ -101,7 +101,10 @@ export const onVirtualTime = <A, E>(
     ...servers.shardOf === undefined ? {} : { shardOf: (key) => servers.shardOf!(key) },
     ...look === undefined ? {} : { look: (server, keys, mode, patience) => patiently(look(server, keys, mode, patience), patience) },
     ...servers instanceof ShardedServers
-      ? { transact: (server, request, patience, shard) => patiently(servers.transact(server, request, shard), patience) }
+      ? {
+        transact: (server, request, patience, shard) => patiently(servers.transact(server, request, shard), patience),
+        sharding: () => ({ shards: servers.holder.length, hashTags: false })
+      }
       : {},
     ask: (server, request, patience, shard) =>
       patiently(servers instanceof ShardedServers ? servers.ask(server, request, shard) : servers.ask(server, request), patience)

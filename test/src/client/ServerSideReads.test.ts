@@ -66,7 +66,7 @@ test("another server serves the reads while the local one cannot", () => {
   const cutOff: Answer<Values> = { type: "notLeader", leader: null }
   const { asked, byLog, told } = looking({ s1: cutOff, s2: replied("a"), s3: replied("a") }, [["k"], ["k"]])
   expect([told, byLog]).toEqual([[["a"], ["a"]], 0])
-  const [helper] = asked.filter((one) => !one.startsWith("s1"))
+  const [helper] = asked.filter((one) => !one.startsWith("s1") && one.endsWith(" k"))
   expect(asked.filter((one) => one === helper)).toHaveLength(2)
 })
 

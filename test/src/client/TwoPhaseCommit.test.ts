@@ -46,8 +46,9 @@ const run = <A>(script: Script, work: (transact: Effect.Effect<unknown>) => Effe
         return { reply: hasFailed ? undefined : fate, puts: fate === "refused" ? 0 : 1, trouble: fate }
       })
     })
-    const shards: Pick<OneShard<Refusal>, "notDone" | "sessionTimeoutMs" | "shardOf" | "unknown"> = {
+    const shards: Pick<OneShard<Refusal>, "notDone" | "repliedAt" | "sessionTimeoutMs" | "shardOf" | "unknown"> = {
       shardOf: Number,
+      repliedAt: () => Infinity,
       sessionTimeoutMs,
       notDone: (_, reason) => ({ _tag: "Unavailable", message: `not done: ${reason}` }),
       unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `unknown: ${reason}` })

@@ -16,6 +16,7 @@ test("a read gets its values if the shards are converted while it commits its lo
     read: (keys) => Effect.sync(() => [requests < at ? null : "1", ...keys.map((key) => key.toUpperCase())]),
     shardOf: (key) => key === "a" ? 1 : 2,
     leaderOf: () => expect.unreachable("versions confirm the second attempt"),
+    repliedAt: () => Infinity,
     sessionTimeoutMs: 1000,
     notDone: (_, reason) => notDone(reason),
     unknown: (_, reason) => unknown(reason)

@@ -3,6 +3,8 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { describe, expect, test } from "vitest"
+import { notDone } from "../../../../src/client/Gateway.ts"
+import { silentForTooLong } from "../../../../src/client/SilentShards.ts"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import type { View } from "../../../../src/shell/resp/TransactionView.ts"
 import { bulk, integer } from "../../../../src/wire/Resp.ts"
@@ -40,6 +42,15 @@ test("increments of the same keys through three servers all finish, and none is 
   )
   await Effect.runPromise(Effect.all(jobs, { concurrency: "unbounded", discard: true }))
   expect(["a", "b", "c"].map((key) => gateway.execute({ op: "get", key }))).toEqual(["90", "135", "45"])
+})
+
+test("a command on a silent shard fails alone, although it shares a key with the others of its batch", async () => {
+  const { service } = new MemoryGateway(slowly)
+  const refusal = notDone(`the group of shard 2 ${silentForTooLong}`)
+  const read: typeof service.read = (keys) => keys.includes("silent") ? Effect.fail(refusal) : service.read(keys)
+  const turns = new OptimisticCommands({ gateway: { ...service, read }, now: () => 0, commandTimeout: 60_000 })
+  const jobs = [add("k"), add("k", "silent"), add("k")].map((job) => Effect.catch(turns.take(job), Effect.succeed))
+  expect(await Effect.runPromise(Effect.all(jobs, { concurrency: 3 }))).toEqual([integer(1), refusal, integer(2)])
 })
 
 describe("a command that does not finish", () => {

@@ -216,6 +216,7 @@ test("a batch stays within one shard", async () => {
     "OBJECT ENCODING",
     `SET ${b} 2`
   ]
-  await new Terminal({ ...server, front: { ...server.front, shards } }).hear(lines(...commands))
+  const replies = await new Terminal({ ...server, front: { ...server.front, shards } }).hear(lines(...commands))
   expect(written()).toEqual(["swap", "swap", "put", "put"])
+  expect(replies).toContain("-ERR wrong number of arguments for 'object|encoding' command")
 })
