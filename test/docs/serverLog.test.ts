@@ -14,6 +14,8 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
     "AwaitingAdmission.ts#whatFor",
     "AwaitingAdmission.ts#whatIsLost"
   ],
+  "Health.ts: warning(deadTaskText(name))": ["Tasks.ts#deadTaskText"],
+  "Tasks.ts: Effect.logError(deadTaskText(name), exit.cause)": ["Tasks.ts#deadTaskText"],
   "Health.ts: warning(status.upgradeError)": ["withVersions.ts#cannotMove"],
   "withVersions.ts: Effect.logError(obstacle)": ["withVersions.ts#cannotMove"],
   "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason", "Hasher.ts"],

@@ -5,6 +5,7 @@ import { mutants } from "../../check/zoo/mutants/mutants.ts"
 import { source } from "../../check/zoo/mutants/Workshop.ts"
 import { vacuous, watchers } from "../../check/zoo/watchers.ts"
 import { controls } from "../check/zoo/labs/controls.ts"
+import { deadTaskMutants } from "../check/zoo/simulation/deadTaskMutants.ts"
 import { replicaMistakes } from "../check/zoo/simulation/replicaMutants.ts"
 import { mistakes as shardMistakes } from "../check/zoo/simulation/shardMutants.ts"
 import { mistakes as systemMistakes } from "../check/zoo/simulation/systemMutants.ts"
@@ -17,7 +18,10 @@ export const bugs: ReadonlyArray<Bug> = [
   vacuous.code,
   vacuous.spec,
   ...controls,
-  ...[replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map(([id, bug]) => ({ ...bug, id }))
+  ...[deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map(([id, bug]) => ({
+    ...bug,
+    id
+  }))
 ]
 
 /** The texts of the files that the bug changes, by path. */

@@ -10,6 +10,7 @@ import type { Content } from "../../../../src/shards/Group.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
 import type { ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { controlMessages } from "../../../../src/shell/control/ControlMessages.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import type { Watching } from "../../../../src/shell/replica/Observer.ts"
 import type { ReplicaStatus, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
@@ -65,6 +66,13 @@ export interface Served {
 export type LogReplica = Omit<RunningReplica<ReplicaState, never, unknown>, "ask">
 
 type Program = Server & Serving & { readonly replicaOf: (log: string) => LogReplica | undefined }
+
+/** A server drops a control message without a log line, so a decoder that is too strict would go unnoticed. */
+const isDecodable = (text: string): boolean => {
+  const { group, ...protocols } = controlMessages
+  const message = group.decode(text)?.text ?? text
+  return Object.values(protocols).some(({ decode }) => decode(message) !== undefined)
+}
 
 export class SystemWorld extends Machines<Program> {
   readonly sharing: Sharding | undefined
@@ -129,7 +137,11 @@ export class SystemWorld extends Machines<Program> {
       peerTap(id, {
         happens,
         violate: (property, detail) => this.violate(property, detail),
-        onControlMessage: (text) => this.#digests.see(id, text, () => this.#circumstancesOf(id))
+        onControlMessage: (text) => {
+          if (!isDecodable(text))
+            this.violate("FramesFit", `${id} sends a control message that its peer drops: ${text.slice(0, 200)}`)
+          this.#digests.see(id, text, () => this.#circumstancesOf(id))
+        }
       })
     const { splitPercent = 0 } = options
     this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens, splitPercent, tap })
