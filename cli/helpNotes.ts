@@ -34,7 +34,9 @@ Exit codes:
   3  The outcome is unknown`
 
 const rebalancing = `
-A change creates at most one configuration, even if a reply is lost. See docs/run/members.md.
+A change creates at most one configuration, even if a reply is lost. Without --force, it is refused if
+a group that receives shards is down or has no room, or if a shard's size is unknown because its group
+is down. See docs/run/members.md.
 
 Exit codes:
   2  Nothing changed

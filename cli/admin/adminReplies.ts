@@ -55,12 +55,19 @@ const replica = {
   writesRefused: Schema.optionalKey(Schema.String)
 }
 
+const Outgoing = Schema.Array(Schema.Struct({ shard: Schema.Number, to: Schema.Number }))
+
 const Group = Schema.Struct({
   ...replica,
   config: Schema.Number,
   has: Numbers,
   awaits: Numbers,
-  hands: Schema.Array(Schema.Struct({ shard: Schema.Number, to: Schema.Number })),
+  hands: Outgoing,
+  copies: Schema.optionalKey(Outgoing),
+  waitsForGroups: Schema.optionalKey(Numbers),
+  sizes: Schema.optionalKey(
+    Schema.Array(Schema.Struct({ shard: Schema.Number, keys: Schema.Number, bytes: Schema.Number }))
+  ),
   refusal: Schema.optional(Schema.String)
 })
 

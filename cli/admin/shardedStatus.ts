@@ -42,12 +42,17 @@ export const ranges = (shards: ReadonlyArray<Shard>): string => {
   return found.map(([from, to]) => from === to ? `${from}` : `${from}-${to}`).join(", ")
 }
 
-const underWay = ({ awaits, hands }: GroupStatus): string =>
+const byTarget = (verb: string, outgoing: GroupStatus["hands"]): ReadonlyArray<string> =>
+  [...Map.groupBy(outgoing, ({ to }) => to)].map(([to, shards]) =>
+    `${verb} ${ranges(shards.map(({ shard }) => shard))} to group ${to}`
+  )
+
+const underWay = ({ awaits, copies = [], hands, waitsForGroups = [] }: GroupStatus): string =>
   [
     ...awaits.length === 0 ? [] : [`awaits ${ranges(awaits)}`],
-    ...[...new Set(hands.map(({ to }) => to))].map((to) =>
-      `sends ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} to group ${to}`
-    )
+    ...byTarget("copies", copies),
+    ...byTarget("sends", hands),
+    ...waitsForGroups.map((group) => `waits for group ${group}`)
   ].join(", ")
 
 const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
@@ -67,9 +72,14 @@ const latestIn = (servers: Servers): Config | undefined =>
 const replicasIn = (servers: Servers, g: GroupId): ReadonlyArray<GroupStatus> =>
   answersIn(servers).flatMap(({ groups }) => groups[g] ?? [])
 
-const leadersIn = (servers: Servers): ReadonlyArray<GroupStatus> =>
-  [...new Set(answersIn(servers).flatMap(({ groups }) => Object.keys(groups)))]
-    .flatMap((g) => leaderOf(replicasIn(servers, Number(g))) ?? [])
+/** The groups that have a leader, each with that leader's status. */
+export const leadersByGroup = (servers: Servers): ReadonlyMap<GroupId, GroupStatus> =>
+  new Map([...new Set(answersIn(servers).flatMap(({ groups }) => Object.keys(groups).map(Number)))].flatMap((g) => {
+    const leader = leaderOf(replicasIn(servers, g))
+    return leader === undefined ? [] : [[g, leader] as const]
+  }))
+
+const leadersIn = (servers: Servers): ReadonlyArray<GroupStatus> => [...leadersByGroup(servers).values()]
 
 const sentShards = (servers: Servers): ReadonlySet<Shard> =>
   new Set(leadersIn(servers).flatMap(({ hands }) => hands.map(({ shard }) => shard)))

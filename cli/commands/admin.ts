@@ -21,6 +21,7 @@ import { snapshotReply } from "../admin/adminReplies.ts"
 import type { Snapshots } from "../admin/adminReplies.ts"
 import { json, result } from "../common/results.ts"
 import { configText, emptyControllerText, isControllerEmpty, lookAtShards, sharedStatusOf } from "../admin/shardedStatus.ts"
+import { keyDetails, keyText, shardDetails, shardsText } from "../admin/shardDetails.ts"
 import { statusOf } from "../admin/status.ts"
 import type { Shown } from "../admin/status.ts"
 import { configOf, wishFor } from "../admin/controllerRequests.ts"
@@ -29,11 +30,35 @@ import type { Ending } from "../common/Ending.ts"
 
 const cluster = clusterFlag("cluster file with the servers' HTTP addresses")
 
-/** What the servers say, and what to make of that. */
-const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }, Ending> =>
-  sharing === undefined
-    ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
-    : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
+interface Details {
+  readonly shards: boolean
+  readonly key: ReadonlyArray<string>
+}
+
+/** What the servers say, and what to make of that. `details` has the JSON fields of `--shards` and `--key`. */
+const look = Effect.fnUntraced(function*(
+  { addresses, sharing }: ClusterFile,
+  wanted: Details
+): Effect.fn.Return<Shown & { readonly servers: ReadonlyArray<Asked<unknown>>; readonly details?: object }, Ending> {
+  if (sharing === undefined) return yield* Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
+  const servers = yield* lookAtShards(addresses)
+  const { text, works } = sharedStatusOf(servers, sharing)
+  const shards = shardDetails(servers, sharing)
+  const keys = wanted.key.map((key) => keyDetails(key, shards, sharing))
+  const parts = [text, wanted.shards ? shardsText(shards) : "", keys.map(keyText).join("\n")]
+  const details = { ...wanted.shards && { shards }, ...keys.length > 0 && { keys } }
+  return { servers, works, details, text: parts.filter((part) => part !== "").join("\n\n") }
+})
+
+const shards = Flag.Boolean("shards").pipe(
+  Flag.withDescription("also list each shard with its group, keys and bytes"),
+  Flag.withDefault(false)
+)
+
+const key = Flag.String("key").pipe(
+  Flag.withDescription("also show the shard and the group of this key; repeatable"),
+  Flag.between(0, Infinity)
+)
 
 const timeout = Flag.Finite("timeout").pipe(
   Flag.withDescription(`seconds after which a server counts as unreachable (default ${defaultReplyTimeoutMs / 1000})`),
@@ -41,20 +66,21 @@ const timeout = Flag.Finite("timeout").pipe(
 )
 const maxTimeout = 86_400
 
-const status = Command.make("status", { cluster, json, timeout }, (flags) =>
+const status = Command.make("status", { cluster, json, timeout, shards, key }, (flags) =>
   Effect.gen(function*() {
     if (flags.timeout <= 0 || flags.timeout > maxTimeout) {
       return yield* badInput(`--timeout ${flags.timeout}: expected more than 0, and at most ${maxTimeout}`)
     }
     const file = yield* readClusterFile(flags.cluster)
     for (const warning of file.warnings ?? []) console.error(`warning: ${flags.cluster}: ${warning}`)
-    const { servers, text, works } = yield* Effect.provideService(
-      look(file),
+    if (file.sharing === undefined && (flags.shards || flags.key.length > 0)) return yield* badInput(`${flags.cluster}: the cluster is not sharded`)
+    const { details, servers, text, works } = yield* Effect.provideService(
+      look(file, flags),
       ReplyTimeout,
       Math.ceil(1000 * flags.timeout)
     )
     const replies = servers.map((one) => "answer" in one ? { id: one.id, answer: one.answer } : one)
-    yield* result(flags.json, { servers: replies, works }, text)
+    yield* result(flags.json, { servers: replies, works, ...details }, text)
     if (!works) return yield* violated
   })).pipe(
     Command.withDescription("Show the status of all servers; exit code 1 if the cluster or a shard is unavailable")
@@ -111,7 +137,7 @@ const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; re
 })
 
 const force = Flag.Boolean("force").pipe(
-  Flag.withDescription("make the change even if a group that receives shards is down"),
+  Flag.withDescription("make the change even if a group that receives shards is down, or may lack the room"),
   Flag.withDefault(false)
 )
 

@@ -21,6 +21,10 @@ export interface Sizes {
 /** The key of a copy in `sizes`. `num` is the configuration that migrates an outgoing shard. */
 const sizeKeyOf = ({ config }: Group, shard: Shard, num = 0): number => num * (config.holder.length + 1) + shard
 
+/** The bytes of a shard that the group serves, or with `num` of the outgoing copy that this configuration migrates. */
+export const bytesOfShard = (g: Group & Sizes, shard: Shard, num = 0): number =>
+  Table.get(g.sizes, sizeKeyOf(g, shard, num)) ?? 0
+
 const resized = ({ bytes, sizes }: Sizes, sizeKey: number, size: number): Sizes => ({
   sizes: size === 0 ? Table.remove(sizes, sizeKey) : Table.set(sizes, sizeKey, size),
   bytes: bytes - (Table.get(sizes, sizeKey) ?? 0) + size

@@ -9,14 +9,16 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
+import * as Table from "../../kv/Table.ts"
 import type { Config, ConfigChange, GroupId, Shard } from "../../shards/Configs.ts"
 import { awaited, serves } from "../../shards/Group.ts"
 import { groupMachine } from "../../shards/Machine.ts"
+import { bytesOfShard } from "../../shards/Sizes.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
-import type { MigrationDriver } from "../shards/MigrationDriver.ts"
+import type { MigrationDriver, MigrationProgress } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
 import { healthRoutes, metricsRoute, reportedAddresses } from "./AdminHttp.ts"
 import { replicaProblems } from "../monitoring/Health.ts"
@@ -28,8 +30,8 @@ import type { GroupId as GroupName } from "../Transport.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
 import { whatFor, whatIsLost } from "./AwaitingAdmission.ts"
 
-/** The status of one of a server's groups. */
-export interface GroupStatus extends ReplicaStatus {
+/** The status of one of a server's groups. Earlier versions omit `sizes` and the progress of migrations. */
+export interface GroupStatus extends ReplicaStatus, Partial<MigrationProgress> {
   /** The number of the configuration that the group is in. */
   readonly config: number
   readonly keys: number
@@ -39,6 +41,8 @@ export interface GroupStatus extends ReplicaStatus {
   readonly has: ReadonlyArray<Shard>
   readonly awaits: ReadonlyArray<Shard>
   readonly hands: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
+  /** The size of each shard that the group holds, without its incoming and its frozen shards. */
+  readonly sizes?: ReadonlyArray<{ readonly shard: Shard; readonly keys: number; readonly bytes: number }>
   /** At the leader: why the group cannot take its shards, if only an operator can change that. */
   readonly refusal?: string | undefined
 }
@@ -76,6 +80,12 @@ const statusOf = (
     has: state.config.holder.flatMap((_, n) => serves(state, migration.group, n + 1) ? [n + 1] : []),
     awaits: awaited(state, migration.group),
     hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest })),
+    ...migration.progress(),
+    sizes: Table.entries(state.shards).map(([shard, { kv }]) => ({
+      shard,
+      keys: kv.data.size,
+      bytes: bytesOfShard(state, shard)
+    })),
     refusal: migration.refusal()
   }
 }
@@ -122,7 +132,7 @@ export const shardedDiagnosis: Diagnosis<ShardedStatus> = {
 }
 
 const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
-/** Skips the check that the groups which receive shards are running. */
+/** Skips the check that the groups which receive shards are running, and have room. */
 const force = Schema.optionalKey(Schema.Boolean)
 const ConfigRequestSchema: Schema.Codec<ConfigChange & { readonly force?: boolean }> = Schema.Union([
   Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
@@ -182,9 +192,8 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
       if (isForced !== true) {
         const current = yield* requests.latest
         if (current.type !== "done") return responseOf(current)
-        const reason = yield* objection(current.config, change)
-        // The caller retries on `notDone`, which gives a starting group time to come up.
-        if (reason !== undefined) return responseOf({ type: "notDone", reason })
+        const obstacle = yield* objection(current.config, change)
+        if (obstacle !== undefined) return responseOf(obstacle)
       }
       return responseOf(yield* requests.grant(change))
     }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))

@@ -41,6 +41,11 @@ const MigrationReply = Schema.Union([
   typed("notLeader", { leader: Schema.NullOr(Schema.String) })
 ])
 
+const Load = Schema.Struct({
+  shards: Schema.Array(Schema.Struct({ shard: Natural, bytes: Natural, heap: Natural })),
+  limits: Schema.Struct({ bytes: Schema.optionalKey(Natural), heap: Schema.optionalKey(Natural) })
+})
+
 const tenure = { group: Natural, num: Natural }
 const migration = { from: Natural, to: Natural, arrival: Schema.Struct({ shard: Natural, num: Natural }) }
 
@@ -52,7 +57,7 @@ const Message = Schema.Union([
   typed("claim", { ...tenure, identity: Natural, inherited: Schema.Boolean }),
   typed("owner", { ...tenure, owner: Schema.Union([Natural, Schema.Literal("unlisted")]) }),
   typed("offer", { ...migration, copy: Natural, sentAt: Schema.optionalKey(Schema.Finite) }),
-  typed("opinion", { ...migration, opinion: MigrationReply })
+  typed("opinion", { ...migration, opinion: MigrationReply, load: Schema.optionalKey(Load) })
 ])
 
 const isMessage = Schema.is(Message)

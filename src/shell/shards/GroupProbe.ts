@@ -1,73 +1,104 @@
 /**
- * Checks that groups run before they are given shards: a shard that migrates to a stopped group is unavailable until
- * that group starts. The probe is an offer from group 0, which does not exist. An offer changes nothing, and every
- * version replies to it with whether the server leads its group.
+ * Checks that groups run and have room before they are given shards, because a configuration cannot be withdrawn. The
+ * probe is an offer from group 0, which does not exist. An offer changes nothing, and every version replies to it with
+ * whether the server leads its group.
  */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import { change } from "../../shards/Configs.ts"
-import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
+import type { Config, ConfigChange, GroupId, Shard } from "../../shards/Configs.ts"
+import { lackOfRoom, unmeasuredShards } from "./Capacity.ts"
+import type { Outcome } from "./ControllerRequests.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
 
 export const prober: GroupId = 0
 
+/** The groups have two seconds to reply. */
 const intervalMs = 50
 const maxAttempts = 40
 
-/** The groups that join or gain a shard by this request; none if the controller will refuse it. */
-export const receiversOf = (config: Config, request: ConfigChange): ReadonlyArray<GroupId> => {
-  const next = change(config, request)
-  const gains = (g: GroupId): boolean => next!.holder.some((holder, n) => holder === g && config.holder[n] !== g)
-  return next?.groups.filter((g) => !config.groups.includes(g) || gains(g)) ?? []
+/** The caller retries on `notDone`, which gives a starting group time to come up. */
+export type Objection = Extract<Outcome, { readonly type: "notDone" | "refused" }>
+
+type Reply = Extract<ShardMessage, { readonly type: "opinion" }>
+
+/** The latest reply of each group's leader. */
+type Replies = Map<GroupId, Reply>
+
+/** The groups that join or gain a shard in configuration `next`. */
+export const receiversOf = (config: Config, next: Config): ReadonlyArray<GroupId> => {
+  const gains = (g: GroupId): boolean => next.holder.some((holder, n) => holder === g && config.holder[n] !== g)
+  return next.groups.filter((g) => !config.groups.includes(g) || gains(g))
 }
 
-export class GroupProbe {
-  readonly #serversOf: (group: GroupId) => ReadonlyArray<ServerId>
-  readonly #send: (dest: ServerId, text: string) => void
-  /** The number of replies from each group's leader so far. */
-  readonly #replies = new Map<GroupId, number>()
-  /** The reason why each group's leader accepts no shard, if its latest reply gave one. */
-  readonly #refusals = new Map<GroupId, string | undefined>()
+const downText = (groups: ReadonlyArray<GroupId>): string =>
+  `no leader of group ${groups.join(", ")} responds, so the groups that send it shards could migrate nothing: `
+  + "start its servers first (--force overrides this check). "
+  + "Servers that have started empty under names that were used before are refused: give them new names"
 
-  constructor(
-    serversOf: (group: GroupId) => ReadonlyArray<ServerId>,
-    send: (dest: ServerId, text: string) => void
-  ) {
-    this.#serversOf = serversOf
+const unmeasuredText = (shards: ReadonlyArray<Shard>): string =>
+  `no running group has shard ${shards.join(", ")}, so the room that it needs is unknown: `
+  + "start the group that has it first (--force overrides this check)"
+
+export class GroupProbe {
+  readonly #groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
+  readonly #send: (dest: ServerId, text: string) => void
+  /** For each check in progress, the replies since it began. */
+  readonly #checks = new Set<Replies>()
+
+  constructor(groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>, send: (dest: ServerId, text: string) => void) {
+    this.#groups = groups
     this.#send = send
   }
 
-  hear({ opinion, to }: Extract<ShardMessage, { readonly type: "opinion" }>): void {
-    if (opinion.type === "notLeader") return
-    this.#replies.set(to, (this.#replies.get(to) ?? 0) + 1)
-    this.#refusals.set(to, opinion.type === "notYet" ? opinion.refusal : undefined)
+  hear(reply: Reply): void {
+    if (reply.opinion.type === "notLeader") return
+    for (const replies of this.#checks) replies.set(reply.to, reply)
   }
 
-  /** Why one of `groups` cannot take shards; `undefined` if all can. */
-  objection(groups: ReadonlyArray<GroupId>): Effect.Effect<string | undefined> {
-    return Effect.map(this.#leaderless(groups), (down) =>
-      down.length === 0
-        ? groups.map((g) => this.#refusals.get(g)).find((refusal) => refusal !== undefined)
-        : `no leader of group ${down.join(", ")} responds, so shards that move there `
-          + "would be unavailable: start its servers first (--force overrides this check). "
-          + "Servers that have started empty under names that were used before are refused: give them new names")
-  }
-
-  /** The groups from which no leader replies within two seconds. */
-  #leaderless(groups: ReadonlyArray<GroupId>): Effect.Effect<ReadonlyArray<GroupId>> {
-    return Effect.gen({ self: this }, function*() {
-      const before = new Map(this.#replies)
-      let silent = groups
-      for (let n = 0; n < maxAttempts && silent.length > 0; n++) {
-        for (const to of silent) {
-          const offer = encodeShardMessage({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
-          for (const server of this.#serversOf(to)) this.#send(server, offer)
-        }
-        yield* Effect.sleep(intervalMs)
-        silent = silent.filter((g) => this.#replies.get(g) === before.get(g))
-      }
-      return silent
+  /** Why a group cannot take the shards that the request gives it; `undefined` if all can, or the request is invalid. */
+  objection(config: Config, request: ConfigChange): Effect.Effect<Objection | undefined> {
+    return Effect.suspend(() => {
+      const next = change(config, request)
+      if (next === undefined) return Effect.undefined
+      const replies: Replies = new Map()
+      this.#checks.add(replies)
+      return Effect.ensuring(this.#check(config, next, replies), Effect.sync(() => this.#checks.delete(replies)))
     })
   }
+
+  #check(config: Config, next: Config, replies: Replies): Effect.Effect<Objection | undefined> {
+    return Effect.gen({ self: this }, function*() {
+      // The controller refuses a group that the cluster file lacks.
+      const receivers = receiversOf(config, next).filter((g) => this.#groups.has(g))
+      for (let attempts = 0;; attempts++) {
+        const objection = objectionOf(config, next, receivers, replies)
+        if (objection?.type !== "notDone" || attempts === maxAttempts) return objection
+        for (const [to, servers] of this.#groups) {
+          const offer = encodeShardMessage({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
+          for (const server of servers) this.#send(server, offer)
+        }
+        yield* Effect.sleep(intervalMs)
+      }
+    })
+  }
+}
+
+const objectionOf = (
+  config: Config,
+  next: Config,
+  receivers: ReadonlyArray<GroupId>,
+  replies: Replies
+): Objection | undefined => {
+  const down = receivers.filter((g) => !replies.has(g))
+  if (down.length > 0) return { type: "notDone", reason: downText(down) }
+  for (const { opinion } of receivers.map((g) => replies.get(g)!))
+    if (opinion.type === "notYet" && opinion.refusal !== undefined) return { type: "notDone", reason: opinion.refusal }
+  const loads = new Map([...replies].flatMap(([g, { load }]) => load === undefined ? [] : [[g, load] as const]))
+  const lack = receivers.map((g) => lackOfRoom(next, g, loads)).find((reason) => reason !== undefined)
+  if (lack !== undefined) return { type: "refused", reason: lack }
+  // A leader of an earlier version reports no load, and must not stop all changes during an upgrade.
+  const unmeasured = loads.size < replies.size ? [] : receivers.flatMap((g) => unmeasuredShards(config, next, g, loads))
+  return unmeasured.length > 0 ? { type: "notDone", reason: unmeasuredText(unmeasured) } : undefined
 }

@@ -26,11 +26,14 @@ import type { GroupCommand, GroupReply, GroupState } from "../../shards/Machine.
 import { departuresOf } from "../../shards/MigrationChunks.ts"
 import type { Departure } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
-import type { Applied, Readable, Supervised } from "../replica/Replica.ts"
+import type { Applied, Readable, ReplicaStatus, Supervised } from "../replica/Replica.ts"
 import { scopedTaskRunner, startTask } from "../Tasks.ts"
 import { Mail } from "../Transport.ts"
+import { loadOf } from "./Capacity.ts"
+import type { Load } from "./Capacity.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import type { ClientTraffic } from "./ClientTraffic.ts"
+import { prober } from "./GroupProbe.ts"
 import { IncomingChunks } from "./IncomingChunks.ts"
 import { MigrationQueue } from "./MigrationQueue.ts"
 import type { OutgoingMessage } from "./MigrationQueue.ts"
@@ -45,6 +48,7 @@ export type GroupReplica =
     "applied" | "ask" | "id" | "readThen"
   >
   & Partial<Pick<Supervised<GroupState>, "onApplied" | "subscribe">>
+  & { readonly status?: Effect.Effect<Pick<ReplicaStatus, "measurements">> }
 
 /** The maximum time between two polls of the group's applied state. */
 const pollIntervalMs = 50
@@ -257,14 +261,22 @@ export const driveMigrations = Effect.fnUntraced(function*(
       return migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
     })
 
+  const currentLoad = Effect.zipWith(
+    replica.applied,
+    replica.status ?? Effect.undefined,
+    ({ state }, status) => loadOf(state, status?.measurements ?? {})
+  )
+
   const handleMessage = (source: ServerId, message: GroupMessage): void => {
     switch (message.type) {
       case "offer":
         // The reply to that chunk serves as the reply to the probe. An earlier one would have the chunk resent.
         if (incoming.isPending(message.arrival)) return
-        return void fork(
-          Effect.map(replyToOffer(message), (reply) => sendReply(source, message.from, message.arrival, reply))
-        )
+        return void fork(Effect.zipWith(
+          replyToOffer(message),
+          message.from === prober ? currentLoad : Effect.undefined,
+          (reply, load) => sendReply(source, message.from, message.arrival, reply, load)
+        ))
       case "owner":
         tenures.hear(message.num, message.owner)
         return void wakeUp.openUnsafe()
@@ -280,8 +292,8 @@ export const driveMigrations = Effect.fnUntraced(function*(
     }
   }
 
-  const sendReply = (dest: ServerId, from: GroupId, arrival: Arrival, opinion: MigrationReply) =>
-    mail.post(dest, encodeShardMessage({ type: "opinion", from, to: group, arrival, opinion }))
+  const sendReply = (dest: ServerId, from: GroupId, arrival: Arrival, opinion: MigrationReply, load?: Load) =>
+    mail.post(dest, encodeShardMessage({ type: "opinion", from, to: group, arrival, opinion, load }))
 
   const dueAfter = (at: number): number => Math.min(...[...queues.values()].map((queue) => queue.dueAfter(at)))
 

@@ -6,6 +6,7 @@ import type { Readiness } from "../../shards/MigrationChunks.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { controlMessages } from "../control/ControlMessages.ts"
 import type { Enrolled } from "../GroupMembership.ts"
+import type { Load } from "./Capacity.ts"
 import type { Owner, Tenure, TenureClaim } from "./TenureRecords.ts"
 
 /** The target group's reply to an offer or to a chunk. */
@@ -62,6 +63,8 @@ export type ShardMessage =
     readonly to: GroupId
     readonly arrival: Arrival
     readonly opinion: MigrationReply
+    /** In a reply to the controller's probe. Older versions omit the field. */
+    readonly load?: Load | undefined
   }
 
 const { chunks, sharding } = controlMessages

@@ -11,7 +11,8 @@ import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
 import { ConfigCache, hear, syncConfigs } from "./ConfigCache.ts"
 import { ClientTraffic } from "./ClientTraffic.ts"
-import { GroupProbe, prober, receiversOf } from "./GroupProbe.ts"
+import { GroupProbe, prober } from "./GroupProbe.ts"
+import type { Objection } from "./GroupProbe.ts"
 import { driveMigrations } from "./MigrationDriver.ts"
 import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
 import { gossipMembership, handleMembershipGossip, withoutFormerGroups } from "./MembershipGossip.ts"
@@ -45,8 +46,8 @@ export interface Shards {
   readonly handovers: ReadonlyMap<GroupId, MigrationDriver>
   /** The handler of admin requests; `undefined` unless this server is a member of the controller. */
   readonly wishes: () => ControllerRequests | undefined
-  /** Why the request would make shards unavailable; `undefined` if every group that gets shards by it runs. */
-  readonly objection: (config: Config, wish: ConfigChange) => Effect.Effect<string | undefined>
+  /** Why the request is risky; `undefined` if every group that gets shards by it runs and has room. */
+  readonly objection: (config: Config, wish: ConfigChange) => Effect.Effect<Objection | undefined>
   /** The router for clients' requests and reads. */
   readonly router: Router
   /** Registers this process's replica of a group until the scope closes. */
@@ -75,7 +76,7 @@ export const serveShards = Effect.fnUntraced(function*(
   const catalogue = new ConfigCache(sharing.shards)
   const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
-  const probe = new GroupProbe((g) => groups.get(g) ?? [], mail.post)
+  const probe = new GroupProbe(groups, mail.post)
   let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
   const reply = (source: ServerId, message: ShardMessage | undefined): void =>
@@ -141,7 +142,7 @@ export const serveShards = Effect.fnUntraced(function*(
     catalogue,
     handovers,
     wishes: () => controller?.wishes,
-    objection: (config, wish) => probe.objection(receiversOf(config, wish).filter((g) => groups.has(g))),
+    objection: (config, wish) => probe.objection(config, wish),
     router: yield* route({ catalogue, here: handovers, groups, converts }),
     serve: Effect.fnUntraced(function*(group, groupReplica) {
       const replica = startingConverted(groupReplica, converts)

@@ -10,6 +10,7 @@ import * as Table from "../../../../src/kv/Table.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId, Shard, Wish } from "../../../../src/shards/Configs.ts"
 import type { Outcome } from "../../../../src/shell/shards/ControllerRequests.ts"
+import type { Objection } from "../../../../src/shell/shards/GroupProbe.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
 import { Inbox } from "../../../../src/shell/transport/Inboxes.ts"
@@ -28,6 +29,10 @@ export class InMemoryCluster {
   /** The servers that run a version without group identities. */
   readonly older = new Set<ServerId>()
   readonly logs = new Map<ServerId, LogInMemory>()
+  /** What each server's replica says of its limits and its memory. */
+  readonly measurements = new Map<ServerId, object>()
+  /** What a message becomes on its way. */
+  alters: (text: string) => string = (text) => text
   readonly #groups = new Map<GroupId, ReadonlyArray<ServerId>>([[1, []], [2, []], [3, []]])
   readonly #processes = new Map<ServerId, Process>()
 
@@ -42,7 +47,8 @@ export class InMemoryCluster {
     const log = this.logs.get(id) ?? new LogInMemory(group, id)
     this.logs.set(id, log)
     this.#groups.set(group, [id])
-    return this.#start(id, (tasks) => tasks.serve(group, log.replicaOf(id)))
+    const status = Effect.sync(() => ({ measurements: this.measurements.get(id) ?? {} }))
+    return this.#start(id, (tasks) => tasks.serve(group, { ...log.replicaOf(id), status }))
   }
 
   stop(id: ServerId): Effect.Effect<void> {
@@ -58,7 +64,7 @@ export class InMemoryCluster {
 
   readonly settle = Effect.sleep(4000)
 
-  objection(wish: Wish): Effect.Effect<string | undefined> {
+  objection(wish: Wish): Effect.Effect<Objection | undefined> {
     const { catalogue, objection } = this.#processes.get("s1")!.shards
     return objection(catalogue.latest, wish)
   }
@@ -94,7 +100,7 @@ export class InMemoryCluster {
       const inbox = yield* Queue.unbounded<Letter>()
       const post = (dest: ServerId, text: string): void => {
         const target = this.#processes.get(dest)
-        if (target !== undefined) Queue.offerUnsafe(target.inbox, { source: id, text })
+        if (target !== undefined) Queue.offerUnsafe(target.inbox, { source: id, text: this.alters(text) })
       }
       const arrivals = new Inbox()
       const mail = Mail.of({ post, listen: arrivals.listen })

@@ -72,7 +72,7 @@ describe.each([
       yield* cluster.settle
       expect(cluster.keysAt("c")).toEqual({})
       expect(cluster.refusalOf("c")).toMatch(/^group 2 has started empty.*lockstep restore$/)
-      expect(yield* cluster.objection(leave(1))).toBe(cluster.refusalOf("c"))
+      expect(yield* cluster.objection(leave(1))).toEqual({ type: "notDone", reason: cluster.refusalOf("c") })
       yield* cluster.stop("c")
       yield* cluster.start("b", 2)
       yield* cluster.change(leave(2))
