@@ -45,6 +45,7 @@ import type { Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import type { Address } from "../replicas/Network.ts"
 import type { Observed } from "../replicas/Observed.ts"
 import { ObservedStore } from "../replicas/ObservedStore.ts"
+import { ChunkWatch } from "./ChunkWatch.ts"
 import { ObservedGroup } from "./ObservedGroup.ts"
 
 export interface ShardedSimulationOptions extends MachinesOptions {
@@ -71,6 +72,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   protected readonly configuration: Configuration
   /** Those that the controller has decided, from number 1 on. */
   readonly #configs: Array<Config> = []
+  readonly #chunks = new ChunkWatch(this)
 
   /** `later`: by which ids some of these take part that have lost a disk. */
   constructor(
@@ -237,6 +239,15 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   }
 
   // Between groups.
+
+  protected override mail(id: ServerId, life: Life<ShardedProgram>): Mail["Service"] {
+    const mail = super.mail(id, life)
+    const post = (dest: ServerId, text: string): void => {
+      if (!life.over) this.#chunks.see(id, text)
+      mail.post(dest, text)
+    }
+    return { ...mail, post }
+  }
 
   #entry(g: GroupId, before: GroupState, after: GroupState): void {
     const isSame = before.config === after.config && before.leaving === after.leaving

@@ -24,6 +24,7 @@ import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
+import { ChunkWatch } from "../shards/ChunkWatch.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
 import { AppliedStates, contentOf } from "./AppliedStates.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
@@ -107,6 +108,7 @@ export class SystemWorld extends Machines<Program> {
   readonly #installs = new Map<string, number>()
   /** What each server has last applied in its latest life, by group. */
   readonly #lastApplied = new Map<ServerId, Map<GroupId, { readonly index: number; readonly state: ReplicaState }>>()
+  readonly #chunks = new ChunkWatch(this)
   readonly #digests = new DigestWatch({
     happens: (what) => this.happens(what),
     violate: (property, detail) => this.violate(property, detail)
@@ -140,6 +142,7 @@ export class SystemWorld extends Machines<Program> {
         onControlMessage: (text) => {
           if (!isDecodable(text))
             this.violate("FramesFit", `${id} sends a control message that its peer drops: ${text.slice(0, 200)}`)
+          this.#chunks.see(id, text)
           this.#digests.see(id, text, () => this.#circumstancesOf(id))
         }
       })
@@ -254,6 +257,7 @@ export class SystemWorld extends Machines<Program> {
   }
 
   #forget(log: string): void {
+    this.#chunks.forget(log)
     this.#digests.forget(log)
     this.#trueStates.forget(log)
   }
