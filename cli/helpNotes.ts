@@ -144,12 +144,11 @@ At level system:
   - A batch continues after an undecided linearizability search. Without a violation, it is then
     undecided, and reports the path of the first such run.
   - Saved histories have the operations of the simulation's model, and steps are frames of Raft messages.
-  - Half of the sharded runs start with intents, and half with the lock protocol.
+  - Sharded runs use two-phase commit. Only the profile conversion starts with the old lock protocol.
   - The seed chooses the sizes of segments and chunks, the memory budget, and the time to apply an
     entry. From the third run of a profile on, some runs have one server in each group.
-  - Each run ends with one more trouble: slow uploads, a log that loses its end, a rolling restart
-    with slow replays, a file whose fsyncs hang, slow disks, a distant server, a watcher that
-    stops reading, or the death of all clients at once.
+  - --weather selects the fault profile or the final fault of all runs, and gates then do not apply.
+    Give the flag twice to select both: --weather stall --weather hangFile.
 
 The runs of level system take these fault profiles in turn:
   contention  No server fails. Clients vanish often, shards migrate, and a backup is taken. One more
@@ -167,7 +166,9 @@ The runs of level system take these fault profiles in turn:
   migration   A group leaves under steady writes while 10% of the messages are lost
   restore     Clients live through one or two restores of a backup. The cluster file lacks a group, or
               a group has left and stopped
-  conversion  The cluster converts to intents under load, with faults, migrations and a backup
+  conversion  The cluster starts with the lock protocol. Every third run converts to intents under
+              load, with faults, migrations and a backup. The others keep the lock protocol, and
+              take the events of another profile
   unsharded   A cluster without shards has faults and a restore, or loses its quorum and is restored
               from a survivor
   growth      A cluster with or without shards grows from one server in each log. The added servers
@@ -184,7 +185,19 @@ The runs of level system take these fault profiles in turn:
               is restored. Large writes overtake a watcher that does not read. Then their server is
               cut off, stopped or stalled, with its connections open, until they have left it
   rebuild     All data is deleted under running clients and watchers, and the first leader of the new
-              cluster may crash. Later, a leader that is cut off is asked for a backup`,
+              cluster may crash. Later, a leader that is cut off is asked for a backup
+  outage      One group has no quorum for 8 s: it is killed or paused, a majority loses power, or its
+              log hangs. Clients use both groups, and the operator moves a shard to the dead one
+
+Each run of level system ends with one of these final faults, in turn:
+  uploadSlowly    Slow uploads fill a server's memory budget
+  loseLogEnd      A server's log loses its end
+  rollingRestart  The servers of a group restart one by one, and replay their logs slowly
+  hangFile        The fsyncs of one log hang
+  vanishTogether  All clients die at once
+  readFromAfar    Clients read at a server that is far from its peers
+  readSlowly      A watcher stops reading
+  slowDisks       Every fsync takes 100 to 200 ms longer`,
 
   scenario: `
 --mutant takes the bugs that the playground offers, and --tlc then names the line at which the bug

@@ -20,7 +20,7 @@ import { fuzzShards } from "../../check/runs/simulation/shards/Fuzz.ts"
 import { shardedFaultProfiles } from "../../check/runs/simulation/shards/Plan.ts"
 import type { ShardedRunResult } from "../../check/runs/simulation/shards/Run.ts"
 import { fuzzSystem } from "../../check/runs/simulation/system/Fuzz.ts"
-import { profiles } from "../../check/runs/simulation/system/Plan.ts"
+import { epilogues, profiles } from "../../check/runs/simulation/system/Plan.ts"
 import type { SystemRun } from "../../check/runs/simulation/system/Run.ts"
 import type { Header, Line } from "../../check/runs/trace/Format.ts"
 import { headerOf, linesOf, traceText } from "../../check/runs/trace/TraceWriter.ts"
@@ -63,15 +63,18 @@ const path = Flag.String("path").pipe(
   Flag.withDescription("replay only the shrunk run of the failure that printed this path"),
   Flag.optional
 )
-const weather = Flag.Literals("weather", [...weathers.map(({ name }) => name), ...profiles]).pipe(
-  Flag.withDescription("fault profile for all runs at levels runtime, shards and system (default: chosen per run)"),
-  Flag.optional
+const weather = Flag.Literals("weather", [...weathers.map(({ name }) => name), ...profiles, ...epilogues]).pipe(
+  Flag.withDescription(
+    "fault profile for all runs at levels runtime, shards and system; at level system also their final fault, or one "
+      + "of each with two flags (default: chosen per run)"
+  ),
+  Flag.atLeast(0)
 )
-/** The fault profiles of each simulated level. */
+/** What `--weather` accepts at each simulated level. */
 const weathersOf = {
   runtime: weathers.map(({ name }) => name),
   shards: shardedFaultProfiles.map(({ name }) => name),
-  system: profiles as ReadonlyArray<string>
+  system: [...profiles, ...epilogues] as ReadonlyArray<string>
 }
 const replay = Flag.String("replay").pipe(
   Flag.withDescription("replay the level core scenario in this file instead of fuzzing"),
@@ -88,7 +91,9 @@ const save = Flag.String("save").pipe(
 
 /** How a run that isn't well ends, and what is said of it first. */
 const endingOf = (failure: Violation): readonly [ending: Ending, line: string] =>
-  isUndecided(failure) ? [undecided, `undecided: ${failure.detail}`] : [violated, `violates ${failure.property}: ${failure.detail}`]
+  isUndecided(failure)
+    ? [undecided, `undecided: ${failure.detail}`]
+    : [violated, `violates ${failure.property}: ${failure.detail}`]
 
 const replayFile = Effect.fnUntraced(function*(file: string, asJson: boolean) {
   const text = yield* readFile(file)
@@ -119,8 +124,8 @@ interface Asked {
   readonly runs: number
   readonly seed: number
   readonly path: string | undefined
-  /** Of the simulated levels. */
-  readonly weather: string | undefined
+  /** Of the simulated levels: at most one fault profile, and at level `system` at most one final fault. */
+  readonly weather: ReadonlyArray<string>
   /** Where traces and histories go. */
   readonly folder: string | undefined
 }
@@ -133,38 +138,57 @@ interface Found {
   readonly summary: string
   readonly richness: Readonly<Record<string, number>>
   readonly per1000: { readonly what: string; readonly of: number }
-  readonly failure: Violation & {
-    readonly isReproducible: boolean
-    /** The command that shows it again; absent when no run can. */
-    readonly again?: string
-    readonly account: ReadonlyArray<string>
-  } | undefined
+  readonly failure:
+    | Violation & {
+      readonly isReproducible: boolean
+      /** The command that shows it again; absent when no run can. */
+      readonly again?: string
+      readonly account: ReadonlyArray<string>
+    }
+    | undefined
   readonly saved: ReadonlyArray<Effect.Effect<void, Ending>>
 }
 
-const core = ({ events, folder, path, runs, seed, servers }: Asked & { readonly events: number }, signal: AbortSignal) =>
+const core = (
+  { events, folder, path, runs, seed, servers }: Asked & { readonly events: number },
+  signal: AbortSignal
+) =>
   Effect.promise(async (): Promise<Found> => {
     const saved: Array<Effect.Effect<void, Ending>> = []
     const onRun = ({ history, ids, number, sent, settings, taken }: FinishedRun) =>
-      void saved.push(traceFile(folder!, number, headerOf(ids, settings, seed, tools), linesOf(sent, taken)), historyFile(folder!, number, history))
+      void saved.push(
+        traceFile(folder!, number, headerOf(ids, settings, seed, tools), linesOf(sent, taken)),
+        historyFile(folder!, number, history)
+      )
     const found = await runFuzz({
-      servers, runs, events, seed, path, signal,
+      servers,
+      runs,
+      events,
+      seed,
+      path,
+      signal,
       ...(folder === undefined ? {} : { onRun }),
-      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.events)} events`)
+      onProgress: (p) =>
+        progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.events)} events`)
     })
     const { failure } = found
     return {
       whole: found,
-      summary: `${amount(found.runs, "run")}, ${amount(found.events, "event")}, ${grouped(found.eventsPerSecond)} events/s`,
+      summary: `${amount(found.runs, "run")}, ${amount(found.events, "event")}, ${
+        grouped(found.eventsPerSecond)
+      } events/s`,
       richness: found.richness,
       per1000: { what: "events", of: found.events },
       saved,
       failure: failure && {
         ...failure,
         ...(failure.path === undefined ? {} : {
-          again: `lockstep fuzz --servers ${servers} --runs ${runs} --events ${events} --seed ${failure.seed} --path ${failure.path}`
+          again:
+            `lockstep fuzz --servers ${servers} --runs ${runs} --events ${events} --seed ${failure.seed} --path ${failure.path}`
         }),
-        account: failure.scenario === "" ? [] : ["Scenario (save it, then: lockstep fuzz --replay FILE):", "", failure.scenario]
+        account: failure.scenario === ""
+          ? []
+          : ["Scenario (save it, then: lockstep fuzz --replay FILE):", "", failure.scenario]
       }
     }
   })
@@ -180,9 +204,14 @@ const simulated = <Run>(
   Effect.promise(async (): Promise<Found> => {
     const saved: Array<Effect.Effect<void, Ending>> = []
     const found = await fuzz({
-      servers, runs, seed, path, signal,
+      servers,
+      runs,
+      seed,
+      path,
+      signal,
       ...(folder === undefined ? {} : { onRun: (run, number) => void saved.push(...filesOf(run, number, folder)) }),
-      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.steps)} steps`)
+      onProgress: (p) =>
+        progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.steps)} steps`)
     })
     const { failure } = found
     return {
@@ -195,7 +224,9 @@ const simulated = <Run>(
       failure: failure && {
         ...failure,
         ...(failure.path === undefined ? {} : {
-          again: `lockstep fuzz --level ${level} --servers ${servers} --runs ${runs} --seed ${failure.seed}${weather === undefined ? "" : ` --weather ${weather}`} --path ${failure.path}`
+          again: `lockstep fuzz --level ${level} --servers ${servers} --runs ${runs} --seed ${failure.seed}${
+            weather.map((name) => ` --weather ${name}`).join("")
+          } --path ${failure.path}`
         }),
         account: failure.story === "" ? [] : ["", failure.story]
       }
@@ -203,25 +234,47 @@ const simulated = <Run>(
   })
 
 const runtime = (asked: Asked, signal: AbortSignal) =>
-  simulated("runtime", (options: FuzzOptions<RuntimeRun>) => fuzzRuntime({ ...options, weather: asked.weather }), ({ history, ids, sent, settings, steps }, number, folder) => [
-    traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps)),
-    historyFile(folder, number, history)
-  ], asked, signal)
+  simulated(
+    "runtime",
+    (options: FuzzOptions<RuntimeRun>) => fuzzRuntime({ ...options, weather: asked.weather[0] }),
+    ({ history, ids, sent, settings, steps }, number, folder) => [
+      traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps)),
+      historyFile(folder, number, history)
+    ],
+    asked,
+    signal
+  )
 
 const shards = (asked: Asked, signal: AbortSignal) =>
-  simulated("shards", (options: FuzzOptions<ShardedRunResult>) => fuzzShards({ ...options, weather: asked.weather }), ({ history, logs, settings }, number, folder) => [
-    ...[...logs].map(([name, { ids, sent, steps }]) =>
-      traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps), name)),
-    historyFile(folder, number, history)
-  ], asked, signal)
+  simulated(
+    "shards",
+    (options: FuzzOptions<ShardedRunResult>) => fuzzShards({ ...options, weather: asked.weather[0] }),
+    ({ history, logs, settings }, number, folder) => [
+      ...[...logs].map(([name, { ids, sent, steps }]) =>
+        traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps), name)
+      ),
+      historyFile(folder, number, history)
+    ],
+    asked,
+    signal
+  )
 
 const system = (asked: Asked, signal: AbortSignal) => {
-  const profile = profiles.find((name) => name === asked.weather)
-  const fuzz = (options: FuzzOptions<SystemRun>) => fuzzSystem({ ...options, profile })
-  return simulated("system", fuzz, ({ history }, number, folder) => [historyFile(folder, number, history)], asked, signal)
+  const profile = profiles.find((name) => asked.weather.includes(name))
+  const epilogue = epilogues.find((name) => asked.weather.includes(name))
+  const fuzz = (options: FuzzOptions<SystemRun>) => fuzzSystem({ ...options, profile, epilogue })
+  return simulated(
+    "system",
+    fuzz,
+    ({ history }, number, folder) => [historyFile(folder, number, history)],
+    asked,
+    signal
+  )
 }
 
-const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>): ReadonlyArray<string> => [
+const accountOf = (
+  { account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>
+): ReadonlyArray<string> => [
   endingOf(failure)[1],
   ...(isReproducible || isUndecided(failure) ? [] : [
     "This run is not reproducible: a second run found no violation. The run depends on more than its seed,",
@@ -235,53 +288,86 @@ const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<F
 const happenedTable = ({ per1000: { of, what }, richness }: Found): string => {
   const rows = Object.entries(richness).map(([name, n]) => [name, grouped(n), (1000 * n / Math.max(1, of)).toFixed(2)])
   const half = Math.ceil(rows.length / 2)
-  const [left, right] = [rows.slice(0, half), rows.slice(half)].map((part) => table(["what happened", "times", "per 1,000"], part).split("\n")) as [Array<string>, Array<string>]
+  const [left, right] = [rows.slice(0, half), rows.slice(half)].map((part) =>
+    table(["what happened", "times", "per 1,000"], part).split("\n")
+  ) as [Array<string>, Array<string>]
   const width = Math.max(...left.map((line) => line.length))
-  return [...left.map((line, n) => `${line.padEnd(width)}  ${right[n] ?? ""}`.trimEnd()), "", `(per 1,000 ${what})`].join("\n")
+  return [...left.map((line, n) => `${line.padEnd(width)}  ${right[n] ?? ""}`.trimEnd()), "", `(per 1,000 ${what})`]
+    .join("\n")
 }
 
-export const fuzz = Command.make("fuzz", { level, servers, runs, events, seed, weather, path, save, replay, json }, (flags) =>
-  Effect.gen(function*() {
-    if (Option.isSome(flags.replay)) return yield* replayFile(flags.replay.value, flags.json)
-    const events = Option.getOrElse(flags.events, () => 1000)
-    const runs = Option.getOrElse(flags.runs, () => flags.level === "system" ? 48 : 500)
-    const groups = { core: 1, runtime: 1, shards: 3, system: 2 }[flags.level]
-    const mostServers = groups > 1 ? 5 : 9
-    for (const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", runs, 1, 1e9], ["events", events, 1, 1e6]] as const) {
-      if (value < least || value > most) return yield* badInput(`--${name} ${value}: expected ${least} to ${most}`)
-    }
-    if (Option.isSome(flags.path) && !/^\d+(:\d+)*$/.test(flags.path.value)) {
-      return yield* badInput(`--path ${flags.path.value}: expected numbers between colons`)
-    }
-    if (flags.level !== "core" && Option.isSome(flags.events)) {
-      process.stderr.write("--events is for --level core, and changes nothing here: a run lasts as long as its faults do\n")
-    }
-    const weather = Option.getOrUndefined(flags.weather)
-    if (flags.level === "core" && weather !== undefined) return yield* badInput("--weather is for --level runtime and --level shards, and for --level system")
-    if (flags.level !== "core" && weather !== undefined && !weathersOf[flags.level].includes(weather)) {
-      return yield* badInput(`--weather ${weather}: with --level ${flags.level} there are ${weathersOf[flags.level].join(", ")}`)
-    }
-    const folder = Option.getOrUndefined(flags.save)
-    if (folder !== undefined) {
-      yield* Effect.try({
-        try: () => mkdirSync(folder, { recursive: true }),
-        catch: (error) => badInput(`${folder}: cannot be made: ${(error as Error).message}`)
-      })
-    }
-    const asked = { ...flags, runs, events, folder, path: Option.getOrUndefined(flags.path), weather }
-    const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
-      flags.level === "core" ? core(asked, signal) : { runtime, shards, system }[flags.level](asked, signal)
-    )
-    progress("")
-    yield* Effect.all(found.saved, { discard: true })
-    const { failure } = found
-    const ran = `${groups > 1 ? `${groups} groups of ` : ""}${amount(flags.servers, "server")}, seed ${flags.seed}: ${found.summary}`
-    // A path leads to the one run that fails, of which nothing is counted.
-    const lines = asked.path !== undefined
-      ? failure === undefined ? ["nothing is violated there"] : accountOf(failure)
-      : [...(failure === undefined ? ["nothing is violated"] : accountOf(failure)), ran]
-    const isAboutCounts = asked.path === undefined && (failure === undefined || failure.property === "Richness")
-    yield* result(flags.json, found.whole, [...lines, ...(isAboutCounts ? ["", happenedTable(found)] : [])].join("\n"))
-    if (failure !== undefined) return yield* endingOf(failure)[0]
-    if (wasInterrupted) return yield* interrupted
-  }))
+export const fuzz = Command.make(
+  "fuzz",
+  { level, servers, runs, events, seed, weather, path, save, replay, json },
+  (flags) =>
+    Effect.gen(function*() {
+      if (Option.isSome(flags.replay)) return yield* replayFile(flags.replay.value, flags.json)
+      const events = Option.getOrElse(flags.events, () => 1000)
+      const runs = Option.getOrElse(flags.runs, () => flags.level === "system" ? 48 : 500)
+      const groups = { core: 1, runtime: 1, shards: 3, system: 2 }[flags.level]
+      const mostServers = groups > 1 ? 5 : 9
+      for (
+        const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", runs, 1, 1e9], [
+          "events",
+          events,
+          1,
+          1e6
+        ]] as const
+      ) {
+        if (value < least || value > most) return yield* badInput(`--${name} ${value}: expected ${least} to ${most}`)
+      }
+      if (Option.isSome(flags.path) && !/^\d+(:\d+)*$/.test(flags.path.value)) {
+        return yield* badInput(`--path ${flags.path.value}: expected numbers between colons`)
+      }
+      if (flags.level !== "core" && Option.isSome(flags.events)) {
+        process.stderr.write(
+          "--events is for --level core, and changes nothing here: a run lasts as long as its faults do\n"
+        )
+      }
+      for (const weather of flags.weather) {
+        if (flags.level === "core")
+          return yield* badInput("--weather is for --level runtime and --level shards, and for --level system")
+        if (!weathersOf[flags.level].includes(weather)) {
+          return yield* badInput(
+            `--weather ${weather}: with --level ${flags.level} there are ${weathersOf[flags.level].join(", ")}`
+          )
+        }
+      }
+      const byKind = Map.groupBy(flags.weather, (name) =>
+        epilogues.some((one) => one === name)
+          ? "final fault"
+          : "fault profile")
+      for (const [kind, names] of byKind) {
+        if (names.length > 1) return yield* badInput(`--weather ${names.join(" and ")}: expected at most one ${kind}`)
+      }
+      const folder = Option.getOrUndefined(flags.save)
+      if (folder !== undefined) {
+        yield* Effect.try({
+          try: () => mkdirSync(folder, { recursive: true }),
+          catch: (error) => badInput(`${folder}: cannot be made: ${(error as Error).message}`)
+        })
+      }
+      const asked = { ...flags, runs, events, folder, path: Option.getOrUndefined(flags.path) }
+      const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
+        flags.level === "core" ? core(asked, signal) : { runtime, shards, system }[flags.level](asked, signal)
+      )
+      progress("")
+      yield* Effect.all(found.saved, { discard: true })
+      const { failure } = found
+      const ran = `${groups > 1 ? `${groups} groups of ` : ""}${
+        amount(flags.servers, "server")
+      }, seed ${flags.seed}: ${found.summary}`
+      // A path leads to the one run that fails, of which nothing is counted.
+      const lines = asked.path !== undefined
+        ? failure === undefined ? ["nothing is violated there"] : accountOf(failure)
+        : [...(failure === undefined ? ["nothing is violated"] : accountOf(failure)), ran]
+      const isAboutCounts = asked.path === undefined && (failure === undefined || failure.property === "Richness")
+      yield* result(
+        flags.json,
+        found.whole,
+        [...lines, ...(isAboutCounts ? ["", happenedTable(found)] : [])].join("\n")
+      )
+      if (failure !== undefined) return yield* endingOf(failure)[0]
+      if (wasInterrupted) return yield* interrupted
+    })
+)

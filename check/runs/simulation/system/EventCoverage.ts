@@ -63,6 +63,7 @@ export const gates: ReadonlyArray<string> = [
   "failoversFromStall",
   "writesBesideStall",
   "repliesDuringStall",
+  ...["healthyKeys", "deadHomes", "deadParticipants", "servedAtOnce", "movesWaited"].map((name) => `outages.${name}`),
   "snapshotsInstalled",
   "snapshotsLoaded",
   // Comparisons of states: by the machine, by the origin of a state, and by what else holds.
@@ -72,6 +73,7 @@ export const gates: ReadonlyArray<string> = [
   "migrations",
   "migrationsWithTtl",
   "migrationsUnderLoss",
+  "chunksResent",
   "conversions",
   "backups",
   "backupsOfSurvivor",

@@ -8,6 +8,7 @@ import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
 import { convert, drain, evacuate, grow, leave, recreate, reconfigure, reload, retire } from "./Operator.ts"
+import { outage } from "./Outage.ts"
 import type { Event } from "./Plan.ts"
 import { applyPressure } from "./Pressure.ts"
 import { raceQuota } from "./QuotaRace.ts"
@@ -142,6 +143,9 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       return yield* applyPressure(stage)
     case "reload":
       yield* reload(world)
+      return wasFault()
+    case "outage":
+      yield* outage(stage, event.group, event.cause)
       return wasFault()
     case "uploadSlowly":
       return yield* uploadSlowly(stage)

@@ -11,13 +11,15 @@ import type { FuzzOptions, RuntimeFuzzFailure, RuntimeFuzzResult } from "../repl
 import { Chance } from "../rules/Chance.ts"
 import { leastRuns, missedGates } from "./EventCoverage.ts"
 import { planOf, planText, profiles } from "./Plan.ts"
-import type { Profile, SystemPlan } from "./Plan.ts"
+import type { Epilogue, Profile, SystemPlan } from "./Plan.ts"
 import { runSystemPlan } from "./Run.ts"
 import type { SystemRun } from "./Run.ts"
 
 export interface SystemFuzzOptions extends FuzzOptions<SystemRun> {
   /** The profile of all runs; by default they take turns. */
   readonly profile?: Profile | undefined
+  /** The final fault of all runs; by default they take turns. */
+  readonly epilogue?: Epilogue | undefined
   /** The memory of each search for a linearization; default 512 MiB. */
   readonly searchBytes?: number
 }
@@ -25,9 +27,9 @@ export interface SystemFuzzOptions extends FuzzOptions<SystemRun> {
 /** The run's number, and the events that are left out. */
 type Path = readonly [run: number, ...omitted: Array<number>]
 
-const planAt = ({ profile, seed, servers }: SystemFuzzOptions, [run, ...omitted]: Path): SystemPlan => {
+const planAt = ({ epilogue, profile, seed, servers }: SystemFuzzOptions, [run, ...omitted]: Path): SystemPlan => {
   const all = profile === undefined ? profiles : [profile]
-  const plan = planOf(all[run % all.length]!, Math.floor(run / all.length), servers, new Chance(seed, run))
+  const plan = planOf(all[run % all.length]!, Math.floor(run / all.length), servers, new Chance(seed, run), epilogue)
   return { ...plan, events: plan.events.filter((_, n) => !omitted.includes(n)) }
 }
 
@@ -62,7 +64,7 @@ const failureAt = (options: SystemFuzzOptions, path: Path, { story, violation }:
  * violation, the first such run is the batch's failure. Steps are frames of Raft messages.
  */
 export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuzzResult> => {
-  const { onProgress, onRun, profile, seed, servers, signal } = options
+  const { epilogue, onProgress, onRun, profile, seed, servers, signal } = options
   const richness: Richness = {}
   const start = performance.now()
   let [runs, time, seconds] = [0, 0, 0]
@@ -83,7 +85,7 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
     firstUndecided
     && { ...firstUndecided, detail: `${firstUndecided.detail} in ${richness["undecidedRuns"]} of ${runs} runs` }
   const missedSoFar = (): ReadonlyArray<string> =>
-    profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
+    profile === undefined && epilogue === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
   for (const run of runNumbers(options.runs, () => missedSoFar().length === 0)) {
     await yieldToEventLoop()
     if (signal?.aborted === true) return result(undecided())

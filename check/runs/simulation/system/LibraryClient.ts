@@ -65,18 +65,19 @@ export class LibraryClient {
   /** A task of one command. */
   perform({ commands }: Task): Effect.Effect<Outcome> {
     const [words] = commands as [Words]
-    return this.#history.record(
-      this.#number,
-      { commands },
-      Effect.match(call(this.#clerk, words), {
-        onSuccess: (reply): Outcome => {
-          this.#world.happens(`library.${words[0]}`)
-          return { type: "done", output: [reply] }
-        },
-        onFailure: ({ _tag, message }): Outcome =>
-          _tag === "Unavailable" ? { type: "refused", reason: message } : unknown
-      })
-    )
+    const counted = Effect.map(this.send(words), (outcome) => {
+      if (outcome.type === "done") this.#world.happens(`library.${words[0]}`)
+      return outcome
+    })
+    return this.#history.record(this.#number, { commands }, counted)
+  }
+
+  /** One command, which the history does not record. */
+  send(words: Words): Effect.Effect<Outcome> {
+    return Effect.match(call(this.#clerk, words), {
+      onSuccess: (reply): Outcome => ({ type: "done", output: [reply] }),
+      onFailure: ({ _tag, message }): Outcome => _tag === "Unavailable" ? { type: "refused", reason: message } : unknown
+    })
   }
 
   /** Writes a name that the servers reserve for transactions. Refused or not, the write must harm nothing else. */

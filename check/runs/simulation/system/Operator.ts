@@ -38,7 +38,7 @@ const askController = Effect.fnUntraced(function*(
   return undefined
 })
 
-const latestConfig = (world: SystemWorld, timeoutMs: number): Effect.Effect<Config | undefined> =>
+export const latestConfig = (world: SystemWorld, timeoutMs: number): Effect.Effect<Config | undefined> =>
   askController(world, ({ latest }) => latest, timeoutMs)
 
 /** Changes the configuration. `wishFor` gives the request by the latest one, or none. */

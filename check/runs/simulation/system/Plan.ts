@@ -7,6 +7,7 @@ import type { Fault, FaultType } from "../replicas/Faults.ts"
 import { calm } from "../replicas/Network.ts"
 import type { Conditions } from "../replicas/Network.ts"
 import type { Chance } from "../rules/Chance.ts"
+import type { Cause } from "./Outage.ts"
 import type { Moment } from "./Salvage.ts"
 import type { Trouble } from "./WatchFaults.ts"
 
@@ -66,6 +67,8 @@ export type Event =
     | { readonly type: "pressure" }
     /** Every server takes its snapshots, loses power, and starts from them. */
     | { readonly type: "reload" }
+    /** The group has no quorum for some seconds, while clients use both groups. */
+    | { readonly type: "outage"; readonly group: GroupId; readonly cause: Cause }
     | { readonly type: Epilogue }
   )
 
@@ -94,7 +97,7 @@ export interface SystemPlan {
   readonly areDisjoint: boolean
   /** 0: the cluster is one group without shards. */
   readonly shards: number
-  /** Whether the cluster starts with intents, or with the lock protocol of earlier versions. */
+  /** Whether the cluster starts with intents. Only `conversion` starts with the lock protocol of earlier versions. */
   readonly isConverted: boolean
   /** The groups of the first configuration; by default both. */
   readonly firstGroups?: ReadonlyArray<GroupId>
@@ -111,6 +114,8 @@ export interface SystemPlan {
   readonly sendWhileSaving: boolean
   /** Whether a server has a small budget for data in transit. */
   readonly hasTightBudget: boolean
+  /** Whether its heaps are small too. */
+  readonly hasTightHeaps?: boolean
   /** Whether segments, fragments, chunks and socket buffers are tiny. */
   readonly hasTinySlices: boolean
   /** The time to apply one entry. */
@@ -278,9 +283,9 @@ const variations = {
     }
   },
 
-  /** The operator converts the cluster to intents under load. */
-  conversion: (chance, base) => ({
-    isConverted: false,
+  /** The operator converts the cluster to intents under load. `recipeOf` has the profile's other runs. */
+  conversion: (chance, base, round) => ({
+    hasWatchers: round % 2 === 0,
     events: [
       work(0, 2000, 20),
       { at: 500 + chance.below(700), type: "convert" },
@@ -353,7 +358,7 @@ const variations = {
       { at: 0, type: "restore" }
     ]
     return {
-      ...isSharded ? { isConverted: round % 3 === 0 } : { shards: 0 },
+      ...isSharded ? {} : { shards: 0 },
       events: [{ at: 0, type: "probeLimits", between }]
     }
   },
@@ -390,9 +395,18 @@ const variations = {
     ...round % 2 === 0 ? { firstGroups: [1] } : { shards: 0 },
     hasWatchers: false,
     hasTightBudget: true,
+    hasTightHeaps: true,
     maxRaftStateBytes: 100_000,
     events: [work(0, 600), { at: 0, type: "pressure" }]
-  })
+  }),
+
+  /** One group is dead. If only its log hangs, its servers go on serving the other group. */
+  outage: (_, __, round) => {
+    const cause = (["kill", "hang", "power", "pause"] as const)[round % 4]!
+    // Group 1 has the controller's servers.
+    const group = round % 3 === 2 ? 1 : 2
+    return { shards: 4, areDisjoint: cause !== "hang", events: [{ at: 0, type: "outage", group, cause }] }
+  }
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 
 export type Profile = keyof typeof variations
@@ -405,25 +419,58 @@ const needNoPeers: ReadonlyArray<Profile> = ["contention", "faults", "idle", "qu
 /** The profiles whose own requests need more than a tight budget. */
 const needRoom: ReadonlyArray<Profile> = ["limits", "watch"]
 
+/** The profiles whose events also meet the lock protocol. `outage` promises what only two-phase commit keeps. */
+const withLocks = {
+  often: ["contention", "quota"],
+  inTurn: [
+    ...["watch", "limits", "faults", "restore", "salvage", "idle", "migration"] as const,
+    ...["failover", "growth", "recreation", "stall", "rebuild", "pressure"] as const
+  ]
+} satisfies Record<string, ReadonlyArray<Profile>>
+
+/**
+ * The profile whose events a run has, and their round. Every third run of `conversion` converts its cluster. The runs
+ * between keep the lock protocol, and take the events of another profile.
+ */
+const recipeOf = (profile: Profile, round: number): readonly [Profile, number] => {
+  if (profile !== "conversion") return [profile, round]
+  const turn = Math.floor(round / 3)
+  if (round % 3 === 0) return [profile, turn]
+  const lenders = round % 3 === 1 ? withLocks.often : withLocks.inTurn
+  return [lenders[turn % lenders.length]!, Math.floor(turn / lenders.length)]
+}
+
+/** About the runs in one round. The number is fixed, so that a new profile changes no plan of the others. */
+const epilogueStride = 17
+
+/** The epilogues take turns, so that a small batch has each of them several times. Each cycle starts one later. */
+const epilogueOf = (profile: Profile, round: number): Epilogue => {
+  const turn = profiles.indexOf(profile) + round * epilogueStride
+  return epilogues[(turn + Math.floor(turn / epilogues.length)) % epilogues.length]!
+}
+
 /** `round`: how many runs of this profile come before. It selects the variants that each batch must have. */
-export const planOf = (profile: Profile, round: number, servers: number, chance: Chance): SystemPlan => {
-  // The epilogues take turns, so that a small batch has each of them several times.
-  // Each cycle starts one later, or an epilogue would always meet the same value of `isConverted`.
-  const turn = profiles.indexOf(profile) + round * profiles.length
-  const epilogue = epilogues[(turn + Math.floor(turn / epilogues.length)) % epilogues.length]!
+export const planOf = (
+  profile: Profile,
+  round: number,
+  servers: number,
+  chance: Chance,
+  epilogue: Epilogue = epilogueOf(profile, round)
+): SystemPlan => {
+  const [recipe, recipeRound] = recipeOf(profile, round)
   // The first two rounds have the variants that the gates count on.
-  const isAlone = chance.percent(25) && needNoPeers.includes(profile) && round >= 2
+  const isAlone = chance.percent(25) && needNoPeers.includes(recipe) && round >= 2
   const base: Base = {
     servers: isAlone ? 1 : servers,
     areDisjoint: chance.percent(30),
     shards: 2 + chance.below(3),
-    isConverted: (profiles.indexOf(profile) + round + (round >> 2)) % 2 === 0,
+    isConverted: profile !== "conversion",
     // A listing settles keys, which the servers must also do unasked. The period is coprime to those of the variants.
     hasWatchers: [1, 2, 3].includes(round % 5),
     network: chance.pick([calm, jittery]),
     maxRaftStateBytes: chance.pick(epilogue === "rollingRestart" ? [-1] : [-1, 3000, 20_000]),
     sendWhileSaving: chance.percent(70),
-    hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(profile),
+    hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(recipe),
     hasTinySlices: chance.percent(40) || epilogue === "vanishTogether",
     applyMs: chance.pick([0, 0.02, 0.2]),
     splitPercent: chance.pick([0, 5, 30]),
@@ -431,7 +478,12 @@ export const planOf = (profile: Profile, round: number, servers: number, chance:
     tape: chance.percent(30) ? [] : tape(chance, 200, 2500),
     seed: chance.below(2 ** 31)
   }
-  const { events, ...variation }: Variation = variations[profile](chance, base, round)
+  const variant = (n: number): Variation => {
+    const found: Variation = variations[recipe](chance, base, n)
+    // The lock protocol needs shards.
+    return found.shards === 0 && !base.isConverted ? variant(n + 1) : found
+  }
+  const { events, ...variation } = variant(recipeRound)
   return {
     profile,
     ...base,

@@ -32,6 +32,9 @@
  * - `GrowthEnds`: An added server votes within 15 s, and a grown group elects a leader without its first server.
  * - `StallIsSurvived`: Within 4.5 s of a stall, the other servers commit two writes in every shard. The stalled server
  *   still replies to a read, if only with an error.
+ * - `DeadGroupHarmsNoOther` (`Outage.ts`): While one group has no quorum, the keys of the other group stay available.
+ * - `ChunksNeverChange` (`../shards/ChunkWatch.ts`): For one shard, configuration and copy, the chunk at an offset
+ *   never changes.
  * - `FramesFit`: Each message between servers fits in a frame, and its receiver can decode it.
  * - `BytesBounded`: Under `pressure`, unanswered requests as the sockets count them, fetched values
  *   and states stay within their limits.
@@ -173,7 +176,7 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
   const world = new SystemWorld({
     sharing: sharingOf(plan),
     configuration: { ...configuration, sendWhileSaving, ...maxStateBytes === undefined ? {} : { maxStateBytes } },
-    memory: plan.profile === "pressure"
+    memory: plan.hasTightHeaps === true
       ? tightMemory
       : { ...usualMemory, ...plan.hasTightBudget && { limit: tightMemory.limit } },
     slices: plan.hasTinySlices ? tinySlices : smallSlices,

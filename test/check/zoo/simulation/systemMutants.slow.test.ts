@@ -18,6 +18,8 @@ describe("A known bug", () => {
     "directory-term",
     "stale-cut",
     "no-first-epoch",
+    "restarted-copy",
+    "dead-home",
     "recreated-group",
     "endless-lease",
     "dropped-ttl",

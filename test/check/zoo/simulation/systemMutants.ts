@@ -2,6 +2,7 @@
 import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
 import { watchMutants } from "../../../../check/zoo/mutants/watch.ts"
 import type { Profile } from "../../../../check/runs/simulation/system/Plan.ts"
+import { restartedCopy } from "./shardMutants.ts"
 
 export interface Mistake {
   readonly title: string
@@ -20,6 +21,7 @@ const firstEpoch = "src/shell/startup/firstEpoch.ts"
 const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
+const queue = "src/shell/shards/MigrationQueue.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
@@ -47,6 +49,13 @@ const ofBudget = (title: string, property: string, ...edits: ReadonlyArray<Edit>
   edits
 })
 
+const ofOutage = (title: string, ...edits: ReadonlyArray<Edit>): Mistake => ({
+  title,
+  profile: "outage",
+  properties: ["DeadGroupHarmsNoOther"],
+  edits
+})
+
 const ofWatch = (title: string, properties: ReadonlyArray<string>, ...edits: ReadonlyArray<Edit>): Mistake => ({
   title,
   profile: "watch",
@@ -63,7 +72,7 @@ const ofWatchRule = (id: string, ...properties: ReadonlyArray<string>): Mistake 
 export const mistakes: Readonly<Record<string, Mistake>> = {
   "torn-locks": {
     title: "an interrupted transaction frees its locks without reading the record",
-    profile: "contention",
+    profile: "conversion",
     properties: wrongReply,
     edits: [edit(lockProtocol, "const committed = record !== null", "const committed = abortAt > 0 && record !== null")]
   },
@@ -107,7 +116,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "keepttl-locks": {
     title: "the lock protocol treats an absent key with KEEPTTL as expired",
-    profile: "contention",
+    profile: "conversion",
     properties: wrongReply,
     edits: [edit(lockProtocol, "before.get(key) === null || !given.has(key)", "!given.has(key)")]
   },
@@ -129,7 +138,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "pexpire-locks": {
     title: "a locked key expires although the transaction has given it a new TTL",
-    profile: "contention",
+    profile: "conversion",
     properties: wrongReply,
     edits: [edit(lockProtocol, "if (life !== null) given.set(key, value)", "if (life !== null) continue")]
   },
@@ -230,7 +239,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "quota-locks": {
     title: "the quota refuses the request that frees a lock",
-    profile: "quota",
+    profile: "conversion",
     properties: ["Available", "NoIntentStays", "QuotaSparesReadsAndDeletes"],
     edits: [edit(
       transactions,
@@ -250,13 +259,13 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "quota-reads": {
     title: "the quota refuses the locks of a cross-shard read",
-    profile: "quota",
+    profile: "conversion",
     properties: ["QuotaSparesReadsAndDeletes"],
     edits: [edit(transactions, "isLock(said) && storesNothing(said[1]!)", "false")]
   },
   "reserved-key": {
     title: "a client stores a malformed lock, and a listing of the keys parses it",
-    profile: "contention",
+    profile: "conversion",
     properties: ["Exception", "RepliesFit"],
     edits: [
       edit(transactions, "return !isReserved(operation.key)", "return true"),
@@ -455,6 +464,12 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       edit(transfer, "this.#options.timeout.after(this.#retries)", "1000")
     ]
   },
+  "restarted-copy": {
+    title: "a leader begins its copy again when the shard is frozen",
+    profile: "migration",
+    properties: ["ChunksNeverChange"],
+    edits: [restartedCopy]
+  },
   "recreated-group": {
     title: "a group that restarts empty takes the shards of the former group with its number",
     profile: "recreation",
@@ -490,6 +505,23 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["StallIsSurvived", "Progress"],
     edits: [edit(loop, "|| disk.isStalled", ""), edit(loop, "if (!disk.isStalled) ", "")]
   },
+  "dead-target": ofOutage(
+    "a source freezes its shards for a target that does not reply",
+    edit(
+      queue,
+      "this.#readyFor >= num && now - this.#leaderRepliedAt <=",
+      "this.#readyFor >= num || now - this.#leaderRepliedAt >"
+    ),
+    edit(queue, "return this.#ahead.every(", "return this.#leaderRepliedAt < 0 || this.#ahead.every(")
+  ),
+  "dead-home": ofOutage(
+    "a transaction locks keys without asking its home, which has long been silent",
+    edit("src/client/TwoPhaseCommit.ts", "const homeSilenceMs = 1000", "const homeSilenceMs = Infinity")
+  ),
+  "silent-group": ofOutage(
+    "each Redis command for a dead group waits for its whole timeout",
+    edit("src/client/SilentShards.ts", "silentForMs >= silenceMs", "false")
+  ),
   "longest-log": {
     title: "a salvage takes the longest log of a group, whatever its last term",
     profile: "salvage",
@@ -567,11 +599,12 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ),
     profile: "contention"
   },
-  "shown-locks": ofWatch(
-    "a view has the reserved keys of the lock protocol",
-    ["ViewIsReal", "RepliesFit"],
-    edit("src/shell/watch/View.ts", "if (isReserved(key))", "if (false)")
-  ),
+  "shown-locks": {
+    title: "a view has the reserved keys of the lock protocol",
+    profile: "conversion",
+    properties: ["ViewIsReal", "RepliesFit"],
+    edits: [edit("src/shell/watch/View.ts", "if (isReserved(key))", "if (false)")]
+  },
   "torn-view": ofWatch(
     "the library shows each part as a view",
     ["ViewIsReal"],
