@@ -204,6 +204,15 @@ test("a batch ends at a command that changes the connection, and skips the repli
   expect(written()).toEqual(["put"])
 })
 
+test("a read of a silent shard does not hold up the pipeline at a replica that has no quorum", async () => {
+  const { server } = start()
+  const refusal = Effect.fail(notDone("silent"))
+  const gateway = { ...server.gateway, hasSilentShard: () => true, read: () => refusal }
+  const front = { ...server.front, shards, read: () => expect.unreachable("the replica would not reply") }
+  expect(await new Terminal({ ...server, front, gateway }).hear(lines("GET k", "PING")))
+    .toBe("-BUSY not done: silent\r\n+PONG\r\n")
+})
+
 test("a batch stays within one shard", async () => {
   const { server, written } = start()
   const [[a, b], [c, d]] = [keysOfShard(1, 2), keysOfShard(2, 2)] as [Words, Words]
