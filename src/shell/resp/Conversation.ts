@@ -147,8 +147,7 @@ export class Conversation implements Connection {
     this.#client.pushes.discard()
     for (const slot of this.#slots.splice(0)) {
       // A replica or a socket may still hold a large request, so it runs to its end and counts until then.
-      if (slot.bytes === undefined && slot.hurry === undefined && slot.weight > this.#server.intake.budget.smallBytes)
-        continue
+      if (slot.bytes === undefined && slot.hurry === undefined && slot.weight > this.#server.intake.budget.smallBytes) continue
       slot.breakOff?.()
       this.#weigh(slot, 0)
     }
@@ -180,11 +179,7 @@ export class Conversation implements Connection {
   }
 
   evict(): void {
-    this.#fork(
-      Effect.logWarning(
-        `closed the connection of a stalled client: ${this.#client.address} held ${this.held} bytes that others need`
-      )
-    )
+    this.#fork(Effect.logWarning(`closed the connection of a stalled client: ${this.#client.address} held ${this.held} bytes that others need`))
     this.#close()
   }
 
@@ -326,12 +321,9 @@ export class Conversation implements Connection {
       if (slowAt !== undefined) intake.pace(weight, now() > slowAt)
       const bytes = replyBytes(reply)
       // Only reads get here with so long a reply: EXEC measures its own before it writes.
-      const said = reply.type === "array" && bytes > this.#limits.reply
-        ? error(exceeded.reply(this.#limits))
+      const said = reply.type === "array" && bytes > this.#limits.reply ? error(exceeded.reply(this.#limits))
         // The gateway has admitted the values of a plain read.
-        : !alone && later.soon !== undefined && !budget.admitsValues(bytes)
-        ? overBudget
-        : reply
+        : !alone && later.soon !== undefined && !budget.admitsValues(bytes) ? overBudget : reply
       this.#weigh(slot, this.#over || said !== reply ? 0 : bytes)
       this.count()
       // A command whose client has disconnected has no reply.
@@ -427,5 +419,4 @@ export class Conversation implements Connection {
   }
 }
 
-const brokenOff = (alone: boolean): RespValue =>
-  error(alone ? "UNKNOWN outcome unknown: this server stops" : "NOTLEADER")
+const brokenOff = (alone: boolean): RespValue => error(alone ? "UNKNOWN outcome unknown: this server stops" : "NOTLEADER")

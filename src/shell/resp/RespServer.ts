@@ -95,13 +95,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   RespError,
   Scope.Scope | Front | Gateway | Replica
 > {
-  const {
-    addresses,
-    commandTimeout = usualPatience,
-    maxClients = defaultMaxClients,
-    maxForwarders = 0,
-    maxPending = 1000
-  } = options
+  const { addresses, commandTimeout = usualPatience, maxClients = defaultMaxClients, maxForwarders = 0, maxPending = 1000 } = options
   const limits = options.limits === undefined ? yield* CurrentLimits : limitsFor(options.limits)
   const front = yield* Front
   const replica = yield* Replica
@@ -155,10 +149,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       since: now(),
       role: options.roles === true ? roleOf(socket) : unrestricted,
-      pushes: new Pushes(
-        pushPool,
-        () => reportDrop(`${client.address} left more unread than the memory budget allows`)
-      ),
+      pushes: new Pushes(pushPool, () => reportDrop(`${client.address} left more unread than the memory budget allows`)),
       ...atFirst,
       library: { name: "", version: "" },
       leaving: false
@@ -223,38 +214,30 @@ const listen = (
   welcome: Welcome,
   maxConnections: number
 ): Effect.Effect<net.Server, RespError> =>
-  Effect.flatMap(failedHandshakes("the client port"), (logHandshakes) =>
-    Effect.callback((resume) => {
-      const { listen: { host, port }, tls: secure } = options
-      const fail = (kind: RespError["kind"], reason: string) =>
-        resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
-      const exposed = exposure(host, options)
-      if (exposed !== undefined) return fail("insecure", `the address ${exposed}`)
-      // Who has said everything may still wait for answers (`printf ... | nc`).
-      const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
-      const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
-      const connected = (socket: net.Socket): void => welcome(socket, pool)
-      let listener: net.Server
-      try {
-        listener = secure === undefined
-          ? net.createServer(plain, connected)
-          : followRenewals(
-            tls.createServer({ ...plain, ...mutual, ...contextOf(secure) }, connected),
-            secure,
-            contextOf
-          )
-      } catch (cause) {
-        return fail("bad certificate", (cause as Error).message)
-      }
-      const pool = new ConnectionPool(listener, maxConnections)
-      logHandshakes(listener)
-      listener.once(
-        "error",
-        ({ code, message }: NodeJS.ErrnoException) =>
-          code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message)
-      )
-      listener.listen({ host, port }, () => {
-        listener.removeAllListeners("error")
-        resume(Effect.succeed(listener))
-      })
-    }))
+  Effect.flatMap(failedHandshakes("the client port"), (logHandshakes) => Effect.callback((resume) => {
+    const { listen: { host, port }, tls: secure } = options
+    const fail = (kind: RespError["kind"], reason: string) =>
+      resume(Effect.fail(new RespError({ kind, address: textOf({ host, port }), reason })))
+    const exposed = exposure(host, options)
+    if (exposed !== undefined) return fail("insecure", `the address ${exposed}`)
+    // Who has said everything may still wait for answers (`printf ... | nc`).
+    const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
+    const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
+    const connected = (socket: net.Socket): void => welcome(socket, pool)
+    let listener: net.Server
+    try {
+      listener = secure === undefined
+        ? net.createServer(plain, connected)
+        : followRenewals(tls.createServer({ ...plain, ...mutual, ...contextOf(secure) }, connected), secure, contextOf)
+    } catch (cause) {
+      return fail("bad certificate", (cause as Error).message)
+    }
+    const pool = new ConnectionPool(listener, maxConnections)
+    logHandshakes(listener)
+    listener.once("error", ({ code, message }: NodeJS.ErrnoException) =>
+      code === "EADDRINUSE" ? fail("in use", "the address is already in use") : fail("failed", message))
+    listener.listen({ host, port }, () => {
+      listener.removeAllListeners("error")
+      resume(Effect.succeed(listener))
+    })
+  }))

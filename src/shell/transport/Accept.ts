@@ -136,9 +136,7 @@ export const accept = Effect.fnUntraced(function*(
       if (typeof hello === "string") return drop(hello)
       const { id, incarnation } = hello
       const refused = refusal(self(), peers, hello) ?? notCertified(socket, id)
-        ?? (starts.get(id)?.before === incarnation
-          ? { reason: `a newer process of ${id} has already connected` }
-          : undefined)
+        ?? (starts.get(id)?.before === incarnation ? { reason: `a newer process of ${id} has already connected` } : undefined)
       if (refused !== undefined) return refuse(id, refused)
       meeting = true
       run(Effect.map(Effect.catch(meet(standing, own, hello), ({ message }) => Effect.succeed(message)), (reason) => {
@@ -232,11 +230,7 @@ export const accept = Effect.fnUntraced(function*(
 
   const server = files === undefined
     ? net.createServer(connected)
-    : followRenewals(
-      tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected),
-      files,
-      tlsOptions
-    )
+    : followRenewals(tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected), files, tlsOptions)
   const pending = new ConnectionPool(server, maxPending)
   // With TLS, before it is agreed upon: a close must not wait for that.
   server.on("connection", (socket: net.Socket) => {

@@ -79,15 +79,8 @@ export const keepDialling = Effect.fnUntraced(function*(
   const run = yield* taskRunner("handshake with a peer")
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
-  const departures = new SendQueue(
-    (bytes) =>
-      reports.warn(
-        `${dest}, too long`,
-        `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`
-      ),
-    yield* Budget,
-    sendLimitsOf(yield* SliceSizes)
-  )
+  const departures = new SendQueue((bytes) =>
+    reports.warn(`${dest}, too long`, `${id} dropped a message of ${bytes} bytes to ${dest}: the message exceeds the frame limit`), yield* Budget, sendLimitsOf(yield* SliceSizes))
   const arriving = Buffer.alloc(longestHello)
   let connections = 0
   /** Once it is welcome. */

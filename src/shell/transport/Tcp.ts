@@ -65,9 +65,8 @@ export class TransportCounts extends Context.Service<
 >()("lockstep/shell/TransportCounts") {}
 
 /** Fails when it can't listen; that a peer can't be reached is no failure. */
-export const layerTcp = (
-  options: TcpOptions
-): Layer.Layer<Mail | SharedTransport | TransportCounts, TransportError, Standing> => Layer.effectContext(make(options))
+export const layerTcp = (options: TcpOptions): Layer.Layer<Mail | SharedTransport | TransportCounts, TransportError, Standing> =>
+  Layer.effectContext(make(options))
 
 const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   Context.Context<Mail | SharedTransport | TransportCounts>,
@@ -95,19 +94,9 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     cluster,
     id,
     configuration,
-    ...agreement === undefined
-      ? {}
-      : {
-        agreement: roster !== undefined
-          ? lastingIn(roster, agreement)
-          : peers.voters === undefined
-          ? agreement
-          : lasting
-      }
+    ...agreement === undefined ? {} : { agreement: roster !== undefined ? lastingIn(roster, agreement) : peers.voters === undefined ? agreement : lasting }
   })
-  const incarnation = (yield* Effect.all([Random.nextInt, Random.nextInt])).map((n) => Math.abs(n).toString(36)).join(
-    "-"
-  )
+  const incarnation = (yield* Effect.all([Random.nextInt, Random.nextInt])).map((n) => Math.abs(n).toString(36)).join("-")
   const helloTo = (dest: ServerId) => (): Hello => ({
     ...self(),
     version: protocolVersion,
@@ -146,10 +135,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       if (diallers.has(dest)) continue
       const own = yield* Scope.fork(scope)
       const heard = { removed: (at: Point) => members.wasRemoved(at), welcome: () => members.wasWelcome() }
-      const dialler = yield* Scope.provide(
-        keepDialling({ dest, hello: helloTo(dest), address, files: tls, notes, reports, ...heard }),
-        own
-      )
+      const dialler = yield* Scope.provide(keepDialling({ dest, hello: helloTo(dest), address, files: tls, notes, reports, ...heard }), own)
       diallers.set(dest, { ...dialler, address, end: Scope.close(own, Exit.void) })
     }
   })).pipe(Effect.provideContext(context))
@@ -158,9 +144,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     const found = address === undefined ? undefined : addressOf(address)
     peers.called(j, { point, ...found === undefined ? {} : { address: found } })
     // A server without a log learns from this whom it waits for.
-    const learn = voters !== undefined && isLater(point, peers.point)
-      ? standing.goBy({ voters, places: {} })
-      : Effect.void
+    const learn = voters !== undefined && isLater(point, peers.point) ? standing.goBy({ voters, places: {} }) : Effect.void
     run(Effect.andThen(learn, dial))
     diallers.get(j)?.wake()
   }
@@ -170,18 +154,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   }
   const listeners = new Map<GroupId, (parcel: Parcel) => void>()
   const deliver = (parcel: Parcel) => listeners.get(parcel.group ?? defaultGroup)?.(parcel)
-  const acceptor = yield* accept({
-    called,
-    deliver,
-    left,
-    letters,
-    listen,
-    maxPending: options.maxPending,
-    notes,
-    peers,
-    self,
-    files: tls
-  })
+  const acceptor = yield* accept({ called, deliver, left, letters, listen, maxPending: options.maxPending, notes, peers, self, files: tls })
   yield* dial
   roster?.watch(() => run(dial))
 
@@ -198,8 +171,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     listen: letters.listen,
     poll: polling()
   })
-  const withoutIn = (ids: ReadonlyArray<ServerId>, extension: Extension) =>
-    ids.filter((j) => diallers.get(j)?.takes()?.has(extension) === false)
+  const withoutIn = (ids: ReadonlyArray<ServerId>, extension: Extension) => ids.filter((j) => diallers.get(j)?.takes()?.has(extension) === false)
   type Changing = Pick<Transport["Service"], "goBy" | "mail" | "removed" | "understood">
   /** For the group whose log says who the servers are. */
   const changing: Changing = {
@@ -222,8 +194,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       Effect.acquireRelease(
         Effect.sync(() => ({
           send: (parcels) => {
-            for (const parcel of parcels)
-              diallers.get(parcel.message.dest)?.send(group === defaultGroup ? parcel : { group, ...parcel })
+            for (const parcel of parcels) diallers.get(parcel.message.dest)?.send(group === defaultGroup ? parcel : { group, ...parcel })
           },
           flush,
           listen: (listener) => void listeners.set(group, listener),
@@ -233,9 +204,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       )
   })
   const counts = Effect.sync(() =>
-    new Map(
-      [...diallers].map(([j, { counts, takes }]) => [j, { out: counts(), in: acceptor.counts(j), takes: takes() }])
-    )
+    new Map([...diallers].map(([j, { counts, takes }]) => [j, { out: counts(), in: acceptor.counts(j), takes: takes() }]))
   )
   return Context.make(SharedTransport, transport).pipe(Context.add(Mail, mail), Context.add(TransportCounts, counts))
 })

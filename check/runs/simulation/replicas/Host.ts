@@ -124,9 +124,7 @@ export class Host {
           // In whole microseconds, as the clock reads, and at least one: who finds that it is too early by a rounding, and
           // sleeps again, must come to an end.
           const milliseconds = Math.max(1, Math.ceil(1000 * ms)) / 1000
-          return Effect.sync(
-            clock.after(milliseconds + clock.speed * this.busyMs, () => this.arrives(() => resume(Effect.void)))
-          )
+          return Effect.sync(clock.after(milliseconds + clock.speed * this.busyMs, () => this.arrives(() => resume(Effect.void))))
         })
       }
     }
