@@ -7,6 +7,7 @@ import type { SystemFuzzOptions } from "../../../../check/runs/simulation/system
 import { replicaMistakes } from "./replicaMutants.ts"
 import { runMutated } from "./runMutated.ts"
 import { mistakes } from "./systemMutants.ts"
+import type { Mistake } from "./systemMutants.ts"
 
 const mostRuns = 30
 
@@ -19,12 +20,19 @@ interface Search {
     | undefined
 }
 
+const systemOptionsOf = ({ epilogue, profile }: Mistake): Omit<SystemFuzzOptions, "runs" | "seed"> => ({
+  profile,
+  epilogue,
+  servers: 3,
+  shrink: false
+})
+
 /** The batch that must find the bug, up to its first failure. */
 export const searchFor = (name: string): Search => {
   const mistake = allMistakes[name]!
   const batch = { runs: mostRuns, seed: 1 }
   const [script, options] = "profile" in mistake
-    ? ["batch.ts", { ...batch, profile: mistake.profile, servers: 3, shrink: false } satisfies SystemFuzzOptions]
+    ? ["batch.ts", { ...batch, ...systemOptionsOf(mistake) }]
     : ["replicaBatch.ts", { ...batch, upgrades: mistake.upgrades }]
   return runMutated(name, mistake.edits, new URL(script, import.meta.url), options) as Search
 }

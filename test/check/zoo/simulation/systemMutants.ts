@@ -1,13 +1,15 @@
 /** Bugs that the served code once had, and their kin, as textual mutants. The simulation must find each of them. */
 import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
 import { watchMutants } from "../../../../check/zoo/mutants/watch.ts"
-import type { Profile } from "../../../../check/runs/simulation/system/Plan.ts"
+import type { Epilogue, Profile } from "../../../../check/runs/simulation/system/Plan.ts"
 import { restartedCopy } from "./shardMutants.ts"
 
 export interface Mistake {
   readonly title: string
   /** The profile in which it is searched for. */
   readonly profile: Profile
+  /** The final fault that finds it; by default they take turns. */
+  readonly epilogue?: Epilogue
   /** The verdicts that count as finding it. */
   readonly properties: ReadonlyArray<string>
   readonly edits: ReadonlyArray<Edit>
@@ -285,6 +287,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "shortened-log": {
     title: "a log that has lost its end passes as intact",
     profile: "idle",
+    epilogue: "loseLogEnd",
     properties: [...wrongReply, "Progress"],
     edits: [
       edit(diskIdentity, "f.outdated || end < f.end", "f.outdated && end < f.end"),
@@ -294,6 +297,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "healthy-replay": {
     title: "a server that replays its log reports health, and is handed the leadership",
     profile: "quota",
+    epilogue: "rollingRestart",
     properties: ["HealthyServes"],
     edits: [
       edit("src/shell/replica/Replay.ts", "|| leader === null) return false", "|| currentTerm >= 0) return false")
@@ -314,6 +318,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "leaked-id": {
     title: "a queued request that is dropped because its callers gave up stays registered under its id",
     profile: "conversion",
+    epilogue: "slowDisks",
     // The leaked request counts as waiting. In a run with watchers, the limit of Progress is the shorter one.
     properties: ["AtRest", "Progress"],
     edits: [edit("src/shell/replica/Requests.ts", "if (!isAwaited && id !== undefined) this.#byId.delete(id)", "")]
@@ -321,6 +326,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "late-reader": {
     title: "a new read joins the confirmation round that is already in flight instead of waiting for the next one",
     profile: "migration",
+    epilogue: "readFromAfar",
     properties: wrongReply,
     edits: [
       edit(
@@ -333,12 +339,14 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "leaked-peer-bytes": {
     title: "the send queue does not give its bytes back to the memory budget when the connection is lost",
     profile: "quota",
+    epilogue: "vanishTogether",
     properties: ["AtRest"],
     edits: [edit("src/shell/transport/SendQueue.ts", "this.#account(0)", "")]
   },
   "no-round": {
     title: "a stalled watcher that resumes from a complete view does not request a round",
     profile: "failover",
+    epilogue: "readSlowly",
     properties: ["ViewCatchesUp"],
     edits: [edit("src/shell/watch/Feed.ts", "else this.#rest(cohort, stop)", "else return this.#rest(cohort, stop)")]
   },
@@ -354,12 +362,14 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title:
       "each blocked request overwrites the time at which the intent first blocked, so a stalled intent is never recognised",
     profile: "recreation",
+    epilogue: "hangFile",
     properties: ["Progress"],
     edits: [edit("src/shell/queueing/KeyQueue.ts", "this.#intents.set(intent, since)", "this.#intents.set(intent, at)")]
   },
   "batch-repeated": {
     title: "the commands of a batch with an unknown outcome run again",
-    profile: "conversion",
+    profile: "failover",
+    epilogue: "hangFile",
     properties: ["PipelineOrder", ...wrongReply],
     edits: [
       edit(pipeline, `if (refusal?._tag === "Unavailable")`, "if (Boolean(refusal) === true)"),
