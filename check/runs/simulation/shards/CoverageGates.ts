@@ -9,6 +9,7 @@ export const gates: Readonly<Record<string, number>> = {
   "wish.done": 1.1,
   shardsMoved: 0.8,
   shardsMovedUnderLoad: 0.3,
+  chunksResent: 0.1,
   askedElsewhere: 25,
   retriesAfterMove: 0.05,
   crashesWhileShardsMove: 0.3,
