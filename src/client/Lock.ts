@@ -37,6 +37,7 @@ import {
   tokenKey
 } from "../kv/Locks.ts"
 import type { Said, Swap } from "../kv/Map.ts"
+import { startTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
@@ -195,7 +196,7 @@ export const lock = Effect.fnUntraced(function*(
       if (reply === true) last = began + lease
     }
   })
-  yield* Effect.forkScoped(Effect.andThen(keepAlive, Deferred.succeed(lost, undefined)))
+  yield* startTask(Effect.andThen(keepAlive, Deferred.succeed(lost, undefined)), "renewal of a lock")
 
   const swap: Lock["swap"] = Effect.fnUntraced(function*(from, to) {
     const done = yield* clerk.execute(Guarded(name, token, { op: "swap", from: [...from], to: [...to] }))

@@ -24,6 +24,7 @@ import {
   recordText,
   Undo
 } from "../shards/Transactions.ts"
+import { startDetachedTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
@@ -264,9 +265,12 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
         Effect.onExit((exit) => {
           const until = now(clock) + cleanupTimeoutMs + transferTime(swap)
           const isCommitted = exit._tag === "Success" && exit.value === "committed"
-          return Effect.forkDetach(Effect.ignore(
-            isCommitted ? finish(id, recordText(keys), keys, until) : resolve(id, home, keys, 0, until)
-          ))
+          return startDetachedTask(
+            Effect.ignore(
+              isCommitted ? finish(id, recordText(keys), keys, until) : resolve(id, home, keys, 0, until)
+            ),
+            "end of a transaction"
+          )
         })
       )
   }

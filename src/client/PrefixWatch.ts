@@ -7,6 +7,7 @@ import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import type { Shard } from "../shards/Configs.ts"
 import { tagOf } from "../shards/shardOf.ts"
+import { startTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { ClerkOptions } from "./Clerk.ts"
@@ -106,7 +107,8 @@ const openWatch = Effect.fnUntraced(function*(
   yield* followAll(now(context.clock) + patience).pipe(
     Effect.mapError(notDone),
     Effect.onError((cause) => Effect.sync(() => fail(cause))),
-    Effect.forkScoped
+    Effect.ignore,
+    startTask("watch of a prefix")
   )
 
   const next: NextUpdate = Effect.suspend(() => {

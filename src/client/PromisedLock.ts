@@ -7,6 +7,7 @@ import type { Clerk, ClerkError } from "./Clerk.ts"
 import { expectTexts } from "./expectTexts.ts"
 import { lock } from "./Lock.ts"
 import type { LockLost, LockOptions } from "./Lock.ts"
+import { startTask } from "../wire/Tasks.ts"
 
 export interface Lock {
   readonly name: string
@@ -53,7 +54,10 @@ export const promisedLock = async (
     return Effect.runPromise(Scope.close(lockScope, Exit.void))
   }
   try {
-    const watched = Effect.tap(lock(clerk, name, options), (held) => Effect.forkScoped(Effect.map(held.lost, lose)))
+    const watched = Effect.tap(
+      lock(clerk, name, options),
+      (held) => startTask(Effect.map(held.lost, lose), "notice of a lost lock")
+    )
     const held = await run(Scope.provide(watched, lockScope), signal)
     const swap: Lock["swap"] = async (from, to) => {
       const operation = { op: "swap", from: [...from], to: [...to] } as const

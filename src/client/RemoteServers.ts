@@ -35,6 +35,7 @@ import { transactionArguments } from "./transactionArguments.ts"
 import { withWakeUp } from "./wakeUps.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 import { makeReplyTimeouts } from "../wire/ReplyTimeouts.ts"
+import { startTask, startTaskIn } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 
 export interface RemoteOptions {
@@ -256,7 +257,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
   /** What waits for an answer, by what goes on with it. */
   const patience = makeReplyTimeouts<(answer: Effect.Effect<Answer<never>>) => void>(clock, (resume, milliseconds) =>
     resume(Effect.succeed(silent(milliseconds))))
-  yield* Effect.forkScoped(patience.run)
+  yield* startTask(patience.run, "timeouts of requests to other servers")
   /** What frees a transaction's keys has no caller that could give it up: it would ask until its patience ends, and keep the process alive. */
   let isClosed = false
   yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
@@ -333,7 +334,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
     const watches = new RemoteWatches(connection, watchTrouble)
     watchesOn.set(connection, watches)
     listWithWatch(connection)
-    return Effect.as(Effect.forkIn(Effect.interruptible(watches.supervise(() => listWithWatch(connection))), scope), watches)
+    return Effect.as(startTaskIn(Effect.interruptible(watches.supervise(() => listWithWatch(connection))), "supervision of remote watches", scope), watches)
   }
 
   const watch = Effect.fnUntraced(function*(

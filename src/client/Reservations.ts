@@ -9,6 +9,7 @@ import * as Random from "effect/Random"
 import type { Operation, Response, Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { partName } from "../shards/KeyListing.ts"
+import { startDetachedTask } from "../wire/Tasks.ts"
 
 /**
  * `read` and `write` reserve the swap's keys; readers share them. With `try-`, the leader refuses instead of queueing
@@ -90,7 +91,9 @@ export const reservations = (
       Effect.forEach(some.filter((part) => granted.delete(part)), ([key]) =>
         Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), concurrently)
     const releaseAll = Effect.suspend(() =>
-      Effect.forkDetach(release(parts, deadline + releaseTimeoutMs), { startImmediately: true })
+      startDetachedTask(release(parts, deadline + releaseTimeoutMs), "release of a reservation", {
+        startImmediately: true
+      })
     )
 
     // All shards are reserved at once if none has a queue. A request that waits holds only lower shards, so no deadlock

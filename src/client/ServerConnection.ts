@@ -9,6 +9,7 @@ import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { clusterMismatch, encodeName } from "../wire/clusterName.ts"
 import { serverNameOf } from "../wire/ServerAddresses.ts"
+import { startTaskIn } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { connect, ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
@@ -93,7 +94,7 @@ export const link = (
     const connected = pendingConnection = Deferred.makeUnsafe<RespConnection, ConnectionLost>()
     // The attempt runs in its own fiber, because the first caller may be interrupted.
     return Effect.andThen(
-      Effect.forkIn(Effect.interruptible(holdConnection(connected)), scope),
+      startTaskIn(Effect.interruptible(holdConnection(connected)), "connection to a server", scope),
       restore(Deferred.await(connected))
     )
   }

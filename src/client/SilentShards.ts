@@ -9,10 +9,10 @@
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as FiberSet from "effect/FiberSet"
 import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import type { Shard } from "../shards/Configs.ts"
+import { scopedTaskRunner } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { attemptTimeout } from "./Leader.ts"
 import type { Answer, Servers } from "./Servers.ts"
@@ -64,7 +64,7 @@ export const silentShards = Effect.fnUntraced(function*(
 ): Effect.fn.Return<SilentShards, never, Scope.Scope> {
   const clock = yield* Clock.Clock
   const random = yield* Random.Random
-  const fork = yield* FiberSet.makeRuntime()
+  const fork = yield* scopedTaskRunner("probe of a silent shard")
   const suspects = new Map<Shard, Suspect>()
   let isProbing = false
 

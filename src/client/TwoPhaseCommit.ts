@@ -12,6 +12,7 @@ import { Begin, Step, Wanted } from "../shards/Coordinator.ts"
 import type { Coordinator, Event, Outcome } from "../shards/Coordinator.ts"
 import type { TransactionRequest } from "../shards/Intents.ts"
 import { transactionId } from "../shards/Ledger.ts"
+import { startDetachedTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
@@ -167,7 +168,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       Effect.suspend(() => {
         if (m.outcome === "pending") m = Step(m, { type: "interrupt", shard: home })
         sessionsOf(home).release(slot)
-        return Effect.forkDetach(finish(m), { startImmediately: true })
+        return startDetachedTask(finish(m), "end of a transaction", { startImmediately: true })
       })
     )
     return { outcome: m.outcome, trouble }

@@ -1,17 +1,17 @@
-// Goal: the server starts every task through src/shell/Tasks.ts, which reports its defect. Method: a search of the
+// Goal: the server starts every task through src/wire/Tasks.ts, which reports its defect. Method: a search of the
 // sources for the functions of Effect that start a fiber and do not return its result.
 import { expect, it } from "vitest"
 import { files, isIn, read } from "./readImports.ts"
 
-const tasks = "src/shell/Tasks.ts"
+const tasks = "src/wire/Tasks.ts"
 
 /** `Scope.fork` and `Scope.forkUnsafe` make a scope, and start no fiber. */
 const bareFork = /\b(?:(?<!Scope\.)fork[A-Z]\w*|run(?:Fork|Callback)\w*|Fiber(?:Set|Map|Handle)|ManagedRuntime)\b/g
 
 const bareForksIn = (text: string): ReadonlyArray<string> => text.match(bareFork) ?? []
 
-it("only one file of the server forks a fiber", () => {
-  const server = files.filter((file) => isIn(file, "src/shell") || isIn(file, "src/replica"))
+it("only one file of the server and its client forks a fiber", () => {
+  const server = files.filter((file) => isIn(file, "src"))
   const forking = server.filter((file) => bareForksIn(read(file)).length > 0)
   expect(forking, `start a task with a function of ${tasks}`).toEqual([tasks])
 })

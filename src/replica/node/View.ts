@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
-import { startTask } from "../../shell/Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import { Stopped } from "./errors.ts"
 
 export class View<State> {

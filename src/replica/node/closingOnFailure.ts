@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
-import { startTask, withOwnDeadTasks } from "../../shell/Tasks.ts"
+import { startTask, withOwnDeadTasks } from "../../wire/Tasks.ts"
 import type { EffectNode } from "./makeNode.ts"
 
 /** Opens the node in a scope of its own, which closes with the caller's scope or when the server fails. */

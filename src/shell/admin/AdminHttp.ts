@@ -16,7 +16,7 @@ import type { Diagnosis } from "../monitoring/Health.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
 import { ProcessHealth, processProblems } from "../monitoring/ProcessHealth.ts"
-import { DeadTasks } from "../Tasks.ts"
+import { DeadTasks } from "../../wire/Tasks.ts"
 
 /** `/status` and `/health`. */
 export const healthRoutes = <Status extends object>(

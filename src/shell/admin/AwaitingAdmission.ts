@@ -11,7 +11,7 @@ import type { Changed } from "../replica/MembershipStatus.ts"
 import type { Replicated, ReplicaStatus, RunningReplica, Status } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { StorageError } from "../Storage.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import type { GroupId } from "../Transport.ts"
 
 export interface ServerStatus extends Omit<Status, "keys"> {

@@ -14,7 +14,7 @@ import packageJson from "../../../package.json" with { type: "json" }
 import { configurationAt, lastIndex, Peers } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
 import { disputeReason, DivergenceError, OnDivergence, sidesOf } from "./DivergenceError.ts"

@@ -1,7 +1,7 @@
 /** Health means that a server can serve. `/health`, `/status` and `lockstep admin status` report the same problems. */
 import { nearLimit } from "../replica/Quota.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
-import { deadTaskText } from "../Tasks.ts"
+import { deadTaskText } from "../../wire/Tasks.ts"
 
 export interface Problem {
   /** An error keeps the server from serving. With a warning, the server still serves. */

@@ -13,7 +13,7 @@ import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
 import type { CertificateReport } from "./CertificateChecks.ts"
 import { descriptorLimit } from "./Descriptors.ts"
 import { nearLimit } from "../replica/Quota.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import { warning } from "./Health.ts"
 import type { Problem } from "./Health.ts"
 

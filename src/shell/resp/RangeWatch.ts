@@ -6,7 +6,7 @@ import { patiently, Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Watch, WatchHandle, WatchSink } from "../../client/WatchEvents.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import { taskRunner } from "../Tasks.ts"
+import { taskRunner } from "../../wire/Tasks.ts"
 import type { KeyRange } from "./Channels.ts"
 
 /** Why a watch did not open. `isFinal`: a server refused it, so a retry fails too. */

@@ -36,7 +36,7 @@ import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { Front } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
 import { hasNoRoom, Servers } from "../../client/Servers.ts"
-import { startTask, taskRunner } from "../Tasks.ts"
+import { startTask, taskRunner } from "../../wire/Tasks.ts"
 
 export interface RespServerOptions {
   /** Port 0: any that is free. */

@@ -9,7 +9,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import type { Gateway } from "../../client/Gateway.ts"
 import { now } from "../../wire/Timer.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import type { Router, Unfinished } from "./Router.ts"
 
 /**

@@ -33,7 +33,7 @@ import { isFor, ownerOf, refuseForeign } from "./Identity.ts"
 import { membersRoutes } from "../admin/MembersHttp.ts"
 import { peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import type { ProcessHealth } from "../monitoring/ProcessHealth.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 
 export interface ServerOptions {
   readonly file: ClusterFile

@@ -38,7 +38,7 @@ import { serveGroup } from "./GroupReplica.ts"
 import type { Heeded } from "./GroupReplica.ts"
 import type { GroupFolder, openData } from "./GroupData.ts"
 import type { ShardedGroups, Watched } from "../admin/ShardedGroups.ts"
-import { startTask, startTaskIn, taskRunner } from "../Tasks.ts"
+import { startTask, startTaskIn, taskRunner } from "../../wire/Tasks.ts"
 
 export interface HostedGroupsOptions<E> {
   readonly file: Pick<ClusterFile, "addresses" | "configuration">

@@ -18,7 +18,7 @@ import type { Contact } from "../monitoring/Connectivity.ts"
 import type { AddressBook } from "./AddressBook.ts"
 import { budgetOf } from "../monitoring/Descriptors.ts"
 import { layerProcessHealth } from "../monitoring/ProcessHealth.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
 
 /** The addresses on which the server listens. */

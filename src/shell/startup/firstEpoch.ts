@@ -20,7 +20,7 @@ import type { Configuration } from "../Configuration.ts"
 import { replicate } from "../replica/Replica.ts"
 import type { RunningReplica } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
-import { scopedTaskRunner } from "../Tasks.ts"
+import { scopedTaskRunner } from "../../wire/Tasks.ts"
 import { Transport } from "../Transport.ts"
 
 /** `replicate`, where requests and reads wait until a new state has its epoch. */

@@ -7,7 +7,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import { Standing } from "../identity/IdentityService.ts"
 import { Replica } from "../replica/Replica.ts"
 import type { StorageError } from "../Storage.ts"
-import { withOwnDeadTasks } from "../Tasks.ts"
+import { withOwnDeadTasks } from "../../wire/Tasks.ts"
 import { presentId } from "./Identity.ts"
 
 /** Why a server has ended. `restart`: the process goes on with this id. */

@@ -44,7 +44,7 @@ import { followRenewals } from "./RenewableCertificates.ts"
 import { makeReports } from "./Reports.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { startTask, taskRunner } from "../Tasks.ts"
+import { startTask, taskRunner } from "../../wire/Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
 import { TransportError } from "./TransportError.ts"
 

@@ -26,7 +26,7 @@ import type { Address } from "../../wire/Address.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
-import { startTask, taskRunner } from "../Tasks.ts"
+import { startTask, taskRunner } from "../../wire/Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
 
 export interface Outgoing {

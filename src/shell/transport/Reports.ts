@@ -1,6 +1,6 @@
 /** Log lines of what goes on again and again: one about the same thing, until it changes. */
 import * as Effect from "effect/Effect"
-import { taskRunner } from "../Tasks.ts"
+import { taskRunner } from "../../wire/Tasks.ts"
 
 export interface Reports {
   readonly info: (about: string, line: string) => void

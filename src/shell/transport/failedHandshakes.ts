@@ -3,7 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { Server, Socket } from "node:net"
 import type { TLSSocket } from "node:tls"
-import { taskRunner } from "../Tasks.ts"
+import { taskRunner } from "../../wire/Tasks.ts"
 import { reasonOf } from "./Tls.ts"
 
 const periodMs = 60_000

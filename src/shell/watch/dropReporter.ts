@@ -2,7 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { now } from "../../wire/Timer.ts"
-import { taskRunner } from "../Tasks.ts"
+import { taskRunner } from "../../wire/Tasks.ts"
 import { watchMetrics } from "./WatchMetrics.ts"
 
 /** The shortest time between two lines. */

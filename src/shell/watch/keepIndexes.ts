@@ -9,7 +9,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Shard } from "../../shards/Configs.ts"
-import { startTask } from "../Tasks.ts"
+import { startTask } from "../../wire/Tasks.ts"
 import { KeyIndex } from "./KeyIndex.ts"
 import type { WatchSource } from "./WatchSource.ts"
 import { sliceCost } from "./Worker.ts"

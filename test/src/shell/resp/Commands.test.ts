@@ -13,7 +13,7 @@ import { encodeCommand } from "../../../../src/wire/Resp.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { memoryReplica, slowRead, MemoryGateway, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
-import { taskRunnerWith } from "../../../../src/shell/Tasks.ts"
+import { taskRunnerWith } from "../../../../src/wire/Tasks.ts"
 import { runDialogue } from "./dialogue.ts"
 import type { Dialogue } from "./dialogue.ts"
 

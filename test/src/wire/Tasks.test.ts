@@ -9,8 +9,8 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import { describe, expect, test } from "vitest"
 import { healthRoutes } from "../../../src/shell/admin/AdminHttp.ts"
 import { ProcessHealth } from "../../../src/shell/monitoring/ProcessHealth.ts"
-import * as Tasks from "../../../src/shell/Tasks.ts"
-import { figures } from "./wholeServer/processFigures.ts"
+import * as Tasks from "../../../src/wire/Tasks.ts"
+import { figures } from "../shell/wholeServer/processFigures.ts"
 
 type Start = (work: Effect.Effect<void>) => Effect.Effect<Fiber.Fiber<void>, never, Scope.Scope>
 

@@ -1,7 +1,7 @@
 /**
- * Starts the tasks of a server. Effect drops the defect of a fiber that nobody joins, so no other file of the server
- * forks one. A task that has died is never restarted: it may have left its work at any point, and a second migration
- * driver in one term would lose writes.
+ * Starts the tasks of a server or a client. Effect drops the defect of a fiber that nobody joins, so no other file of
+ * `src` forks one. A task that has died is never restarted: it may have left its work at any point, and a second
+ * migration driver in one term would lose writes.
  */
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
@@ -13,7 +13,7 @@ import { dual } from "effect/Function"
 import type * as Scope from "effect/Scope"
 
 /** The names of a server's tasks that have ended with a defect. */
-export const DeadTasks: Context.Reference<Set<string>> = Context.Reference("lockstep/shell/DeadTasks", {
+export const DeadTasks: Context.Reference<Set<string>> = Context.Reference("lockstep/wire/DeadTasks", {
   defaultValue: () => new Set<string>()
 })
 
@@ -24,7 +24,7 @@ export const withOwnDeadTasks = <A, E, R>(start: Effect.Effect<A, E, R>): Effect
 export type OnDefect = (task: string, cause: Cause.Cause<unknown>) => void
 
 /** Is told of each task that ends with a defect. The simulations report a violation. */
-export const DefectObserver: Context.Reference<OnDefect> = Context.Reference("lockstep/shell/DefectObserver", {
+export const DefectObserver: Context.Reference<OnDefect> = Context.Reference("lockstep/wire/DefectObserver", {
   defaultValue: (): OnDefect => () => {}
 })
 
@@ -65,8 +65,11 @@ export const startTaskIn = <A, R>(work: Effect.Effect<A, never, R>, name: string
   Effect.forkIn(asTask(work, name), scope)
 
 /** Starts a task that belongs to no scope, and so must end by itself. */
-export const startDetachedTask = <A, R>(work: Effect.Effect<A, never, R>, name: string): Started<A, R> =>
-  Effect.forkDetach(asTask(work, name))
+export const startDetachedTask = <A, R>(
+  work: Effect.Effect<A, never, R>,
+  name: string,
+  options?: StartOptions
+): Started<A, R> => Effect.forkDetach(asTask(work, name), options)
 
 /** Starts a task at once, from a callback. */
 export type RunTask = <A, E = never>(work: Effect.Effect<A, E>) => Fiber.Fiber<A, E>
