@@ -88,6 +88,12 @@ Reconfigure(g, i, config) ==
                                               content |-> g.shards[s]] : s \in gone}],
                {})
 
+\* The outgoing shards of group i, including those of the next configuration. `frozen`: the group no longer serves the shard.
+departuresOf(g, i, next) ==
+  {[shard |-> l.shard, num |-> l.num, dest |-> l.dest, content |-> l.content, frozen |-> TRUE] : l \in g.leaving}
+    \cup {[shard |-> s, num |-> next.num, dest |-> next.holder[s], content |-> g.shards[s], frozen |-> FALSE] :
+            s \in {s \in DOMAIN g.shards : next.holder[s] # i}}
+
 \* Whether the group has, or had, the shard that it was to get in that configuration.
 hasArrived(g, i, s, num) == num < g.config.num \/ (num = g.config.num /\ s \notin awaited(g, i))
 
@@ -104,17 +110,24 @@ arrivingIn(g, s, copy) ==
 \* The shard is served once it is whole, whatever else is still under way.
 Install(g, i, piece) ==
   LET s == piece.shard
-      arrived == {[shard |-> s, num |-> piece.num]}
       before == arrivingIn(g, s, piece.copy)
       content == joined(before.content, piece.change)
   IN \* SKV.InstallOnce: a late copy; the source may not know yet that the shard has arrived.
-     IF hasArrived(g, i, s, piece.num) THEN Done(g, arrived)
+     IF hasArrived(g, i, s, piece.num) THEN Done(g, {})
      \* SKV.NotYet: it would make the shard whole in a configuration that the group hasn't heard of. It will come again.
      ELSE IF piece.done /\ piece.num > g.config.num THEN Done(g, {})
      \* SKV.InOrder: one of an earlier copy, one that is here already, or one too early.
      ELSE IF piece.copy # before.copy \/ piece.offset # before.pieces THEN Done(g, {})
      ELSE IF ~ piece.done THEN Done([g EXCEPT !.arriving = with(@, s, [before EXCEPT !.pieces = @ + 1, !.content = content])], {})
-     ELSE Done([g EXCEPT !.arriving = only(@, DOMAIN @ \ {s}), !.shards = with(@, s, content)], arrived)
+     ELSE Done([g EXCEPT !.arriving = only(@, DOMAIN @ \ {s}), !.shards = with(@, s, content)], {})
+
+\* The reply to an offer, and to a piece after Install: [shard, num, copy, done]. An offer is never done. Only ARRIVED lets the
+\* source delete its copy (SKV.Reply).
+replyTo(g, i, inquiry) ==
+  LET here == arrivingIn(g, inquiry.shard, inquiry.copy)
+  IN IF hasArrived(g, i, inquiry.shard, inquiry.num) THEN [status |-> "ARRIVED", shard |-> inquiry.shard, num |-> inquiry.num]
+     ELSE IF inquiry.done /\ g.config.num < inquiry.num THEN [status |-> "NOT_YET"]
+     ELSE [status |-> "EXPECTS", shard |-> inquiry.shard, num |-> inquiry.num, copy |-> here.copy, offset |-> here.pieces]
 
 \* A shard that the group handed on in that configuration has arrived: its copy can go (SKV.Forget).
 Forget(g, shard, num) ==

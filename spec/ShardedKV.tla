@@ -63,13 +63,14 @@ Offers(leader, term, l, done) ==
      ELSE {offer(0, FALSE, [news EXCEPT !.sessions = NoTable]), offer(1, done, [news EXCEPT !.values = NoTable, !.ends = NoTable])}
 
 \* What these leaders of a group say of the shards that it hands on.
-Handing(group, leaders) == UNION {UNION {Offers(leaders[t], t, l, TRUE) : t \in DOMAIN leaders} : l \in group.leaving}
+Handing(group, i, leaders) ==
+  UNION {UNION {Offers(leaders[t], t, l, l.frozen) : t \in DOMAIN leaders} : l \in departuresOf(group, i, group.config)}
 
 \* Group i has applied an entry of its log, says something, and offers what it hands on. (When that changes nothing, it is no step.)
 Apply(i, group, says) ==
   /\ i \notin Down
   /\ groups' = [groups EXCEPT ![i] = group]
-  /\ messages' = messages \cup says \cup Handing(group, terms[i])
+  /\ messages' = messages \cup says \cup Handing(group, i, terms[i])
   /\ <<groups', messages'>> # <<groups, messages>>
   /\ UNCHANGED terms
 
@@ -158,10 +159,9 @@ CopyAction(i) ==
   /\ left.copies > 0
   /\ i \notin Down
   /\ LET n == groups[i].config.num + 1 IN
-     \E config \in Possible(n), s \in DOMAIN groups[i].shards, t \in DOMAIN terms[i] :
-       LET l == [shard |-> s, num |-> n, dest |-> config.holder[s], content |-> groups[i].shards[s]]
-           sent == sentOf(terms[i][t], l)
-       IN /\ l.dest # i /\ l.content # sent.content
+     \E config \in Possible(n), t \in DOMAIN terms[i] : \E l \in departuresOf(groups[i], i, config) :
+       LET sent == sentOf(terms[i][t], l)
+       IN /\ ~ l.frozen /\ l.content # sent.content
           /\ Learn(n, config)
           /\ messages' = messages \cup Offers(terms[i][t], t, l, FALSE)
           /\ terms' = [terms EXCEPT ![i][t].sent = (@ \ {sent}) \cup {[sent EXCEPT !.pieces = @ + Pieces, !.content = l.content]}]
@@ -173,14 +173,19 @@ LeadAction(i) ==
   /\ left.terms > 0
   /\ i \notin Down
   /\ terms' = [terms EXCEPT ![i] = Append(@, InitLeader)]
-  /\ messages' = messages \cup Handing(groups[i], terms'[i])
+  /\ messages' = messages \cup Handing(groups[i], i, terms'[i])
   /\ left' = [left EXCEPT !.terms = @ - 1]
   /\ UNCHANGED <<configs, groups, clients, logs>>
 
+\* What group g, of number i, reports in reply to a piece, and to an offer of its copy. Other replies only make the source resend.
+Reports(g, i, m) ==
+  {Arrived(reply.shard, reply.num) : reply \in {r \in {replyTo(g, i, m), replyTo(g, i, [m EXCEPT !.done = FALSE])} : r.status = "ARRIVED"}}
+
 \* Group i gets a piece of a shard. (Here, too: those that do the same are one step.)
 InstallAction(i) ==
-  /\ \E done \in {Install(groups[i], i, m) : m \in {m \in messages : m.type = "Offer" /\ m.dest = i /\ answersFor(logs[i].since, m.num)}} :
-       Apply(i, done.group, {Arrived(a.shard, a.num) : a \in done.says})
+  /\ \E done \in {LET group == Install(groups[i], i, m).group IN Done(group, Reports(group, i, m)) :
+                    m \in {m \in messages : m.type = "Offer" /\ m.dest = i /\ answersFor(logs[i].since, m.num)}} :
+       Apply(i, done.group, done.says)
   /\ UNCHANGED <<configs, clients, left, logs>>
 
 \* Group i hears that a shard has arrived.

@@ -13,7 +13,7 @@ import type { Shard } from "./Configs.ts"
 import { decodeRequest } from "./Encoding.ts"
 import { InitShard, serves } from "./Group.ts"
 import type { GroupRequest, GroupState } from "./Machine.ts"
-import type { Departure } from "./MigrationChunks.ts"
+import type { Departure } from "./Group.ts"
 
 const aheadOf = (state: GroupState, shard: Shard): Time => Table.get(state.ahead, shard) ?? 0
 

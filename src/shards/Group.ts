@@ -177,6 +177,24 @@ export const Reconfigure = (g: Group, i: GroupId, config: Config): Done<never> =
   return Done({ config, shards, arriving: g.arriving, leaving }, [])
 }
 
+/** A shard that is migrating to another group, or is about to. */
+export interface Departure extends Leaving {
+  /** Whether the group has stopped serving the shard, so that its content no longer changes. */
+  readonly frozen: boolean
+}
+
+/**
+ * The outgoing shards of group `i`, including those of the next configuration. A caller that does not know that
+ * configuration passes the current one, which adds no shard.
+ */
+export const departuresOf = (g: Group, i: GroupId, next: Config): ReadonlyArray<Departure> => [
+  ...g.leaving.map((l) => ({ ...l, frozen: true })),
+  ...Table.entries(g.shards).flatMap(([shard, content]) => {
+    const dest = holderOf(next, shard)!
+    return dest === i ? [] : [{ shard, num: next.num, dest, content, frozen: false }]
+  })
+]
+
 /**
  * A chunk of a migrating shard. Chunks may arrive ahead of the configuration, while the source group still serves the
  * shard. The source sends the last chunk after it has stopped serving the shard.
@@ -212,11 +230,10 @@ export const arrivingIn = (g: Group, s: Shard, copy: Term): Arriving => {
 }
 
 /** Applies a chunk. The group serves a shard as soon as it is complete, even while other migrations are pending. */
-export const Install = (g: Group, i: GroupId, piece: Piece): Done<Arrival> => {
+export const Install = (g: Group, i: GroupId, piece: Piece): Done<never> => {
   const { change, copy, done, num, offset, shard: s } = piece
-  const arrived = [{ shard: s, num }]
   // SKV.InstallOnce: the chunk is a late duplicate; the source may not know yet that the shard has arrived.
-  if (hasArrived(g, i, s, num)) return Done(g, arrived)
+  if (hasArrived(g, i, s, num)) return Done(g, [])
   // SKV.NotYet: the chunk would complete the shard in a configuration that the group has not applied. The source will
   // retry.
   if (done && num > g.config.num) return Done(g, [])
@@ -226,7 +243,33 @@ export const Install = (g: Group, i: GroupId, piece: Piece): Done<Arrival> => {
   const content = joined(before.content, change)
   if (!done)
     return Done({ ...g, arriving: Table.set(g.arriving, s, { ...before, pieces: before.pieces + 1, content }) }, [])
-  return Done({ ...g, arriving: Table.remove(g.arriving, s), shards: Table.set(g.shards, s, content) }, arrived)
+  return Done({ ...g, arriving: Table.remove(g.arriving, s), shards: Table.set(g.shards, s, content) }, [])
+}
+
+/** A source's question about its copy of a shard. An offer asks it without a chunk, and is never `done`. */
+export type Inquiry = Pick<Piece, "shard" | "num" | "copy" | "done">
+
+export type InstallReply =
+  /** The shard is complete. */
+  | { readonly status: "ARRIVED"; readonly shard: Shard; readonly num: number }
+  /** The next expected chunk. `copy` is a later one if another leader has restarted the copy. */
+  | {
+    readonly status: "EXPECTS"
+    readonly shard: Shard
+    readonly num: number
+    readonly copy: Term
+    readonly offset: number
+  }
+  /** The last chunk is ahead of the group's configuration, or the chunk is for another log. */
+  | { readonly status: "NOT_YET" }
+
+/** The reply to an offer, and to a chunk after `Install`. Only `ARRIVED` lets the source delete its copy (SKV.Reply). */
+export const replyTo = (g: Group, i: GroupId, inquiry: Inquiry): InstallReply => {
+  const { copy, done, num, shard } = inquiry
+  if (hasArrived(g, i, shard, num)) return { status: "ARRIVED", shard, num }
+  if (done && g.config.num < num) return { status: "NOT_YET" }
+  const here = arrivingIn(g, shard, copy)
+  return { status: "EXPECTS", shard, num, copy: here.copy, offset: here.pieces }
 }
 
 /** Deletes the outgoing copy of a shard, once its migration of configuration `num` is complete (SKV.Forget). */

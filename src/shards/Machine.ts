@@ -1,6 +1,6 @@
 /** The replicated state machine of a group and its shards. */
 import type { Machine, Sliced } from "../raft/Machine.ts"
-import type { Entry, Term } from "../raft/Server.ts"
+import type { Entry } from "../raft/Server.ts"
 import { writes } from "../kv/Demands.ts"
 import { pulse } from "../kv/Expiry.ts"
 import { keptReply } from "../kv/Machine.ts"
@@ -22,19 +22,8 @@ import type { StampedRequest } from "./Encoding.ts"
 import { afterRestore, keepingEpoch } from "./Epochs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import { groupExpiry } from "./Expiry.ts"
-import {
-  arrivingIn,
-  awaited,
-  Forget,
-  hasArrived,
-  InitGroup,
-  Install,
-  Look,
-  Reconfigure,
-  Serve,
-  serves
-} from "./Group.ts"
-import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
+import { arrivingIn, awaited, Forget, InitGroup, Install, Look, Reconfigure, replyTo, Serve, serves } from "./Group.ts"
+import type { Arrival, Group, InstallReply, Piece, ShardReply } from "./Group.ts"
 import { answersFor } from "./GroupIdentity.ts"
 import { afterIdentityRequest } from "./IdentityEntries.ts"
 import type { Identified, IdentityRequest } from "./IdentityEntries.ts"
@@ -71,18 +60,7 @@ export type GroupReply =
   | { readonly status: "VOTED"; readonly vote: Vote }
   /** The reply to `reconfigure`, `identify` and `skip`: the group's current configuration. */
   | { readonly status: "IN"; readonly num: number }
-  /** A reply to `install`: the shard is complete. */
-  | { readonly status: "ARRIVED"; readonly shard: Shard; readonly num: number }
-  /** A reply to `install`: the next expected chunk. `copy` is a later one if another leader has restarted the copy. */
-  | {
-    readonly status: "EXPECTS"
-    readonly shard: Shard
-    readonly num: number
-    readonly copy: Term
-    readonly offset: number
-  }
-  /** A reply to `install`: the last chunk is ahead of the group's configuration, or the chunk is for another log. */
-  | { readonly status: "NOT_YET" }
+  | InstallReply
   | { readonly status: "FORGOTTEN" }
 
 export interface GroupState extends Group, GroupEpoch, Identified, Sizes {
@@ -90,20 +68,6 @@ export interface GroupState extends Group, GroupEpoch, Identified, Sizes {
   readonly time: Time
   /** The offset of each shard's log time from the group's; 0 for a shard without an entry. */
   readonly ahead: Table.Table<Shard, Time>
-}
-
-/**
- * The reply of group `i` to this copy of an incoming shard: the shard has arrived, or the group expects a certain chunk
- * next, possibly of a later copy.
- */
-export const replyTo = (
-  g: Group,
-  i: GroupId,
-  { copy, num, shard }: Arrival & Pick<Piece, "copy">
-): Extract<GroupReply, { readonly status: "ARRIVED" | "EXPECTS" }> => {
-  if (hasArrived(g, i, shard, num)) return { status: "ARRIVED", shard, num }
-  const here = arrivingIn(g, shard, copy)
-  return { status: "EXPECTS", shard, num, copy: here.copy, offset: here.pieces }
 }
 
 type Gauges = "keys" | "sessions" | "bytes" | "shards" | "arriving" | "leaving" | "migrations" | "config"
@@ -174,11 +138,11 @@ const applyRequest = (state: GroupState, i: GroupId, { request, time }: StampedR
       return { group: starts ? withLedgers(group) : group, reply: { status: "IN", num: group.config.num } }
     }
     case "install": {
-      const { change, copy, done, num, shard } = request.piece
+      const { change, copy, num, shard } = request.piece
       if (!answersFor(state.identity?.since ?? 0, num)) return { group: state, reply: { status: "NOT_YET" } }
       const whole = withWholeValues(arrivingIn(state, shard, copy).content, change)
       const { group } = Install(state, i, { ...request.piece, change: whole })
-      return { group, reply: done && num > group.config.num ? { status: "NOT_YET" } : replyTo(group, i, request.piece) }
+      return { group, reply: replyTo(group, i, request.piece) }
     }
     case "forget":
       return { group: Forget(state, request.arrival.shard, request.arrival.num).group, reply: { status: "FORGOTTEN" } }

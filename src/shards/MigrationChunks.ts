@@ -3,34 +3,16 @@
  * serves the shard: a full copy first, then repeated rounds of changes. Little data therefore remains when the group
  * stops serving the shard, regardless of the shard's size.
  */
-import * as Table from "../kv/Table.ts"
 import type { Term } from "../raft/Server.ts"
 import { partsOf } from "./ShardDiff.ts"
-import { holderOf } from "./Configs.ts"
-import type { Config, GroupId } from "./Configs.ts"
 import { InitShard } from "./Group.ts"
-import type { Group, Leaving, Piece } from "./Group.ts"
+import type { Departure, Piece } from "./Group.ts"
 
 /**
  * The target size of a chunk's keys, values and cached replies, in UTF-16 units. The item that reaches this size is the
  * chunk's last.
  */
 const defaultChunkSize = 256 * 1024
-
-/** A shard that is migrating to another group, or is about to. */
-export interface Departure extends Leaving {
-  /** Whether the group has stopped serving the shard, so that its content no longer changes. */
-  readonly frozen: boolean
-}
-
-/** The outgoing shards of group `i`, including those of the next configuration, if that is known. */
-export const departuresOf = (g: Group, i: GroupId, next?: Config): ReadonlyArray<Departure> => [
-  ...g.leaving.map((l) => ({ ...l, frozen: true })),
-  ...next === undefined ? [] : Table.entries(g.shards).flatMap(([shard, content]) => {
-    const dest = holderOf(next, shard)!
-    return dest === i ? [] : [{ shard, num: next.num, dest, content, frozen: false }]
-  })
-]
 
 /**
  * One leader's copy of a shard, sent in rounds: first the full content, then in each round the changes since the

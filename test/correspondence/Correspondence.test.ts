@@ -92,7 +92,7 @@ describe("Operators and exported functions correspond one to one", () => {
     const next = /^Next ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
     expect([...next.matchAll(/\\\/ (\w+Action)\(/g)].map(([, name]) => name)).toEqual(shardsActions.map(({ name }) => name))
     expect(model.filter(isAction).map(({ name }) => name)).toEqual(shardsActions.map(({ name }) => name))
-    const lifting = ["vars", "InitLeader", "InitLogs", "Handing", "Apply", "Possible", "Learn", "TakeRequest", "Init", "Next", "Spec"]
+    const lifting = ["vars", "InitLeader", "InitLogs", "Handing", "Reports", "Apply", "Possible", "Learn", "TakeRequest", "Init", "Next", "Spec"]
     expect(core(functions(read("check/models/shards/ShardedKV.ts")), ["InitWorld", "inOrder"])).toEqual(core(model.filter((d) => !isAction(d)), lifting))
     const helpers = ["LogsOf", "AllLogs", "ContentOf", "AnswerGiven", "Settled", "IsLost"]
     const bounds = { groups: 1, shards: 1, operations: {}, shardOf: {}, timeout: 0, clock: [], plan: [], pieces: 1, down: [] } as const

@@ -100,6 +100,8 @@ export const topics: ReadonlyArray<Topic> = [
         "Once a shard has arrived, a late chunk of that migration changes nothing. It could otherwise overwrite newer writes.",
       "SKV.EndsTravel":
         "The keys' expiry times migrate with the shard. The target expires no key during the copy, because the source may have extended that key's life since.",
+      "SKV.Reply":
+        "The target reports an arrival only if it has, or had, the whole shard. Otherwise its reply names the next chunk that it expects, or tells the source to wait.",
       "SKV.Forget": "The source deletes its copy only after the target has reported that this migration is complete."
     }
   },

@@ -10,12 +10,11 @@ import type { Request } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { change, InitConfig } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId, Shard, Wish } from "../../../src/shards/Configs.ts"
-import { InitShard } from "../../../src/shards/Group.ts"
-import type { Content, Piece } from "../../../src/shards/Group.ts"
+import { departuresOf, InitShard } from "../../../src/shards/Group.ts"
+import type { Content, Departure, Piece } from "../../../src/shards/Group.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
-import { Copy, departuresOf } from "../../../src/shards/MigrationChunks.ts"
-import type { Departure } from "../../../src/shards/MigrationChunks.ts"
+import { Copy } from "../../../src/shards/MigrationChunks.ts"
 import { sizesOf } from "../../../src/shards/Sizes.ts"
 import { Random } from "../../tools/support/Random.ts"
 
@@ -246,7 +245,7 @@ class Execution {
   }
 
   #send(group: Group, leader: Leader): void {
-    const departures = departuresOf(group.state, group.i, this.#next(group))
+    const departures = departuresOf(group.state, group.i, this.#next(group) ?? group.state.config)
     if (departures.length === 0) return
     const departure = this.#random.of(departures)
     const piece = group.offer(leader, departure)

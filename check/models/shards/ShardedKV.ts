@@ -12,12 +12,20 @@ import type { Reply, Request, Session, SessionId, Time } from "../../../src/kv/S
 import * as Table from "../../../src/kv/Table.ts"
 import type { Term } from "../../../src/raft/Server.ts"
 import type { Config, GroupId, Shard } from "../../../src/shards/Configs.ts"
-import { Forget, InitGroup, InitShard, Install, Reconfigure, Serve } from "../../../src/shards/Group.ts"
+import {
+  departuresOf,
+  Forget,
+  InitGroup,
+  InitShard,
+  Install,
+  Reconfigure,
+  replyTo,
+  Serve
+} from "../../../src/shards/Group.ts"
 import type { Arrival, Change, Content, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
 import { answersFor, Claim, isNamed, joins, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
 import type { Identity } from "../../../src/shards/GroupIdentity.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
-import { departuresOf } from "../../../src/shards/MigrationChunks.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 export type ClientId = string
@@ -170,17 +178,18 @@ export const Offers = (bounds: Bounds, leader: Leader, term: Term, l: Leaving, d
     : [offer(0, false, { ...change, sessions: Table.empty }), offer(1, done, { ...change, values: Table.empty })]
 }
 
-const handing = remembered((bounds: Bounds) =>
-  remembered((l: Leaving) =>
-    remembered((leaders: ReadonlyArray<Leader>) =>
-      leaders.flatMap((leader, n) => Offers(bounds, leader, n + 1, l, true))
-    )
-  )
+const handing = remembered((_: Bounds) =>
+  remembered((_: Content) => remembered((_: ReadonlyArray<Leader>) => new Map<string, ReadonlyArray<Mail>>()))
 )
 
-/** What these leaders of a group say of the shards that it hands on. */
-const Handing = (bounds: Bounds, { leaving }: Group, leaders: ReadonlyArray<Leader>): ReadonlyArray<Mail> =>
-  leaving.flatMap((l) => handing(bounds)(l)(leaders))
+/** What these leaders of group `i` say of the shards that it hands on. */
+const Handing = (bounds: Bounds, group: Group, i: GroupId, leaders: ReadonlyArray<Leader>): ReadonlyArray<Mail> =>
+  departuresOf(group, i, group.config).flatMap((l) => {
+    const known = handing(bounds)(l.content)(leaders)
+    const key = `${l.shard} ${l.num} ${l.dest} ${l.frozen}`
+    if (!known.has(key)) known.set(key, leaders.flatMap((leader, n) => Offers(bounds, leader, n + 1, l, l.frozen)))
+    return known.get(key)!
+  })
 
 const textOf = remembered(canonical)
 
@@ -202,7 +211,7 @@ const Apply = (
   says: ReadonlyArray<Mail>
 ): ReadonlyArray<ShardedWorld> => {
   if (bounds.down.includes(i)) return []
-  const messages = union(w.messages, [...says, ...Handing(bounds, group, w.terms[i - 1]!)])
+  const messages = union(w.messages, [...says, ...Handing(bounds, group, i, w.terms[i - 1]!)])
   return messages === w.messages && isDeepStrictEqual(group, w.groups[i - 1])
     ? []
     : [{ ...w, groups: w.groups.with(i - 1, group), messages }]
@@ -343,15 +352,21 @@ const LeadAction: Action<GroupId> = (bounds, w, i) => {
   return [{
     ...w,
     terms: w.terms.with(i - 1, leaders),
-    messages: union(w.messages, Handing(bounds, w.groups[i - 1]!, leaders))
+    messages: union(w.messages, Handing(bounds, w.groups[i - 1]!, i, leaders))
   }]
 }
+
+/** What the group reports in reply to a chunk, and to an offer of its copy. Other replies only make the source resend. */
+const Reports = (g: Group, i: GroupId, m: Piece): ReadonlyArray<Mail> =>
+  [replyTo(g, i, m), replyTo(g, i, { ...m, done: false })].flatMap((reply) =>
+    reply.status === "ARRIVED" ? [Arrived(reply.shard, reply.num)] : []
+  )
 
 const InstallAction: Action<GroupId> = (bounds, w, i) =>
   w.messages.flatMap((m) => {
     if (m.type !== "Offer" || m.dest !== i || !answersFor(w.logs[i - 1]!.since, m.num)) return []
-    const { group, says } = Install(w.groups[i - 1]!, i, m)
-    return Apply(bounds, w, i, group, says.map(({ num, shard }) => Arrived(shard, num)))
+    const { group } = Install(w.groups[i - 1]!, i, m)
+    return Apply(bounds, w, i, group, Reports(group, i, m))
   })
 
 const ForgetAction: Action<GroupId> = (bounds, w, i) =>

@@ -35,6 +35,10 @@ const specTurn = { file: specGroup, from: "config.num # g.config.num + 1 \\/ awa
 const late = { file: group, from: "num < g.config.num || (num === g.config.num && !awaits(g, i, s))" }
 const specLate = { file: specGroup, from: "num < g.config.num \\/ (num = g.config.num /\\ s \\notin awaited(g, i))" }
 
+/** When the served reply reports an arrival. */
+const reported = { file: group, from: "if (hasArrived(g, i, shard, num))" }
+const specReported = { file: specGroup, from: "IF hasArrived(g, i, inquiry.shard, inquiry.num)" }
+
 /** Which pieces are of use. */
 const wanted = { file: group, from: "if (copy !== before.copy || offset !== before.pieces)" }
 const specWanted = { file: specGroup, from: "IF piece.copy # before.copy \\/ piece.offset # before.pieces" }
@@ -142,17 +146,13 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   },
   {
     id: "G05b",
-    rule: "SKV.NotYet",
+    rule: "SKV.Reply",
     title: "the target acknowledges a shard that it has received but not installed",
-    edits: [{
-      file: group,
-      from: "num > g.config.num) return Done(g, [])",
-      to: "num > g.config.num) return Done(g, arrived)"
-    }],
+    edits: [{ file: group, from: `return { status: "NOT_YET" }`, to: `return { status: "ARRIVED", shard, num }` }],
     spec: [{
       file: specGroup,
-      from: "piece.num > g.config.num THEN Done(g, {})",
-      to: "piece.num > g.config.num THEN Done(g, arrived)"
+      from: `[status |-> "NOT_YET"]`,
+      to: `[status |-> "ARRIVED", shard |-> inquiry.shard, num |-> inquiry.num]`
     }],
     expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
   },
@@ -166,17 +166,20 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   },
   {
     id: "G05d",
-    rule: "SKV.InOrder",
+    rule: "SKV.Reply",
     title: "the target acknowledges a shard after its first chunk",
-    edits: [{
-      file: group,
-      from: "pieces: before.pieces + 1, content }) }, [])",
-      to: "pieces: before.pieces + 1, content }) }, arrived)"
-    }],
+    edits: [{ ...reported, to: "if (hasArrived(g, i, shard, num) || arrivingIn(g, shard, copy).pieces > 0)" }],
+    spec: [{ ...specReported, to: "IF hasArrived(g, i, inquiry.shard, inquiry.num) \\/ here.pieces > 0" }],
+    expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
+  },
+  {
+    id: "G05e",
+    rule: "SKV.Reply",
+    title: "the target answers an offer with an arrival as soon as it has applied the configuration",
+    edits: [{ ...reported, to: "if (hasArrived(g, i, shard, num) || (!done && num === g.config.num))" }],
     spec: [{
-      file: specGroup,
-      from: "!.pieces = @ + 1, !.content = content])], {})",
-      to: "!.pieces = @ + 1, !.content = content])], arrived)"
+      ...specReported,
+      to: "IF hasArrived(g, i, inquiry.shard, inquiry.num) \\/ (~ inquiry.done /\\ inquiry.num = g.config.num)"
     }],
     expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
   },
@@ -226,19 +229,18 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "the source sends the final copy of a shard before it stops serving it",
     edits: [{
       file: world,
-      from: "...Handing(bounds, group, w.terms[i - 1]!)]",
-      to: `...Handing(bounds, group, w.terms[i - 1]!), ...(bounds.plan[group.config.num] ?? []).flatMap((config) =>
-    Handing(bounds, { ...group, leaving: departuresOf({ ...group, leaving: [] }, i, config) }, w.terms[i - 1]!)
+      from: "...Handing(bounds, group, i, w.terms[i - 1]!)]",
+      to: `...Handing(bounds, group, i, w.terms[i - 1]!), ...(bounds.plan[group.config.num] ?? []).flatMap((config) =>
+    Handing(bounds, { ...group, leaving: departuresOf({ ...group, leaving: [] }, i, config) }, i, w.terms[i - 1]!)
   )]`
     }],
     spec: [{
       file: specWorld,
-      from: "cup Handing(group, terms[i])",
-      to: `cup Handing(group, terms[i])
+      from: "cup Handing(group, i, terms[i])",
+      to: `cup Handing(group, i, terms[i])
        \\cup LET n == group.config.num + 1
             IN IF n \\notin DOMAIN Plan THEN {} ELSE
-               UNION {Handing([leaving |-> {[shard |-> s, num |-> n, dest |-> next.holder[s], content |-> group.shards[s]] :
-                                              s \\in {s \\in DOMAIN group.shards : next.holder[s] # i}}], terms[i]) : next \\in Plan[n]}`
+               UNION {Handing([group EXCEPT !.leaving = departuresOf([group EXCEPT !.leaving = {}], i, next)], i, terms[i]) : next \\in Plan[n]}`
     }],
     expected: [{ model: "shards-move", name: "OneServes" }]
   },
@@ -320,17 +322,17 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     rule: "SKV.Freeze",
     title: "a group sends shards only after its own have arrived, so an exchange deadlocks",
     edits: [
-      { file: world, from: "import { Forget, InitGroup,", to: "import { awaited, Forget, InitGroup," },
+      { file: world, from: "  departuresOf,\n", to: "  awaited,\n  departuresOf,\n" },
       {
         file: world,
-        from: "...Handing(bounds, group, w.terms[i - 1]!)",
-        to: "...(awaited(group, i).length === 0 ? Handing(bounds, group, w.terms[i - 1]!) : [])"
+        from: "...Handing(bounds, group, i, w.terms[i - 1]!)",
+        to: "...(awaited(group, i).length === 0 ? Handing(bounds, group, i, w.terms[i - 1]!) : [])"
       }
     ],
     spec: [{
       file: specWorld,
-      from: "cup Handing(group, terms[i])",
-      to: "cup IF awaited(group, i) = {} THEN Handing(group, terms[i]) ELSE {}"
+      from: "cup Handing(group, i, terms[i])",
+      to: "cup IF awaited(group, i) = {} THEN Handing(group, i, terms[i]) ELSE {}"
     }],
     expected: [{ model: "shards-exchange", name: "EndsSettled" }]
   },
@@ -340,17 +342,11 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "a group waits for its outgoing shards, and acknowledges incoming ones only in the next configuration",
     edits: [
       { ...turn, to: "if (config.num !== g.config.num + 1 || awaited(g, i).length > 0 || g.leaving.length > 0)" },
-      { file: group, from: "return Done(g, arrived)", to: "return Done(g, num < g.config.num ? arrived : [])" },
-      { file: group, from: "Table.set(g.shards, s, content) }, arrived)", to: "Table.set(g.shards, s, content) }, [])" }
+      { ...reported, to: "if (num < g.config.num)" }
     ],
     spec: [
       { ...specTurn, to: "config.num # g.config.num + 1 \\/ awaited(g, i) # {} \\/ g.leaving # {}" },
-      {
-        file: specGroup,
-        from: "THEN Done(g, arrived)",
-        to: "THEN Done(g, IF piece.num < g.config.num THEN arrived ELSE {})"
-      },
-      { file: specGroup, from: "!.shards = with(@, s, content)], arrived)", to: "!.shards = with(@, s, content)], {})" }
+      { ...specReported, to: "IF inquiry.num < g.config.num" }
     ],
     expected: [{ model: "shards-exchange-back", name: "EndsSettled" }]
   },

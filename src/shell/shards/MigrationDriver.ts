@@ -19,12 +19,9 @@ import type { ServerId, Term } from "../../raft/Server.ts"
 import { holderOf } from "../../shards/Configs.ts"
 import type { Config, GroupId, Shard } from "../../shards/Configs.ts"
 import { withCarriedTime } from "../../shards/Expiry.ts"
-import { awaited } from "../../shards/Group.ts"
-import type { Arrival, Piece } from "../../shards/Group.ts"
-import { replyTo } from "../../shards/Machine.ts"
+import { awaited, departuresOf, replyTo } from "../../shards/Group.ts"
+import type { Arrival, Departure, Piece } from "../../shards/Group.ts"
 import type { GroupCommand, GroupReply, GroupState } from "../../shards/Machine.ts"
-import { departuresOf } from "../../shards/MigrationChunks.ts"
-import type { Departure } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable, ReplicaStatus, Supervised } from "../replica/Replica.ts"
 import { scopedTaskRunner, startTask } from "../../wire/Tasks.ts"
@@ -197,7 +194,9 @@ export const driveMigrations = Effect.fnUntraced(function*(
     const upcoming = waiting === 0 ? catalogue.at(state.config.num + 1) : undefined
     const next = yield* admitted(state, upcoming)
     // The copies go on while the configuration is not admitted, because a dropped copy would begin again in this term.
-    departures = departuresOf(state, group, upcoming).map((departure) => withCarriedTime(state, departure))
+    departures = departuresOf(state, group, upcoming ?? state.config).map((departure) =>
+      withCarriedTime(state, departure)
+    )
     follow(term)
     const at = polledAt = now(clock)
     for (const queue of queues.values()) sendAll(queue.tick(at))
@@ -258,7 +257,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
     Effect.map(replica.applied, ({ leader, state }): MigrationReply => {
       if (leader !== replica.id) return { type: "notLeader", leader }
       if (refusal !== undefined || !tenures.receives(state, arrival.num)) return { type: "notYet", refusal }
-      return migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
+      return migrationReplyOf(replyTo(state, group, { ...arrival, copy, done: false }), { echo: sentAt })
     })
 
   const currentLoad = Effect.zipWith(

@@ -4,8 +4,7 @@
  */
 import type { ServerId, Term } from "../../raft/Server.ts"
 import type { GroupId } from "../../shards/Configs.ts"
-import type { Arrival } from "../../shards/Group.ts"
-import type { Departure } from "../../shards/MigrationChunks.ts"
+import type { Arrival, Departure } from "../../shards/Group.ts"
 import type { Pacer } from "./Pacer.ts"
 import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import { ShardTransfer, weightOf } from "./ShardTransfer.ts"

@@ -4,9 +4,8 @@
  * offset in the reply. The caller passes the time, in milliseconds.
  */
 import type { Term } from "../../raft/Server.ts"
-import type { Arrival, Piece } from "../../shards/Group.ts"
+import type { Arrival, Departure, Piece } from "../../shards/Group.ts"
 import { Copy } from "../../shards/MigrationChunks.ts"
-import type { Departure } from "../../shards/MigrationChunks.ts"
 import type { Acknowledge, Pacer } from "./Pacer.ts"
 import type { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import type { MigrationReply } from "./ShardMessages.ts"

@@ -14,6 +14,7 @@ import {
   joined,
   Look,
   Reconfigure,
+  replyTo,
   Serve,
   serves
 } from "../../../src/shards/Group.ts"
@@ -149,18 +150,29 @@ describe("an incoming shard", () => {
   })
 
   it("SKV.InstallOnce: is not overwritten by a late duplicate, which is acknowledged again", () => {
-    const { group, says } = Install(target, 2, whole)
-    expect(says).toEqual([{ shard: 2, num: 2 }])
+    const { group } = Install(target, 2, whole)
     expect(serves(group, 2, 2)).toBe(true)
     const later = served(group, 2, { ...append, seq: 2, first: 2 })
-    expect(Install(later, 2, whole)).toEqual({ group: later, says })
+    expect(Install(later, 2, whole)).toEqual({ group: later, says: [] })
+    expect(replyTo(later, 2, whole)).toEqual({ status: "ARRIVED", shard: 2, num: 2 })
+  })
+
+  it("SKV.Reply: is reported as arrived only when it is complete, and until then the reply names the next chunk", () => {
+    const [one, two] = pieces
+    const early = Reconfigure(InitGroup(2), 2, first).group
+    expect(replyTo(early, 2, two)).toEqual({ status: "NOT_YET" })
+    expect(replyTo(early, 2, one)).toEqual({ status: "EXPECTS", shard: 2, num: 2, copy: 1, offset: 0 })
+    const half = Install(target, 2, one).group
+    expect(replyTo(half, 2, two)).toEqual({ status: "EXPECTS", shard: 2, num: 2, copy: 1, offset: 1 })
+    expect(replyTo(half, 2, { ...one, copy: 2 })).toEqual({ status: "EXPECTS", shard: 2, num: 2, copy: 2, offset: 0 })
+    expect(replyTo(Install(half, 2, two).group, 2, two)).toEqual({ status: "ARRIVED", shard: 2, num: 2 })
   })
 
   it("SKV.InOrder: ignores duplicate chunks and chunks that are out of order", () => {
     const [one, two] = pieces
     expect(Install(target, 2, two)).toEqual({ group: target, says: [] })
     const half = Install(target, 2, one)
-    expect(half.says).toEqual([])
+    expect(replyTo(half.group, 2, one).status).toBe("EXPECTS")
     expect(serves(half.group, 2, 2)).toBe(false)
     expect(Install(half.group, 2, one).group).toBe(half.group)
     expect(Install(half.group, 2, two)).toEqual(Install(target, 2, whole))

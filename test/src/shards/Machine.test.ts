@@ -4,7 +4,8 @@ import type { Command } from "../../../src/kv/Sessions.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
-import { Copy, departuresOf } from "../../../src/shards/MigrationChunks.ts"
+import { departuresOf } from "../../../src/shards/Group.ts"
+import { Copy } from "../../../src/shards/MigrationChunks.ts"
 
 const first = Join(InitConfig(2), [1])!
 const second = Join(first, [2])!
@@ -51,7 +52,7 @@ describe("a group's machine", () => {
     expect(source.take({ type: "reconfigure", config: second })).toEqual({ status: "IN", num: 2 })
     expect(source.take(put(2))).toEqual({ status: "WRONG_GROUP" })
 
-    const piece = new Copy(1).next(departuresOf(source.state, 1)[0]!)!
+    const piece = new Copy(1).next(departuresOf(source.state, 1, source.state.config)[0]!)!
     expect(target.take({ type: "install", piece })).toEqual({ status: "NOT_YET" })
     for (const config of [first, second]) target.take({ type: "reconfigure", config }, 10)
     expect(target.take({ type: "install", piece: { ...piece, offset: 1 } })).toEqual({

@@ -6,10 +6,9 @@ import { apply } from "../../../src/kv/Sessions.ts"
 import type { Stamped } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
-import { InitGroup, InitShard, joined } from "../../../src/shards/Group.ts"
-import type { Content, Piece } from "../../../src/shards/Group.ts"
-import { Copy, departuresOf } from "../../../src/shards/MigrationChunks.ts"
-import type { Departure } from "../../../src/shards/MigrationChunks.ts"
+import { departuresOf, InitGroup, InitShard, joined } from "../../../src/shards/Group.ts"
+import type { Content, Departure, Piece } from "../../../src/shards/Group.ts"
+import { Copy } from "../../../src/shards/MigrationChunks.ts"
 import { log, stamped } from "../kv/arbitraries.ts"
 
 const after = (content: Content, entry: Stamped): Content => ({
@@ -89,8 +88,8 @@ describe("the copy of a migrating shard", () => {
 it("the outgoing shards are the frozen ones and those that the next configuration reassigns", () => {
   const [one, two] = [Join(InitConfig(2), [1])!, Join(Join(InitConfig(2), [1])!, [2])!]
   const group = { ...InitGroup(2), config: one, shards: Table.tableOf([[1, InitShard], [2, InitShard]]) }
-  expect(departuresOf(group, 1)).toEqual([])
+  expect(departuresOf(group, 1, group.config)).toEqual([])
   expect(departuresOf(group, 1, two)).toEqual([{ shard: 2, num: 2, dest: 2, content: InitShard, frozen: false }])
   const leaving = [{ shard: 2, num: 2, dest: 2, content: InitShard }]
-  expect(departuresOf({ ...group, leaving }, 1)).toEqual([{ ...leaving[0], frozen: true }])
+  expect(departuresOf({ ...group, leaving }, 1, group.config)).toEqual([{ ...leaving[0], frozen: true }])
 })

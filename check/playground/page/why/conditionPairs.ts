@@ -106,6 +106,11 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["!done", "~ piece.done"]
   ],
   hasArrived: [["!awaits(g, i, s)", "s \\notin awaited(g, i)"]],
+  replyTo: [
+    ["hasArrived(g, i, shard, num)", "hasArrived(g, i, inquiry.shard, inquiry.num)"],
+    ["done", "inquiry.done"],
+    ["g.config.num < num", "g.config.num < inquiry.num"]
+  ],
   arrivingIn: [["here === undefined", "s \\in DOMAIN g.arriving", "negated"]],
 
   // Transactions.

@@ -199,10 +199,12 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
       + "`WRONG_GROUP` and changes nothing.",
     Reconfigure: "A group applies configurations one by one, each after all awaited shards have arrived. It freezes "
       + "each shard that leaves, and sends it to the new owner.",
+    departuresOf: "A group sends its frozen shards, and copies ahead those that the next configuration gives away.",
     hasArrived: "A shard has arrived if the group no longer awaits it, or has moved on to a later configuration.",
     arrivingIn: "A new leader of the sending group starts the copy again, and the receiver drops the earlier chunks.",
     Install: "A group applies the chunks of a shard in order, and each only once. It serves the shard as soon as the "
       + "last chunk is applied.",
+    replyTo: "A group reports an arrival only for a complete shard. Otherwise it names the next chunk, or asks to wait.",
     Forget: "A group deletes its frozen copy of a shard once the new owner has confirmed the shard's arrival."
   },
   Intents: {

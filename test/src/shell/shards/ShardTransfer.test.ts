@@ -3,7 +3,7 @@
 import { expect, test } from "vitest"
 import * as Table from "../../../../src/kv/Table.ts"
 import { InitShard } from "../../../../src/shards/Group.ts"
-import type { Departure } from "../../../../src/shards/MigrationChunks.ts"
+import type { Departure } from "../../../../src/shards/Group.ts"
 import { Pacer } from "../../../../src/shell/shards/Pacer.ts"
 import { RetransmissionTimeout } from "../../../../src/shell/shards/RetransmissionTimeout.ts"
 import { ShardTransfer } from "../../../../src/shell/shards/ShardTransfer.ts"
