@@ -22,10 +22,19 @@ awaited(g, i) == shardsOf(g.config.holder, i) \ DOMAIN g.shards
 
 serves(g, i, s) == s \in DOMAIN g.shards /\ i \in g.config.groups
 
+\* The intents and records of a shard. Only a shard that is converted to two-phase commit has a ledger (Intents.tla).
+ledgerOf(content) == IF "ledger" \in DOMAIN content THEN content.ledger ELSE [intents |-> {}, records |-> {}]
+
 \* What has changed from one content of a shard to another. (A key that is gone has the value Nil. No session needs to be said
 \* to be gone, for it goes as time passes.)
 changed(before, after) ==
-  LET end(ends, key) == IF key \in DOMAIN ends THEN ends[key] ELSE Nil IN
+  LET end(ends, key) == IF key \in DOMAIN ends THEN ends[key] ELSE Nil
+      old == ledgerOf(before)
+      new == after.ledger IN
+  (IF "ledger" \notin DOMAIN after THEN NoTable
+   ELSE [ledger |-> [intents |-> new.intents \ old.intents, goneIntents |-> old.intents \ new.intents,
+                     records |-> new.records \ old.records, goneRecords |-> old.records \ new.records,
+                     versions |-> new.versions, barrier |-> new.barrier]]) @@
   [opened   |-> after.opened,
    time     |-> after.kv.time,
    values   |-> [key \in {key \in Key : before.kv.data[key] # after.kv.data[key]} |-> after.kv.data[key]],
@@ -39,7 +48,12 @@ joined(content, news) ==
   LET kv == Advance([content.kv EXCEPT !.ends = NoTable], news.time)
       end(key) == IF key \in DOMAIN news.ends THEN news.ends[key]
                   ELSE IF key \in DOMAIN content.kv.ends THEN content.kv.ends[key] ELSE Nil
-  IN [opened |-> news.opened,
+      old == ledgerOf(content)
+  IN (IF "ledger" \notin DOMAIN news THEN NoTable
+      ELSE [ledger |-> [intents |-> (old.intents \ news.ledger.goneIntents) \cup news.ledger.intents,
+                        records |-> (old.records \ news.ledger.goneRecords) \cup news.ledger.records,
+                        versions |-> news.ledger.versions, barrier |-> news.ledger.barrier]]) @@
+     [opened |-> news.opened,
       kv |-> [time     |-> kv.time,
               data     |-> [key \in Key |-> IF key \in DOMAIN news.values THEN news.values[key] ELSE kv.data[key]],
               ends     |-> [key \in {key \in Key : end(key) # Nil} |-> end(key)],

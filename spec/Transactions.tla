@@ -1,15 +1,17 @@
 ---------------------------- MODULE Transactions ----------------------------
 (* The world around Intents and Coordinator: clients that each make one     *)
 (* call, a server that recovers transactions, a reader of all keys, expiry, *)
-(* and a restore. It has no rule of the protocol. The same world around the *)
-(* served functions is in check/models/shards/Transactions.ts.                     *)
+(* a restore and a migration. It has no rule of the protocol. The same      *)
+(* world around the served functions is in                                  *)
+(* check/models/shards/Transactions.ts.                                     *)
 (*                                                                          *)
 (* A shard is what its log amounts to. A request that was sent stays in     *)
 (* `net`, and may take effect at any time and any number of times. A client *)
 (* that crashes takes no further step, and a retry is another client's call.*)
 EXTENDS Intents, Coordinator
 
-CONSTANTS Clients,   \* a sequence; the nth has session n with every shard, and uses sequence number 1
+CONSTANTS Clients,   \* a sequence; every shard has as many sessions
+          Slot,      \* [Client -> [session, seq]], the same in every shard. The clients of one session call in turn.
           Operation, \* [Client -> the swaps that it may call]
           ShardOf,   \* [Key -> 1..Shards]
           Initial,   \* [Key -> [value, expires]]: an expiring key is gone once its shard's log time is 1
@@ -21,12 +23,14 @@ vars == <<world, left>>
 Range(f) == {f[x] : x \in DOMAIN f}
 Client == Range(Clients)
 Shards == Max(Range(ShardOf))
-sessionOf(c) == CHOOSE n \in DOMAIN Clients : Clients[n] = c
+clientOf(id) == CHOOSE c \in Client : Slot[c] = [session |-> id.session, seq |-> id.seq]
 keysIn(s) == {key \in Key : ShardOf[key] = s}
 shardsOf(swap) == SelectSeq([s \in 1..Shards |-> s], LAMBDA s : keysIn(s) \cap keysOf(swap) # {})
 partIn(swap, s) ==
   LET some(pairs) == SelectSeq(pairs, LAMBDA pair : ShardOf[pair[1]] = s)
   IN [op |-> "swap", from |-> some(swap.from), to |-> some(swap.to), lives |-> some(livesOf(swap)), until |-> some(untilOf(swap))]
+
+Groups == INSTANCE Group WITH LockOf <- [key \in Key |-> key]
 
 InitStore(s) ==
   [kv |-> [time |-> 0,
@@ -43,6 +47,7 @@ Init ==
               results  |-> [c \in Client |-> "none"],   \* ghost: "yes", the call took effect; "no", a comparison failed
               backup   |-> Nil,
               restored |-> FALSE,
+              move     |-> Nil,                         \* [shard, sent: what was copied ahead, source: Nil until it freezes, target]
               reader   |-> Nil]                         \* [got, checked, moments]; `moments` is a ghost
   /\ left = Budgets
 
@@ -67,15 +72,18 @@ Cells(w) ==
                                 \/ \E intent \in store.ledger.intents : <<key, 0>> \in intent.held]
          committed == {id \in blockerOf(store.ledger, {key}) : \E record \in w.stores[id.home].ledger.records : record.id = id}
      IN IF committed = {} THEN stored
-        ELSE writtenCell(stored, w.calls[Clients[(CHOOSE id \in committed : TRUE).session]], key)]
+        ELSE writtenCell(stored, w.calls[clientOf(CHOOSE id \in committed : TRUE)], key)]
 
 ValuesOf(w) == [key \in Key |-> Cells(w)[key].value]
 
 (* What can happen to a world: each operator yields the worlds that may follow. *)
 
+\* No group serves the shard: its source has frozen it, and its target does not have it yet.
+isAway(w, s) == w.move # Nil /\ w.move.shard = s /\ w.move.source # Nil /\ ~ Groups!serves(w.move.target, 2, s)
+
 requestOf(w, sent) ==
   LET id == sent.id
-      swap == w.calls[Clients[id.session]]
+      swap == w.calls[clientOf(id)]
   IN [type |-> sent.type, id |-> id, slot |-> slotOf(id), swap |-> partIn(swap, sent.shard),
       participants |-> SelectSeq(shardsOf(swap), LAMBDA s : s # id.home)]
 
@@ -84,12 +92,13 @@ wantedBy(m) == IF m = Nil THEN {} ELSE {[type |-> m.phase, id |-> m.id, shard |-
 \* The world after the request's entry, and the reply.
 Deliver(w, sent) ==
   LET before == w.stores[sent.shard]
-      c == Clients[sent.id.session]
+      c == clientOf(sent.id)
       voted == Transact(before, 0, requestOf(w, sent))
       isFirst == sent.type \in {"prepare", "decide"} /\ voteIn(before, slotOf(sent.id)) = "open"
       result == IF isFirst /\ voted.reply = "yes" /\ sent.type = "decide" THEN "yes"
                 ELSE IF isFirst /\ voted.reply = "no" THEN "no" ELSE w.results[c]
-  IN [world |-> [w EXCEPT !.stores[sent.shard] = voted.store, !.results[c] = result, !.net = @ \cup {sent}],
+  IN IF isAway(w, sent.shard) THEN [world |-> w, reply |-> "away"] ELSE
+     [world |-> [w EXCEPT !.stores[sent.shard] = voted.store, !.results[c] = result, !.net = @ \cup {sent}],
       reply |-> voted.reply]
 
 Reported(w, p, type, shard) ==
@@ -100,24 +109,29 @@ Reported(w, p, type, shard) ==
 Command(w, c, swap, s) ==
   LET store == w.stores[s]
       passed == Advance(store.kv, 0)
-      done == Execute(passed, [session |-> sessionOf(c), seq |-> 1, first |-> 1, operation |-> swap])
+      done == Execute(passed, [first |-> Slot[c].seq, operation |-> swap] @@ Slot[c])
       hasWritten == done.kv.data # passed.data \/ done.kv.ends # passed.ends
       after == [kv |-> done.kv, ledger |-> IF hasWritten THEN withWrites(store.ledger, keysOf(swap)) ELSE store.ledger]
-  IN IF blockerOf(store.ledger, keysOf(swap)) # {} \/ done.reply.status # "OK" THEN {}
+  IN IF blockerOf(store.ledger, keysOf(swap)) # {} \/ done.reply.status # "OK" \/ isAway(w, s) THEN {}
      ELSE {[w EXCEPT !.stores[s] = after, !.calls[c] = swap, !.results[c] = IF done.reply.response THEN "yes" ELSE "no"]}
+
+hasReturned(w, c) == w.calls[c] # Nil /\ (w.machines[c] # Nil => w.machines[c].outcome # "pending")
+
+\* A session is free for its next call once the caller has an outcome, although requests may still be under way.
+isTurnOf(w, c) == \A d \in Client : Slot[d].session = Slot[c].session /\ Slot[d].seq < Slot[c].seq => hasReturned(w, d)
 
 Call(w, c) ==
   LET call(swap) ==
         LET shards == shardsOf(swap)
-            id == [home |-> shards[Len(shards)], session |-> sessionOf(c), seq |-> 1, restores |-> 0]
+            id == [home |-> shards[Len(shards)], session |-> Slot[c].session, seq |-> Slot[c].seq, restores |-> 0]
         IN IF Len(shards) = 1 THEN Command(w, c, swap, id.home)
            ELSE {[w EXCEPT !.calls[c] = swap, !.machines[c] = Begin(id, SubSeq(shards, 1, Len(shards) - 1))]}
-  IN IF w.calls[c] # Nil THEN {} ELSE UNION {call(swap) : swap \in Operation[c]}
+  IN IF w.calls[c] # Nil \/ ~ isTurnOf(w, c) THEN {} ELSE UNION {call(swap) : swap \in Operation[c]}
 
 \* A machine's request takes effect, and its reply arrives.
 Hear(w, p) ==
   {Reported(Deliver(w, sent).world, p, Deliver(w, sent).reply, sent.shard) :
-     sent \in {sent \in wantedBy(w.machines[p]) : Deliver(w, sent).reply # "locked"}}
+     sent \in {sent \in wantedBy(w.machines[p]) : Deliver(w, sent).reply \notin {"locked", "away"}}}
 
 \* A request times out, or the caller goes away; or a request that no shard has taken is refused.
 Fail(w, p) ==
@@ -137,10 +151,10 @@ Recover(w, s) ==
                   \cup {RecoverRecord(record.id, record.participants) : record \in ledger.records}
   IN IF w.machines["recovery"] # Nil THEN {} ELSE {[w EXCEPT !.machines["recovery"] = m] : m \in machines}
 
-Pass(w, s) == {[w EXCEPT !.stores[s].kv = Advance(@, 1)]}
+Pass(w, s) == IF isAway(w, s) THEN {} ELSE {[w EXCEPT !.stores[s].kv = Advance(@, 1)]}
 
 EndSession(w, s) ==
-  {[w EXCEPT !.stores[s].kv.sessions = only(@, DOMAIN @ \ {n})] : n \in DOMAIN w.stores[s].kv.sessions}
+  IF isAway(w, s) THEN {} ELSE {[w EXCEPT !.stores[s].kv.sessions = only(@, DOMAIN @ \ {n})] : n \in DOMAIN w.stores[s].kv.sessions}
 
 Backup(w, x) == IF w.backup # Nil \/ w.restored THEN {} ELSE {[w EXCEPT !.backup = [stores |-> w.stores, results |-> w.results]]}
 
@@ -149,7 +163,7 @@ Restore(w, x) ==
   LET restored(store) == LET content == Restored([opened |-> Len(Clients)] @@ store) IN [kv |-> content.kv, ledger |-> content.ledger]
   IN IF w.backup = Nil THEN {}
      ELSE {[w EXCEPT !.stores = [s \in 1..Shards |-> restored(w.backup.stores[s])], !.results = w.backup.results,
-                     !.backup = Nil, !.restored = TRUE]}
+                     !.backup = Nil, !.restored = TRUE, !.move = Nil]}
 
 StartRead(w, x) ==
   IF w.reader # Nil THEN {} ELSE {[w EXCEPT !.reader = [got |-> [s \in 1..Shards |-> Nil], checked |-> {}, moments |-> {}]]}
@@ -159,10 +173,48 @@ Read(w, s) ==
   LET store == w.stores[s]
       got == w.reader.got
       version == versionOf(store, keysIn(s))
-  IN IF w.reader = Nil \/ blockerOf(store.ledger, keysIn(s)) # {} \/ Advance(store.kv, 0) # store.kv THEN {}
+  IN IF w.reader = Nil \/ isAway(w, s) \/ blockerOf(store.ledger, keysIn(s)) # {} \/ Advance(store.kv, 0) # store.kv THEN {}
      ELSE IF got[s] = Nil THEN {[w EXCEPT !.reader.got[s] = [version |-> version, values |-> only(store.kv.data, keysIn(s))]]}
      ELSE IF Nil \notin Range(got) /\ got[s].version = version THEN {[w EXCEPT !.reader.checked = @ \cup {s}]}
      ELSE {}
+
+(* A shard migrates from group 1 to group 2 by the rules of Group.tla, in two chunks. `stores` has the served contents, *)
+(* so the source is kept without them. ShardedKV.tla has the network between the groups, and their leaders.             *)
+
+firstConfig == [num |-> 1, groups |-> {1, 2}, holder |-> [s \in 1..Shards |-> 1]]
+nextConfig(s) == [firstConfig EXCEPT !.num = 2, !.holder[s] = 2]
+
+groupOf(w) ==
+  [Groups!InitGroup EXCEPT !.config = firstConfig, !.shards = [s \in 1..Shards |-> [opened |-> Len(Clients)] @@ w.stores[s]]]
+
+chunkOf(departure, sent, offset) ==
+  [shard |-> departure.shard, num |-> departure.num, copy |-> 1, offset |-> offset, done |-> departure.frozen,
+   change |-> Groups!changed(sent, departure.content)]
+
+Copy(w, s) ==
+  LET target == Groups!Reconfigure(Groups!InitGroup, 2, firstConfig).group
+  IN IF w.move # Nil THEN {}
+     ELSE {[w EXCEPT !.move = [shard |-> s, sent |-> d.content, source |-> Nil,
+                               target |-> Groups!Install(target, 2, chunkOf(d, Groups!InitShard, 0)).group]] :
+             d \in Groups!departuresOf(groupOf(w), 1, nextConfig(s))}
+
+Freeze(w, s) ==
+  IF w.move = Nil \/ w.move.shard # s \/ w.move.source # Nil THEN {}
+  ELSE {[w EXCEPT !.move.source = [Groups!Reconfigure(groupOf(w), 1, nextConfig(s)).group EXCEPT !.shards = NoTable]]}
+
+Install(w, s) ==
+  LET ready == Groups!Reconfigure(w.move.target, 2, nextConfig(s)).group
+      arrived(target) == [w EXCEPT !.move.target = target,
+                                   !.stores[s] = [kv |-> target.shards[s].kv, ledger |-> target.shards[s].ledger]]
+  IN IF ~ isAway(w, s) THEN {}
+     ELSE {arrived(Groups!Install(ready, 2, chunkOf(d, w.move.sent, 1)).group) :
+             d \in Groups!departuresOf(w.move.source, 1, nextConfig(s))}
+
+DeleteCopy(w, s) ==
+  LET reply == Groups!replyTo(w.move.target, 2, [shard |-> s, num |-> 2, copy |-> 1, done |-> FALSE])
+      source == Groups!Forget(w.move.source, s, 2).group
+  IN IF w.move = Nil \/ w.move.shard # s \/ w.move.source = Nil \/ reply.status # "ARRIVED" THEN {}
+     ELSE {[w EXCEPT !.move = IF source.leaving = {} THEN Nil ELSE [@ EXCEPT !.source = source]]}
 
 \* A step to one of these worlds. The ghost notes each state of the map that the reader's call overlaps.
 Become(worlds) ==
@@ -182,11 +234,16 @@ BackupAction(x) == Spend("restores", Backup(world, x))
 RestoreAction(x) == Free(Restore(world, x))
 StartReadAction(x) == Spend("reads", StartRead(world, x))
 ReadAction(s) == Free(Read(world, s))
+CopyAction(s) == Spend("moves", Copy(world, s))
+FreezeAction(s) == Free(Freeze(world, s))
+InstallAction(s) == Free(Install(world, s))
+DeleteCopyAction(s) == Free(DeleteCopy(world, s))
 
 Next ==
   \/ \E c \in Client : CallAction(c)
   \/ \E p \in DOMAIN world.machines : HearAction(p) \/ FailAction(p)
   \/ \E s \in 1..Shards : LateAction(s) \/ RecoverAction(s) \/ PassAction(s) \/ EndSessionAction(s) \/ ReadAction(s)
+  \/ \E s \in 1..Shards : CopyAction(s) \/ FreezeAction(s) \/ InstallAction(s) \/ DeleteCopyAction(s)
   \/ BackupAction("cluster") \/ RestoreAction("cluster") \/ StartReadAction("cluster")
 
 Spec == Init /\ [][Next]_vars

@@ -37,7 +37,7 @@ const onlySpec: Record<string, ReadonlyArray<string>> = {
   // The code counts what the specification says by sets.
   Configs: ["Shard", "sizeOf", "quota", "kept", "following"],
   // The code says what has changed in parts (src/shards/ShardDiff.ts), and reads share its test for locks (src/shards/Access.ts).
-  Group: ["InitShard", "changed", "isLocked"],
+  Group: ["InitShard", "ledgerOf", "changed", "isLocked"],
   // The code has these in src/shards/Ledger.ts, and tables in place of sets.
   Intents: ["EmptyLedger", "slotOf", "Voted", "writesTo", "intentsOf"]
 }

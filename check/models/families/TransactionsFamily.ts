@@ -5,11 +5,11 @@ import * as Table from "../../../src/kv/Table.ts"
 import { bucketOf, EmptyLedger, transactionId, withIntent, withRecord } from "../../../src/shards/Ledger.ts"
 import type { Intent, Ledger, Store } from "../../../src/shards/Ledger.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
-import { isModelValue, isSet } from "../../tools/tlc/Value.ts"
+import { isFunction, isModelValue, isSet } from "../../tools/tlc/Value.ts"
 import type { Value } from "../../tools/tlc/Value.ts"
 import { properties, sometimes } from "../shards/TransactionProperties.ts"
-import { Actions, actorsOf, InitWorld, setOf } from "../shards/Transactions.ts"
-import type { Bounds, TransactionsWorld } from "../shards/Transactions.ts"
+import { Actions, actorsOf, byName, InitWorld, isAway, setOf, slotOfClient } from "../shards/Transactions.ts"
+import type { Bounds, Move, TransactionsWorld } from "../shards/Transactions.ts"
 import { transactionsWording } from "../scenarios/steps/transactions.ts"
 import { toTla } from "../table/Encode.ts"
 import { stringSet } from "../table/Module.ts"
@@ -20,7 +20,8 @@ import { plain } from "./Decode.ts"
 import { tlcModule } from "./Family.ts"
 import type { Family, Outline } from "./Family.ts"
 
-export const boundsOf = ({ initial, operations, shardOf }: TransactionsSpec): Bounds => ({
+export const boundsOf = ({ follows, initial, operations, shardOf }: TransactionsSpec): Bounds => ({
+  follows,
   initial,
   shardOf,
   operations: operations as Readonly<Record<string, ReadonlyArray<Swap>>>
@@ -34,6 +35,7 @@ const transactionsModule = (spec: TransactionsSpec, outline: Outline): Module =>
     constants: { Nil: "Nil", Key: stringSet(Object.keys(shardOf)) },
     defined: {
       Clients: toTla(Object.keys(operations)),
+      Slot: toTla(byName(Object.keys(operations), (c) => slotOfClient(boundsOf(spec), c))),
       Operation: `[${byClient.join(", ")}]`,
       ShardOf: toTla(shardOf),
       Initial: toTla(initial),
@@ -65,6 +67,12 @@ const idOf = (id: Readonly<Record<"home" | "session" | "seq" | "restores", numbe
 const decoded = (value: Value, field?: string): unknown => {
   if (typeof value !== "object") return value
   if (isModelValue(value)) return null
+  if (field === "shards" || field === "arriving") {
+    const entries = isFunction(value)
+      ? value.$fcn
+      : (value as ReadonlyArray<Value>).map((one, n) => [n + 1, one] as const)
+    return Table.tableOf(entries.map(([s, one]) => [Number(s), decoded(one)] as const))
+  }
   if (Array.isArray(value)) return value.map((one: Value) => decoded(one))
   if (isSet(value)) return setOf(value.$set.map((one) => decoded(one)))
   if (field === "kv") return plain(value)
@@ -92,6 +100,9 @@ const storeLines = ({ kv, ledger }: Store, n: number): ReadonlyArray<string> =>
     `versions ${tableText(ledger.versions)}, barrier ${ledger.barrier}`
   ].map((line) => `shard ${n + 1} ${line}`)
 
+const moveLine = (w: TransactionsWorld, { shard, source }: Move): string =>
+  `shard ${shard} ${source === null ? "is copied ahead" : isAway(w, shard) ? "is frozen" : "has arrived"}`
+
 const lines = (w: TransactionsWorld): ReadonlyArray<string> => [
   ...w.stores.flatMap(storeLines),
   ...Object.entries(w.calls).flatMap(([c, call]) =>
@@ -103,6 +114,7 @@ const lines = (w: TransactionsWorld): ReadonlyArray<string> => [
   ...w.net.map(({ id, shard, type }) => `sent ${type} ${id} to shard ${shard}`),
   ...w.backup?.stores.flatMap(storeLines).map((line) => `backup of ${line}`) ?? [],
   ...w.restored ? ["restored"] : [],
+  ...w.move === null ? [] : [moveLine(w, w.move)],
   ...w.reader === null ? [] : [`reader ${canonical(w.reader)}`]
 ]
 

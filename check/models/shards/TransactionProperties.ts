@@ -4,7 +4,8 @@ import { livesOf } from "../../../src/kv/Map.ts"
 import type { Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { Outcome } from "../../../src/shards/Coordinator.ts"
-import { homeOf } from "../../../src/shards/Ledger.ts"
+import { homeOf, slotOf } from "../../../src/shards/Ledger.ts"
+import type { Ledger } from "../../../src/shards/Ledger.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 import { Absent, byName, Cells, Deliver, wantedBy, writtenCell } from "./Transactions.ts"
 import type { Bounds, Cell, TransactionsWorld as World } from "./Transactions.ts"
@@ -91,6 +92,25 @@ const recoversBy = (phase: string) => (step: LocalStep<World, never>): boolean =
   endsRecovery(step) && step.before.machines["recovery"]!.phase === phase
   && !isDeepStrictEqual(step.before.stores, step.after.stores)
 
+/** A `decide` that never took effect is still under way, and its session has gone on to the next transaction. */
+const isOvertaken = ({ net, results, stores }: World): boolean =>
+  Object.values(results).includes("none") && net.some(({ id, shard, type }) => {
+    const { seq, session } = slotOf(id)
+    return type === "decide" && seq < (Table.get(stores[shard - 1]!.kv.sessions, session)?.first ?? 0)
+  })
+
+/** The shard arrives, and its ledger has this relation to the one that was copied ahead. */
+const arrives =
+  (holds: (now: Ledger, ahead: Ledger) => boolean) => ({ after, label }: LocalStep<World, never>): boolean =>
+    label.startsWith("InstallAction") && holds(after.stores[after.move!.shard - 1]!.ledger, after.move!.sent.ledger!)
+
+/** A `commit` applies an intent in a shard that has arrived at its target. */
+const commitsAfterMove = ({ after, before }: LocalStep<World, never>): boolean => {
+  if (before.move === null || before.move.target.shards.size === 0) return false
+  const [was, is] = [before.stores[before.move.shard - 1]!, after.stores[before.move.shard - 1]!]
+  return was.ledger.intents.size > is.ledger.intents.size && !isDeepStrictEqual(was.kv.data, is.kv.data)
+}
+
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   ofWorld("CommittedAcrossShards", (w) => isTold(w, "committed")),
@@ -112,5 +132,16 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
         kv.time > 0 && Table.entries(ledger.intents).some(([, { held }]) => held.some(([, end]) => end === 0))
       )
   ),
-  ofWorld("ReadBesideWrites", (w) => hasRead(w) && w.reader!.moments.length > 1)
+  ofWorld("ReadBesideWrites", (w) => hasRead(w) && w.reader!.moments.length > 1),
+  ofWorld(
+    "CommittedTwiceInSession",
+    ({ machines, results }) =>
+      Object.values(results).every((result) => result === "yes")
+      && Object.values(machines).some((m) => m !== null && slotOf(m.id).seq > 1)
+  ),
+  ofWorld("DecideIsOvertaken", isOvertaken),
+  ofStep("IntentMigrates", arrives((now) => now.intents.size > 0)),
+  ofStep("RecordMigrates", arrives((now) => now.records.size > 0)),
+  ofStep("IntentEndsDuringCopy", arrives((now, ahead) => now.intents.size < ahead.intents.size)),
+  ofStep("CommittedAfterMove", commitsAfterMove)
 ].map((predicate) => [predicate.name, predicate]))

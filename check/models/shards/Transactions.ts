@@ -1,6 +1,7 @@
 /**
- * The world of spec/Transactions.tla around the served functions: `ServeTransaction`, `Serve`, `Read`, `Restored` and the
- * coordinator. It has no rule of the protocol. An action maps a world to the worlds that may follow.
+ * The world of spec/Transactions.tla around the served functions: `ServeTransaction`, `Serve`, `Read`, `Restored`, the
+ * coordinator and the rules of migration. It has no rule of the protocol.
+ * An action maps a world to the worlds that may follow.
  */
 import { isDeepStrictEqual } from "node:util"
 import { partsOf } from "../../../src/client/CrossShard.ts"
@@ -10,16 +11,27 @@ import { withEnds } from "../../../src/kv/expiringKeys.ts"
 import { Advance, deadline } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { Read } from "../../../src/shards/Access.ts"
-import type { Shard } from "../../../src/shards/Configs.ts"
+import type { Config, Shard } from "../../../src/shards/Configs.ts"
 import { Begin, RecoverIntent, RecoverRecord, Step, Wanted } from "../../../src/shards/Coordinator.ts"
 import type { Coordinator, Event } from "../../../src/shards/Coordinator.ts"
-import { InitGroup, Serve } from "../../../src/shards/Group.ts"
-import type { Group } from "../../../src/shards/Group.ts"
+import {
+  departuresOf,
+  Forget,
+  InitGroup,
+  InitShard,
+  Install,
+  Reconfigure,
+  replyTo,
+  Serve,
+  serves
+} from "../../../src/shards/Group.ts"
+import type { Content, Departure, Group, Piece } from "../../../src/shards/Group.ts"
 import { Restored } from "../../../src/shards/Intents.ts"
 import type { TransactionRequest, Vote } from "../../../src/shards/Intents.ts"
 import { EmptyLedger, homeOf, slotOf, transactionId } from "../../../src/shards/Ledger.ts"
-import type { Store, TransactionId } from "../../../src/shards/Ledger.ts"
+import type { Slot, Store, TransactionId } from "../../../src/shards/Ledger.ts"
 import { ServeTransaction } from "../../../src/shards/Machine.ts"
+import * as ShardDiff from "../../../src/shards/ShardDiff.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 export interface Cell {
@@ -32,6 +44,8 @@ type ByName<A> = Readonly<Record<string, A>>
 /** The constants of the same names in the specification. */
 export interface Bounds {
   readonly operations: ByName<ReadonlyArray<Swap>>
+  /** The clients that continue the session of another client, which they name. */
+  readonly follows?: ByName<string> | undefined
   readonly shardOf: ByName<Shard>
   readonly initial: ByName<Cell>
 }
@@ -48,6 +62,16 @@ export interface Reader {
   readonly moments: ReadonlyArray<ByName<string | null>>
 }
 
+/** The migration of a shard from group 1 to group 2. */
+export interface Move {
+  readonly shard: Shard
+  /** The content that was copied ahead. */
+  readonly sent: Content
+  /** Null until the source freezes the shard. It is kept without the shards that it serves, which are in `stores`. */
+  readonly source: Group | null
+  readonly target: Group
+}
+
 /** The fields are explained in `Init` of the specification. */
 export interface TransactionsWorld {
   readonly stores: ReadonlyArray<Store>
@@ -57,6 +81,7 @@ export interface TransactionsWorld {
   readonly results: ByName<"none" | "yes" | "no">
   readonly backup: Pick<TransactionsWorld, "stores" | "results"> | null
   readonly restored: boolean
+  readonly move: Move | null
   readonly reader: Reader | null
 }
 
@@ -76,9 +101,17 @@ const shardsOf = ({ shardOf }: Bounds): ReadonlyArray<Shard> => setOf(Object.val
 const keysIn = ({ shardOf }: Bounds, s: Shard): ReadonlyArray<string> =>
   Object.keys(shardOf).filter((key) => shardOf[key] === s)
 
-const sessionIn = (id: TransactionId): number => Number(id.split(":")[1])
+/** The slot of the client's requests, the same in every shard. */
+export const slotOfClient = (bounds: Bounds, c: string): Slot => {
+  const earlier = bounds.follows?.[c]
+  if (earlier === undefined) return { session: clientsOf(bounds).indexOf(c) + 1, seq: 1 }
+  const { seq, session } = slotOfClient(bounds, earlier)
+  return { session, seq: seq + 1 }
+}
 
-const clientOf = (bounds: Bounds, id: TransactionId): string => clientsOf(bounds)[sessionIn(id) - 1]!
+/** The client whose transaction has this id, also after a restore has renamed it. */
+export const clientOf = (bounds: Bounds, id: TransactionId): string =>
+  clientsOf(bounds).find((c) => transactionId(homeOf(id), slotOfClient(bounds, c)) === id.replace(/r+$/, ""))!
 
 const InitStore = (bounds: Bounds, s: Shard): Store => {
   const cells = keysIn(bounds, s).map((key) => ({ key, ...bounds.initial[key]! }))
@@ -97,6 +130,7 @@ export const InitWorld = (bounds: Bounds): World => ({
   results: byName(clientsOf(bounds), () => "none"),
   backup: null,
   restored: false,
+  move: null,
   reader: null
 })
 
@@ -124,12 +158,18 @@ export const Cells = (bounds: Bounds, w: World): ByName<Cell> =>
 
 // What can happen to a world.
 
-/** One group that serves all shards. */
-const groupOf = (bounds: Bounds, { stores }: World): Group => ({
-  ...InitGroup(stores.length),
-  config: { num: 1, groups: [1], holder: stores.map(() => 1) },
-  shards: Table.tableOf(stores.map((store, n) => [n + 1, { opened: clientsOf(bounds).length, ...store }] as const))
-})
+/** Whether no group serves the shard: its source has frozen it, and its target does not have it yet. */
+export const isAway = ({ move }: World, s: Shard): boolean =>
+  move?.shard === s && move.source !== null && !serves(move.target, 2, s)
+
+const firstConfig = ({ stores }: World): Config => ({ num: 1, groups: [1, 2], holder: stores.map(() => 1) })
+
+/** One group that serves all shards, except one that is away. */
+const groupOf = (bounds: Bounds, w: World): Group => {
+  const contents = w.stores.map((store, n) => [n + 1, { opened: clientsOf(bounds).length, ...store }] as const)
+  const shards = Table.tableOf(contents.filter(([s]) => !isAway(w, s)))
+  return { ...InitGroup(w.stores.length), config: firstConfig(w), shards }
+}
 
 const withStore = (w: World, s: Shard, { kv, ledger }: { kv: Store["kv"]; ledger?: Store["ledger"] }): World => ({
   ...w,
@@ -154,14 +194,17 @@ export const Deliver = (
   bounds: Bounds,
   w: World,
   sent: Sent
-): { readonly world: World; readonly reply: Vote | "locked" } => {
+): { readonly world: World; readonly reply: Vote | "locked" | "away" } => {
   const { id, shard, type } = sent
   const { group, reply: said } = ServeTransaction(groupOf(bounds, w), 1, shard, 0, requestOf(bounds, w, sent))
+  if (said.status === "WRONG_GROUP") return { world: w, reply: "away" }
   const reply = said.status === "VOTED" ? said.vote : "locked"
   const c = clientOf(bounds, id)
   // The ghost goes by the session alone, not by `voteIn`, which a mutant may have changed.
-  const isFirst = (type === "prepare" || type === "decide")
-    && Table.get(w.stores[shard - 1]!.kv.sessions, sessionIn(id))?.replies.size === 0
+  const { seq, session } = slotOfClient(bounds, c)
+  const replies = Table.get(w.stores[shard - 1]!.kv.sessions, session)?.replies
+  const isFirst = (type === "prepare" || type === "decide") && replies !== undefined
+    && Table.get(replies, seq) === undefined
   const result = isFirst && (reply === "no" || (reply === "yes" && type === "decide")) ? reply : w.results[c]!
   const world = withStore(w, shard, Table.get(group.shards, shard)!)
   return { world: { ...world, results: { ...w.results, [c]: result }, net: setOf([...w.net, sent]) }, reply }
@@ -177,14 +220,20 @@ const Reported = (w: World, p: string, type: Event["type"], shard: Shard): World
 
 type Action<Of> = (bounds: Bounds, w: World, of: Of) => ReadonlyArray<World>
 
+/** A session is free for its next call once the caller has an outcome, although requests may still be under way. */
+const isTurnOf = ({ follows }: Bounds, { calls, machines }: World, c: string): boolean => {
+  const earlier = follows?.[c]
+  return earlier === undefined || (calls[earlier] !== null && machines[earlier]?.outcome !== "pending")
+}
+
 const Call: Action<string> = (bounds, w, c) =>
-  w.calls[c] !== null ? [] : bounds.operations[c]!.flatMap((swap) => {
+  w.calls[c] !== null || !isTurnOf(bounds, w, c) ? [] : bounds.operations[c]!.flatMap((swap) => {
     const participants = [...partsIn(bounds, swap).keys()]
     const home = participants.pop()!
-    const slot = { session: clientsOf(bounds).indexOf(c) + 1, seq: 1 }
+    const slot = slotOfClient(bounds, c)
     const called = { ...w, calls: { ...w.calls, [c]: swap } }
     if (participants.length > 0) return [withMachine(called, c, Begin(transactionId(home, slot), participants))]
-    const request = { type: "command", ...slot, first: 1, operation: swap } as const
+    const request = { type: "command", ...slot, first: slot.seq, operation: swap } as const
     const { group, says: [reply] } = Serve(groupOf(bounds, w), 1, { shard: home, time: 0, request })
     if (reply?.status !== "OK") return []
     const results = { ...w.results, [c]: reply.response === true ? "yes" : "no" } as const
@@ -194,7 +243,7 @@ const Call: Action<string> = (bounds, w, c) =>
 const Hear: Action<string> = (bounds, w, p) =>
   wantedBy(w.machines[p]!).flatMap((sent) => {
     const { reply, world } = Deliver(bounds, w, sent)
-    return reply === "locked" ? [] : [Reported(world, p, reply, sent.shard)]
+    return reply === "locked" || reply === "away" ? [] : [Reported(world, p, reply, sent.shard)]
   })
 
 const Fail: Action<string> = (_, w, p) => {
@@ -221,13 +270,16 @@ const Recover: Action<Shard> = (_, w, s) => {
   ].map((m) => withMachine(w, "recovery", m))
 }
 
-const Pass: Action<Shard> = (_, w, s) => [withStore(w, s, { ...w.stores[s - 1]!, kv: Advance(w.stores[s - 1]!.kv, 1) })]
+const Pass: Action<Shard> = (_, w, s) =>
+  isAway(w, s) ? [] : [withStore(w, s, { ...w.stores[s - 1]!, kv: Advance(w.stores[s - 1]!.kv, 1) })]
 
 const EndSession: Action<Shard> = (_, w, s) => {
   const { kv, ledger } = w.stores[s - 1]!
-  return Table.keys(kv.sessions).map((n) =>
-    withStore(w, s, { ledger, kv: { ...kv, sessions: Table.remove(kv.sessions, n) } })
-  )
+  return isAway(w, s)
+    ? []
+    : Table.keys(kv.sessions).map((n) =>
+      withStore(w, s, { ledger, kv: { ...kv, sessions: Table.remove(kv.sessions, n) } })
+    )
 }
 
 const Backup: Action<string> = (_, w) =>
@@ -238,14 +290,14 @@ const Restore: Action<string> = (bounds, w) => {
   const stores = w.backup.stores
     .map((store) => Restored({ opened: clientsOf(bounds).length, ...store }))
     .map(({ kv, ledger }) => ({ kv, ledger }))
-  return [{ ...w, stores, results: w.backup.results, backup: null, restored: true }]
+  return [{ ...w, stores, results: w.backup.results, backup: null, restored: true, move: null }]
 }
 
 const StartRead: Action<string> = (_, w) =>
   w.reader !== null ? [] : [{ ...w, reader: { got: w.stores.map(() => null), checked: [], moments: [] } }]
 
 const ReadShard: Action<Shard> = (bounds, w, s) => {
-  if (w.reader === null) return []
+  if (w.reader === null || isAway(w, s)) return []
   const [store, keys, { checked, got }] = [w.stores[s - 1]!, keysIn(bounds, s), w.reader]
   const first = got[s - 1]!
   const seen = Read(store, store.kv.time, keys, first === null ? "versioned" : "version")
@@ -258,6 +310,47 @@ const ReadShard: Action<Shard> = (bounds, w, s) => {
   return got.includes(null) || first.version !== version
     ? []
     : [{ ...w, reader: { ...w.reader, checked: setOf([...checked, s]) } }]
+}
+
+// A shard migrates in two chunks. ShardedKV.ts has the network between the groups, and their leaders.
+
+const nextConfig = (w: World, s: Shard): Config => {
+  const config = firstConfig(w)
+  return { ...config, num: 2, holder: config.holder.with(s - 1, 2) }
+}
+
+const chunkOf = ({ content, frozen, num, shard }: Departure, sent: Content, offset: number): Piece => {
+  const { change } = ShardDiff.partsOf(sent, content, Infinity).next().value!
+  return { shard, num, copy: 1, offset, done: frozen, change }
+}
+
+const Copy: Action<Shard> = (bounds, w, s) =>
+  w.move !== null ? [] : departuresOf(groupOf(bounds, w), 1, nextConfig(w, s)).map((departure) => {
+    const empty = Reconfigure(InitGroup(w.stores.length), 2, firstConfig(w)).group
+    const target = Install(empty, 2, chunkOf(departure, InitShard, 0)).group
+    return { ...w, move: { shard: s, sent: departure.content, source: null, target } }
+  })
+
+const Freeze: Action<Shard> = (bounds, w, s) => {
+  if (w.move?.shard !== s || w.move.source !== null) return []
+  const { group } = Reconfigure(groupOf(bounds, w), 1, nextConfig(w, s))
+  return [{ ...w, move: { ...w.move, source: { ...group, shards: Table.empty } } }]
+}
+
+const InstallLast: Action<Shard> = (_, w, s) => {
+  if (!isAway(w, s)) return []
+  const [move, config] = [w.move!, nextConfig(w, s)]
+  return departuresOf(move.source!, 1, config).map((departure) => {
+    const target = Install(Reconfigure(move.target, 2, config).group, 2, chunkOf(departure, move.sent, 1)).group
+    return { ...withStore(w, s, Table.get(target.shards, s)!), move: { ...move, target } }
+  })
+}
+
+const DeleteCopy: Action<Shard> = (_, w, s) => {
+  if (w.move?.shard !== s || w.move.source === null) return []
+  if (replyTo(w.move.target, 2, { shard: s, num: 2, copy: 1, done: false }).status !== "ARRIVED") return []
+  const source = Forget(w.move.source, s, 2).group
+  return [{ ...w, move: source.leaving.length === 0 ? null : { ...w.move, source } }]
 }
 
 /** The ghost notes each state of the map that the reader's call overlaps. */
@@ -297,7 +390,11 @@ export const Actions: ReadonlyArray<NamedAction> = [
   action("BackupAction", "cluster", Backup, "restores"),
   action("RestoreAction", "cluster", Restore),
   action("StartReadAction", "cluster", StartRead, "reads"),
-  action("ReadAction", "shard", ReadShard)
+  action("ReadAction", "shard", ReadShard),
+  action("CopyAction", "shard", Copy, "moves"),
+  action("FreezeAction", "shard", Freeze),
+  action("InstallAction", "shard", InstallLast),
+  action("DeleteCopyAction", "shard", DeleteCopy)
 ]
 
 export const actorsOf = (bounds: Bounds): Readonly<Record<NamedAction["of"], ReadonlyArray<string | Shard>>> => ({

@@ -242,9 +242,11 @@ export const TransactionsSpec = Schema.Struct({
   /** What each client may ask for, and the shard of each key. */
   operations: Schema.Record(Schema.String, Schema.Array(Operation)),
   shardOf: Schema.Record(Schema.String, Count),
+  /** The clients that continue the session of another client, which they name. */
+  follows: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
   /** Each key's value at the start, and whether it is about to expire. */
   initial: Schema.Record(Schema.String, Schema.Struct({ value: Schema.NullOr(Schema.String), expires: Schema.Boolean })),
-  left: Schema.Struct({ calls: Count, undos: Count, failures: Count, passes: Count, endings: Count, restores: Count, reads: Count })
+  left: Schema.Struct({ calls: Count, undos: Count, failures: Count, passes: Count, endings: Count, restores: Count, reads: Count, moves: Count })
 })
 export type TransactionsSpec = typeof TransactionsSpec.Type
 

@@ -8,6 +8,8 @@ const specIntents = edit("spec/Intents.tla")
 const coordinator = edit("src/shards/Coordinator.ts")
 const specCoordinator = edit("spec/Coordinator.tla")
 const access = edit("src/shards/Access.ts")
+const changes = edit("src/shards/ShardDiff.ts")
+const specGroup = edit("spec/Group.tla")
 const specWorld = edit("spec/Transactions.tla")
 
 export const transactionsMutants: ReadonlyArray<Mutant> = [
@@ -150,5 +152,29 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   ELSE IF voteIn(store, slotOf(id)) = "open"`
     ),
     expected: [{ model: "transactions-chain", name: "RecoveryNeverWaits" }]
+  },
+  {
+    id: "TX15",
+    rule: "Txn.Once",
+    title: "a session's next transaction reopens the slot of the previous one, whose late decide then commits",
+    edits: intents("used: kv.time, first: slot.seq, replies", "used: kv.time, replies"),
+    spec: specIntents(" !.first = slot.seq,", ""),
+    expected: [{ model: "transactions-session", name: "Atomic" }]
+  },
+  {
+    id: "TX16",
+    rule: "SKV.Freeze",
+    title: "a shard migrates without its intents",
+    edits: changes("Table.changes(old.intents, now.intents)", "Table.changes(now.intents, now.intents)"),
+    spec: specGroup("intents |-> new.intents \\ old.intents", "intents |-> {}"),
+    expected: [{ model: "transactions-move", name: "Atomic" }]
+  },
+  {
+    id: "TX17",
+    rule: "SKV.Freeze",
+    title: "a shard migrates without its transaction records",
+    edits: changes("Table.changes(old.records, now.records)", "Table.changes(now.records, now.records)"),
+    spec: specGroup("records |-> new.records \\ old.records", "records |-> {}"),
+    expected: [{ model: "transactions-move", name: "Atomic" }]
   }
 ]

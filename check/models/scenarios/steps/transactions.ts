@@ -2,7 +2,7 @@
 import { Step } from "../../../../src/shards/Coordinator.ts"
 import type { Event } from "../../../../src/shards/Coordinator.ts"
 import { canonical } from "../../../tools/explorer/Intern.ts"
-import { Deliver, wantedBy } from "../../shards/Transactions.ts"
+import { clientOf, Deliver, wantedBy } from "../../shards/Transactions.ts"
 import type { Bounds, Sent, TransactionsWorld } from "../../shards/Transactions.ts"
 import type { Transition, Wording } from "./Wording.ts"
 
@@ -20,7 +20,9 @@ const isSame = (a: unknown, b: unknown): boolean => canonical(a) === canonical(b
 const exchangeIn = (bounds: Bounds, { action, after, before, of }: Taken): Exchange | undefined => {
   const delivered = (sent: Sent): ReadonlyArray<Exchange> => {
     const { reply, world } = Deliver(bounds, before, sent)
-    return isSame([world.stores, world.net], [after.stores, after.net]) ? [{ sent, event: reply }] : []
+    return reply !== "away" && isSame([world.stores, world.net], [after.stores, after.net])
+      ? [{ sent, event: reply }]
+      : []
   }
   if (action === "Late") {
     const all = [...before.net, ...Object.values(before.machines).flatMap(wantedBy)]
@@ -38,10 +40,6 @@ const exchangeIn = (bounds: Bounds, { action, after, before, of }: Taken): Excha
     return after.machines[of] === null ? next.phase === "done" : isSame(next, after.machines[of])
   })
 }
-
-/** The client whose transaction has this id. */
-export const clientOfTransaction = ({ calls }: TransactionsWorld, id: string): string =>
-  Object.keys(calls).sort()[Number(id.split(":")[1]) - 1] ?? id
 
 const writesOf = ({ after, of }: Taken): string =>
   after.calls[of]!.to.map(([key, value]) => `${key}=${value}`).join(" ")
@@ -71,7 +69,11 @@ const others: Readonly<Record<string, (of: string) => string>> = {
   Backup: () => "The operator takes a backup",
   Restore: () => "The operator restores the backup",
   StartRead: () => "A client begins to read all shards",
-  Read: (of) => `The reader reads shard ${of}`
+  Read: (of) => `The reader reads shard ${of}`,
+  Copy: (of) => `Shard ${of} is copied ahead to another group`,
+  Freeze: (of) => `The source freezes shard ${of}`,
+  Install: (of) => `The target installs the last chunk of shard ${of}, and serves it`,
+  DeleteCopy: (of) => `The source deletes its copy of shard ${of}`
 }
 
 export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> => ({
@@ -80,12 +82,12 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     const { action, after, of } = taken
     if (action === "Call") return `call ${of} ${writesOf(taken)}`
     if (action === "Recover") {
-      return `recover ${clientOfTransaction(after, after.machines["recovery"]!.id)} at shard ${of}`
+      return `recover ${clientOf(bounds, after.machines["recovery"]!.id)} at shard ${of}`
     }
     const exchange = exchangeIn(bounds, taken)
     if (exchange === undefined) return undefined
     const { id, shard, type } = exchange.sent
-    const request = `${type} ${action === "Late" ? clientOfTransaction(after, id) : of} at shard ${shard}`
+    const request = `${type} ${action === "Late" ? clientOf(bounds, id) : of} at shard ${shard}`
     return action === "Hear" ? request : `${action === "Late" ? "late" : exchange.event} ${request}`
   },
   repetition: (taken) => {
@@ -107,6 +109,6 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     const result = results[`${type} ${event}`] ?? `replies "${event}"`
     return action === "Hear"
       ? `${of === "recovery" ? "The recovery" : of} sends ${type} to shard ${shard}, which ${result}`
-      : `A ${type} for ${clientOfTransaction(after, id)} reaches shard ${shard}, which ${result}; the reply is lost`
+      : `A ${type} for ${clientOf(bounds, id)} reaches shard ${shard}, which ${result}; the reply is lost`
   }
 })

@@ -29,6 +29,7 @@ const centre = (n: number, count: number): number => (n + .5) * 100 / count
 export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
   const { engine } = useSession()
   const { clientOfTransaction, tableEntries, wantedBy } = engine
+  const bounds = engine.transactionBounds(spec)
   const world = moment.world.actors[0] as TransactionsWorld
   const before = (moment.step?.before ?? world) as TransactionsWorld
   const names = Object.keys(world.machines).sort()
@@ -37,7 +38,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
   const coordinator = (name: string): JSX.Element => {
     const [machine, call] = [world.machines[name]!, world.calls[name]]
     const task = name === "recovery"
-      ? machine === null ? "idle" : `finishes the transaction of ${clientOfTransaction(world, machine.id)}`
+      ? machine === null ? "idle" : `finishes the transaction of ${clientOfTransaction(bounds, machine.id)}`
       : call
       ? `${call.from.length > 0 ? `if ${pairs(call.from)}: ` : ""}${pairs(call.to)}`
       : "no transaction yet"
@@ -66,7 +67,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
     const values = new Map(tableEntries(store.kv.data))
     const key = (name: string): JSX.Element => {
       const [id, intent] = tableEntries(intents).find(([, { held }]) => held.some(([locked]) => locked === name)) ?? []
-      const [owner, write] = [id && clientOfTransaction(world, id), intent?.to.find(([written]) => written === name)]
+      const [owner, write] = [id && clientOfTransaction(bounds, id), intent?.to.find(([written]) => written === name)]
       return (
         <div class="txn-key">
           <code>{name} = {values.get(name) ?? "null"}</code>
@@ -81,7 +82,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
       <div class={isChanged ? "txn-box changed" : "txn-box"} data-shard={n + 1}>
         <h3>
           Shard {n + 1}
-          {tableEntries(records).map(([id]) => clientOfTransaction(world, id))
+          {tableEntries(records).map(([id]) => clientOfTransaction(bounds, id))
             .map((owner) => <span class="txn-tag" style={colour(owner)}>✓ commit record of {owner}</span>)}
         </h3>
         {Object.keys(spec.shardOf).filter((name) => spec.shardOf[name] === n + 1).map(key)}
@@ -101,7 +102,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
       )
     })
   )
-  const committed = Object.entries(engine.Cells(engine.transactionBounds(spec), world))
+  const committed = Object.entries(engine.Cells(bounds, world))
     .map(([key, { value }]) => [key, value] as const)
   return (
     <div class="txn-picture">

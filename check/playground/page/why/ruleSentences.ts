@@ -204,7 +204,8 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     arrivingIn: "A new leader of the sending group starts the copy again, and the receiver drops the earlier chunks.",
     Install: "A group applies the chunks of a shard in order, and each only once. It serves the shard as soon as the "
       + "last chunk is applied.",
-    replyTo: "A group reports an arrival only for a complete shard. Otherwise it names the next chunk, or asks to wait.",
+    replyTo:
+      "A group reports an arrival only for a complete shard. Otherwise it names the next chunk, or asks to wait.",
     Forget: "A group deletes its frozen copy of a shard once the new owner has confirmed the shard's arrival."
   },
   Intents: {
