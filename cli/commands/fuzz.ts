@@ -91,9 +91,7 @@ const save = Flag.String("save").pipe(
 
 /** How a run that isn't well ends, and what is said of it first. */
 const endingOf = (failure: Violation): readonly [ending: Ending, line: string] =>
-  isUndecided(failure)
-    ? [undecided, `undecided: ${failure.detail}`]
-    : [violated, `violates ${failure.property}: ${failure.detail}`]
+  isUndecided(failure) ? [undecided, `undecided: ${failure.detail}`] : [violated, `violates ${failure.property}: ${failure.detail}`]
 
 const replayFile = Effect.fnUntraced(function*(file: string, asJson: boolean) {
   const text = yield* readFile(file)
@@ -138,57 +136,38 @@ interface Found {
   readonly summary: string
   readonly richness: Readonly<Record<string, number>>
   readonly per1000: { readonly what: string; readonly of: number }
-  readonly failure:
-    | Violation & {
-      readonly isReproducible: boolean
-      /** The command that shows it again; absent when no run can. */
-      readonly again?: string
-      readonly account: ReadonlyArray<string>
-    }
-    | undefined
+  readonly failure: Violation & {
+    readonly isReproducible: boolean
+    /** The command that shows it again; absent when no run can. */
+    readonly again?: string
+    readonly account: ReadonlyArray<string>
+  } | undefined
   readonly saved: ReadonlyArray<Effect.Effect<void, Ending>>
 }
 
-const core = (
-  { events, folder, path, runs, seed, servers }: Asked & { readonly events: number },
-  signal: AbortSignal
-) =>
+const core = ({ events, folder, path, runs, seed, servers }: Asked & { readonly events: number }, signal: AbortSignal) =>
   Effect.promise(async (): Promise<Found> => {
     const saved: Array<Effect.Effect<void, Ending>> = []
     const onRun = ({ history, ids, number, sent, settings, taken }: FinishedRun) =>
-      void saved.push(
-        traceFile(folder!, number, headerOf(ids, settings, seed, tools), linesOf(sent, taken)),
-        historyFile(folder!, number, history)
-      )
+      void saved.push(traceFile(folder!, number, headerOf(ids, settings, seed, tools), linesOf(sent, taken)), historyFile(folder!, number, history))
     const found = await runFuzz({
-      servers,
-      runs,
-      events,
-      seed,
-      path,
-      signal,
+      servers, runs, events, seed, path, signal,
       ...(folder === undefined ? {} : { onRun }),
-      onProgress: (p) =>
-        progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.events)} events`)
+      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.events)} events`)
     })
     const { failure } = found
     return {
       whole: found,
-      summary: `${amount(found.runs, "run")}, ${amount(found.events, "event")}, ${
-        grouped(found.eventsPerSecond)
-      } events/s`,
+      summary: `${amount(found.runs, "run")}, ${amount(found.events, "event")}, ${grouped(found.eventsPerSecond)} events/s`,
       richness: found.richness,
       per1000: { what: "events", of: found.events },
       saved,
       failure: failure && {
         ...failure,
         ...(failure.path === undefined ? {} : {
-          again:
-            `lockstep fuzz --servers ${servers} --runs ${runs} --events ${events} --seed ${failure.seed} --path ${failure.path}`
+          again: `lockstep fuzz --servers ${servers} --runs ${runs} --events ${events} --seed ${failure.seed} --path ${failure.path}`
         }),
-        account: failure.scenario === ""
-          ? []
-          : ["Scenario (save it, then: lockstep fuzz --replay FILE):", "", failure.scenario]
+        account: failure.scenario === "" ? [] : ["Scenario (save it, then: lockstep fuzz --replay FILE):", "", failure.scenario]
       }
     }
   })
@@ -204,14 +183,9 @@ const simulated = <Run>(
   Effect.promise(async (): Promise<Found> => {
     const saved: Array<Effect.Effect<void, Ending>> = []
     const found = await fuzz({
-      servers,
-      runs,
-      seed,
-      path,
-      signal,
+      servers, runs, seed, path, signal,
       ...(folder === undefined ? {} : { onRun: (run, number) => void saved.push(...filesOf(run, number, folder)) }),
-      onProgress: (p) =>
-        progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.steps)} steps`)
+      onProgress: (p) => progress(`${grouped(p.runs)} of ${grouped(endOfRound(p.runs, runs))} runs, ${grouped(p.steps)} steps`)
     })
     const { failure } = found
     return {
@@ -272,9 +246,7 @@ const system = (asked: Asked, signal: AbortSignal) => {
   )
 }
 
-const accountOf = (
-  { account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>
-): ReadonlyArray<string> => [
+const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>): ReadonlyArray<string> => [
   endingOf(failure)[1],
   ...(isReproducible || isUndecided(failure) ? [] : [
     "This run is not reproducible: a second run found no violation. The run depends on more than its seed,",
@@ -288,12 +260,9 @@ const accountOf = (
 const happenedTable = ({ per1000: { of, what }, richness }: Found): string => {
   const rows = Object.entries(richness).map(([name, n]) => [name, grouped(n), (1000 * n / Math.max(1, of)).toFixed(2)])
   const half = Math.ceil(rows.length / 2)
-  const [left, right] = [rows.slice(0, half), rows.slice(half)].map((part) =>
-    table(["what happened", "times", "per 1,000"], part).split("\n")
-  ) as [Array<string>, Array<string>]
+  const [left, right] = [rows.slice(0, half), rows.slice(half)].map((part) => table(["what happened", "times", "per 1,000"], part).split("\n")) as [Array<string>, Array<string>]
   const width = Math.max(...left.map((line) => line.length))
-  return [...left.map((line, n) => `${line.padEnd(width)}  ${right[n] ?? ""}`.trimEnd()), "", `(per 1,000 ${what})`]
-    .join("\n")
+  return [...left.map((line, n) => `${line.padEnd(width)}  ${right[n] ?? ""}`.trimEnd()), "", `(per 1,000 ${what})`].join("\n")
 }
 
 export const fuzz = Command.make(
