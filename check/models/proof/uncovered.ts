@@ -16,7 +16,7 @@ export interface Uncovered {
   readonly others: ReadonlyArray<string>
 }
 
-const inKv = (id: string): string => `src/kv/${id.replace(".", ".ts:")}`
+const inSrc = (id: string): string => `src/${id.replace(".", ".ts:")}`
 const isStore = (id: string): boolean => /^src\/(kv|shards)\//.test(id)
 
 const closure = (start: ReadonlyArray<string>, next: (id: string) => ReadonlyArray<string>): ReadonlySet<string> => {
@@ -34,11 +34,11 @@ export const uncoveredIn = (sources: Sources): Uncovered => {
   const callees = (id: string): ReadonlyArray<string> => definitions.get(id)!.mentions
   const callers = (id: string): ReadonlyArray<string> => ids.filter((other) => callees(other).includes(id))
 
-  const assumed = new Set([...trusted.keys()].map(inKv))
-  const read = closure(entryPoints.map(inKv), (id) => assumed.has(id) ? [] : callees(id))
+  const assumed = new Set([...trusted.keys()].map(inSrc))
+  const read = closure(entryPoints.map(inSrc), (id) => assumed.has(id) ? [] : callees(id))
   const applying = ids.filter((id) => !id.startsWith("src/client/") && definitions.get(id)!.nodes.some(isApply))
   // The way ends at the proved functions that change the table of sessions.
-  const writers = ["Table.set", "Table.removeBelow"].map(inKv)
+  const writers = ["kv/Table.set", "kv/Table.removeBelow"].map(inSrc)
   const rules = writers.flatMap(callers).filter((id) => read.has(id) && !assumed.has(id))
   const way = closure([...rules, ...applying], (id) => applying.includes(id) ? [] : callers(id))
   const isAround = (id: string): boolean => way.has(id) || /:\w+\./.test(id)

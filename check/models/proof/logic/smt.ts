@@ -16,8 +16,9 @@ export interface Script {
   readonly words: readonly string[]
 }
 
-/** An Id is a server, a Group a set of servers, a Word a string, and a Value the value of an entry. */
+/** An Id is a server, a Group a set of servers, a Word a string, a Value the value of an entry, and Opaque any data. */
 const prelude = `(declare-sort Id 0)(declare-sort Group 0)(declare-sort Log 0)(define-sort Word () Int)
+(declare-sort Opaque 0)
 (declare-datatypes ((Value 0)) (((text (characters Word))
   (configuration (joint Bool) (first Group) (second Group) (learners Group)))))
 (declare-datatypes ((Entry 0)) (((entry (e.term Int) (e.type Word) (e.value Value)))))`

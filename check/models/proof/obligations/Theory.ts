@@ -16,6 +16,8 @@ export interface Request {
   readonly source: Source
   /** Whether to translate the claim with this topic. */
   readonly wanted: (topic: string) => boolean
+  /** Collects the definitions of src/shards that the translation reads. */
+  readonly read?: Set<string>
 }
 
 /** The values of the free names of a formula. A function is called on first use. */
@@ -52,16 +54,19 @@ export class Theory {
   readonly modules: Modules
   readonly evaluator: Evaluator
   readonly hints: Hints
+  /** The state that facts refer to. */
+  readonly state: Value
 
   /**
    * Loads spec/proof/`root`.tla and the modules that it extends. Each of those in spec/proof has a file of hints.
    * `given` supplies further constants, and replaces definitions.
    */
-  constructor(request: Request, root: string, given: Scope = {}) {
+  constructor(request: Request, root: string, given: Scope = {}, state: Value = A) {
     const texts = textsOf(request.sources, root, [...proofModules, root])
     const hintFiles = Object.keys(texts).filter((path) => path.startsWith("spec/proof/"))
       .map((path) => path.replace(/\.tla$/, ".hints"))
     this.request = request
+    this.state = state
     this.hints = new Hints(Object.fromEntries(hintFiles.map((path) => [path, request.sources.read(path)])))
     this.modules = new Modules(texts)
     this.evaluator = new Evaluator(this.modules, {}, (name) => labelsPart(name, this.modules.placeOf(name)?.file ?? ""))

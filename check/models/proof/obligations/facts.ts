@@ -8,7 +8,7 @@ import type { Binder, Node, NodeOf } from "../tla/index.ts"
 import type { Hint } from "./Hints.ts"
 import { definitionIn, isName } from "./modules.ts"
 import type { Facts, Obligation } from "./Obligation.ts"
-import { A, scopeOf } from "./Theory.ts"
+import { scopeOf } from "./Theory.ts"
 import type { Theory, Values } from "./Theory.ts"
 import { constant } from "./unknowns.ts"
 
@@ -26,10 +26,10 @@ const termsOf = (theory: Theory, hint: Hint, scope: Scope): Term[] =>
   following(hint, (items) => items.map((item) => asTerm(theory.evaluator.value(item, scope))))
 
 /** A fact is a definition with at most one parameter, the state. Its outer `\A`, if any, gives its variables. */
-const shapeOf = ({ modules }: Theory, name: string): Pick<NodeOf<"\\A">, "bound" | "body"> & { scope: Scope } => {
-  const { body, params } = definitionIn(modules, name)
+const shapeOf = (theory: Theory, name: string): Pick<NodeOf<"\\A">, "bound" | "body"> & { scope: Scope } => {
+  const { body, params } = definitionIn(theory.modules, name)
   if (params.length > 1) refuse(`${name} must have at most one parameter, the state`, body)
-  const scope = scopeOf(Object.fromEntries(params.map((param) => [param, A])))
+  const scope = scopeOf(Object.fromEntries(params.map((param) => [param, theory.state])))
   return body.t === "\\A" ? { bound: body.bound, body: body.body, scope } : { bound: [], body, scope }
 }
 

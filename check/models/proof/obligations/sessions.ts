@@ -1,76 +1,22 @@
 /** The obligations of spec/proof/Once.tla: sessions apply each command at most once. They use no fact about Raft. */
-import { Contents, sessionRulesOf } from "../code/kv/index.ts"
-import { ite, number, some, symbol, word } from "../logic/index.ts"
-import type { Term } from "../logic/index.ts"
-import { asFunction, asNumber, asRecord, asTerm, field, isRecord, record, setWhere } from "../symbolic/index.ts"
-import type { Fun, Operator, Rec, Value } from "../symbolic/index.ts"
+import { sessionRulesOf } from "../code/kv/index.ts"
+import { number, symbol, word } from "../logic/index.ts"
+import { field, record } from "../symbolic/index.ts"
+import type { Operator, Rec, Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
+import { anyStore, executeAt, Nullable, symbols } from "./stores.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { anyFunction, constant, everything } from "./unknowns.ts"
-
-/** Responses and the map's values may be Nil, and so they have its sort. */
-const Nullable = "Id"
-
-const symbols = (prefix: string, sorts: Record<string, string>, args: readonly Term[] = []): Rec["fields"] =>
-  Object.fromEntries(Object.entries(sorts).map(([name, sort]) => [name, () => symbol(`${prefix}.${name}`, args, sort)]))
-
-/** Any table. It is a different one for different `args`. */
-const anyTable = (name: string, args: readonly Term[], keys: string, at: string | ((key: Term) => Value)): Fun => ({
-  kind: "function",
-  domain: [setWhere(keys, (key) => symbol(`${name}.has`, [...args, key], "Bool"), { infinite: true })],
-  at: (key) => typeof at === "string" ? symbol(name, [...args, key!], at) : at(key!),
-  unknown: true
-})
-
-/** Any map with its keys' expiry times, as the specification has them. */
-const anyMap = (name: string, args: readonly Term[]): Rec["fields"] => ({
-  data: () => ({ ...anyTable(`${name}.data`, args, "Word", Nullable), domain: [everything("Word")] }),
-  ends: () => anyTable(`${name}.ends`, args, "Word", "Int")
-})
-
-/** A formula that determines the table. */
-const keyOf = (table: Value, name: string): Term => {
-  const { at, domain } = asFunction(table)
-  return domain[0]!.all((key) => symbol(name, [asTerm(key), asTerm(at(asTerm(key)))], "Bool"))
-}
-
-/** The proof assumes only that `executeAt` is a function of its arguments. */
-const executeAt: Operator = (time, ends, data, operation) => {
-  const fields = isRecord(operation()) ? asRecord(operation()).fields : { whole: operation }
-  const parts = Object.entries(fields).flatMap(([name, part]) => [word(name), asTerm(part())])
-  const call = some("call", "Word", [asNumber(time()), keyOf(ends(), "inEnds"), keyOf(data(), "inData"), ...parts])
-  return record({ ...anyMap("executed", [call]), ...symbols("executed", { response: Nullable }, [call]) })
-}
 
 /** Nothing is known of `executeAt`, so it serves as any machine. */
 const AnyMachine: Operator = (kv, operation) =>
   executeAt(...["time", "ends", "data"].map((name) => () => field(kv(), name)), operation)
 
-const anySession = (id: Term): Value =>
-  record({
-    ...symbols("session", { timeout: "Int", used: "Int", first: "Int" }, [id]),
-    replies: () => anyTable("session.replies", [id], "Int", Nullable)
-  })
-
-const hasEpoch = symbol("kv.hasEpoch", [], "Bool")
-
-/** The code's tables are opaque, and its state may have an epoch. */
-const anyInCode: Rec["fields"] = {
-  ...symbols("contents", { data: Contents, ends: Contents }),
-  hasEpoch: () => hasEpoch,
-  offset: () => ite(hasEpoch, symbol("kv.offset", [], "Int"), number(0))
-}
-
 const anyState = (source: Source): Value =>
   record({
-    kv: () =>
-      record({
-        ...symbols("kv", { time: "Int" }),
-        ...source === "spec" ? anyMap("kv", []) : anyInCode,
-        sessions: () => anyTable("kv.sessions", [], "Int", anySession)
-      }),
+    kv: () => anyStore(source, "kv"),
     ...symbols("S", { index: "Int" }),
     answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
   })

@@ -1,104 +1,36 @@
 /**
- * Reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
- * spec/Sessions.tla. Reads `init` and `apply` of the served `mapMachine` too.
+ * The reader of src/kv and src/shards; docs/internals/changing-a-rule.md has the subset that it accepts.
  *
- * These definitions may use functions, `const`, object patterns,
- * default values, `if`, `else`, `return`, object literals and spread, `?:`, `&&`, `||`, `!`, `??`, `?.`, comparisons,
- * `+`, `-`, `*` with a constant, `Math.max`, and the functions of `Table.ts` that the sessions use today. The reader
- * evaluates only the constants that they use, and assumes that the other initializers change no value in place.
- * `applyOn` gets an arbitrary machine and an operation without fields, so the shared rule cannot depend on the store's
- * operations.
+ * This file reads `InitKV`, `Advance`, `applyOn` and `apply` from src/kv/Sessions.ts, as operators in the place of those
+ * of spec/Sessions.tla. It reads `init` and `apply` of the served `mapMachine` too. `applyOn` gets an arbitrary machine
+ * and an operation without fields, so the shared rule cannot depend on the store's operations.
  */
-import { basename } from "node:path"
 import { and, eq, symbol } from "../../logic/index.ts"
 import { field, record } from "../../symbolic/index.ts"
 import type { Operator, Scope, Value } from "../../symbolic/index.ts"
 import { refuse, withPlace } from "../../tla/index.ts"
 import { argumentsOf } from "../parameters.ts"
 import type { Sources } from "../Program.ts"
-import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
-import type { AnyNode } from "../syntax.ts"
 import { anySize, Contents, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
-import { Interpreter } from "./Interpreter.ts"
-import { onAllPaths } from "./paths.ts"
+import { Definitions, pathOf } from "./Definitions.ts"
+import { onPathsOfRule } from "./paths.ts"
 import type { Decide } from "./paths.ts"
 import { appliedFrom, fromCode, toCode } from "./states.ts"
 import { checkTable, entryWith, storeMachine, trusted } from "./trusted.ts"
 
-export { Contents } from "./data.ts"
-export { trusted } from "./trusted.ts"
+export { Contents, falseResponse, objectOf, trueResponse } from "./data.ts"
+export { anyFunction, asOpaque, Opaque } from "./opaque.ts"
+export { shardRulesOf } from "./shards.ts"
+export { applied, joined, opaqueLedgers, opaqueStores, trusted, trustedInShards } from "./trusted.ts"
 
 /** The obligations read these definitions, and all that they call. */
 export const entryPoints: ReadonlyArray<string> = [
-  "Sessions.apply",
-  "Sessions.applyOn",
-  "Machine.mapMachine.init",
-  "Machine.mapMachine.apply"
+  "kv/Sessions.apply",
+  "kv/Sessions.applyOn",
+  "kv/Machine.mapMachine.init",
+  "kv/Machine.mapMachine.apply"
 ]
-
-const pathOf = (module: string): string => `src/kv/${module}.ts`
-
-/** The member `name` of an object literal. */
-const memberOf = (object: AnyNode, name: string): AnyNode => {
-  if (object.type !== "ObjectExpression") refuseAt(object, `an object literal with the field ${name} is expected`)
-  const members = object.properties.map((part) =>
-    part.type === "Property" && part.kind === "init" && !part.computed && nameOf(part.key) !== undefined
-      ? part
-      : refuseAt(part, "an object may have only plain fields")
-  )
-  return members.findLast(({ key }) => nameOf(key) === name)?.value ?? refuseAt(object, `the field ${name} is missing`)
-}
-
-/** A module's constants by name, and the `Module.name` or `Module` behind each name that it imports from src/kv. */
-const namesOf = (path: string, sources: Sources): Map<string, AnyNode | string> => {
-  const names = new Map<string, AnyNode | string>()
-  for (const statement of parse(path, sources.read(path))) {
-    const node = statement.type === "ExportNamedDeclaration" ? statement.declaration ?? statement : statement
-    if (node.type === "ImportDeclaration") {
-      const from = /^\.\/(\w+)\.ts$/.exec(String(node.source.value))?.[1]
-      if (from === undefined && node.source.value !== "../raft/Machine.ts") {
-        refuseAt(node, "the module may import values only from src/kv and src/raft/Machine.ts")
-      }
-      for (const part of node.specifiers) {
-        if (part.type === "ImportDefaultSpecifier") refuseAt(part, "a default import is not supported")
-        if (from === undefined) names.set(part.local.name, node)
-        else names.set(part.local.name, part.type === "ImportSpecifier" ? `${from}.${nameOf(part.imported)}` : from)
-      }
-    } else if (node.type === "VariableDeclaration" && node.kind === "const") {
-      for (const { id, init } of node.declarations) {
-        names.set(nameOf(id) ?? refuseAt(id, "a top-level constant must have a plain name"), init!)
-      }
-    } else if (node.type === "FunctionDeclaration") names.set(node.id!.name, node)
-    else refuseAt(node, "the module may contain only imports, types, constants and functions")
-  }
-  return names
-}
-
-/** The value of each `Module.name` of src/kv. */
-const definitionsOf = (sources: Sources): (id: string) => Datum => {
-  const modules = new Map<string, ReadonlyMap<string, AnyNode | string>>()
-  const namesIn = (path: string) => modules.get(path) ?? modules.set(path, namesOf(path, sources)).get(path)!
-  const constantOf = (path: string, name: string): Datum => {
-    const [first, member] = name.split(".") as [string, string?]
-    const meaning = namesIn(path).get(first)
-    if (meaning === undefined && ["undefined", "Math.max"].includes(name)) return trusted.get(name)
-    if (typeof meaning === "string") return definition(member === undefined ? meaning : `${meaning}.${member}`)
-    if (meaning === undefined) refuse(`${name} is not supported`)
-    return trusted.get(`${basename(path, ".ts")}.${name}`)
-      ?? interpreter.evaluate(member === undefined ? meaning : memberOf(meaning, member), new Map())
-  }
-  const definition = (id: string): Datum => {
-    if (trusted.has(id)) return trusted.get(id)
-    const [, module, name] = /^(\w+)\.(\w+(?:\.\w+)?)$/.exec(id) ?? refuse(`${id} is not supported`)
-    return constantOf(pathOf(module!), name!)
-  }
-  const interpreter: Interpreter = new Interpreter(
-    (name, node) => constantOf(placeOf(node).file, name),
-    () => refuse("a constant may not branch")
-  )
-  return definition
-}
 
 /** Any function of a state's time, data and expiry times, and of an operation. */
 const anyMachine: Operator = (kv, operation) => {
@@ -121,31 +53,32 @@ const machineInCode = (machine: Operator): Callable => ([state, operation], deci
 
 export const sessionRulesOf = (sources: Sources): Scope => {
   checkTable(sources)
-  const definition = definitionsOf(sources)
+  const definitions = new Definitions(sources, trusted)
+  const definition = (id: string): Datum => definitions.value(`kv/${id}`)
   const inCode = (run: (decide: Decide) => Value, module = "Sessions"): Value => {
     try {
-      return onAllPaths(run)
+      return onPathsOfRule(run)
     } catch (error) {
-      throw withPlace(error, { file: pathOf(module), line: 1 })
+      throw withPlace(error, { file: pathOf(`kv/${module}`), line: 1 })
     }
   }
   /** The arguments of a function of the code, from those of the operator. */
-  type Arguments = (args: readonly Operator[], decide: Decide) => ReadonlyArray<() => Datum>
-  const onState: Arguments = ([kv, ...args], decide) => [() => toCode(kv!(), decide), ...args]
-  const onMachine: Arguments = ([machine, ...args], decide) => [() => machineInCode(machine!), ...onState(args, decide)]
+  type Arguments = (args: readonly Operator[]) => ReadonlyArray<() => Datum>
+  const onState: Arguments = ([kv, ...args]) => [() => toCode(kv!()), ...args]
+  const onMachine: Arguments = ([machine, ...args]) => [() => machineInCode(machine!), ...onState(args)]
   const rule = (name: string, passed: Arguments, convert: (result: Value) => Value): Operator => (...args) =>
     inCode((decide) => {
       const callee = definition(`Sessions.${name}`)
-      const value = namesOf(pathOf("Sessions"), sources).get(name)
-      if (typeof callee !== "function" || typeof value !== "object") refuse(`${name} must be a function`)
-      const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, passed(args, decide))
+      const value = definitions.syntax(`kv/Sessions.${name}`)
+      if (typeof callee !== "function") refuse(`${name} must be a function`)
+      const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, passed(args))
       return convert(toValue(callee(given.map((argument) => argument()), decide)))
     })
   const served = (kv: Operator, index: Operator, entry: Value): Value =>
     inCode((decide) => {
       const callee = definition("Machine.mapMachine.apply")
       if (typeof callee !== "function") refuse("mapMachine.apply must be a function")
-      const state = record({ ...toCode(kv(), decide).fields, bytes: () => anySize })
+      const state = record({ ...toCode(kv()).fields, bytes: () => anySize })
       return appliedFrom(toValue(callee([state, index(), entry], decide)), "state")
     }, "Machine")
   return {

@@ -1,27 +1,18 @@
-/** The functions that the proved code of src/kv calls and that the reader takes on trust, by module and name. */
-import { and, eq, le, plus, symbol, word } from "../../logic/index.ts"
+/** All definitions of src/kv and src/shards that the reader replaces and does not read, by module and name. */
+import { and, eq, ite, number, symbol, word } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
-import {
-  asFunction,
-  asNumber,
-  asRecord,
-  asTerm,
-  extreme,
-  field,
-  filter,
-  isRecord,
-  isTerm,
-  merge,
-  setOf,
-  union
-} from "../../symbolic/index.ts"
-import type { Fun, Value } from "../../symbolic/index.ts"
+import { asFunction, asRecord, asTerm, extreme, field, filter, merge, nil, range, setOf } from "../../symbolic/index.ts"
+import type { Rec, Value } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
 import { digestOf } from "../digest.ts"
 import type { Sources } from "../Program.ts"
-import { parse } from "../syntax.ts"
-import { anySize, Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
+import { parse, placeOf } from "../syntax.ts"
+import { anySize, Contents, contentsOf, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
+import type { Definitions } from "./Definitions.ts"
+import { listByKeys } from "./lists.ts"
+import { anyFunction, asOpaque, opaque } from "./opaque.ts"
+import { tableFunctions } from "./tables.ts"
 
 const tableDigest = "6e396e9b9fa8"
 
@@ -37,33 +28,9 @@ export const checkTable = (sources: Sources): void => {
   )
 }
 
-const tableOf = (datum: Datum): Fun => asFunction(toValue(datum))
-
-/** `removeBelow` goes by measures. That of a session is its deadline, and that of a response is its number. */
-const measureOf = (key: Term, value: Value): Term =>
-  isRecord(value) ? plus(asNumber(field(value, "used")), asNumber(field(value, "timeout"))) : key
-
-const get: Callable = ([table, key], decide) =>
-  decide(tableOf(table).domain[0]!.has(toTerm(key, "Int"))) ? tableOf(table).at(toTerm(key)) : undefined
-
-const set: Callable = ([table, key, value, measure]) => {
-  const [old, k, row] = [tableOf(table), toTerm(key, "Int"), toValue(value)]
-  if (measure !== measureOf(k, row)) refuse("a session must be measured by its deadline, and a response by its number")
-  return { kind: "function", domain: [union(old.domain[0]!, setOf([k]))], at: (n) => merge(eq(n!, k), row, old.at(n!)) }
-}
-
-const removeBelow: Callable = ([table, bound]) => {
-  const least = toTerm(bound, "Int")
-  if (isTerm(toValue(table))) return symbol("Table.removeBelow", [contentsOf(table), least], Contents)
-  const { at, domain } = tableOf(table)
-  const stays = (key: Term): Term => le(least, measureOf(key, at(key)))
-  return { kind: "function", domain: [filter(domain[0]!, (key) => stays(asNumber(key)))], at }
-}
-
 /** Any function of the time, the expiry times, the map and the operation. */
 const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
-  const parts = Object.entries(asRecord(toValue(operation)).fields).toSorted(([a], [b]) => a < b ? -1 : 1)
-  const args = [toTerm(time, "Int"), contentsOf(ends), contentsOf(data), ...parts.map(([, part]) => asTerm(part()))]
+  const args = [toTerm(time, "Int"), contentsOf(ends), contentsOf(data), asOpaque(operation)]
   return objectOf({
     data: symbol("executeAt.data", args, Contents),
     ends: symbol("executeAt.ends", args, Contents),
@@ -106,19 +73,98 @@ const decoder = (part: keyof Decoded): Callable => ([entry]) =>
   (decoded.get(toValue(entry)) ?? refuse("only the committed entry may be decoded"))[part]
 
 export const trusted: ReadonlyMap<string, Datum> = new Map<string, Datum>([
-  ["undefined", undefined],
   ["Math.max", (args) => extreme("Max", setOf(args.map((arg) => toTerm(arg, "Int"))))],
-  ["Map.executeAt", executeAt],
-  ["Epochs.hasEpochPrefix", hasEpochPrefix],
-  ["Epochs.readValue", readValue],
-  ["Epochs.epochIn", decoder("epoch")],
-  ["Encoding.requestIn", decoder("request")],
-  ["Machine.bytesAfter", () => anySize],
-  ["Table.empty", emptyTable],
-  ["Table.get", get],
-  ["Table.set", set],
-  ["Table.removeBelow", removeBelow],
-  // Of these two the proof assumes only that they are functions.
-  ["Table.remove", ([table, key]) => symbol("Table.remove", [contentsOf(table), toTerm(key, "Word")], Contents)],
-  ["Table.changes", ([from, to]) => symbol("Table.changes", [contentsOf(from), contentsOf(to)], Contents)]
+  ["kv/Map.executeAt", executeAt],
+  ["kv/Epochs.hasEpochPrefix", hasEpochPrefix],
+  ["kv/Epochs.readValue", readValue],
+  ["kv/Epochs.epochIn", decoder("epoch")],
+  ["kv/Encoding.requestIn", decoder("request")],
+  ["kv/Machine.bytesAfter", () => anySize],
+  ...Object.entries(tableFunctions).map(([name, meaning]) => [`kv/Table.${name}`, meaning] as const)
 ])
+
+/** The code's list of holders is the specification's function on the shards. */
+const holderOf: Callable = ([config, shard]) => {
+  const { at, domain } = asFunction(field(toValue(config), "holder"))
+  return ite(domain[0]!.has(toTerm(shard, "Int")), asTerm(at(toTerm(shard))), nil)
+}
+
+const shardsOf: Callable = ([holder, group]) => {
+  const { at, domain } = asFunction(toValue(holder))
+  return listByKeys(filter(domain[0]!, (shard) => eq(asTerm(at(asTerm(shard))), toTerm(group))))
+}
+
+const InitConfig: Callable = ([shards]) =>
+  objectOf({
+    num: number(0),
+    groups: setOf([]),
+    holder: { kind: "function", domain: [range(number(1), toTerm(shards, "Int"))], at: () => nil }
+  })
+
+/** Any function of a content and a change. */
+export const joined = ([content, change]: readonly Datum[]): Rec => {
+  const { fields } = asRecord(toValue(content))
+  const args = [toTerm(fields["opened"]!(), "Int"), ...[fields["kv"]!(), fields["ledger"]?.(), change].map(asOpaque)]
+  return objectOf({
+    opened: symbol("joined.opened", args, "Int"),
+    kv: opaque("joined.kv", ...args),
+    ledger: opaque("joined.ledger", ...args)
+  })
+}
+
+/** Any function that finds an obstacle or none. */
+const obstacleTo: Callable = (args, decide) =>
+  decide(anyFunction("isBlocked", "Bool")(args))
+    ? objectOf({ status: word("LOCKED"), by: anyFunction("obstacle")(args) })
+    : undefined
+
+interface Pinned {
+  /** The digest of the definition's syntax. */
+  readonly digest: string
+  readonly meaning: Datum
+}
+
+/** What the theorems about src/shards take on trust besides. Of most, they assume only that it is a pure function. */
+export const trustedInShards: Readonly<Record<string, Pinned>> = {
+  "shards/Configs.InitConfig": { digest: "1f1caebc536b", meaning: InitConfig },
+  "shards/Configs.holderOf": { digest: "4dc9a9d46998", meaning: holderOf },
+  "shards/Configs.shardsOf": { digest: "9adf49024602", meaning: shardsOf },
+  "shards/Group.joined": { digest: "0985869a2b97", meaning: joined },
+  "shards/Access.obstacleTo": { digest: "b322273ccdd3", meaning: obstacleTo },
+  "shards/Ledger.bucketOf": { digest: "d03e169c88e2", meaning: anyFunction("bucketOf") },
+  "kv/Map.keysOf": { digest: "9a9168b53a7b", meaning: anyFunction("keysOf") },
+  "kv/Map.livesOf": { digest: "abb4445dd115", meaning: anyFunction("livesOf") }
+}
+
+export const checkDigests = (definitions: Definitions): void => {
+  for (const [id, pinned] of Object.entries(trustedInShards)) {
+    const digest = digestOf(definitions.syntax(id))
+    if (digest === pinned.digest) continue
+    refuse(
+      `${id.split(".")[1]} is taken on trust, and has changed: run its tests, then set its digest to ${digest} in `
+        + "check/models/proof/code/kv/trusted.ts",
+      placeOf(definitions.syntax(id))
+    )
+  }
+}
+
+// A theorem may take a definition for any pure function if another theorem reads it. That needs no digest.
+
+/** For theorems that do not look into a ledger. Atomicity.tla reads this function. */
+export const opaqueLedgers: Readonly<Record<string, Datum>> = { "shards/Intents.withWrites": anyFunction("withWrites") }
+
+/** Any function of its arguments that gives a store and a reply. */
+export const applied = (args: readonly Datum[]): Value =>
+  objectOf({
+    kv: anyFunction("applied.kv")(args),
+    reply: objectOf({ status: word("APPLIED"), text: anyFunction("applied.reply")(args) })
+  })
+
+/** For theorems that do not look into a store either. ShardOnce.tla reads these definitions. */
+export const opaqueStores: Readonly<Record<string, Datum>> = {
+  ...opaqueLedgers,
+  "kv/Sessions.InitKV": opaque("InitKV"),
+  "kv/Sessions.storeMachine": opaque("storeMachine"),
+  "kv/Sessions.Advance": anyFunction("Advance"),
+  "kv/Sessions.applyAdvanced": applied
+}

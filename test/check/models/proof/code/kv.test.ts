@@ -90,7 +90,6 @@ test.each([
   ["an assignment", "Math.max(s.first, command.first)", "(s.first = 0)", "assignment expression"],
   ["an unused clock", "const known =", "const now = Date.now()\n  const known =", "Date.now is not supported"],
   ["a field that may exist", 'operation.op === "get"', "operation.lives === undefined", "no field lives"],
-  ["a default for a response", "Table.get(s.replies, seq)", "Table.get(s.replies, seq) ?? undefined", "may be null"],
   ["another measure", "seq, response, seq)", "seq, response, 0)", "a response by its number"],
   ["an early use of a constant", "const known =", "const x = before\n  const known =", "before its declaration"]
 ])("%s is refused with its line", (_, from, to, reason) => {

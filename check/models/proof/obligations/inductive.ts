@@ -1,0 +1,102 @@
+/**
+ * The obligations of a module that states a theorem by induction, with these names:
+ *
+ * - `Axioms`, `Start`, and the lists `Invariant(A)` and `Goals(A)`;
+ * - for each action X, its guard `MayX(A, …)`, its next state `AfterX(A, …)`, and optionally `TrueOfX(A, …)`.
+ *
+ * They prove that the invariant holds at the start, that each action preserves it and satisfies its `TrueOfX`, and that
+ * the invariant implies the goals.
+ */
+import { and, conjuncts, forall, implies, instance, triggered } from "../logic/index.ts"
+import type { Term } from "../logic/index.ts"
+import { asFormula, once } from "../symbolic/index.ts"
+import type { Evaluator, Scope, Value } from "../symbolic/index.ts"
+import { refuse } from "../tla/index.ts"
+import { withFacts } from "./facts.ts"
+import { definitionIn, listed } from "./modules.ts"
+import type { Facts, Obligation } from "./Obligation.ts"
+import { Theory } from "./Theory.ts"
+import type { Request } from "./Theory.ts"
+import { constant } from "./unknowns.ts"
+
+export interface Inductive {
+  /** The module in spec/proof. */
+  readonly module: string
+  /** The first words of the obligations' names. */
+  readonly topic: string
+  /** Any state. */
+  readonly state: Value
+  /** Any value for each parameter of an action, by its name. A parameter without an entry is any integer. */
+  readonly parameters: Readonly<Record<string, Value>>
+  /** The module's constants, and the operators that replace definitions of spec/. */
+  readonly given: (evaluator: Evaluator) => Scope
+}
+
+/** An equivalent formula with all guards inside its quantifiers. Z3 finds no trigger for a quantifier around another. */
+const flat = (t: Term, guards: readonly Term[] = []): Term => {
+  const [a, b] = t.args as [Term, Term]
+  if (t.op[0] === ":") return flat(a, guards)
+  if (t.op === "and" && guards.length === 0) return and(...conjuncts(t).map((part) => flat(part)))
+  if (t.op === "forall") return forall(a.sort, (x) => flat(instance(t, x), guards))
+  if (t.op === "=>" && ["forall", "=>", "!"].includes(b.op)) return flat(b, [...guards, a])
+  if (t.op !== "!") return implies(and(...guards), t)
+  return triggered(implies(and(...guards), a), t.args.slice(1).map(({ args }) => args))
+}
+
+/** The actions. A definition that has an action's prefix and belongs to none is refused, so no action is left out. */
+const actionsOf = ({ modules }: Theory, file: string): string[] => {
+  const parts = modules.namesIn(file).flatMap((name) => /^(?:May|After|TrueOf)([A-Z]\w*)$/.exec(name)?.[1] ?? [])
+  const actions = [...new Set(parts)]
+  for (const action of actions) {
+    const [guard, ...others] = ["May", "After", "TrueOf"].map((prefix) => modules.get(prefix + action)?.params.join())
+    if (guard !== undefined && others[0] === guard && (others[1] ?? guard) === guard) continue
+    const place = modules.placeOf(`May${action}`) ?? modules.placeOf(`After${action}`) ?? { file, line: 1 }
+    refuse(`the action ${action} needs May${action} and After${action}, with the same parameters`, place)
+  }
+  return actions
+}
+
+export function* inductiveObligations(request: Request, theorem: Inductive): Generator<Obligation> {
+  const { module, parameters, state, topic } = theorem
+  const file = `spec/proof/${module}.tla`
+  const theory = new Theory(request, module, {}, state)
+  const { evaluator, hints, modules } = theory
+  Object.assign(evaluator.given, theorem.given(evaluator))
+  const hidden = modules.namesIn(file).find((name) => Object.hasOwn(evaluator.given, name))
+  if (hidden !== undefined) refuse(`the translator has its own ${hidden}: choose another name`, modules.placeOf(hidden))
+
+  const parts = listed(modules, "Invariant")
+  const holds = (name: string, ...args: Value[]): Term => asFormula(evaluator.call(name, ...args))
+  const factsOf = (names: readonly string[]): Facts =>
+    new Map([...withFacts(theory, new Map(), names)].map(([name, fact]) => [name, flat(fact)]))
+  const invariant = once(() => factsOf(["Axioms", ...parts]))
+  const assumed = once(() => new Set(parts.map((part) => holds(part, state))))
+
+  /** Each goal is labelled with a definition's name. Without a slice in the hints, an obligation gets all facts. */
+  const claim = (
+    name: string,
+    facts: () => Facts,
+    goals: () => Term[],
+    given: Array<() => Term> = []
+  ): Obligation[] => {
+    if (!request.wanted(`${topic} ${name}`)) return []
+    const goal = (): Term => and(...goals())
+    return theory.claim(`${topic} ${name}`, { facts: facts(), given, goal, depth: 1, source: request.source })
+      .map((each) => hints.slicesFor(each.name).length > 0 ? each : { ...each, slice: [...each.facts.keys()] })
+  }
+
+  yield* claim("start", () => factsOf(["Axioms"]), () => parts.map((part) => holds(part, evaluator.call("Start"))))
+  for (const action of actionsOf(theory, file)) {
+    const names = definitionIn(modules, `May${action}`).params.slice(1)
+    const args = [state, ...names.map((name) => parameters[name] ?? constant(`${name}.given`, "Int"))]
+    const goals = (): Term[] => {
+      const after = evaluator.call(`After${action}`, ...args)
+      // A part that mentions nothing that the action changes is the same formula as before.
+      const changed = parts.map((part) => holds(part, after)).filter((goal) => !assumed().has(goal))
+      const claimed = `TrueOf${action}`
+      return modules.get(claimed) === undefined ? changed : [...changed, holds(claimed, ...args)]
+    }
+    yield* claim(action, invariant, goals, [() => holds(`May${action}`, ...args)])
+  }
+  yield* claim("goals", invariant, () => listed(modules, "Goals").map((name) => holds(name, state)))
+}
