@@ -198,9 +198,7 @@ const simulated = <Run>(
       failure: failure && {
         ...failure,
         ...(failure.path === undefined ? {} : {
-          again: `lockstep fuzz --level ${level} --servers ${servers} --runs ${runs} --seed ${failure.seed}${
-            weather.map((name) => ` --weather ${name}`).join("")
-          } --path ${failure.path}`
+          again: `lockstep fuzz --level ${level} --servers ${servers} --runs ${runs} --seed ${failure.seed}${weather.map((name) => ` --weather ${name}`).join("")} --path ${failure.path}`
         }),
         account: failure.story === "" ? [] : ["", failure.story]
       }
@@ -208,42 +206,23 @@ const simulated = <Run>(
   })
 
 const runtime = (asked: Asked, signal: AbortSignal) =>
-  simulated(
-    "runtime",
-    (options: FuzzOptions<RuntimeRun>) => fuzzRuntime({ ...options, weather: asked.weather[0] }),
-    ({ history, ids, sent, settings, steps }, number, folder) => [
-      traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps)),
-      historyFile(folder, number, history)
-    ],
-    asked,
-    signal
-  )
+  simulated("runtime", (options: FuzzOptions<RuntimeRun>) => fuzzRuntime({ ...options, weather: asked.weather[0] }), ({ history, ids, sent, settings, steps }, number, folder) => [
+    traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps)),
+    historyFile(folder, number, history)
+  ], asked, signal)
 
 const shards = (asked: Asked, signal: AbortSignal) =>
-  simulated(
-    "shards",
-    (options: FuzzOptions<ShardedRunResult>) => fuzzShards({ ...options, weather: asked.weather[0] }),
-    ({ history, logs, settings }, number, folder) => [
-      ...[...logs].map(([name, { ids, sent, steps }]) =>
-        traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps), name)
-      ),
-      historyFile(folder, number, history)
-    ],
-    asked,
-    signal
-  )
+  simulated("shards", (options: FuzzOptions<ShardedRunResult>) => fuzzShards({ ...options, weather: asked.weather[0] }), ({ history, logs, settings }, number, folder) => [
+    ...[...logs].map(([name, { ids, sent, steps }]) =>
+      traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps), name)),
+    historyFile(folder, number, history)
+  ], asked, signal)
 
 const system = (asked: Asked, signal: AbortSignal) => {
   const profile = profiles.find((name) => asked.weather.includes(name))
   const epilogue = epilogues.find((name) => asked.weather.includes(name))
   const fuzz = (options: FuzzOptions<SystemRun>) => fuzzSystem({ ...options, profile, epilogue })
-  return simulated(
-    "system",
-    fuzz,
-    ({ history }, number, folder) => [historyFile(folder, number, history)],
-    asked,
-    signal
-  )
+  return simulated("system", fuzz, ({ history }, number, folder) => [historyFile(folder, number, history)], asked, signal)
 }
 
 const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>): ReadonlyArray<string> => [
@@ -265,78 +244,53 @@ const happenedTable = ({ per1000: { of, what }, richness }: Found): string => {
   return [...left.map((line, n) => `${line.padEnd(width)}  ${right[n] ?? ""}`.trimEnd()), "", `(per 1,000 ${what})`].join("\n")
 }
 
-export const fuzz = Command.make(
-  "fuzz",
-  { level, servers, runs, events, seed, weather, path, save, replay, json },
-  (flags) =>
-    Effect.gen(function*() {
-      if (Option.isSome(flags.replay)) return yield* replayFile(flags.replay.value, flags.json)
-      const events = Option.getOrElse(flags.events, () => 1000)
-      const runs = Option.getOrElse(flags.runs, () => flags.level === "system" ? 48 : 500)
-      const groups = { core: 1, runtime: 1, shards: 3, system: 2 }[flags.level]
-      const mostServers = groups > 1 ? 5 : 9
-      for (
-        const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", runs, 1, 1e9], [
-          "events",
-          events,
-          1,
-          1e6
-        ]] as const
-      ) {
-        if (value < least || value > most) return yield* badInput(`--${name} ${value}: expected ${least} to ${most}`)
+export const fuzz = Command.make("fuzz", { level, servers, runs, events, seed, weather, path, save, replay, json }, (flags) =>
+  Effect.gen(function*() {
+    if (Option.isSome(flags.replay)) return yield* replayFile(flags.replay.value, flags.json)
+    const events = Option.getOrElse(flags.events, () => 1000)
+    const runs = Option.getOrElse(flags.runs, () => flags.level === "system" ? 48 : 500)
+    const groups = { core: 1, runtime: 1, shards: 3, system: 2 }[flags.level]
+    const mostServers = groups > 1 ? 5 : 9
+    for (const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", runs, 1, 1e9], ["events", events, 1, 1e6]] as const) {
+      if (value < least || value > most) return yield* badInput(`--${name} ${value}: expected ${least} to ${most}`)
+    }
+    if (Option.isSome(flags.path) && !/^\d+(:\d+)*$/.test(flags.path.value)) {
+      return yield* badInput(`--path ${flags.path.value}: expected numbers between colons`)
+    }
+    if (flags.level !== "core" && Option.isSome(flags.events)) {
+      process.stderr.write("--events is for --level core, and changes nothing here: a run lasts as long as its faults do\n")
+    }
+    for (const weather of flags.weather) {
+      if (flags.level === "core") return yield* badInput("--weather is for --level runtime and --level shards, and for --level system")
+      if (!weathersOf[flags.level].includes(weather)) {
+        return yield* badInput(`--weather ${weather}: with --level ${flags.level} there are ${weathersOf[flags.level].join(", ")}`)
       }
-      if (Option.isSome(flags.path) && !/^\d+(:\d+)*$/.test(flags.path.value)) {
-        return yield* badInput(`--path ${flags.path.value}: expected numbers between colons`)
-      }
-      if (flags.level !== "core" && Option.isSome(flags.events)) {
-        process.stderr.write(
-          "--events is for --level core, and changes nothing here: a run lasts as long as its faults do\n"
-        )
-      }
-      for (const weather of flags.weather) {
-        if (flags.level === "core")
-          return yield* badInput("--weather is for --level runtime and --level shards, and for --level system")
-        if (!weathersOf[flags.level].includes(weather)) {
-          return yield* badInput(
-            `--weather ${weather}: with --level ${flags.level} there are ${weathersOf[flags.level].join(", ")}`
-          )
-        }
-      }
-      const byKind = Map.groupBy(flags.weather, (name) =>
-        epilogues.some((one) => one === name)
-          ? "final fault"
-          : "fault profile")
-      for (const [kind, names] of byKind) {
-        if (names.length > 1) return yield* badInput(`--weather ${names.join(" and ")}: expected at most one ${kind}`)
-      }
-      const folder = Option.getOrUndefined(flags.save)
-      if (folder !== undefined) {
-        yield* Effect.try({
-          try: () => mkdirSync(folder, { recursive: true }),
-          catch: (error) => badInput(`${folder}: cannot be made: ${(error as Error).message}`)
-        })
-      }
-      const asked = { ...flags, runs, events, folder, path: Option.getOrUndefined(flags.path) }
-      const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
-        flags.level === "core" ? core(asked, signal) : { runtime, shards, system }[flags.level](asked, signal)
-      )
-      progress("")
-      yield* Effect.all(found.saved, { discard: true })
-      const { failure } = found
-      const ran = `${groups > 1 ? `${groups} groups of ` : ""}${
-        amount(flags.servers, "server")
-      }, seed ${flags.seed}: ${found.summary}`
-      // A path leads to the one run that fails, of which nothing is counted.
-      const lines = asked.path !== undefined
-        ? failure === undefined ? ["nothing is violated there"] : accountOf(failure)
-        : [...(failure === undefined ? ["nothing is violated"] : accountOf(failure)), ran]
-      const isAboutCounts = asked.path === undefined && (failure === undefined || failure.property === "Richness")
-      yield* result(
-        flags.json,
-        found.whole,
-        [...lines, ...(isAboutCounts ? ["", happenedTable(found)] : [])].join("\n")
-      )
-      if (failure !== undefined) return yield* endingOf(failure)[0]
-      if (wasInterrupted) return yield* interrupted
-    })
-)
+    }
+    const byKind = Map.groupBy(flags.weather, (name) => epilogues.some((one) => one === name) ? "final fault" : "fault profile")
+    for (const [kind, names] of byKind) {
+      if (names.length > 1) return yield* badInput(`--weather ${names.join(" and ")}: expected at most one ${kind}`)
+    }
+    const folder = Option.getOrUndefined(flags.save)
+    if (folder !== undefined) {
+      yield* Effect.try({
+        try: () => mkdirSync(folder, { recursive: true }),
+        catch: (error) => badInput(`${folder}: cannot be made: ${(error as Error).message}`)
+      })
+    }
+    const asked = { ...flags, runs, events, folder, path: Option.getOrUndefined(flags.path) }
+    const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
+      flags.level === "core" ? core(asked, signal) : { runtime, shards, system }[flags.level](asked, signal)
+    )
+    progress("")
+    yield* Effect.all(found.saved, { discard: true })
+    const { failure } = found
+    const ran = `${groups > 1 ? `${groups} groups of ` : ""}${amount(flags.servers, "server")}, seed ${flags.seed}: ${found.summary}`
+    // A path leads to the one run that fails, of which nothing is counted.
+    const lines = asked.path !== undefined
+      ? failure === undefined ? ["nothing is violated there"] : accountOf(failure)
+      : [...(failure === undefined ? ["nothing is violated"] : accountOf(failure)), ran]
+    const isAboutCounts = asked.path === undefined && (failure === undefined || failure.property === "Richness")
+    yield* result(flags.json, found.whole, [...lines, ...(isAboutCounts ? ["", happenedTable(found)] : [])].join("\n"))
+    if (failure !== undefined) return yield* endingOf(failure)[0]
+    if (wasInterrupted) return yield* interrupted
+  }))
