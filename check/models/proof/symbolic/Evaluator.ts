@@ -5,11 +5,12 @@ import { isSameExpression, operandsOf, refuse, withPlace } from "../tla/index.ts
 import type { Definition, Modules, Node, NodeOf } from "../tla/index.ts"
 import { image, sequence, setOf } from "./collections.ts"
 import { apply, tuple } from "./functions.ts"
-import { choose } from "./merge.ts"
+import { choose, withoutNil } from "./merge.ts"
 import { except, field, record } from "./records.ts"
+import { chosen } from "./selections.ts"
 import { asArgument, asSet, extreme, filter } from "./sets.ts"
 import { checkStandardNames, standard, standardNames } from "./standard.ts"
-import { asFormula, asFunction, asNumber, cases, checkArity, isTerm, once } from "./Value.ts"
+import { asFormula, asFunction, asNumber, cases, checkArity, isNil, isTerm, once } from "./Value.ts"
 import type { Operator, Scope, Value } from "./Value.ts"
 
 /** The most evaluations inside each other. Recursion on unknown values never reaches its base case. */
@@ -131,7 +132,7 @@ export class Evaluator {
       case "lambda":
         return refuse("LAMBDA is only an argument")
       case "CHOOSE":
-        return refuse("CHOOSE is not translated")
+        return chosen(asSet(this.#comprehension(node, scope)))
     }
   }
 
@@ -161,8 +162,16 @@ export class Evaluator {
     const c = this.formula(node.c, scope)
     if (c === TRUE || c === FALSE) return this.value(c === TRUE ? node.a : node.b, scope)
     const a = this.value(node.a, scope)
-    if (isFormula(a)) return cases(c, () => a, () => this.formula(node.b, scope))
-    return choose(c, () => a, () => this.value(node.b, scope))
+    const otherwise = this.#unlessNil(node.c, scope)
+    if (isFormula(a)) return cases(c, () => a, () => this.formula(node.b, otherwise))
+    return choose(c, () => a, () => this.value(node.b, otherwise))
+  }
+
+  /** The scope after ELSE. If the condition is `name = Nil`, the name has one of its other shapes there. */
+  #unlessNil(condition: Node, scope: Scope): Scope {
+    const [left, right] = operandsOf(condition, "=") ?? []
+    if (left?.t !== "call" || left.args.length > 0 || !Object.hasOwn(scope, left.name)) return scope
+    return isNil(this.value(right!, scope)) ? bound(scope, left.name, withoutNil(this.value(left, scope))) : scope
   }
 
   /** `\E x : P` is `~ \A x : ~ P`. */
@@ -176,11 +185,11 @@ export class Evaluator {
     return signed(from(0, scope))
   }
 
-  #comprehension(node: NodeOf<"filter" | "map">, scope: Scope): Value {
+  #comprehension(node: NodeOf<"filter" | "map" | "CHOOSE">, scope: Scope): Value {
     if (node.bound.length > 1) refuse("a set comprehension with several variables is not translated")
     const { name, set } = node.bound[0]!
     const elements = asSet(this.value(set, scope))
-    return node.t === "filter"
+    return node.t !== "map"
       ? filter(elements, (x) => this.formula(node.body, bound(scope, name, x)))
       : image(elements, (x) => this.value(node.body, bound(scope, name, x)))
   }

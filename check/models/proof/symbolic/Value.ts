@@ -41,6 +41,8 @@ export interface Fun {
   readonly length?: Term | undefined
   /** An upper bound of the length, if one is known. */
   readonly most?: number | undefined
+  /** The elements of a sequence, if they are known without a quantifier over its indexes. */
+  readonly elements?: Sets | undefined
   /** Whether `at` is already unconstrained outside the domain. */
   readonly unknown?: boolean | undefined
 }
@@ -80,10 +82,10 @@ export const nil: Term = symbol("Nil", [], "Id")
 
 export const isNil = (v: Value): boolean => v === nil
 
-/** Whether one value is `Nil` and the other is a number or a record, which `Nil` never equals. */
+/** Whether one value is `Nil` and the other is a number, a truth value or a record, which `Nil` never equals. */
 export const isNilAndOther = (a: Value, b: Value): boolean => {
   const other = isNil(a) ? b : isNil(b) ? a : undefined
-  return other !== undefined && (isTerm(other) ? other.sort === "Int" : isRecord(other))
+  return other !== undefined && (isTerm(other) ? other.sort === "Int" || other.sort === "Bool" : isRecord(other))
 }
 
 export const kindOf = (v: Value): string =>

@@ -24,7 +24,7 @@ export const image = (set: Sets, f: (x: Value) => Value): Sets =>
 export const sequence = (
   length: Term,
   at: (n: Term) => Value,
-  more: Pick<Sequence, "most" | "unknown"> = {}
+  more: Pick<Sequence, "elements" | "most" | "unknown"> = {}
 ): Sequence => {
   const indexes = range(number(1), length)
   const domain = more.most === undefined

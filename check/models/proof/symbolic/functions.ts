@@ -2,10 +2,10 @@
 import { and, eq, ite, le, minus, number, plus, some, TRUE, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
-import { sequence } from "./collections.ts"
+import { sequence, setOf } from "./collections.ts"
 import { merge } from "./merge.ts"
 import { unlessGuaranteed } from "./sets.ts"
-import { asFunction, asSequence, asTerm, checkArity, isTerm, mapFields } from "./Value.ts"
+import { asFunction, asSequence, asTerm, checkArity, isNil, isTerm, mapFields } from "./Value.ts"
 import type { Sequence, Sets, Value } from "./Value.ts"
 
 export const tuple = (items: readonly Value[]): Sequence => {
@@ -14,7 +14,7 @@ export const tuple = (items: readonly Value[]): Sequence => {
       (rest, item, k) => merge(eq(n, number(k + 1)), item, rest),
       items.at(-1) ?? refuse("the empty sequence has no element")
     )
-  return sequence(number(items.length), at, { most: items.length })
+  return sequence(number(items.length), at, { most: items.length, elements: setOf(items) })
 }
 
 const unconstrainedSet = (set: Sets, key: readonly Term[]): Sets => ({
@@ -32,8 +32,10 @@ const unconstrained = (v: Value, key: readonly Term[]): Value => {
       return mapFields(v.fields, (field, name) => unconstrained(field(), [...key, word(name)]))
     case "set":
       return unconstrainedSet(v, key)
-    case "either":
-      return merge(some("undefined", "Bool", [...key, v.c]), unconstrained(v.a, key), unconstrained(v.b, key))
+    case "either": {
+      const branch = (x: Value): Value => isNil(x) ? x : unconstrained(x, key)
+      return merge(some("undefined", "Bool", [...key, v.c]), branch(v.a), branch(v.b))
+    }
     case "function": {
       const at = (...args: Term[]): Value => unconstrained(v.at(...args), [...key, ...args])
       if (v.length === undefined) return { kind: "function", domain: v.domain.map((s) => unconstrainedSet(s, key)), at }

@@ -5,6 +5,7 @@ export { Evaluator } from "./Evaluator.ts"
 export { apply, concat, subSeq, tuple } from "./functions.ts"
 export { choose, condition, merge } from "./merge.ts"
 export { except, field, record } from "./records.ts"
+export { elementsOf, fingerprint, selected } from "./selections.ts"
 export { asGroup, asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
 export {
   asEntryValue,

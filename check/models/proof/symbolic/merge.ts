@@ -9,6 +9,7 @@ import {
   inOneSort,
   isEither,
   isFunction,
+  isNil,
   isNilAndOther,
   isRecord,
   isSet,
@@ -40,7 +41,8 @@ const mergeFunctions = (c: Term, a: Fun, b: Fun): Fun => {
   const at = a.most === 0 ? b.at : b.most === 0 ? a.at : (...args: Term[]) => merge(c, a.at(...args), b.at(...args))
   if (a.length && b.length) {
     const most = a.most === undefined || b.most === undefined ? undefined : Math.max(a.most, b.most)
-    return sequence(ite(c, a.length, b.length), at, { most })
+    const elements = a.elements && b.elements && asSet(merge(c, a.elements, b.elements))
+    return sequence(ite(c, a.length, b.length), at, { elements, most })
   }
   return { kind: "function", domain: a.domain.map((set, n) => asSet(merge(c, set, b.domain[n]!))), at }
 }
@@ -56,6 +58,13 @@ export const merge = (c: Term, a: Value, b: Value): Value => {
     return mapFields(a.fields, (field, name) => merge(c, field(), b.fields[name]!()))
   }
   return { kind: "either", c, a, b }
+}
+
+/** The value, for use where it is known not to be `Nil`. */
+export const withoutNil = (v: Value): Value => {
+  if (!isEither(v)) return v
+  const [a, b] = [withoutNil(v.a), withoutNil(v.b)]
+  return isNil(a) ? b : isNil(b) ? a : merge(v.c, a, b)
 }
 
 /** Like `merge`, but a branch that cannot be taken is not evaluated. */

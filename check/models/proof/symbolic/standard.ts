@@ -3,10 +3,11 @@ import { and, eq, FALSE, le, minus, not, number, or, plus, sum, TRUE, valueOf } 
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import type { Modules } from "../tla/index.ts"
-import { setBy, setOf } from "./collections.ts"
+import { sequence, setBy, setOf } from "./collections.ts"
 import { equal } from "./equal.ts"
-import { concat, subSeq, tuple } from "./functions.ts"
-import { asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
+import { apply, concat, subSeq, tuple } from "./functions.ts"
+import { selected } from "./selections.ts"
+import { asArgument, asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
 import { asFormula, asFunction, asNumber, asSequence, checkArity, provided } from "./Value.ts"
 import type { Operator, Scope, Sets, Value } from "./Value.ts"
 
@@ -39,6 +40,12 @@ const unionOfAll = (sets: Sets): Sets =>
 const domainOf = (f: Value): Sets => {
   const { domain } = asFunction(f)
   return domain.length === 1 ? domain[0]! : refuse("DOMAIN of a function of several arguments is not translated")
+}
+
+/** The tail of the empty sequence is unconstrained. */
+const tail = (s: Value): Value => {
+  const { length } = asSequence(s)
+  return apply(sequence(length, () => subSeq(s, number(2), length)), [number(1)])
 }
 
 export const standard: Scope = {
@@ -77,6 +84,13 @@ export const standard: Scope = {
   Min: strict((set) => extreme("Min", asSet(set))),
 
   DOMAIN: strict(domainOf),
+  ":>": strict((x, value) => ({ kind: "function", domain: [setOf([asArgument(x)])], at: () => value })),
+  Head: strict((s) => apply(asSequence(s), [number(1)])),
+  Tail: strict(tail),
+  SelectSeq: (...args) => {
+    checkArity(2, args)
+    return selected(asSequence(args[0]!()), (x) => asFormula(args[1]!(() => x)))
+  },
   Len: strict((s) => asSequence(s).length),
   SubSeq: strict((s, from, to) => subSeq(s, asNumber(from), asNumber(to))),
   Append: strict((s, x) => concat(s, tuple([x]))),

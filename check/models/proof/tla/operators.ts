@@ -7,6 +7,8 @@ export const infix: ReadonlyMap<string, number> = new Map([
   ["/\\", 3],
   ["\\/", 3],
   ...relations.map((op) => [op, 5] as const),
+  ["@@", 6],
+  [":>", 7],
   ["\\cup", 8],
   ["\\cap", 8],
   ["\\", 8],
@@ -26,7 +28,7 @@ export const prefix: ReadonlyMap<string, number> = new Map([
   ["-", 12]
 ])
 
-const leftAssociative = new Set(["/\\", "\\/", "\\cup", "\\cap", "+", "-", "*", "\\o"])
+const leftAssociative = new Set(["/\\", "\\/", "@@", "\\cup", "\\cap", "+", "-", "*", "\\o"])
 
 /** Whether TLA+ requires parentheses in `a first b second c`. */
 export const conflicts = (first: string, second: string): boolean =>

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "vitest"
 import { and, FALSE, not, smt, symbol, TRUE } from "../../../../../check/models/proof/logic/index.ts"
-import { equal, Evaluator, nil, sequence, setWhere } from "../../../../../check/models/proof/symbolic/index.ts"
+import {
+  elementsOf,
+  equal,
+  Evaluator,
+  nil,
+  sequence,
+  setWhere
+} from "../../../../../check/models/proof/symbolic/index.ts"
 import { Modules, parseExpression, Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { solver, withoutSolver } from "../solver.ts"
@@ -60,7 +67,17 @@ describe("The symbolic evaluator", () => {
     ["Next(1, 2)", "E:1: expected 1 argument, found 2"],
     ["Len(s, t)", "E:1: expected 1 argument, found 2"],
     ["\\A k \\in S : k(1)", "E:1: a value takes no arguments"],
-    ["CHOOSE k \\in S : TRUE", "E:1: CHOOSE is not translated"],
+    ["CHOOSE k \\in {S} : TRUE", "E:1: CHOOSE of a set is not translated"],
+    ["CHOOSE k \\in {} : TRUE", "E:1: CHOOSE finds no element"],
+    ["(1 :> 2) @@ s", "E:1: @@ is unknown to the translator"],
+    [
+      "LET v == IF p THEN Nil ELSE x IN IF v = Nil THEN v + 1 ELSE 0",
+      "E:1: expected Int, found a value of varying shape"
+    ],
+    [
+      "LET v == IF p THEN Nil ELSE x IN IF v = 1 THEN 0 ELSE v + 1",
+      "E:1: expected Int, found a value of varying shape"
+    ],
     ["CASE p -> 1", "E:1: a CASE needs OTHER, unless one of its guards is known to be true"],
     ["Max({k \\in Nat : k > x})", "E:1: Max of a set that may be infinite"],
     ["Min(IF p THEN S ELSE {k + 1 : k \\in Int} \\cup S)", "E:1: Min of a set that may be infinite"],
@@ -109,6 +126,11 @@ describe.skipIf(!solver)(`Translated expressions${withoutSolver}`, () => {
     "Len(<<(<<1>>)>>[2]) = 1",
     "1 \\in <<{1}>>[2]",
     "Max({k \\in 1 .. 0 : TRUE}) = 0",
+    "Head(Tail(<<1>>)) = 1",
+    "Len(Tail(Tail(<<1>>))) = 0",
+    "(CHOOSE k \\in {1, 2} : TRUE) = 1",
+    "(CHOOSE k \\in 1 .. 2 : k > 2) \\in {1, 2}",
+    "(CHOOSE r \\in {[a |-> k, b |-> 0] : k \\in {1, 2}} : TRUE).a = (CHOOSE r \\in {[a |-> k, b |-> 1] : k \\in {1, 2}} : TRUE).a",
     // A guard justifies an index only under its own quantifier.
     "LET f == [k \\in 1 .. 2 |-> 7] IN (\\A k \\in 1 .. 2 : f[k] = 7) => \\A k \\in 1 .. 3 : f[k] = 7",
     "LET y == [k \\in S |-> 7][x] IN (\\A k \\in {n \\in Int : x \\in S} : y = 7) /\\ y = 7"
@@ -126,10 +148,23 @@ describe.skipIf(!solver)(`Translated expressions${withoutSolver}`, () => {
     '[term |-> x, type |-> "command", value |-> IF p THEN "a" ELSE "b"].value = "a" <=> p',
     "Len([voters |-> IF p THEN <<{}>> ELSE <<{}, {}>>, learners |-> {}].voters) = 1 <=> p",
     "\\E b \\in BOOLEAN : b = ~ p",
+    "(CHOOSE r \\in {[a |-> 1, b |-> x], [a |-> 2, b |-> y]} : r.a = 2).b = y",
+    "LET v == IF p THEN Nil ELSE x > 0 IN (IF v = Nil THEN 0 ELSE IF v THEN 1 ELSE 2) = 1 <=> ~ p /\\ x > 0",
+    "LET v == IF p THEN [a |-> x] ELSE Nil IN (IF v = Nil THEN x + 1 ELSE [v EXCEPT !.a = @].a) = x <=> p",
     "x \\in (IF p THEN {x} ELSE {x + 1}) <=> p",
     "(IF \\E k \\in S : k = x THEN 1 ELSE 2) = 1 <=> x \\in S"
   ])("prove %s", async (text) => {
     expect([await verdict(not(value(text))), await verdict(value(text))]).toEqual(["unsat", notUnsat])
+  })
+
+  test.each([
+    "SelectSeq(<<x, y, 3>>, LAMBDA k : k # y)",
+    "IF p THEN <<x>> ELSE SelectSeq(<<1, y>>, LAMBDA k : k > x)",
+    "IF p THEN <<>> ELSE <<x, y>>"
+  ])("know the elements of %s without its indexes", async (text) => {
+    const list = value(text)
+    const claim = equal(list.elements, elementsOf({ ...list, elements: undefined }))
+    expect([await verdict(not(claim)), await verdict(claim)]).toEqual(["unsat", notUnsat])
   })
 
   /** The claim that a random expression has the value that the independent evaluator computes, unless it is refused. */
@@ -142,8 +177,8 @@ describe.skipIf(!solver)(`Translated expressions${withoutSolver}`, () => {
       return [{ text, claim: value(text, values) }]
     } catch (error) {
       if (error instanceof Undefined) return randomClaim(random, inputs, values)
-      // These are the two refusals of well-typed expressions. The empty sequence has no sort of elements.
-      if (error instanceof Untranslatable && /may be infinite|Entry/.test(error.reason)) return []
+      // These are the refusals of well-typed expressions. An empty sequence or set has no sort of elements.
+      if (error instanceof Untranslatable && /may be infinite|Entry|finds no element/.test(error.reason)) return []
       throw new Error(text, { cause: error })
     }
   }

@@ -115,6 +115,14 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
         (f, k) => atom(`${within(ATOM, f)}[${k.text}]`, (env) => element(f.value(env), k.value(env)))
       ),
       using("rec", (r) => atom(`${within(ATOM, r)}.n`, (env) => r.value(env).n)),
+      using("seq", (s) => atom(`Head(${s.text})`, (env) => at(s.value(env), 1))),
+      // Only a choice among one element has a known result.
+      () =>
+        binding("bool", (binder, body, pairs) =>
+          open(`CHOOSE ${binder} : ${body.text}`, (env) => {
+            const found = pairs(env).filter(([, b]) => b)
+            return found.length === 1 ? found[0][0] : fail()
+          })),
       extreme("Max", Math.max),
       extreme("Min", Math.min)
     ],
@@ -185,6 +193,14 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
             (env) => range(a.value(env), b.value(env)).map((n) => at(s.value(env), n))
           )
       ),
+      using("seq", (s) => atom(`Tail(${s.text})`, (env) => s.value(env).length > 0 ? s.value(env).slice(1) : fail())),
+      using("seq", (s) => {
+        const keeps = sub("bool", { [v]: "int" })
+        return atom(
+          `SelectSeq(${s.text}, LAMBDA ${v} : ${keeps.text})`,
+          (env) => s.value(env).filter((k) => keeps.value({ ...env, [v]: k }))
+        )
+      }),
       using("rec", (r) => atom(`${within(ATOM, r)}.s`, (env) => r.value(env).s)),
       using("seq", "int", (s, n) => except(s, `[${n.text}]`, (env, s, f) => replaced(s, n.value(env), f))),
       using("int", (n) => {
@@ -197,6 +213,7 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
     ],
     fun: [
       fun,
+      using("int", "int", (k, x) => strict(":>", 7, false, k, x, (k, x) => new Map([[k, x]]))),
       using(
         "fun",
         "int",
