@@ -1,4 +1,5 @@
 /** The list of all obligations. This list is trusted; the hints are not. */
+import { atomicityObligations } from "./atomicity.ts"
 import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { helperObligations } from "./helpers.ts"
@@ -45,7 +46,8 @@ const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
   readObligations,
   foldObligations,
   tailObligations,
-  sessionObligations
+  sessionObligations,
+  atomicityObligations
 ]
 
 /**

@@ -1,8 +1,19 @@
 /** Arbitrary tables, lists and stores. Each is a different one for different `args`. Only types are assumed. */
 import { Contents, objectOf } from "../code/kv/index.ts"
-import { ite, number, some, symbol, word } from "../logic/index.ts"
+import { and, eq, ite, le, number, some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { asFunction, asNumber, asRecord, asTerm, image, isRecord, record, setWhere } from "../symbolic/index.ts"
+import {
+  asFunction,
+  asNumber,
+  asRecord,
+  asTerm,
+  image,
+  isRecord,
+  range,
+  record,
+  sequence,
+  setWhere
+} from "../symbolic/index.ts"
 import type { Fun, Operator, Rec, Sets, Value } from "../symbolic/index.ts"
 import type { Source } from "./Obligation.ts"
 import { everything } from "./unknowns.ts"
@@ -28,6 +39,22 @@ export const anySet = (name: string, args: readonly Term[], sort: string): Sets 
 /** Any set of records or pairs. `element` gives an arbitrary one for each number. */
 export const anyList = (name: string, args: readonly Term[], element: (k: Term) => Value): Sets =>
   image(anySet(name, args, "Int"), (k) => element(asTerm(k)))
+
+/** Any sequence of numbers. Each element has an `index`, so the solver need not search for one. */
+export const anyNumbers = (name: string, args: readonly Term[]): Fun => {
+  const elements = anySet(name, args, "Int")
+  const at = (n: Term): Term => symbol(name, [...args, n], "Int")
+  const length = some(`${name}.length`, "Int", args, (last) => {
+    const indexes = range(number(1), last)
+    const isAt = (n: Term, x: Term): Term => and(indexes.has(n), eq(at(n), x))
+    return and(
+      le(number(0), last),
+      indexes.all((n) => elements.has(at(asTerm(n)))),
+      elements.all((x) => isAt(symbol(`${name}.index`, [...args, asTerm(x)], "Int"), asTerm(x)))
+    )
+  })
+  return sequence(length, at, { elements })
+}
 
 /** Any table. `at` is the sort of its rows, or gives an arbitrary row for each key. */
 export const anyTable = (

@@ -1,5 +1,5 @@
 /** `IF c THEN a ELSE b` for symbolic values: the condition moves inwards until it reaches terms. */
-import { eq, FALSE, ite, not, some, TRUE } from "../logic/index.ts"
+import { eq, FALSE, forall, ite, not, some, TRUE } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { sequence } from "./collections.ts"
@@ -36,6 +36,9 @@ const mergeSets = (c: Term, a: Sets, b: Sets): Value => {
   }
 }
 
+const isSamePredicate = (a: Sets, b: Sets): boolean =>
+  a === b || (a.sort === "Int" && b.sort === "Int" && forall("Int", (x) => eq(a.has(x), b.has(x))) === TRUE)
+
 const mergeFunctions = (c: Term, a: Fun, b: Fun): Fun => {
   if (a.domain.length !== b.domain.length) refuse("the branches are functions with different numbers of arguments")
   const at = a.most === 0 ? b.at : b.most === 0 ? a.at : (...args: Term[]) => merge(c, a.at(...args), b.at(...args))
@@ -44,13 +47,15 @@ const mergeFunctions = (c: Term, a: Fun, b: Fun): Fun => {
     const elements = a.elements && b.elements && asSet(merge(c, a.elements, b.elements))
     return sequence(ite(c, a.length, b.length), at, { elements, most })
   }
-  return { kind: "function", domain: a.domain.map((set, n) => asSet(merge(c, set, b.domain[n]!))), at }
+  const domain = a.domain.map((set, n) => isSamePredicate(set, b.domain[n]!) ? set : asSet(merge(c, set, b.domain[n]!)))
+  return { kind: "function", domain, at }
 }
 
 export const merge = (c: Term, a: Value, b: Value): Value => {
   if (c === TRUE || a === b) return a
   if (c === FALSE) return b
-  if (isNilAndOther(a, b) || isEither(a) || isEither(b)) return { kind: "either", c, a, b }
+  const isWordAndRecord = [a, b].some(isRecord) && [a, b].some((x) => isTerm(x) && x.sort === "Word")
+  if (isNilAndOther(a, b) || isWordAndRecord || isEither(a) || isEither(b)) return { kind: "either", c, a, b }
   if (isTerm(a) && isTerm(b)) return ite(c, ...inOneSort(a, b))
   if (isTerm(a) || isTerm(b) || (isSet(a) && isSet(b))) return mergeSets(c, asSet(a), asSet(b))
   if (isFunction(a) && isFunction(b)) return mergeFunctions(c, a, b)

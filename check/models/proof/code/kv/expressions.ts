@@ -124,7 +124,7 @@ const call = (node: NodeOf<"CallExpression">, place: Place): Datum => {
   const method = propertyIn(node.callee)
   if (method?.name === "reduce") return reduced(method.object, args, place)
   if (method !== undefined && !isQualified(method.object, place)) {
-    return methodOf(evaluate(method.object, place), method.name, args)
+    return methodOf(evaluate(method.object, place), method.name, args, place.decide)
   }
   const callee = evaluate(node.callee, place)
   return typeof callee === "function" ? callee(args, place.decide) : refuse(node, "a function is expected")

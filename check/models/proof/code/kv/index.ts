@@ -20,9 +20,11 @@ import { appliedFrom, fromCode, toCode } from "./states.ts"
 import { checkTable, entryWith, storeMachine, trusted } from "./trusted.ts"
 
 export { Contents, falseResponse, objectOf, trueResponse } from "./data.ts"
+export { mergedStores, withNames } from "./merged.ts"
 export { anyFunction, asOpaque, Opaque } from "./opaque.ts"
 export { shardRulesOf } from "./shards.ts"
-export { applied, joined, opaqueLedgers, opaqueStores, trusted, trustedInShards } from "./trusted.ts"
+export { changed, executeSwapAt, isUnconditional, keysOf, transparentSwaps } from "./swaps.ts"
+export { applied, homeOf, joined, opaqueLedgers, opaqueStores, slotIn, trusted, trustedInShards } from "./trusted.ts"
 
 /** The obligations read these definitions, and all that they call. */
 export const entryPoints: ReadonlyArray<string> = [

@@ -2,7 +2,7 @@
  * A list is the set of its elements. The reader therefore accepts only operations whose elements or result depend
  * neither on the order of a list nor on how often it has an element.
  */
-import { FALSE, symbol, TRUE } from "../../logic/index.ts"
+import { described, eq, FALSE, not, number, or, some, symbol, TRUE } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
 import {
   asFormula,
@@ -10,11 +10,13 @@ import {
   each,
   exists,
   filter,
+  fingerprint,
   image,
   isFunction,
   isSet,
   isTerm,
   setBy,
+  setOf,
   setWhere
 } from "../../symbolic/index.ts"
 import type { Sets, Value } from "../../symbolic/index.ts"
@@ -22,7 +24,8 @@ import { refuse } from "../../tla/index.ts"
 import { anySize, Count, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 import { isOpaque, Opaque } from "./opaque.ts"
-import { onAllPaths } from "./paths.ts"
+import { nextUnknown, onAllPaths } from "./paths.ts"
+import type { Decide } from "./paths.ts"
 
 /** A list with one element for each key. */
 export interface Keyed {
@@ -86,8 +89,21 @@ const withCallback = new Map<string, (list: Sets, call: (x: Value) => Value) => 
   ["flatMap", (list, call) => setBy((holds) => list.all((x) => each(call(x), (part) => elementsOf(part).all(holds))))]
 ])
 
-export const methodOf = (owner: Datum, name: string, args: readonly Datum[]): Value => {
+/** `slice(0, 1)` or `slice(1)`. The first element is any one, and may occur again. */
+const sliced = (list: Sets, args: readonly Datum[], decide: Decide): Sets => {
+  const isHead = args.length === 2 && args[0] === number(0) && args[1] === number(1)
+  if (!isHead && !(args.length === 1 && args[0] === number(1))) refuse("this call of slice is not supported")
+  const sort = sortOfElements(list)
+  if (sort === undefined) return list
+  const key = [nextUnknown(decide), fingerprint(list)]
+  const first = described("first", sort, key, (x) => or(countOf(list).isZero, list.has(x)))
+  if (isHead) return filter(setOf([first]), list.has)
+  return filter(list, (x) => or(not(eq(asTerm(x), first)), some("repeats", "Bool", key)))
+}
+
+export const methodOf = (owner: Datum, name: string, args: readonly Datum[], decide: Decide): Value => {
   const list = elementsOf(owner)
+  if (name === "slice") return sliced(list, args, decide)
   if (name === "toSorted" && args.length === 0) return { ...list, items: undefined }
   if (name === "includes" && args.length === 1) {
     const x = toValue(args[0])

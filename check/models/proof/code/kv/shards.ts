@@ -1,6 +1,6 @@
 /** Reads the rules of src/shards as operators, which take the place of their twins in spec/. */
 import { setOf } from "../../symbolic/index.ts"
-import type { Operator } from "../../symbolic/index.ts"
+import type { Operator, Value } from "../../symbolic/index.ts"
 import { withPlace } from "../../tla/index.ts"
 import type { Sources } from "../Program.ts"
 import { placeOf, refuse } from "../syntax.ts"
@@ -15,6 +15,8 @@ import { checkDigests, checkTable, trusted, trustedInShards } from "./trusted.ts
 export interface RuleOptions {
   /** The operator yields `{}` where the code returns `undefined`, and `{x}` for any other x. */
   readonly isOptional?: boolean
+  /** The operator yields this where the code returns `undefined`. */
+  readonly orElse?: Value
 }
 
 /** The operator for a definition such as `Group.Install`. */
@@ -47,7 +49,7 @@ export const shardRulesOf = (
       return onPathsOfRule((decide) => {
         const datum = definitions.value(`shards/${name}`)
         const result = typeof datum === "function" ? datum(given.map((x) => settled(x, decide)), decide) : datum
-        if (!options.isOptional) return resultFromCode(toValue(result))
+        if (!options.isOptional) return resultFromCode(toValue(result ?? options.orElse))
         return setOf(result === undefined ? [] : [resultFromCode(toValue(result))])
       })
     } catch (error) {

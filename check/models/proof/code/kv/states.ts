@@ -1,7 +1,7 @@
 /** Converts the replicated state between its forms in the specification and in the code. */
 import { and, eq, FALSE, number, symbol, TRUE } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
-import { asRecord, field, image, isEither, isTerm, merge, once, setOf } from "../../symbolic/index.ts"
+import { asRecord, field, image, isEither, isTerm, merge, once, record, setOf } from "../../symbolic/index.ts"
 import type { Rec, Value } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
 import { absent, contentsOf, emptyTable, noContents, objectOf, toTerm, toValue } from "./data.ts"
@@ -22,13 +22,13 @@ const optional = (isPresent: Term, value: Value): Value => ({ kind: "either", c:
 export const toCode = (kv: Value): Rec => {
   const { ends, hasEpoch, offset, ...others } = asRecord(kv).fields
   const unknown = (name: string, sort: string): Term => symbol(name, [asOpaque(kv)], sort)
-  const isAbsent = and(eq(contentsOf(ends!()), noContents), unknown("ends.isAbsent", "Bool"))
-  const restored = objectOf({ epoch: unknown("kv.epoch", "Int"), offset: offset!() })
-  const optionals = objectOf({
-    ends: { kind: "either", c: isAbsent, a: absent, b: ends!() },
-    restored: optional(toTerm(hasEpoch!()), restored)
-  })
-  return { kind: "record", fields: { ...others, ...optionals.fields } }
+  const isAbsent = (): Term => and(eq(contentsOf(ends!()), noContents), unknown("ends.isAbsent", "Bool"))
+  const restored = record({ epoch: () => unknown("kv.epoch", "Int"), offset: offset! })
+  const optionals: Rec["fields"] = {
+    ends: once(() => ({ kind: "either", c: isAbsent(), a: absent, b: ends!() })),
+    restored: once(() => optional(toTerm(hasEpoch!()), restored))
+  }
+  return { kind: "record", fields: { ...others, ...optionals } }
 }
 
 const known = ["time", "data", "sessions", "ends", "restored", "bytes"]

@@ -29,7 +29,7 @@ export const checkTable = (sources: Sources): void => {
 }
 
 /** Any function of the time, the expiry times, the map and the operation. */
-const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
+export const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
   const args = [toTerm(time, "Int"), contentsOf(ends), contentsOf(data), asOpaque(operation)]
   return objectOf({
     data: symbol("executeAt.data", args, Contents),
@@ -118,6 +118,14 @@ const obstacleTo: Callable = (args, decide) =>
     ? objectOf({ status: word("LOCKED"), by: anyFunction("obstacle")(args) })
     : undefined
 
+/** A transaction's id is a number, which determines its home and its slot in each shard. */
+export const homeOf = (id: Term): Term => symbol("Home", [id], "Int")
+
+export const slotIn = (id: Term, shard: Term): Rec =>
+  objectOf({ session: symbol("SlotIn.session", [id, shard], "Int"), seq: symbol("SlotIn.seq", [id, shard], "Int") })
+
+const slotOf: Callable = ([id]) => slotIn(toTerm(id, "Int"), homeOf(toTerm(id)))
+
 interface Pinned {
   /** The digest of the definition's syntax. */
   readonly digest: string
@@ -132,6 +140,8 @@ export const trustedInShards: Readonly<Record<string, Pinned>> = {
   "shards/Group.joined": { digest: "0985869a2b97", meaning: joined },
   "shards/Access.obstacleTo": { digest: "b322273ccdd3", meaning: obstacleTo },
   "shards/Ledger.bucketOf": { digest: "d03e169c88e2", meaning: anyFunction("bucketOf") },
+  "shards/Ledger.homeOf": { digest: "764b4f92d946", meaning: ([id]) => homeOf(toTerm(id, "Int")) },
+  "shards/Ledger.slotOf": { digest: "6ecf75878114", meaning: slotOf },
   "kv/Map.keysOf": { digest: "9a9168b53a7b", meaning: anyFunction("keysOf") },
   "kv/Map.livesOf": { digest: "abb4445dd115", meaning: anyFunction("livesOf") }
 }
