@@ -5,6 +5,7 @@ import { mutants } from "../../check/zoo/mutants/mutants.ts"
 import { source } from "../../check/zoo/mutants/Workshop.ts"
 import { vacuous, watchers } from "../../check/zoo/watchers.ts"
 import { controls } from "../check/zoo/labs/controls.ts"
+import { assumptionMistakes } from "../check/zoo/simulation/assumptionMutants.ts"
 import { deadTaskMutants } from "../check/zoo/simulation/deadTaskMutants.ts"
 import { replicaMistakes } from "../check/zoo/simulation/replicaMutants.ts"
 import { mistakes as shardMistakes } from "../check/zoo/simulation/shardMutants.ts"
@@ -18,7 +19,7 @@ export const bugs: ReadonlyArray<Bug> = [
   vacuous.code,
   vacuous.spec,
   ...controls,
-  ...[deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map(([id, bug]) => ({
+  ...[assumptionMistakes, deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map(([id, bug]) => ({
     ...bug,
     id
   }))

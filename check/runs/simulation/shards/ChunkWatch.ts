@@ -6,7 +6,7 @@
  */
 import { controlMessages } from "../../../../src/shell/control/ControlMessages.ts"
 
-interface Reports {
+export interface Reports {
   readonly happens: (what: string) => void
   readonly violate: (property: string, detail: string) => void
 }

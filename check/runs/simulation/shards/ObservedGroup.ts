@@ -2,17 +2,17 @@
  * The observer of a shard group's replicas. A reference state machine applies the group's committed entries, and every
  * snapshot is compared with that machine.
  */
-import type { Index, ServerId, Settings } from "../../../../src/raft/Server.ts"
+import type { Entry, Index, ServerId, Settings } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
-import type { GroupReply, GroupState } from "../../../../src/shards/Machine.ts"
+import type { GroupState } from "../../../../src/shards/Machine.ts"
 import type { Taken } from "../../../models/scenarios/cluster/Cluster.ts"
 import { Observed } from "../replicas/Observed.ts"
 import type { Hearing } from "../replicas/Observed.ts"
 
 export interface GroupHearing extends Hearing {
   /** The group has become another one by an entry. */
-  readonly entry: (before: GroupState, after: GroupState, reply: GroupReply | undefined) => void
+  readonly entry: (before: GroupState, after: GroupState, entry: Entry) => void
 }
 
 export class ObservedGroup extends Observed {
@@ -49,9 +49,10 @@ export class ObservedGroup extends Observed {
     const { committed } = this.ghost
     while (this.#states.length <= committed.length && this.violation === undefined) {
       const was = this.state
-      const { reply, state } = this.#machine.apply(was, this.#states.length, committed[this.#states.length - 1]!.entry)
+      const { entry } = committed[this.#states.length - 1]!
+      const { state } = this.#machine.apply(was, this.#states.length, entry)
       this.#states.push(state)
-      this.#hears.entry(was, state, reply)
+      this.#hears.entry(was, state, entry)
     }
     const isNew = action === "RestartAction" || s.snapshot !== before.snapshot
     if (isNew && s.snapshot.data.length > 0 && !this.#isOurs(s.log.lastIncludedIndex, s.snapshot.data))

@@ -14,9 +14,10 @@ import { valueOf } from "../../../../src/kv/Map.ts"
 import type { Reply, Request, Time } from "../../../../src/kv/Sessions.ts"
 import type { Machine } from "../../../../src/raft/Machine.ts"
 import { Members } from "../../../../src/raft/Server.ts"
-import type { Configuration as Configured, ServerId } from "../../../../src/raft/Server.ts"
+import type { Configuration as Configured, Entry, ServerId } from "../../../../src/raft/Server.ts"
 import { InitConfig } from "../../../../src/shards/Configs.ts"
 import type { Config, GroupId, Shard } from "../../../../src/shards/Configs.ts"
+import { decodeRequest } from "../../../../src/shards/Encoding.ts"
 import { awaited } from "../../../../src/shards/Group.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import type { GroupReply, GroupCommand, GroupState } from "../../../../src/shards/Machine.ts"
@@ -46,6 +47,7 @@ import type { Address } from "../replicas/Network.ts"
 import type { Observed } from "../replicas/Observed.ts"
 import { ObservedStore } from "../replicas/ObservedStore.ts"
 import { ChunkWatch } from "./ChunkWatch.ts"
+import { MigrationWatch } from "./MigrationWatch.ts"
 import { ObservedGroup } from "./ObservedGroup.ts"
 
 export interface ShardedSimulationOptions extends MachinesOptions {
@@ -73,6 +75,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   /** Those that the controller has decided, from number 1 on. */
   readonly #configs: Array<Config> = []
   readonly #chunks = new ChunkWatch(this)
+  readonly #migrations = new MigrationWatch(this)
 
   /** `later`: by which ids some of these take part that have lost a disk. */
   constructor(
@@ -89,6 +92,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
       count,
       step: (change: Change) => {
         if (isNews(change)) this.tellStep(observed(), change, `${name.slice(0, 1)} `)
+        if (name === controllerName) this.#migrations.controllerHas(this.controller.machine(change.taken.server))
         onStep(change)
       },
       violation: ({ detail, property }: Violation) =>
@@ -106,7 +110,10 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
           g,
           new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
             ...hearing(String(g), () => this.groups.get(g)!),
-            entry: (before, after) => this.#entry(g, before, after)
+            entry: (before, after, entry) => {
+              this.#entry(g, before, after)
+              this.#checkAssumptions(g, before, after, entry)
+            }
           }, ids)
         ]
       )
@@ -272,6 +279,12 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
       if (!holds) this.violate(p.name, `group ${g}`)
     }
     this.#tellEntry(g, before, after)
+  }
+
+  #checkAssumptions(g: GroupId, before: GroupState, after: GroupState, entry: Entry): void {
+    const command = entry.type === "command" ? decodeRequest(entry.value)?.request : undefined
+    if (command !== undefined) this.#migrations.asked(g, command)
+    this.#migrations.groupHas(g, before, after)
   }
 
   #tellEntry(g: GroupId, before: GroupState, after: GroupState): void {

@@ -69,6 +69,11 @@ export const gates: ReadonlyArray<string> = [
   // Comparisons of states: by the machine, by the origin of a state, and by what else holds.
   ...["store", "group", "controller", "restart", "install", "restore", "loss", "added", "agreed"]
     .map((name) => `digests.${name}`),
+  // The assumptions of the proofs.
+  ...["ConfigsAreDecided", "OwnsItsTenure", "SinceIsLastSkip", "ChunksGoToTarget", "ArrivesAsFrozen"]
+    .concat("DeletedAfterArrival", "OwnSlots", "OwnSessions", "OnlyWanted", "OneDecision", "LedgerFollowsRequests")
+    .concat("Unconditional")
+    .map((name) => `held.${name}`),
   // Administration.
   "migrations",
   "migrationsWithTtl",

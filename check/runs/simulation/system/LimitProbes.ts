@@ -109,6 +109,7 @@ const probeDurations = Effect.fnUntraced(function*(probe: Probe, ms: number) {
       }
       if (world.sharing === undefined) return
       const id = transactionId(shard, { session, seq: 3 })
+      world.transactions.exempt(id)
       const step = (...words: ReadonlyArray<string | number>) => ask("LOCKSTEP.TXN", shard, ...words)
       const vote = yield* step("prepare", id, session, 3, ms, "put", prepared, "v", "last", prepared, ms)
       if (vote.type !== "done" || vote.output !== "yes") return

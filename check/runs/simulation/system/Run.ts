@@ -35,6 +35,7 @@
  * - `DeadGroupHarmsNoOther` (`Outage.ts`): While one group has no quorum, the keys of the other group stay available.
  * - `ChunksNeverChange` (`../shards/ChunkWatch.ts`): For one shard, configuration and copy, the chunk at an offset
  *   never changes.
+ * - `../shards/MigrationWatch.ts` and `TransactionWatch.ts` list the other assumptions of the store's proofs.
  * - `FramesFit`: Each message between servers fits in a frame, and its receiver can decode it.
  * - `BytesBounded`: Under `pressure`, unanswered requests as the sockets count them, fetched values
  *   and states stay within their limits.

@@ -7,7 +7,7 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { serves } from "../../../../src/shards/Group.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
-import type { GroupState } from "../../../../src/shards/Machine.ts"
+import type { GroupCommand, GroupReply, GroupState } from "../../../../src/shards/Machine.ts"
 import type { ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controlMessages } from "../../../../src/shell/control/ControlMessages.ts"
@@ -25,6 +25,7 @@ import type { Violation } from "../../fuzz/Run.ts"
 import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import { ChunkWatch } from "../shards/ChunkWatch.ts"
+import { MigrationWatch } from "../shards/MigrationWatch.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
 import { AppliedStates, contentOf } from "./AppliedStates.ts"
 import type { ReplicaState } from "./AppliedStates.ts"
@@ -36,6 +37,7 @@ import { Proposals } from "./Proposals.ts"
 import { clusterFileOf, serve } from "./Server.ts"
 import type { Logs, Memory, Server } from "./Server.ts"
 import { Sockets } from "./Sockets.ts"
+import { TransactionWatch } from "./TransactionWatch.ts"
 import { TrueStates } from "./TrueStates.ts"
 
 export interface SystemOptions extends MachinesOptions {
@@ -67,6 +69,12 @@ export interface Served {
 export type LogReplica = Omit<RunningReplica<ReplicaState, never, unknown>, "ask">
 
 type Program = Server & Serving & { readonly replicaOf: (log: string) => LogReplica | undefined }
+
+interface ReplicaWatch {
+  readonly has: (state: unknown, index: number) => void
+  readonly asked: (command: GroupCommand) => void
+  readonly answered: (command: GroupCommand, reply: GroupReply) => void
+}
 
 /** A server drops a control message without a log line, so a decoder that is too strict would go unnoticed. */
 const isDecodable = (text: string): boolean => {
@@ -101,6 +109,7 @@ export class SystemWorld extends Machines<Program> {
   /** Whether the cluster has started with the lock protocol. */
   readonly hasUsedLocks: boolean
   readonly applied = new AppliedStates()
+  readonly transactions = new TransactionWatch(this)
   readonly #options: SystemOptions
   readonly #proposals = new Proposals(this)
   readonly #trueStates = new TrueStates()
@@ -109,6 +118,7 @@ export class SystemWorld extends Machines<Program> {
   /** What each server has last applied in its latest life, by group. */
   readonly #lastApplied = new Map<ServerId, Map<GroupId, { readonly index: number; readonly state: ReplicaState }>>()
   readonly #chunks = new ChunkWatch(this)
+  readonly #migrations = new MigrationWatch(this)
   readonly #digests = new DigestWatch({
     happens: (what) => this.happens(what),
     violate: (property, detail) => this.violate(property, detail)
@@ -237,6 +247,8 @@ export class SystemWorld extends Machines<Program> {
   discardCluster(): void {
     for (const id of this.ids) this.crash(id)
     for (const log of this.logs.keys()) this.#forget(log)
+    this.#migrations.restored()
+    this.transactions.restored()
     this.#groups.clear()
     this.#map = undefined
     this.founders = this.logs
@@ -338,10 +350,12 @@ export class SystemWorld extends Machines<Program> {
     const { applyMs = 0, recordsStates } = this.#options
     return (log, started, machine) =>
       Effect.gen({ self: this }, function*() {
+        const assumptions = this.#assumptionsOf(log)
         const replica = this.#trueStates.watch(log, started, machine, {
           happens: (what) => this.happens(what),
           violate: (property, detail) => this.violate(property, detail),
-          isOver: () => life.over
+          isOver: () => life.over,
+          onState: (state, index) => assumptions?.has(state, index)
         })
         const { lastIndex: lastStored, snapshotIndex } = yield* replica.status
         if (snapshotIndex > 0) {
@@ -359,15 +373,44 @@ export class SystemWorld extends Machines<Program> {
         replicas.set(log, replica as unknown as LogReplica)
         yield* Effect.addFinalizer(() => Effect.sync(() => replicas.delete(log)))
         if (log === controllerName) return replica
+        const asked = (request: unknown): void => {
+          this.#proposals.asked(id, request)
+          assumptions?.asked(request as GroupCommand)
+        }
+        const answered = (request: unknown, answer: Answer<unknown>): void => {
+          this.#proposals.answered(request, answer)
+          if (answer.type === "replied") assumptions?.answered(request as GroupCommand, answer.reply as GroupReply)
+        }
         const ask: typeof replica.ask = (request, timeoutMs) =>
           Effect.suspend(() =>
             life.over ? replica.ask(request, timeoutMs) : Effect.tap(
-              Effect.andThen(Effect.sync(() => this.#proposals.asked(id, request)), replica.ask(request, timeoutMs)),
-              (answer: Answer<unknown>) => Effect.sync(() => life.over || this.#proposals.answered(request, answer))
+              Effect.andThen(Effect.sync(() => asked(request)), replica.ask(request, timeoutMs)),
+              (answer: Answer<unknown>) => Effect.sync(() => life.over || answered(request, answer))
             )
           )
         return { ...replica, ask }
       })
+  }
+
+  /** Shows one replica to the checks of the proofs' assumptions; `undefined`: the cluster has no shards. */
+  #assumptionsOf(log: string): ReplicaWatch | undefined {
+    if (this.sharing === undefined) return undefined
+    let latest: { readonly index: number; readonly state: GroupState } | undefined
+    return {
+      has: (state, index) => {
+        if (log === controllerName) return this.#migrations.controllerHas(state as KV)
+        if (latest !== undefined && index <= latest.index) return
+        const before = latest?.index === index - 1 ? latest.state : undefined
+        latest = { index, state: state as GroupState }
+        this.#migrations.groupHas(Number(log), before, latest.state)
+        this.transactions.groupHas(before, latest.state)
+      },
+      asked: (command) => {
+        this.#migrations.asked(Number(log), command)
+        this.transactions.asked(command)
+      },
+      answered: (command, reply) => latest && this.transactions.answered(command, reply, latest.state)
+    }
   }
 
   /** What else holds while a server compares digests, for the coverage. */

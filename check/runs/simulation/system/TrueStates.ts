@@ -10,6 +10,8 @@ interface Reports {
   readonly violate: (property: string, detail: string) => void
   /** The replica's process has crashed, so nobody gets what the replica hands out. */
   readonly isOver: () => boolean
+  /** Sees each state that the replica computes or hands out. */
+  readonly onState: (state: unknown, index: Index) => void
 }
 
 /** Comparing two replicas encodes both states, so only one index in so many is compared unasked. */
@@ -29,7 +31,7 @@ export class TrueStates {
     log: string,
     replica: RunningReplica<State, Request, Reply, Gauges>,
     machine: Pick<Machine<State, Request, Reply>, "piecesOf">,
-    { happens, isOver, violate }: Reports
+    { happens, isOver, onState, violate }: Reports
   ): RunningReplica<State, Request, Reply, Gauges> {
     const states = (this.#logs.get(log) ?? new Map()) as Map<Index, State>
     this.#logs.set(log, states)
@@ -38,6 +40,7 @@ export class TrueStates {
     const check = (state: State, index: Index): void => {
       if (isOver() || (known?.state === state && known.index === index)) return
       known = { index, state }
+      onState(state, index)
       const expected = states.get(index)
       if (expected === undefined || expected === state) return
       happens("statesCompared")
@@ -50,6 +53,7 @@ export class TrueStates {
       const isAlone = (): boolean => Effect.runSync(replica.status).configuration.voters.flat().length === 1
       if (index % sampledEvery === 0 && !isAlone()) check(state, index)
       states.set(index, state)
+      onState(state, index)
       known = { index, state }
     })
     const checked = <A>(view: View<State, A>): View<State, A> => (state, index, elapsed) => {

@@ -1,9 +1,11 @@
 /**
- * Injects each bug of `systemMutants.ts` and `replicaMutants.ts` into the served code, and searches for it:
- * `node test/check/zoo/simulation/findMutants.ts [NAME ...]`. The exit code is 1 unless all are found.
+ * Injects each bug of `systemMutants.ts`, `assumptionMutants.ts` and `replicaMutants.ts` into the served code, and
+ * searches for it: `node test/check/zoo/simulation/findMutants.ts [NAME ...]`. The exit code is 1 unless all are
+ * found.
  */
 import type { RuntimeFuzzResult } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
 import type { SystemFuzzOptions } from "../../../../check/runs/simulation/system/Fuzz.ts"
+import { assumptionMistakes } from "./assumptionMutants.ts"
 import { replicaMistakes } from "./replicaMutants.ts"
 import { runMutated } from "./runMutated.ts"
 import { mistakes } from "./systemMutants.ts"
@@ -11,7 +13,7 @@ import type { Mistake } from "./systemMutants.ts"
 
 const mostRuns = 30
 
-const allMistakes = { ...mistakes, ...replicaMistakes }
+const allMistakes = { ...mistakes, ...assumptionMistakes, ...replicaMistakes }
 
 interface Search {
   readonly runs: number

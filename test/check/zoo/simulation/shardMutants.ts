@@ -16,7 +16,7 @@ export const mistakes: Readonly<
 > = {
   "a lagging follower also migrates a shard": {
     edits: [{ file: handover, from: "if (leader !== replica.id) return stepDown()", to: "" }],
-    properties: ["Linearizability", "MachinesAgree", "Recovers", "AnswersInTheEnd"]
+    properties: ["Linearizability", "MachinesAgree", "Recovers", "AnswersInTheEnd", "ChunksNeverChange"]
   },
   "a shard's arrival is acknowledged before it is committed": {
     edits: [{

@@ -81,7 +81,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "torn-intents": {
     title: "an interrupted coordinator aborts after it has sent decide",
     profile: "contention",
-    properties: wrongReply,
+    properties: ["OneDecision"],
     edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
   },
   "torn-watch": {
@@ -483,8 +483,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "recreated-group": {
     title: "a group that restarts empty takes the shards of the former group with its number",
     profile: "recreation",
-    properties: [...wrongReply, "NeverAgain", "MigrationsEnd"],
-    edits: [edit("src/shards/GroupIdentity.ts", "!joins(g.config, config, i) || owner === identity", "true")]
+    properties: ["OwnsItsTenure"],
+    edits: [edit("src/shards/GroupIdentity.ts", "|| owner === identity", "|| owner !== null")]
   },
   "endless-lease": {
     title: "a lease of any length is accepted, and its expiry time makes the snapshot unreadable",
