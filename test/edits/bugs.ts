@@ -19,7 +19,9 @@ export const bugs: ReadonlyArray<Bug> = [
   vacuous.code,
   vacuous.spec,
   ...controls,
-  ...[assumptionMistakes, deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map(([id, bug]) => ({
+  ...[assumptionMistakes, deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map((
+    [id, bug]
+  ) => ({
     ...bug,
     id
   }))

@@ -22,7 +22,7 @@ import {
   replyTo,
   Serve
 } from "../../../src/shards/Group.ts"
-import type { Arrival, Change, Content, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
+import type { Arrival, Change, Content, Departure, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
 import { answersFor, Claim, isNamed, joins, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
 import type { Identity } from "../../../src/shards/GroupIdentity.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
@@ -178,18 +178,21 @@ export const Offers = (bounds: Bounds, leader: Leader, term: Term, l: Leaving, d
     : [offer(0, false, { ...change, sessions: Table.empty }), offer(1, done, { ...change, values: Table.empty })]
 }
 
-const handing = remembered((_: Bounds) =>
-  remembered((_: Content) => remembered((_: ReadonlyArray<Leader>) => new Map<string, ReadonlyArray<Mail>>()))
+const handing = remembered((bounds: Bounds) =>
+  remembered((content: Content) =>
+    remembered((leaders: ReadonlyArray<Leader>) => {
+      const known: Record<string, ReadonlyArray<Mail>> = {}
+      return ({ dest, frozen, num, shard }: Departure): ReadonlyArray<Mail> =>
+        known[`${shard} ${num} ${dest} ${frozen}`] ??= leaders.flatMap((leader, n) =>
+          Offers(bounds, leader, n + 1, { shard, num, dest, content }, frozen)
+        )
+    })
+  )
 )
 
 /** What these leaders of group `i` say of the shards that it hands on. */
 const Handing = (bounds: Bounds, group: Group, i: GroupId, leaders: ReadonlyArray<Leader>): ReadonlyArray<Mail> =>
-  departuresOf(group, i, group.config).flatMap((l) => {
-    const known = handing(bounds)(l.content)(leaders)
-    const key = `${l.shard} ${l.num} ${l.dest} ${l.frozen}`
-    if (!known.has(key)) known.set(key, leaders.flatMap((leader, n) => Offers(bounds, leader, n + 1, l, l.frozen)))
-    return known.get(key)!
-  })
+  departuresOf(group, i, group.config).flatMap((l) => handing(bounds)(l.content)(leaders)(l))
 
 const textOf = remembered(canonical)
 

@@ -100,7 +100,7 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     }
   },
   sentence: (taken) => {
-    const { action, after, of } = taken
+    const { action, of } = taken
     if (action === "Call") return `${of} begins a transaction that writes ${writesOf(taken)}`
     const exchange = exchangeIn(bounds, taken)
     if (exchange === undefined) return others[action]?.(of) ?? `${action} ${of}`

@@ -96,7 +96,9 @@ export class MigrationWatch {
       this.#check("ChunksGoToTarget", this.#isTarget(g, piece), `group ${g} gets a chunk of ${nameOf(piece)}`)
     } else if (command.type === "forget") {
       const { arrival } = command
-      const hasArrived = this.#furthest.values().some((log) => hasHad(log.state, arrival) && this.#isTarget(log.g, arrival))
+      const hasArrived = this.#furthest.values().some((log) =>
+        hasHad(log.state, arrival) && this.#isTarget(log.g, arrival)
+      )
       this.#check("DeletedAfterArrival", hasArrived, `group ${g} deletes ${nameOf(arrival)}, which has not arrived`)
     }
   }

@@ -3,6 +3,10 @@ import { expect, it } from "vitest"
 import { assumptionMistakes } from "./assumptionMutants.ts"
 import { searchFor } from "./findMutants.ts"
 
-it.each(Object.entries(assumptionMistakes))("%s breaks its assumption", { timeout: 600_000 }, (name, { properties }) => {
-  expect(searchFor(name).failure).toMatchObject({ property: properties[0], isReproducible: true })
-})
+it.each(Object.entries(assumptionMistakes))(
+  "%s breaks its assumption",
+  { timeout: 600_000 },
+  (name, { properties }) => {
+    expect(searchFor(name).failure).toMatchObject({ property: properties[0], isReproducible: true })
+  }
+)

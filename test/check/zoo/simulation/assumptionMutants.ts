@@ -6,7 +6,14 @@ const migrations = "src/shell/shards/MigrationDriver.ts"
 const coordinator = "src/client/TwoPhaseCommit.ts"
 const sessions = "src/client/TransactionSessions.ts"
 
-const breaking = (property: string, profile: Profile, title: string, file: string, from: string, to: string): Mistake => ({
+const breaking = (
+  property: string,
+  profile: Profile,
+  title: string,
+  file: string,
+  from: string,
+  to: string
+): Mistake => ({
   title,
   profile,
   properties: [property],
@@ -75,7 +82,7 @@ export const assumptionMistakes: Readonly<Record<string, Mistake>> = {
     "contention",
     "a coordinator sends a command in a session of its transactions",
     sessions,
-    "const opened = this.#leader.ask(() => ({ type: \"open\", timeout: this.#timeoutMs }), deadline)",
+    'const opened = this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline)',
     `const get = { type: "command", seq: 1, first: 1, operation: { op: "get", key: "k" } }
       const opened = Effect.tap(
         this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline),
