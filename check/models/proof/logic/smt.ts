@@ -40,8 +40,11 @@ const matrix = (t: Term, bound: Term[]): Term => {
   return rest.op === "!" ? withArguments(rest, rest.args.with(0, implies(a, rest.args[0]!))) : implies(a, rest)
 }
 
-/** The assertions, with the declarations and definitions of their symbols. */
-export const smt = (assertions: readonly Assertion[]): Script => {
+/**
+ * The assertions, with the declarations and definitions of their symbols. Z3 expands a `define-fun` at each use, which
+ * takes exponential time for nested conditionals. `namesConditionals` declares a constant for each of those instead.
+ */
+export const smt = (assertions: readonly Assertion[], namesConditionals = false): Script => {
   const lines = [prelude]
   const pending = [...assertions]
   const words: string[] = []
@@ -83,8 +86,14 @@ export const smt = (assertions: readonly Assertion[]): Script => {
     if (text !== undefined) return text
     text = written(t)
     if (t.free.length === 0 && text.length > longestRepeated) {
-      lines.push(`(define-fun $${texts.size} () ${t.sort} ${text})`)
-      text = `$${texts.size}`
+      const name = `$${texts.size}`
+      const isConstant = namesConditionals && t.op === "ite" && t.height === 0
+      lines.push(
+        isConstant
+          ? `(declare-fun ${name} () ${t.sort})(assert (= ${name} ${text}))`
+          : `(define-fun ${name} () ${t.sort} ${text})`
+      )
+      text = name
     }
     texts.set(t, text)
     return text

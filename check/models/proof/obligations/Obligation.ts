@@ -26,14 +26,16 @@ export interface Obligation {
   readonly slice: readonly string[]
   readonly given: readonly Term[]
   readonly goal: Term
+  /** Whether the formulas nest conditionals deeply; see `smt`. */
+  readonly namesConditionals?: boolean
 }
 
 /**
  * The SMT-LIB assertions that are unsatisfiable if the obligation holds. A slice only selects from `facts`, so it
  * cannot add an assumption. With `labelled`, the facts can appear in an unsat core.
  */
-export const queryOf = ({ facts, given, goal, slice }: Obligation, labelled = false): string =>
+export const queryOf = ({ facts, given, goal, namesConditionals, slice }: Obligation, labelled = false): string =>
   smt([
     ...slice.filter((name) => facts.has(name)).map((name) => [labelled ? name : undefined, facts.get(name)!] as const),
     ...[...given, not(goal)].map((formula) => [undefined, formula] as const)
-  ]).text
+  ], namesConditionals).text

@@ -4,11 +4,13 @@ import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { helperObligations } from "./helpers.ts"
 import { linkObligations } from "./link.ts"
+import { migrationObligations } from "./migration.ts"
 import { modulesOf } from "./modules.ts"
 import { worldActions } from "./next.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
 import { readObligations, readOperators } from "./reads.ts"
 import { sessionObligations } from "./sessions.ts"
+import { shardOnceObligations } from "./shardOnce.ts"
 import { tailObligations, tailOperators } from "./tails.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
@@ -47,6 +49,8 @@ const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
   foldObligations,
   tailObligations,
   sessionObligations,
+  migrationObligations,
+  shardOnceObligations,
   atomicityObligations
 ]
 

@@ -7,7 +7,7 @@
  * They prove that the invariant holds at the start, that each action preserves it and satisfies its `TrueOfX`, and that
  * the invariant implies the goals.
  */
-import { and, conjuncts, forall, implies, instance, triggered } from "../logic/index.ts"
+import { and, conjuncts, forall, implies, instance, ite, not, or, triggered } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFormula, once } from "../symbolic/index.ts"
 import type { Evaluator, Scope, Value } from "../symbolic/index.ts"
@@ -24,6 +24,8 @@ export interface Inductive {
   readonly module: string
   /** The first words of the obligations' names. */
   readonly topic: string
+  /** How many levels of definitions to split each goal into; 1 by default. */
+  readonly depth?: number
   /** Any state. */
   readonly state: Value
   /** Any value for each parameter of an action, by its name. A parameter without an entry is any integer. */
@@ -43,6 +45,33 @@ const flat = (t: Term, guards: readonly Term[] = []): Term => {
   return triggered(implies(and(...guards), a), t.args.slice(1).map(({ args }) => args))
 }
 
+const rewritten = new WeakMap<Term, Term>()
+
+/**
+ * An equivalent formula with `ite` for each pair of opposite implications. The paths of the code nest such pairs deeply,
+ * and Z3 would spend all its steps on rewriting them.
+ */
+const withIte = (t: Term): Term => rewritten.get(t) ?? rewritten.set(t, rewrite(t)).get(t)!
+
+const rewrite = (t: Term): Term => {
+  const [a, b] = t.args as [Term, Term]
+  if (t.op[0] === ":") return withIte(a)
+  if (t.op === "not") return not(withIte(a))
+  if (t.op === "=>") return implies(withIte(a), withIte(b))
+  if (t.op === "or") return or(...t.args.map(withIte))
+  if (t.op === "forall") return forall(a.sort, (x) => withIte(instance(t, x)))
+  if (t.op !== "and") return t
+  const conclusionOf = (c: Term): Term =>
+    withIte(and(...t.args.filter(({ args, op }) => op === "=>" && args[0] === c).map(({ args }) => args[1]!)))
+  const premises = new Set(t.args.flatMap(({ args, op }) => op === "=>" && args[0]!.height === 0 ? args[0]! : []))
+  return and(...t.args.map((part) => {
+    const premise = part.op === "=>" ? part.args[0]! : undefined
+    if (premise === undefined || !premises.has(not(premise))) return withIte(part)
+    const c = premise.op === "not" ? not(premise) : premise
+    return ite(c, conclusionOf(c), conclusionOf(not(c)))
+  }))
+}
+
 /** The actions. A definition that has an action's prefix and belongs to none is refused, so no action is left out. */
 const actionsOf = ({ modules }: Theory, file: string): string[] => {
   const parts = modules.namesIn(file).flatMap((name) => /^(?:May|After|TrueOf)([A-Z]\w*)$/.exec(name)?.[1] ?? [])
@@ -57,7 +86,7 @@ const actionsOf = ({ modules }: Theory, file: string): string[] => {
 }
 
 export function* inductiveObligations(request: Request, theorem: Inductive): Generator<Obligation> {
-  const { module, parameters, state, topic } = theorem
+  const { depth = 1, module, parameters, state, topic } = theorem
   const file = `spec/proof/${module}.tla`
   const theory = new Theory(request, module, {}, state)
   const { evaluator, hints, modules } = theory
@@ -81,7 +110,8 @@ export function* inductiveObligations(request: Request, theorem: Inductive): Gen
   ): Obligation[] => {
     if (!request.wanted(`${topic} ${name}`)) return []
     const goal = (): Term => and(...goals())
-    return theory.claim(`${topic} ${name}`, { facts: facts(), given, goal, depth: 1, source: request.source })
+    return theory.claim(`${topic} ${name}`, { facts: facts(), given, goal, depth, source: request.source })
+      .map((each) => ({ ...each, given: each.given.map(withIte), goal: withIte(each.goal), namesConditionals: true }))
       .map((each) => hints.slicesFor(each.name).length > 0 ? each : { ...each, slice: [...each.facts.keys()] })
   }
 

@@ -20,6 +20,8 @@ export interface Sets {
   readonly has: (x: Value) => Term
   /** The elements, if the set was written as a list. */
   readonly items?: readonly Value[] | undefined
+  /** The element of a set that has exactly one. Such sets merge into one such set, so a goal is not repeated. */
+  readonly only?: Value | undefined
   /** The sort of the elements, if the set is a predicate on a sort. */
   readonly sort?: string | undefined
   /** The term of sort Group that equals the set. */

@@ -17,6 +17,8 @@ export const setBy = (all: Sets["all"], more: Partial<Sets> = {}): Sets => ({
 export const setOf = (items: readonly Value[]): Sets =>
   setBy((holds) => and(...items.map((x) => each(x, holds))), { items })
 
+export const singleton = (only: Value): Sets => ({ ...setOf([only]), only })
+
 export const image = (set: Sets, f: (x: Value) => Value): Sets =>
   setBy((holds) => set.all((x) => each(f(x), holds)), { infinite: set.infinite })
 

@@ -1,5 +1,5 @@
 /** The symbolic evaluator, which translates TLA+ into first-order terms. */
-export { image, sequence, setBy, setOf } from "./collections.ts"
+export { image, sequence, setBy, setOf, singleton } from "./collections.ts"
 export { equal } from "./equal.ts"
 export { Evaluator } from "./Evaluator.ts"
 export { apply, concat, subSeq, tuple } from "./functions.ts"

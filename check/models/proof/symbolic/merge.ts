@@ -2,7 +2,7 @@
 import { eq, FALSE, forall, ite, not, some, TRUE } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
-import { sequence } from "./collections.ts"
+import { sequence, singleton } from "./collections.ts"
 import { asSet } from "./sets.ts"
 import {
   cases,
@@ -27,6 +27,7 @@ export const condition = (c: Term): Term => {
 
 const mergeSets = (c: Term, a: Sets, b: Sets): Value => {
   if (a.group && b.group) return ite(c, a.group, b.group)
+  if (a.only && b.only) return singleton(merge(c, a.only, b.only))
   return {
     kind: "set",
     all: (holds) => cases(c, () => a.all(holds), () => b.all(holds)),

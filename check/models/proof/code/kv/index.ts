@@ -19,7 +19,7 @@ import type { Decide } from "./paths.ts"
 import { appliedFrom, fromCode, toCode } from "./states.ts"
 import { checkTable, entryWith, storeMachine, trusted } from "./trusted.ts"
 
-export { Contents, falseResponse, objectOf, trueResponse } from "./data.ts"
+export { Contents, emptyTable, falseResponse, objectOf, trueResponse } from "./data.ts"
 export { mergedStores, withNames } from "./merged.ts"
 export { anyFunction, asOpaque, Opaque } from "./opaque.ts"
 export { shardRulesOf } from "./shards.ts"

@@ -1,10 +1,10 @@
 /** Fields, comparisons and arithmetic. */
-import { and, eq, FALSE, le, minus, not, number, plus, some, TRUE } from "../../logic/index.ts"
+import { and, eq, FALSE, le, minus, not, number, plus, symbol, TRUE } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
 import { asRecord, isFunction, isRecord, isSet, isTerm, nil } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
 import { product } from "../operators.ts"
-import type { NodeOf } from "../syntax.ts"
+import type { AnyNode, NodeOf } from "../syntax.ts"
 import { asResponse, contentsOf, Count, hasSort, isContents, settled, sizeOf, toTerm, toValue } from "./data.ts"
 import type { Datum } from "./data.ts"
 import { countOf } from "./lists.ts"
@@ -25,9 +25,10 @@ export const property = (object: Datum, name: string, decide: Decide): Datum => 
 }
 
 /** `a === b`. Two tables or opaque values with the same contents may be different objects. */
-export const identical = (a: Datum, b: Datum, decide: Decide): Term => {
+export const identical = (a: Datum, b: Datum, node: AnyNode, decide: Decide): Term => {
   const isMissing = (x: Datum): boolean => x === undefined || x === nil
-  const sameObject = (x: Term, y: Term): Term => and(eq(x, y), some("sameObject", "Bool", [nextUnknown(decide), x, y]))
+  const sameObject = (x: Term, y: Term): Term =>
+    and(eq(x, y), symbol(`same${x.sort}`, [number(node.start), nextUnknown(decide), x, y], "Bool"))
   if (isOpaque(a) || isOpaque(b)) {
     if (isMissing(a) || isMissing(b)) return eq(asOpaque(a), asOpaque(b))
     return isOpaque(a) && isOpaque(b) ? sameObject(a, b) : refuse("the proof does not know the kind of this value")
@@ -59,8 +60,8 @@ export const binary = (node: NodeOf<"BinaryExpression">, a: Datum, b: Datum, dec
     if (operator === "===") return a.isZero
     if (operator === "!==" || operator === ">") return not(a.isZero)
   }
-  if (operator === "===") return identical(a, b, decide)
-  if (operator === "!==") return not(identical(a, b, decide))
+  if (operator === "===") return identical(a, b, node, decide)
+  if (operator === "!==") return not(identical(a, b, node, decide))
   if (operator === "+" && (isOpaque(a) || isOpaque(b))) return opaque("plus", asOpaque(a), asOpaque(b))
   const operation = onNumbers.get(operator) ?? refuse(`the operator ${operator} is not supported`)
   return operation(toTerm(a, "Int"), toTerm(b, "Int"), node)

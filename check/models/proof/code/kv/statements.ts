@@ -64,7 +64,8 @@ const cases = (node: NodeOf<"SwitchStatement">, outer: Place): Exit => {
   const value = outer.evaluate(node.discriminant, outer)
   const from = (first: number): AnyNode[] => node.cases.slice(first).flatMap(({ consequent }) => consequent)
   const place = hiding(declaredIn(from(0)), outer, node)
-  const matches = (test: AnyNode): boolean => holds(identical(value, place.evaluate(test, place), place.decide), place)
+  const matches = (test: AnyNode): boolean =>
+    holds(identical(value, place.evaluate(test, place), test, place.decide), place)
   const matching = node.cases.findIndex(({ test }) => test && matches(test))
   const first = matching >= 0 ? matching : node.cases.findIndex(({ test }) => !test)
   const exit = first < 0 ? undefined : inOrder(from(first), place)

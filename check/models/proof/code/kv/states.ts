@@ -1,7 +1,18 @@
 /** Converts the replicated state between its forms in the specification and in the code. */
 import { and, eq, FALSE, number, symbol, TRUE } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
-import { asRecord, field, image, isEither, isTerm, merge, once, record, setOf } from "../../symbolic/index.ts"
+import {
+  asRecord,
+  field,
+  image,
+  isEither,
+  isTerm,
+  merge,
+  once,
+  record,
+  setOf,
+  singleton
+} from "../../symbolic/index.ts"
 import type { Rec, Value } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
 import { absent, contentsOf, emptyTable, noContents, objectOf, toTerm, toValue } from "./data.ts"
@@ -90,6 +101,7 @@ const deeply = (convert: (record: Rec) => Value | undefined): (value: Value) => 
         return { ...value, at: (...args) => inner(value.at(...args)) }
       case "set": {
         if (value.sort !== undefined) return value
+        if (value.items?.length === 1) return singleton(inner(value.items[0]!))
         const list = value.items === undefined ? image(value, inner) : setOf(value.items.map(inner))
         return { ...list, has: (x) => (isTerm(x) ? value : list).has(x) }
       }
