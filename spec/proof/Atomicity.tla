@@ -154,7 +154,8 @@ MayServe(A, shard, kv, opened) ==
   IN /\ opened >= A.opened[shard]
      /\ \A id \in DOMAIN kv.sessions : IsPooled(shard, id) =>
           IF id <= A.opened[shard]
-          THEN id \in DOMAIN before /\ kv.sessions[id].first = before[id].first /\ kv.sessions[id].replies = before[id].replies
+          THEN /\ id \in DOMAIN before
+               /\ kv.sessions[id].first = before[id].first /\ kv.sessions[id].replies = before[id].replies
           ELSE id <= opened /\ DOMAIN kv.sessions[id].replies = {}
 AfterServe(A, shard, kv, opened) == [A EXCEPT !.stores[shard].kv = kv, !.opened[shard] = opened]
 

@@ -41,7 +41,7 @@ export const chosen = (set: Sets): Value => {
   return part([])
 }
 
-/** The elements that pass a test, in their order. `from` and `to` map the indexes of the result to those of `whole`, and back. */
+/** The elements that pass a test, in their order. `from` maps their indexes to the old ones, and `to` back. */
 export const selected = (whole: Sequence, keeps: (x: Value) => Term): Sequence => {
   if (whole.most === 0) return whole
   const indexes = range(number(1), whole.length)

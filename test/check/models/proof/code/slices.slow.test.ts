@@ -1,4 +1,4 @@
-// Goal: the reader's `slice` allows what JavaScript returns. Method: random lists, which the reader gets in another order.
+// Goal: the reader's `slice` allows what JavaScript returns. Method: random lists, given in another order.
 import { describe, expect, test } from "vitest"
 import { shardRulesOf } from "../../../../../check/models/proof/code/kv/index.ts"
 import { not, number, smt } from "../../../../../check/models/proof/logic/index.ts"
