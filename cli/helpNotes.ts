@@ -107,9 +107,9 @@ ${modelCheck}`,
 of every obligation. Another solver confirms a saved obligation by printing unsat, for example
 \`cvc5 --full-saturate-quant FILE\`.
 
-The digest of --pin covers the TLA+ modules except spec/MC*, without their comments, and the hints,
-src/raft, src/kv, check/models/proof and Z3's version. A test fails when it differs, so the whole
-proof has run for every commit that passes CI.
+Raft, sessions and shards each have a pin. Its digest covers the files that the part has read,
+without TLA+ comments, and check/models/proof and Z3's version. A test fails when a digest differs,
+so the whole proof has run for every commit that passes CI.
 
 Exit codes:
   0  proved: Z3 proved every obligation. With --only, the result establishes no property

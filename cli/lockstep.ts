@@ -51,7 +51,7 @@ const subcommands = await Promise.all([
     command("tlc", "Model-check the TLA+ specification with TLC", async () => (await import("./commands/tlc.ts")).tlc),
     command("equal", "Check that the code and the specification have equal state graphs", async () =>
       (await import("./commands/equal.ts")).equal),
-    command("prove", "Prove Raft's safety for any number of servers, terms and entries with Z3", async () =>
+    command("prove", "Prove Raft's safety, shard migration and atomic commit without bounds, with Z3", async () =>
       (await import("./commands/prove.ts")).prove)
   ),
   group(

@@ -1,4 +1,4 @@
-/** `lockstep prove`: Raft's safety without bounds, from the specification and from the code. */
+/** `lockstep prove`: the safety of Raft and of the sharded store without bounds, from the specification and from the code. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Command from "effect/cli/Command"
@@ -8,8 +8,9 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { checkProof } from "../../check/models/proof/checkProof.ts"
+import { parts } from "../../check/models/proof/obligations/index.ts"
 import type { Obligation } from "../../check/models/proof/obligations/index.ts"
-import { inputsDigest, pinFile, pinText } from "../../check/models/proof/pin.ts"
+import { loadPin, pinFile, PinRecorder, pinText, staleParts } from "../../check/models/proof/pin.ts"
 import { defaultLimit } from "../../check/models/proof/prove.ts"
 import { reportText } from "../../check/models/proof/Report.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
@@ -43,7 +44,7 @@ const save = Flag.String("save").pipe(
   Flag.optional
 )
 const pin = Flag.Boolean("pin").pipe(
-  Flag.withDescription("if the whole proof holds, record the digest of its inputs in spec/proof/pinned.json"),
+  Flag.withDescription("prove the parts whose pins are stale, or all if none is, and renew spec/proof/pinned.json"),
   Flag.withDefault(false)
 )
 
@@ -82,12 +83,16 @@ export const prove = Command.make(
         try: () => pattern === undefined ? undefined : new RegExp(pattern),
         catch: (error) => badInput(`--only: ${(error as Error).message}`)
       })
-      const inputs = flags.pin ? inputsDigest() : undefined
+      const recorder = flags.pin ? new PinRecorder() : undefined
+      const pinned = loadPin()
+      const stale = flags.pin ? staleParts(pinned) : []
       const { value: report } = yield* honouringInterrupts((signal) =>
         withZ3(() =>
           checkProof({
             from: Option.isSome(flags.source) ? [flags.source.value] : undefined,
             only: selection,
+            parts: stale.length > 0 && stale.length < parts.length ? stale : undefined,
+            ...recorder && { sources: recorder.sources, onRead: recorder.onRead },
             seed: flags.seed,
             limit: flags.limit,
             workers: threads,
@@ -106,8 +111,10 @@ export const prove = Command.make(
       if (report.verdict === "refuted") return yield* violated
       if (report.interrupted) return yield* interrupted
       if (report.verdict === "undecided") return yield* undecided
-      if (inputs === undefined) return
-      if (inputs !== inputsDigest()) return yield* badInput("not pinned: the proof's inputs changed during the run")
-      yield* replaceFile(fileURLToPath(pinFile), pinText({ inputs, obligations: report.obligations.length }))
+      if (recorder === undefined) return
+      const renewed = { ...pinned, ...recorder.pins() }
+      if (staleParts(renewed).length > 0)
+        return yield* badInput("not pinned: the proof's inputs changed during the run")
+      yield* replaceFile(fileURLToPath(pinFile), pinText(renewed))
     })
 )

@@ -23,7 +23,7 @@ export interface ProofReport {
   readonly refusals: ReadonlyArray<string>
   /** The tests of the code's trusted functions against their TLA+ counterparts. */
   readonly trusted: ReadonlyArray<{ readonly name: string; readonly cases: number; readonly mismatch?: string }>
-  /** The code that the proof of sessions does not read. Present if obligations of sessions were proved of the code. */
+  /** The code of the store that the proof does not read. Present if obligations of sessions were proved of the code. */
   readonly uncovered?: Uncovered
   readonly counterexamples: ReadonlyArray<{ readonly source: Source; readonly counterexample: Counterexample }>
   readonly seconds: number
@@ -70,7 +70,13 @@ const theorems: Readonly<Record<string, string>> = {
     + "image of the applied log.",
   tail: "These theorems also hold if leaders send entries while they save them, and a crash loses those entries, as "
     + "spec/proof/Tails.tla describes.",
-  sessions: "The rule of sessions executes each command at most once, for any log."
+  sessions: "The rule of sessions executes each command at most once, for any log.",
+  migration: "Shard migration is safe for any number of groups, shards, configurations and chunks: at most one log "
+    + "serves a shard, with the content and the replies of a store that never moves it, and no shard is lost, if the "
+    + "server keeps the assumptions of spec/proof/Migration.tla.",
+  once: "A command takes effect at most once, however often its shard migrates.",
+  atomicity: "Atomic commit holds: all shards of a transaction take one decision, once, its caller is told the truth, "
+    + "and a locked key has one intent, as spec/proof/Atomicity.tla describes."
 }
 
 /** One item for each file, with the names in it. */
@@ -80,7 +86,7 @@ const byFile = (ids: ReadonlyArray<string>): string =>
 
 const edgesOfSessions = ({ around, others, trusted }: Uncovered): ReadonlyArray<string> => [
   "The obligations of sessions read mapMachine.apply, which an unsharded store serves. "
-  + `They trust ${byFile(trusted)}.`,
+  + `The proved code of the store trusts ${byFile(trusted)}.`,
   `Not covered, around the rule of sessions: ${byFile(around)}.`,
   `Nor are ${amount(others.length, "other definition")} of src/kv and src/shards covered, which --json lists.`
 ]
@@ -95,7 +101,7 @@ const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<st
     + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "test")}, `
     + "which go beyond every number in their text."),
   `Not covered: ${Object.entries(unprovedRules).map(([id, what]) => `${what} (${nameIn(id)})`).join(", ")}, liveness, `
-  + "disks, and the code around the rules. docs/check/proof.md states all assumptions."
+  + "the values of transactions, expiry, Rebalance, disks, and the code around the rules. docs/check/proof.md states all assumptions."
 ]
 
 const conclusion = (report: ProofReport): ReadonlyArray<string> => {

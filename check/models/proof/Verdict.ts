@@ -25,4 +25,6 @@ export interface ProofResult {
   /** The construct at which the translation stopped. No later obligation was tried. */
   readonly refusal: Untranslatable | undefined
   readonly interrupted: boolean
+  /** The definitions that the theorems about shards have read, such as `shards/Group.Install`. */
+  readonly read: ReadonlySet<string>
 }

@@ -16,7 +16,9 @@ import { Untranslatable } from "./tla/index.ts"
 import { uncoveredIn } from "./uncovered.ts"
 import type { ProofResult } from "./Verdict.ts"
 
-export interface CheckOptions extends Pick<ProofOptions, "only" | "wanted" | "seed" | "limit" | "signal" | "onQuery"> {
+export interface CheckOptions
+  extends Pick<ProofOptions, "only" | "wanted" | "seed" | "limit" | "signal" | "onQuery" | "parts" | "onRead">
+{
   readonly sources?: Sources
   /** Both by default. */
   readonly from?: ReadonlyArray<Source> | undefined
@@ -26,6 +28,9 @@ export interface CheckOptions extends Pick<ProofOptions, "only" | "wanted" | "se
 
 /** A search for a counterexample takes seconds, so only the first failures get one. */
 const mostSearches = 3
+
+/** The search knows only Raft. The models find the counterexamples of these groups of obligations. */
+const ofShards = new Set(["migration", "once", "atomicity"])
 
 /** The result of a call, or its refusal. */
 export const orRefusal = async <A>(call: () => A | Promise<A>): Promise<A | Untranslatable> => {
@@ -53,6 +58,7 @@ const counterexamplesOf = async (
   const found: Array<{ readonly source: Source; readonly counterexample: Counterexample }> = []
   for (const source of from) {
     const own = failed.filter((each) => each.source === source || (each.source === "both" && source === from[0]))
+      .filter(({ group }) => !ofShards.has(group))
     const abstract = own.filter(({ group }) => group === "action" || group === "lemma")
     const searches = abstract.slice(0, mostSearches).map((each) => () => explain(sources, source, each, solver, signal))
     // The search for a run is the same for all other obligations.
@@ -72,6 +78,7 @@ const counterexamplesOf = async (
 export const checkProof = async (options: CheckOptions): Promise<ProofReport> => {
   const { from = ["spec", "code"], limit = defaultLimit, onProgress, seed = 0, signal } = options
   const { sources = projectSources, workers = solversOf(lanesOf(thisMachine())) } = options
+  const hasRaft = options.parts?.includes("raft") ?? true
   const began = performance.now()
   let version = "Z3"
   let twins: ProofReport["trusted"] | Untranslatable = []
@@ -79,9 +86,13 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
   let counterexamples: ProofReport["counterexamples"] = []
   const run = async (solvers: ReadonlyArray<Solver>): Promise<void> => {
     version = solvers[0]!.version
-    if (from.includes("code")) {
+    if (from.includes("code") && hasRaft) {
       onProgress?.("testing the trusted functions")
-      twins = await orRefusal(() => checkTwins(sources, { trusted: helpers, seed }))
+      const read = (path: string): string => {
+        options.onRead?.("raft", path)
+        return sources.read(path)
+      }
+      twins = await orRefusal(() => checkTwins({ read }, { trusted: helpers, seed }))
     }
     const counts = { proved: 0, undecided: 0 }
     proof = await prove({
@@ -95,7 +106,7 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
         onProgress?.(`${amount(counts.proved, "obligation")} proved, ${counts.undecided} not; ${source}: ${name}`)
       }
     })
-    if (proof.verdict === "proved" || proof.interrupted) return
+    if (proof.verdict === "proved" || proof.interrupted || !hasRaft) return
     onProgress?.("searching for a counterexample")
     counterexamples = await counterexamplesOf(proof, { from, signal, sources }, solvers[0]!)
   }
@@ -106,7 +117,7 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
     .filter(({ mismatch, name }) => mismatch !== undefined || trustedFunctions.some((each) => each.name === name))
   const hasSessions = proof?.verdict === "proved"
     && proof.results.some(({ group, source }) => group === "sessions" && source === "code")
-  const uncovered = hasSessions ? await orRefusal(() => uncoveredIn(sources)) : undefined
+  const uncovered = hasSessions ? await orRefusal(() => uncoveredIn(sources, proof?.read)) : undefined
   const refused = [twins, uncovered, proof?.refusal].flatMap((each) =>
     each instanceof Untranslatable ? [each.message] : []
   )
@@ -115,7 +126,7 @@ export const checkProof = async (options: CheckOptions): Promise<ProofReport> =>
   const isProved = proof?.verdict === "proved" && refused.length === 0 && !interrupted
   return {
     verdict: isRefuted ? "refuted" : isProved ? "proved" : "undecided",
-    partial: options.only !== undefined || options.wanted !== undefined,
+    partial: options.only !== undefined || options.wanted !== undefined || options.parts !== undefined,
     interrupted,
     sources: from,
     solver: version,

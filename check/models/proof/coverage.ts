@@ -1,6 +1,9 @@
-/** Checks that the obligations leave out no rule: each export of src/raft is proved, or is listed in unproved.ts. */
+/** Checks that the obligations leave out no rule: each export of the rules is proved, or is listed in unproved.ts. */
 import { codeOf, exportsOf, importsOf, moduleAt, nameIn, refuseAt, rulesOf } from "./code/index.ts"
 import type { Code, Mention } from "./code/index.ts"
+import { trustedInShards } from "./code/kv/index.ts"
+import { boundBy, nameOf, parse } from "./code/syntax.ts"
+import type { AnyNode } from "./code/syntax.ts"
 import { FALSE, TRUE } from "./logic/index.ts"
 import { anyMessage, anyServer, operatorsFromCode, rulesOfNext, Theory } from "./obligations/index.ts"
 import type { Sources } from "./obligations/index.ts"
@@ -8,7 +11,7 @@ import { filesIn } from "./projectSources.ts"
 import { asSet, isRecord } from "./symbolic/index.ts"
 import type { Operator } from "./symbolic/index.ts"
 import { Untranslatable } from "./tla/index.ts"
-import { ofModels, ofUnprovedRules, unprovedRules, utilities } from "./unproved.ts"
+import { ofModels, ofUnprovedRules, provedInShards, unprovedInShards, unprovedRules, utilities } from "./unproved.ts"
 
 const isRules = (path: string): boolean => path.startsWith("src/raft/")
 
@@ -72,4 +75,29 @@ export const checkCoverage = (sources: Sources, files: ReadonlyArray<string> = s
     if (!known.has(id)) refuseAt(node, `${nameIn(id)} is exported, but no proved rule uses it: ${remedy}`)
   }
   checkMessageTypes(sources, code)
+}
+
+const exportedBy = (node: AnyNode): ReadonlyArray<string> => {
+  if (!node.type.startsWith("Export")) return []
+  const declared = "declaration" in node ? node.declaration : undefined
+  if (declared?.type === "VariableDeclaration") return declared.declarations.flatMap(({ id }) => boundBy(id))
+  const name = declared && "id" in declared ? nameOf(declared.id) : undefined
+  return [name ?? refuseAt(node, "a proved file must export each value where it declares it")]
+}
+
+/** Throws `Untranslatable` for the first export of a proved file of src/shards that is not in `read`, nor listed. */
+export const checkShardCoverage = (sources: Sources, read: ReadonlySet<string>): void => {
+  for (const module of provedInShards) {
+    const path = `src/shards/${module}.ts`
+    for (const node of parse(path, sources.read(path))) {
+      for (const name of exportedBy(node)) {
+        const id = `${module}.${name}`
+        if (read.has(`shards/${id}`) || `shards/${id}` in trustedInShards || id in unprovedInShards) continue
+        refuseAt(
+          node,
+          `${name} is exported, but no theorem reads it: prove it, or list it in check/models/proof/unproved.ts`
+        )
+      }
+    }
+  }
 }

@@ -1,4 +1,7 @@
-/** The pinned result of the whole proof. A change to any input invalidates the pin, so it cannot hide a changed rule. */
+/**
+ * The pinned result of each part of the proof. A pin lists the files that its part has read. Which files a part reads
+ * depends only on those files and on the translator, so an unchanged digest cannot hide a changed rule.
+ */
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
@@ -8,17 +11,22 @@ import packageJson from "../../../package.json" with { type: "json" }
 import { specDirectory } from "../table/load.ts"
 import { withoutComments } from "../table/TlcInputs.ts"
 import { servedIn } from "./coverage.ts"
-import type { Sources } from "./obligations/index.ts"
+import { parts } from "./obligations/index.ts"
+import type { Part, Sources } from "./obligations/index.ts"
 import { filesIn, projectSources } from "./projectSources.ts"
 
-const ProofPin = Schema.Struct({ inputs: Schema.String, obligations: Schema.Int })
+const ProofPin = Schema.Record(
+  Schema.String,
+  Schema.Struct({ inputs: Schema.String, files: Schema.Array(Schema.String) })
+)
 
-/** `inputs` is the value of `inputsDigest` with which all `obligations` were proved. */
+/** For each part: `inputs` is the value of `inputsDigest` with which it was proved, and `files` are those that it read. */
 export type ProofPin = typeof ProofPin.Type
 
 export const pinFile = new URL("proof/pinned.json", specDirectory)
 
-export const pinText = (pin: ProofPin): string => `${JSON.stringify(pin, null, 2)}\n`
+export const pinText = (pin: ProofPin): string =>
+  `${JSON.stringify(Object.fromEntries(parts.map((part) => [part, pin[part]])), null, 2)}\n`
 
 /** A missing or malformed file is no pin. */
 export const loadPin = (): ProofPin | undefined =>
@@ -35,20 +43,62 @@ const solverVersion = (): string => {
   }
 }
 
+/** The translator's own files. */
+const translator = (): ReadonlyArray<string> => [
+  ...filesIn("check/models/proof").filter((path) => path.endsWith(".ts")),
+  "check/models/raft/MessageFields.ts"
+]
+
 /**
- * A short digest of the specification without its comments, the hints, the rules, the names that the server imports
- * from them, the translator and Z3's version.
+ * A short digest of the files without TLA+ comments, of the translator and of Z3's version. Raft's part also checks
+ * each export of src/raft, and the names that the server imports from there.
  */
-export const inputsDigest = (sources: Sources = projectSources, solver: string = solverVersion()): string => {
+export const inputsDigest = (
+  part: Part,
+  files: ReadonlyArray<string>,
+  sources: Sources = projectSources,
+  solver: string = solverVersion()
+): string => {
   const hash = createHash("sha256").update(solver)
-  hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
-  const paths = ["spec", "src/raft", "src/kv", "check/models/proof"].flatMap(filesIn)
-    .concat("check/models/raft/MessageFields.ts")
-    // The models for TLC are there to be edited, and the proof reads none of them.
-    .filter((path) => !path.startsWith("spec/MC"))
-  for (const path of paths.filter((each) => /\.(tla|hints|ts)$/.test(each))) {
+  if (part === "raft") hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
+  const rules = part === "raft" ? filesIn("src/raft").filter((path) => path.endsWith(".ts")) : []
+  for (const path of [...new Set([...files, ...rules, ...translator()])].sort()) {
     const text = sources.read(path).replaceAll("\r\n", "\n")
     hash.update(`\0${path}\0${path.endsWith(".tla") ? withoutComments(text) : text}`)
   }
   return hash.digest("hex").slice(0, 16)
+}
+
+/** The parts without a pin for these sources. A file that cannot be read any more makes its pin stale. */
+export const staleParts = (pin: ProofPin | undefined, sources?: Sources, solver?: string): ReadonlyArray<Part> =>
+  parts.filter((part) => {
+    const own = pin?.[part]
+    const digestOf = Option.liftThrowable(inputsDigest)
+    return own === undefined || Option.getOrUndefined(digestOf(part, own.files, sources, solver)) !== own.inputs
+  })
+
+/** Makes the pins of a run of the proof that gets its `sources` and its `onRead`. */
+export class PinRecorder {
+  readonly #texts = new Map<string, string>()
+  readonly #files = new Map<Part, Set<string>>()
+
+  /** Each file as it was at its first use, so that a pin has the digest of what was proved. */
+  readonly sources: Sources = {
+    read: (path) => this.#texts.get(path) ?? this.#texts.set(path, projectSources.read(path)).get(path)!
+  }
+
+  constructor() {
+    for (const path of translator()) this.sources.read(path)
+  }
+
+  readonly onRead = (part: Part, path: string): void => {
+    this.#files.set(part, (this.#files.get(part) ?? new Set<string>()).add(path))
+  }
+
+  pins(): ProofPin {
+    return Object.fromEntries([...this.#files].map(([part, read]) => {
+      const files = [...read].sort()
+      return [part, { inputs: inputsDigest(part, files, this.sources), files }]
+    }))
+  }
 }

@@ -1,9 +1,9 @@
 /** Has the solver check each obligation of the proof. */
-import { checkCoverage } from "./coverage.ts"
+import { checkCoverage, checkShardCoverage } from "./coverage.ts"
 import { startSolver } from "./logic/Solver.ts"
 import type { Answer, Solver, SolverOptions } from "./logic/Solver.ts"
-import { obligations, queryOf } from "./obligations/index.ts"
-import type { Obligation, Source, Sources } from "./obligations/index.ts"
+import { obligationsOf, parts, queryOf } from "./obligations/index.ts"
+import type { Obligation, Part, Source, Sources } from "./obligations/index.ts"
 import { Untranslatable } from "./tla/index.ts"
 import type { ObligationResult, ProofResult } from "./Verdict.ts"
 
@@ -24,6 +24,10 @@ export interface ProofOptions extends Effort {
   readonly only?: RegExp | undefined
   /** Translates only these topics; see `obligations`. */
   readonly wanted?: ((topic: string) => boolean) | undefined
+  /** All by default. */
+  readonly parts?: readonly Part[] | undefined
+  /** Called with each file that the obligations of a part read. */
+  readonly onRead?: ((part: Part, path: string) => void) | undefined
   /** Each solver takes one obligation at a time. By default, one solver runs on this thread. */
   readonly solvers?: readonly Solver[] | undefined
   readonly signal?: AbortSignal | undefined
@@ -41,12 +45,23 @@ export const solverOptions = ({ seed = 0, limit = defaultLimit }: Effort): Solve
 export const attempt = (solver: Solver, query: string, effort: Effort = {}): Promise<Answer> =>
   solver.ask(query, solverOptions(effort))
 
-function* selected({ sources, source, only, wanted }: ProofOptions): Generator<Obligation> {
-  for (const [n, each] of [...new Set([source].flat())].entries()) {
-    if (each === "code") checkCoverage(sources)
-    for (const obligation of obligations(sources, each, wanted)) {
-      const isRepeated = n > 0 && obligation.source === "both"
-      if (!isRepeated && (only === undefined || obligation.name.search(only) >= 0)) yield obligation
+/** `read` collects the definitions of src/kv and src/shards that the theorems about shards read. */
+function* selected(options: ProofOptions, read: Set<string>): Generator<Obligation> {
+  const { only, onRead, wanted = () => true } = options
+  for (const [n, source] of [...new Set([options.source].flat())].entries()) {
+    for (const part of options.parts ?? parts) {
+      const sources: Sources = {
+        read: (path) => {
+          onRead?.(part, path)
+          return options.sources.read(path)
+        }
+      }
+      if (source === "code" && part === "raft") checkCoverage(options.sources)
+      for (const obligation of obligationsOf(part, { sources, source, wanted, read })) {
+        const isRepeated = n > 0 && obligation.source === "both"
+        if (!isRepeated && (only === undefined || obligation.name.search(only) >= 0)) yield obligation
+      }
+      if (source === "code" && part === "shards" && options.wanted === undefined) checkShardCoverage(sources, read)
     }
   }
 }
@@ -55,7 +70,8 @@ function* selected({ sources, source, only, wanted }: ProofOptions): Generator<O
 export const prove = async (options: ProofOptions): Promise<ProofResult> => {
   const { onProgress, onQuery, signal } = options
   const solvers = options.solvers ?? [await startSolver()]
-  const pending = selected(options)
+  const read = new Set<string>()
+  const pending = selected(options, read)
   const tried: Array<{ readonly obligation: Obligation; result?: ObligationResult }> = []
   // Rules that do the same, such as one rule in both sources, often yield the same query.
   const answers = new Map<string, Promise<Answer>>()
@@ -90,5 +106,5 @@ export const prove = async (options: ProofOptions): Promise<ProofResult> => {
   const failed = tried.filter(({ result }) => result?.verdict === "undecided").map(({ obligation }) => obligation)
   const interrupted = signal?.aborted ?? false
   const isProved = results.length > 0 && failed.length === 0 && refusal === undefined && !interrupted
-  return { verdict: isProved ? "proved" : "undecided", results, failed, refusal, interrupted }
+  return { verdict: isProved ? "proved" : "undecided", results, failed, refusal, interrupted, read }
 }

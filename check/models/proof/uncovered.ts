@@ -1,5 +1,5 @@
-/** Compares the code that the server imports from src/kv and src/shards with what the proof of sessions reads. */
-import { entryPoints, trusted } from "./code/kv/index.ts"
+/** Compares the code that the server imports from src/kv and src/shards with what the proof reads. */
+import { entryPoints, trusted, trustedInShards } from "./code/kv/index.ts"
 import { nameOf, propertyIn } from "./code/syntax.ts"
 import type { AnyNode } from "./code/syntax.ts"
 import { sourceFiles } from "./coverage.ts"
@@ -28,14 +28,17 @@ const closure = (start: ReadonlyArray<string>, next: (id: string) => ReadonlyArr
 /** The server gets a machine as a value, so no import shows who calls it. The name of the field does. */
 const isApply = (node: AnyNode): boolean => ("key" in node ? nameOf(node.key) : propertyIn(node)?.name) === "apply"
 
-export const uncoveredIn = (sources: Sources): Uncovered => {
+/** `ofShards` has the definitions that the theorems about shards have read, if they were proved. */
+export const uncoveredIn = (sources: Sources, ofShards: ReadonlySet<string> = new Set()): Uncovered => {
   const definitions = definitionsIn(sources, sourceFiles())
   const ids = [...definitions.keys()]
   const callees = (id: string): ReadonlyArray<string> => definitions.get(id)!.mentions
   const callers = (id: string): ReadonlyArray<string> => ids.filter((other) => callees(other).includes(id))
 
-  const assumed = new Set([...trusted.keys()].map(inSrc))
-  const read = closure(entryPoints.map(inSrc), (id) => assumed.has(id) ? [] : callees(id))
+  const assumed = new Set([...trusted.keys(), ...Object.keys(trustedInShards)].map(inSrc))
+  const ofSessions = closure(entryPoints.map(inSrc), (id) => assumed.has(id) ? [] : callees(id))
+  const evaluated = [...ofShards].map(inSrc).filter((id) => definitions.has(id))
+  const read = new Set([...ofSessions, ...evaluated, ...evaluated.flatMap(callees).filter((id) => assumed.has(id))])
   const applying = ids.filter((id) => !id.startsWith("src/client/") && definitions.get(id)!.nodes.some(isApply))
   // The way ends at the proved functions that change the table of sessions.
   const writers = ["kv/Table.set", "kv/Table.removeBelow"].map(inSrc)

@@ -1,5 +1,6 @@
 /**
- * The exports of src/raft that the proof does not cover. `prove` refuses any other export that no proved rule uses, and
+ * The exports of src/raft and of the proved files of src/shards that the proof does not cover.
+ * `prove` refuses any other export that no proved rule uses, and
  * any other function that the server calls without a proof. This list is trusted.
  */
 
@@ -33,3 +34,16 @@ export const ofModels: ReadonlyArray<string> = [
 
 /** Only the unproved rules use these. */
 export const ofUnprovedRules: ReadonlyArray<string> = ["Alone.IsIndispensable"]
+
+/** The files of src/shards in which a theorem must read each export. */
+export const provedInShards: ReadonlyArray<string> = ["Group", "GroupIdentity", "Intents", "Coordinator", "Ledger"]
+
+/** Their exports that no theorem reads, with the reason. code/kv/trusted.ts lists those that a digest pins. */
+export const unprovedInShards: Readonly<Record<string, string>> = {
+  "Intents.versionOf": "reads of several shards stay bounded",
+  "Intents.Restored": "restores stay bounded",
+  "Intents.votes": "only the decoders use this list",
+  "Ledger.transactionId": "it builds the id that the trusted homeOf and slotOf take apart",
+  "Ledger.intentBytes": "only the quota uses it",
+  "Ledger.withChange": "it is a part of the trusted joined"
+}

@@ -1,8 +1,8 @@
-/** The proof of Raft's safety without bounds. */
+/** The proof of the safety of Raft and of the sharded store, without bounds. */
 import * as Effect from "effect/Effect"
 import { checkProof } from "../../models/proof/checkProof.ts"
 import { SolverMissing } from "../../models/proof/logic/Solver.ts"
-import { inputsDigest, loadPin } from "../../models/proof/pin.ts"
+import { loadPin, staleParts } from "../../models/proof/pin.ts"
 import type { ProofPin } from "../../models/proof/pin.ts"
 import { obstaclesOf, reportText } from "../../models/proof/Report.ts"
 import { withInstallLine } from "../../models/proof/SolverThread.ts"
@@ -36,7 +36,7 @@ export const proofRow = (
       )
       if (report instanceof SolverMissing) {
         // Z3 is an optional dependency, so a user who has changed nothing gets no error.
-        const maySkip = scaled(options, true, false, false) && pin?.inputs === inputsDigest()
+        const maySkip = scaled(options, true, false, false) && staleParts(pin).length === 0
         return { status: maySkip ? "skipped" : "undecided", found: withInstallLine(report) } satisfies Outcome
       }
       if (report.interrupted) return { status: "stopped", found: "interrupted" } satisfies Outcome

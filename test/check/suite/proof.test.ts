@@ -2,13 +2,14 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { SolverMissing } from "../../../check/models/proof/logic/Solver.ts"
+import { parts } from "../../../check/models/proof/obligations/index.ts"
 import { inputsDigest } from "../../../check/models/proof/pin.ts"
 import type { ProofPin } from "../../../check/models/proof/pin.ts"
 import type { ProofReport } from "../../../check/models/proof/Report.ts"
 import { proofRow } from "../../../check/suite/rows/proof.ts"
 
-const current = { inputs: inputsDigest(), obligations: 1 }
-const stale = { inputs: "other", obligations: 7 }
+const current = Object.fromEntries(parts.map((part) => [part, { inputs: inputsDigest(part, []), files: [] }]))
+const stale = { ...current, shards: { inputs: "other", files: [] } }
 const lemma = { name: "lemma A", group: "lemma", source: "both", verdict: "proved", answer: "unsat", steps: 1 } as const
 const proved: ProofReport = {
   verdict: "proved",
@@ -36,7 +37,7 @@ const outcome = (pin: ProofPin, report: ProofReport | Error, requireTlc = false)
   return Effect.runPromise(proofRow("both", options, 1, pin, run).run)
 }
 
-test.each([current, stale])("the proof runs with the pin $inputs", async (pin) => {
+test.each([current, stale])("the proof runs with the pin $shards.inputs", async (pin) => {
   expect(await outcome(pin, proved)).toMatchObject({ status: "ran" })
   expect(await outcome(pin, open)).toMatchObject({ status: "undecided", found: expect.stringContaining("lemma A") })
   expect(await outcome(pin, { ...open, verdict: "refuted" })).toMatchObject({ status: "failed" })

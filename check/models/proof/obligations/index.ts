@@ -41,18 +41,21 @@ function* safety(request: Request): Generator<Obligation> {
   yield* worldObligations(theory, yield* linkObligations(theory))
 }
 
-/** Each part proves one theorem, and may use those before it. */
-const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
-  helperObligations,
-  safety,
-  readObligations,
-  foldObligations,
-  tailObligations,
-  sessionObligations,
-  migrationObligations,
-  shardOnceObligations,
-  atomicityObligations
-]
+export const parts = ["raft", "sessions", "shards"] as const
+
+/** Theorems that read the same rules. Each part has a pin of its own. */
+export type Part = (typeof parts)[number]
+
+/** Each theorem may use those before it in its part. */
+const theorems: Record<Part, ReadonlyArray<(request: Request) => Iterable<Obligation>>> = {
+  raft: [helperObligations, safety, readObligations, foldObligations, tailObligations],
+  sessions: [sessionObligations],
+  shards: [migrationObligations, shardOnceObligations, atomicityObligations]
+}
+
+export function* obligationsOf(part: Part, request: Request): Generator<Obligation> {
+  for (const theorem of theorems[part]) yield* theorem(request)
+}
 
 /**
  * The obligations, translated one topic at a time. A topic is a name up to its first slash, such as
@@ -63,5 +66,5 @@ export function* obligations(
   source: Source,
   wanted: (topic: string) => boolean = () => true
 ): Generator<Obligation> {
-  for (const part of parts) yield* part({ sources, source, wanted })
+  for (const part of parts) yield* obligationsOf(part, { sources, source, wanted })
 }

@@ -106,7 +106,7 @@ describe("the list of rules", () => {
       wanted: (t) => t === "rule ApplyAction"
     })
     expect([verdict, refusal?.file]).toEqual(["undecided", loop])
-    expect(inputsDigest(sources)).not.toBe(inputsDigest())
+    expect(inputsDigest("raft", [], sources)).not.toBe(inputsDigest("raft", []))
   })
 })
 

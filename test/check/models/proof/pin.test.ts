@@ -1,29 +1,41 @@
-// Goal: a pin never outlives a change to what the proof reads. Method: change one input at a time.
+// Goal: a pin covers what its part of the proof reads, and no more. Method: change one file at a time.
 import { expect, test } from "vitest"
-import { inputsDigest, loadPin } from "../../../../check/models/proof/pin.ts"
+import { parts } from "../../../../check/models/proof/obligations/index.ts"
+import { inputsDigest, loadPin, staleParts } from "../../../../check/models/proof/pin.ts"
 import { projectSources } from "../../../../check/models/proof/projectSources.ts"
 
-const digestWith = (file: string, line: string) =>
-  inputsDigest({ read: (path) => projectSources.read(path) + (path === file ? line : "") })
+const current = Object.fromEntries(parts.map((part) => {
+  const { files } = loadPin()![part]!
+  return [part, { files, inputs: inputsDigest(part, files) }]
+}))
 
-test.for([
-  "spec/Commit.tla",
-  "spec/proof/Link.tla",
-  "spec/proof/Link.hints",
-  "src/raft/Pages.ts",
-  "src/kv/Sessions.ts",
-  "check/models/proof/logic/Solver.ts"
-])("the digest covers %s", (file) => expect(digestWith(file, "x\n")).not.toBe(inputsDigest()))
+const staleWith = (file: string, line: string) =>
+  staleParts(current, { read: (path) => projectSources.read(path) + (path === file ? line : "") })
 
-test("the digest covers Z3's version, and no comment of the specification", () => {
-  expect(inputsDigest(projectSources, "0.0.0")).not.toBe(inputsDigest())
-  expect(digestWith("spec/Commit.tla", "\\* a comment\n")).toBe(inputsDigest())
+test.each<[string, ReadonlyArray<string>]>([
+  ["spec/Commit.tla", ["raft"]],
+  ["spec/proof/Link.tla", ["raft"]],
+  ["spec/proof/Link.hints", ["raft"]],
+  ["src/raft/Pages.ts", ["raft"]],
+  ["src/kv/Sessions.ts", ["sessions", "shards"]],
+  ["spec/Group.tla", ["shards"]],
+  ["src/shards/Group.ts", ["shards"]],
+  ["src/shards/Coordinator.ts", ["shards"]],
+  ["check/models/proof/logic/Solver.ts", parts],
+  ["spec/ShardController.tla", []],
+  ["spec/MCRaft.tla", []],
+  ["src/shards/Sizes.ts", []]
+])("an edit of %s makes these pins stale: %j", (file, stale) => expect(staleWith(file, "x\n")).toEqual(stale))
+
+test("the pins cover Z3's version, and no comment of the specification", () => {
+  expect(staleParts(current, projectSources, "0.0.0")).toEqual(parts)
+  expect(staleWith("spec/Commit.tla", "\\* a comment\n")).toEqual([])
 })
 
-test("the digest omits the models that a user edits for TLC", () => {
-  expect(digestWith("spec/MCRaft.tla", "x\n")).toBe(inputsDigest())
+test("a pin is stale if a file is gone", () => {
+  expect(staleParts({ ...current, shards: { inputs: "", files: ["spec/Gone.tla"] } })).toEqual(["shards"])
 })
 
-test("the committed pin was made for the current sources", () => {
-  expect(loadPin()?.inputs, "the proof's pin is stale: run `lockstep prove --pin`").toBe(inputsDigest())
+test("the committed pins were made for the current sources", () => {
+  expect(staleParts(loadPin()), "the proof's pin is stale: run `lockstep prove --pin`").toEqual([])
 })
