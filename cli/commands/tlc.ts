@@ -9,7 +9,7 @@ import { join } from "node:path"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { layerOf } from "../../check/models/compare/Layer.ts"
 import type { AnyWorld } from "../../check/models/scenarios/runner/ModelRunLayers.ts"
-import type { Telling } from "../../check/models/compare/Layer.ts"
+import { counterexampleText } from "../../check/models/counterexample/counterexampleText.ts"
 import { saveModel } from "../../check/models/compare/ExportModel.ts"
 import { serveModel } from "../../check/models/compare/DistributedModel.ts"
 import type { ModelSpec } from "../../check/models/table/Table.ts"
@@ -69,17 +69,17 @@ const worldsOf = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<AnyW
 }
 
 /** The counterexample, told like one of ours. */
-const counterexample = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
+const counterexample = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<string> => {
   if (found.counterexample === undefined) return []
-  return [layerOf(spec).told(worldsOf(spec, found), `${spec.name} violates ${found.violated ?? (found.outcome === "error" ? "nothing: TLC could not go on" : "a property")} in TLC`)]
+  return [counterexampleText(spec, worldsOf(spec, found), `${spec.name} violates ${found.violated ?? (found.outcome === "error" ? "nothing: TLC could not go on" : "a property")} in TLC`, found.violated)]
 }
 
 /** The last step, which is all that there is of a counterexample in the distributed mode: state by state. */
-const lastStep = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
+const lastStep = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<string> => {
   const { worldLines, worldOf } = layerOf(spec)
-  return (found.counterexample?.states ?? []).map(({ variables }, n) => ({
-    text: [n === 0 ? "before" : "after", ...worldLines(worldOf(variables)).map((line) => `  ${line}`)].join("\n")
-  }))
+  return (found.counterexample?.states ?? []).map(({ variables }, n) =>
+    [n === 0 ? "before" : "after", ...worldLines(worldOf(variables)).map((line) => `  ${line}`)].join("\n")
+  )
 }
 
 const addressIn = (flag: string, text: string) => {
@@ -164,7 +164,7 @@ export const tlc = Command.make(
         counted,
         ...boundsLines(bounded),
         ...(found.message === undefined ? [] : [found.message]),
-        ...told.map(({ text }) => text),
+        ...told,
         ...(found.warnings ?? []).map((warning) => `warning: ${warning}`)
       ]
       yield* result(flags.json, { model: spec.name, ...found }, lines.join("\n"))

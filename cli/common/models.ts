@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import { everyModel } from "../../check/models/table/load.ts"
 import { layerOf } from "../../check/models/compare/Layer.ts"
+import { counterexampleText } from "../../check/models/counterexample/counterexampleText.ts"
 import { fromBehaviour } from "../../check/models/scenarios/runner/FromBehaviour.ts"
 import { scenarioOfBehaviour } from "../../check/models/scenarios/runner/ModelRun.ts"
 import type { AnyWorld } from "../../check/models/scenarios/runner/ModelRunLayers.ts"
@@ -38,7 +39,7 @@ const titleOf = (spec: ModelSpec, violation: Violation): string => `${spec.name}
 /** What there is to see of a violation. */
 export const shown = (spec: ModelSpec, violation: Violation): string =>
   "trace" in violation
-    ? layerOf(spec).told(violation.trace.map(({ world }) => world), titleOf(spec, violation)).text
+    ? counterexampleText(spec, violation.trace.map(({ world }) => world), titleOf(spec, violation), violation.name)
     : titleOf(spec, violation)
 
 /** A behaviour as a scenario. Without any world, the scenario leads to the model's initial state. */

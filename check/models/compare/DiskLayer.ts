@@ -8,7 +8,7 @@ import { toTla } from "../table/Encode.ts"
 import type { Layer } from "./LayerTypes.ts"
 import { checked } from "../table/Module.ts"
 import type { Module } from "../table/Module.ts"
-import { labelsOf, refuted } from "./SingleActor.ts"
+import { refuted } from "./SingleActor.ts"
 import { reduced } from "../table/singleCheck.ts"
 import type { DiskSpec } from "../table/Table.ts"
 import type { Value } from "../../tools/tlc/Value.ts"
@@ -55,15 +55,6 @@ export const diskLayer = (spec: DiskSpec): Layer<Disk, never, null> => {
     actorText: canonical,
     messageText: () => "",
     worldLines,
-    refuted: (worlds, property) => refuted(model, worlds, property),
-    told: (worlds, title) => {
-      const labels = ["at first", ...labelsOf(model, worlds)]
-      return {
-        text: [
-          title,
-          ...worlds.flatMap((world, n) => ["", labels[n]!, ...worldLines(world).map((line) => `  ${line}`)])
-        ].join("\n")
-      }
-    }
+    refuted: (worlds, property) => refuted(model, worlds, property)
   }
 }

@@ -9,7 +9,7 @@ import { raftLayer } from "./RaftLayer.ts"
 import { shardsLayer } from "./ShardsLayer.ts"
 import type { ModelSpec } from "../table/Table.ts"
 
-export type { AnyLayer, Layer, Telling } from "./LayerTypes.ts"
+export type { AnyLayer, Layer } from "./LayerTypes.ts"
 
 export const layerOf = (spec: ModelSpec): AnyLayer => {
   switch (spec.layer) {

@@ -19,13 +19,6 @@ export interface Layer<A, M, G> {
   readonly worldLines: (world: World<A, M, G>) => ReadonlyArray<string>
   /** Why TLC's counterexample to a property is none in the code: a step that it lacks, or the property holds. */
   readonly refuted: (worlds: ReadonlyArray<World<A, M, G>>, property: string) => string | undefined
-  /** A counterexample as people read it. `title` is one line: what it shows. */
-  readonly told: (worlds: ReadonlyArray<World<A, M, G>>, title: string) => Telling
-}
-
-/** A counterexample as text. */
-export interface Telling {
-  readonly text: string
 }
 
 /** A layer whose worlds are only handed on. */

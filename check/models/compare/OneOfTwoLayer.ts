@@ -1,5 +1,4 @@
 /** The models in which one of two servers continues alone, behind the interface that all model tools use. */
-import { behaviourText } from "../kv/Notation.ts"
 import { GoOnAloneAction, oneOfTwoProperties, oneOfTwoSometimes } from "../raft/OneOfTwo.ts"
 import { worldActions } from "../raft/Actions.ts"
 import { settled } from "../../tools/explorer/Naive.ts"
@@ -9,9 +8,9 @@ import type { Ghost } from "../../../src/raft/World.ts"
 import type { Layer } from "./LayerTypes.ts"
 import { checked, nextOf, numbered } from "../table/Module.ts"
 import { oneOfTwoModel } from "../families/OneOfTwoModel.ts"
-import { labelsOf, refuted } from "./SingleActor.ts"
+import { refuted } from "./SingleActor.ts"
 import { raftLayer } from "./RaftLayer.ts"
-import { worldBounds, worldLines } from "../families/RaftModel.ts"
+import { worldBounds } from "../families/RaftModel.ts"
 import { moduleOf } from "../families/RaftModule.ts"
 import { reduced } from "../table/singleCheck.ts"
 import type { OneOfTwoSpec } from "../table/Table.ts"
@@ -28,7 +27,6 @@ export const oneOfTwoLayer = (spec: OneOfTwoSpec): Layer<Server, Message, Ghost>
     model,
     reduced: (name) => reduced(model, oneOfTwoSometimes, name),
     module: { ...module, cfg: module.cfg + checked(oneOfTwoProperties) },
-    refuted: (worlds, property) => refuted(model, worlds, property),
-    told: (worlds, title) => ({ text: `${title}\n\n${behaviourText(worlds, labelsOf(model, worlds), worldLines)}` })
+    refuted: (worlds, property) => refuted(model, worlds, property)
   }
 }

@@ -41,7 +41,6 @@ export const raftLayer = (spec: RaftSpec): Layer<Server, Message, Ghost> => {
     actorText: stateLine,
     messageText: (m) => `${m.type} ${m.source}->${m.dest} ${contents(m)}`,
     worldLines,
-    refuted: (worlds, property) => refuted(spec, worlds, property),
-    told: (worlds, title) => ({ text: toldText(fromBehaviour(spec, worlds, title)) })
+    refuted: (worlds, property) => refuted(spec, worlds, property)
   }
 }

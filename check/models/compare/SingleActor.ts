@@ -1,7 +1,6 @@
 /** Models whose global state is a single actor, and the replay of TLC's behaviours in those models. */
 import type { LocalStep, Model, Predicate, World } from "../../tools/explorer/Model.ts"
 import { successors } from "../../tools/explorer/Naive.ts"
-import { behaviourText } from "../kv/Notation.ts"
 import { textOf } from "../scenarios/runner/FromBehaviour.ts"
 import type { Layer } from "./LayerTypes.ts"
 import type { Module } from "../table/Module.ts"
@@ -13,13 +12,6 @@ const stepBetween = <A, M, G>(
   from: World<A, M, G>,
   to: World<A, M, G>
 ): LocalStep<A, M> | undefined => successors(model, from).find(({ world }) => textOf(world) === textOf(to))?.step
-
-/** Labels of the steps that lead through these worlds. */
-export const labelsOf = <A, M, G>(
-  model: Model<A, M, G>,
-  worlds: ReadonlyArray<World<A, M, G>>
-): ReadonlyArray<string> =>
-  worlds.slice(1).map((world, n) => stepBetween(model, worlds[n]!, world)?.label ?? "(no step of the code)")
 
 /** `Layer.refuted`. */
 export const refuted = <A, M, G>(
@@ -63,8 +55,5 @@ export const oneActorLayer = <A>(
   actorText: (world) => linesOf(world).join("; "),
   messageText: () => "",
   worldLines: (world) => [...linesOf(world.actors[0]!), ...leftLines(world)],
-  refuted: (worlds, property) => refuted(model, worlds, property),
-  told: (worlds, title) => ({
-    text: `${title}\n\n${behaviourText(worlds.map(({ actors }) => actors[0]!), labelsOf(model, worlds), linesOf)}`
-  })
+  refuted: (worlds, property) => refuted(model, worlds, property)
 })

@@ -77,18 +77,3 @@ export const worldLines = ({ clients, log, messages, servers }: KVWorld): Readon
   ...Object.entries(clients).map(([id, c]) => clientLine(id, c)),
   ...messages.map(mailLine)
 ]
-
-/**
- * A behaviour, step by step: what happens, and the lines that it changes. `labels[n]` leads to `worlds[n + 1]`; `linesOf`
- * gives the lines of a world.
- */
-export const behaviourText = <W>(
-  worlds: ReadonlyArray<W>,
-  labels: ReadonlyArray<string>,
-  linesOf: (world: W) => ReadonlyArray<string>
-): string =>
-  worlds.map((world, n) => {
-    const before = n === 0 ? [] : linesOf(worlds[n - 1]!)
-    const lines = linesOf(world).filter((line) => !before.includes(line))
-    return [n === 0 ? "(before)" : `${n} ${labels[n - 1]}`, ...lines.map((line) => `    ${line}`)].join("\n")
-  }).join("\n")

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/index.ts"
 import { oneOfTwoLayer } from "../../../check/models/compare/OneOfTwoLayer.ts"
+import { counterexampleText } from "../../../check/models/counterexample/counterexampleText.ts"
 import { loadModels, raftModels } from "../../../check/models/table/load.ts"
 import type { OneOfTwoSpec } from "../../../check/models/table/Table.ts"
 
@@ -19,7 +20,8 @@ test.each(["first-two", "again", "leader-leaves", "learner"])(
 )
 
 test("a counterexample replays whatever the order of the messages in its states", async () => {
-  const layer = oneOfTwoLayer(loadModels().find((one): one is OneOfTwoSpec => one.layer === "one-of-two")!)
+  const spec = loadModels().find((one): one is OneOfTwoSpec => one.layer === "one-of-two")!
+  const layer = oneOfTwoLayer(spec)
   const { result } = await explore({
     ...layer.model,
     mustReach: [],
@@ -33,5 +35,5 @@ test("a counterexample replays whatever the order of the messages in its states"
   const worlds = found!.trace.map(({ world }) => ({ ...world, messages: world.messages.toReversed() }))
   expect(worlds.length).toBeGreaterThan(3)
   expect(layer.refuted(worlds, "LacksNothing")).toBe("the property holds")
-  expect(layer.told(worlds, "").text).toContain(" GoOnAloneAction\n")
+  expect(counterexampleText(spec, worlds, "")).toContain(" continues without the other server.\n")
 })

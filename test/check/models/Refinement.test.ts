@@ -7,7 +7,6 @@ import type { Session } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { decodeKVWorld } from "../../../check/models/families/Decode.ts"
-import { kvLayer } from "../../../check/models/compare/KVLayer.ts"
 import { kvModel, kvRootOf } from "../../../check/models/families/KVModel.ts"
 import { kvModule, tlaOfWorld } from "../../../check/models/families/KVModule.ts"
 import { kvModels } from "../../../check/models/table/load.ts"
@@ -112,29 +111,6 @@ describe("models of the map", () => {
     const spec = { ...modelNamed("kv-retry"), root: ["OpenAction_c1", "HearAction_c1"] }
     expect(() => kvRootOf(spec)).toThrow("model kv-retry: HearAction_c1 isn't possible there")
     expect(() => kvModel({ ...spec, root: [], mustReach: ["Nirvana"] })).toThrow("must reach Nirvana, which is not defined")
-  })
-
-  it("a violation is told step by step, with the lines that change", async () => {
-    const spec = modelNamed("kv-retry")
-    const { told } = kvLayer(spec)
-    const { result } = await explore({
-      ...kvModel(spec),
-      properties: [{ name: "NeverTwice", reads: "actors", holds: ([world]) => world!.log.length < 2 }]
-    })
-    const violation = result.violations.find(({ name }) => name === "NeverTwice")!
-    if (violation.kind !== "property") throw new Error(violation.kind)
-    const { text } = told(violation.trace.map(({ world }) => world), "kv-retry violates NeverTwice")
-    expect(text.split("\n").slice(0, 8)).toEqual([
-      "kv-retry violates NeverTwice",
-      "",
-      "(before)",
-      "    log ",
-      "    s1 applied 0 @0 {}",
-      "    s2 applied 0 @0 {}",
-      "    c1 has no session",
-      "1 OpenAction_c1"
-    ])
-    expect(text).toContain("\n2 DecideAction_s1\n    log [1@0 open]\n    s1 applied 0 @0 {}; answers 1 to c1\n")
   })
 
   it("the notation shows what a world has", () => {
