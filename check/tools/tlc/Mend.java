@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ import util.Assert;
  */
 public final class Mend {
   private static final String VALUES = "tlc2.value.impl.", CONJUNCTION = "tlc2.tool.liveness.LNConj";
-  private static MethodHandle faultyEquals, faultyIsFinite, faultyToDNF, faultyToFcnRcd, faultyToTuple, faultyApply;
+  private static MethodHandle faultyEquals, faultyIsFinite, faultyToDNF, faultyToFcnRcd, faultyToTuple, faultyApply, faultyNextElement;
 
   // The first parameters are of type Object, because Java would otherwise load the classes before main defines them.
 
@@ -112,6 +113,17 @@ public final class Mend {
     return (Value) faultyApply.invokeExact(operator, args, isInEnabled ? EvalControl.setEnabled(control) : control);
   }
 
+  /** After the largest integer, TLC's enumeration of an interval continues with the smallest (tlaplus issue 1433). */
+  static Value nextElement(Object value) throws Throwable {
+    IntervalValue.Enumerator elements = (IntervalValue.Enumerator) value;
+    if (elements.index == Integer.MIN_VALUE) {
+      Field interval = value.getClass().getDeclaredField("this$0");
+      interval.setAccessible(true);
+      if (((IntervalValue) interval.get(value)).low != Integer.MIN_VALUE) return null;
+    }
+    return (Value) faultyNextElement.invokeExact(elements);
+  }
+
   public static void main(String[] args) throws Throwable {
     boolean isPinned = Boolean.getBoolean("mend.pinned");
     define(Value.class, "SetOfFcnsValue", "equals", "isFinite");
@@ -121,12 +133,14 @@ public final class Mend {
     if (isPinned) {
       define(Value.class, "FcnLambdaValue", "toFcnRcd", "toTuple");
       define(Value.class, "OpLambdaValue", "apply");
+      define(Value.class, "IntervalValue$Enumerator", "nextElement");
       // These two get only the interval of their progress reports.
       define(EvalControl.class, "ModelChecker");
       define(EvalControl.class, "Simulator$ProgressReport");
       faultyToFcnRcd = faulty(VALUES + "FcnLambdaValue", "toFcnRcd");
       faultyToTuple = faulty(VALUES + "FcnLambdaValue", "toTuple");
       faultyApply = faulty(VALUES + "OpLambdaValue", "apply", Value[].class, int.class);
+      faultyNextElement = faulty(VALUES + "IntervalValue$Enumerator", "nextElement");
       // version.ts reads this word.
       TLCGlobals.versionOfTLC += " (mended)";
     }

@@ -25,7 +25,7 @@ CanDrop == ENABLED Drop`
 const module = write(
   "Faults",
   String.raw`
-EXTENDS Naturals, Sequences, TLC
+EXTENDS Integers, Sequences, TLC
 VARIABLES grid, copy, head, line
 Q == INSTANCE Queue WITH gone <- head, head <- grid, queue <- line
 Cells == {1} \X (1 .. 2)
@@ -34,7 +34,10 @@ Init == /\ grid = [[c \in Cells |-> 0] EXCEPT ![<<1, 1>>] = (<<1, 1>> :> 7)]
         /\ head = LET f[i \in 1 .. 2] == IF i = 1 THEN 0 ELSE f[i - 1] IN Head([f EXCEPT ![1] = 9])
         /\ line = <<1, 2>>
 Next == UNCHANGED <<grid, copy, head, line>>
-Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop`,
+Last == 2147483647
+First == -Last - 1
+EndsHold == (Last - 1) .. Last \subseteq {Last - 1, Last} /\ {k + 0 : k \in First .. First + 1} = {First, First + 1}
+Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop \/ ~EndsHold`,
   "INIT Init NEXT Next INVARIANT Wrong"
 )
 
