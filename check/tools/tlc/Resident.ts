@@ -13,7 +13,7 @@ import type { Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { delimiter, join } from "node:path"
 import { NoJava } from "./Jar.ts"
-import { frequentProgress, javaOptions, quickly, residentOptions } from "./javaOptions.ts"
+import { frequentProgress, javaCommand, quickly, residentOptions } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { mended } from "./mended.ts"
 import { residentClass } from "./residentClass.ts"
@@ -46,17 +46,17 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
       mkdirSync(classes)
       writeFileSync(join(classes, "Memo.class"), memoClass)
       writeFileSync(join(classes, "Resident.class"), residentClass)
-      const java = spawn("java", [
+      const java = spawn(...javaCommand(folder, [
         ...shared,
         ...residentOptions,
-        ...javaOptions(folder, heapMb),
+        `-Xmx${heapMb}m`,
         ...quickly,
         ...frequentProgress,
         "-cp",
         `${jar}${delimiter}${classes}`,
         ...mended(jar, classes, "Resident"),
         jar
-      ], { cwd: folder })
+      ]), { cwd: folder })
       const resident: Resident = {
         jar,
         java,

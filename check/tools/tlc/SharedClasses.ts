@@ -9,6 +9,7 @@ import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { writableCache } from "../support/userCache.ts"
 import { archiveName, sharing } from "./cache.ts"
+import { javaCommand, quickly } from "./javaOptions.ts"
 import { withoutStatistics } from "./withoutStatistics.ts"
 
 /** What every model uses of TLC. */
@@ -43,15 +44,9 @@ const make = Effect.fnUntraced(function*(jar: string) {
   const dir = yield* files.makeTempDirectoryScoped({ directory: cache, prefix: "classes-" })
   for (const [name, text] of Object.entries(tiny)) yield* files.writeFileString(join(dir, name), text)
   const made = join(dir, "classes.jsa")
-  const options = [
-    `-XX:ArchiveClassesAtExit=${made}`,
-    "-XX:+UseParallelGC",
-    "-XX:TieredStopAtLevel=1",
-    `-Djava.io.tmpdir=${dir}`,
-    yield* Effect.try(() => withoutStatistics(dir))
-  ]
+  const options = [`-XX:ArchiveClassesAtExit=${made}`, ...quickly, yield* Effect.try(() => withoutStatistics(dir))]
   const tlc = ["-cp", jar, "tlc2.TLC", "-workers", "1", "-tool", "-metadir", dir, "-config", "Tiny.cfg", "Tiny"]
-  const java = yield* ChildProcess.make("java", [...options, ...tlc], {
+  const java = yield* ChildProcess.make(...javaCommand(dir, [...options, ...tlc]), {
     cwd: dir,
     stdin: "ignore",
     stdout: "ignore",

@@ -12,7 +12,7 @@ import { existsSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { delimiter, join, resolve } from "node:path"
 import { isUsualJar, NoJava } from "./Jar.ts"
-import { frequentProgress, javaOptions, quickly } from "./javaOptions.ts"
+import { frequentProgress, javaCommand, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { mended } from "./mended.ts"
 import { ReportReader } from "./Report.ts"
@@ -142,16 +142,16 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   yield* files.makeDirectory(classes)
   if (withClasses) yield* files.writeFile(join(classes, "Memo.class"), memoClass)
   const shared = run.main === undefined ? yield* sharedClasses(run.jar) : []
-  const java = yield* ChildProcess.make("java", [
+  const java = yield* ChildProcess.make(...javaCommand(temporary, [
     ...shared,
-    ...javaOptions(temporary, run.heapMb),
+    ...(run.heapMb === undefined ? [] : [`-Xmx${run.heapMb}m`]),
     ...(run.brief === true ? quickly : []),
     ...(run.stop === undefined ? [] : frequentProgress),
     ...(run.java ?? []),
     ...(run.library === undefined ? [] : [`-DTLA-Library=${run.library}`]),
     ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, ...mended(run.jar, classes, "tlc2.TLC")]),
     ...options
-  ], { cwd: run.dir, stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
+  ]), { cwd: run.dir, stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
     .pipe(Effect.mapError((error) => isNotFound(error) ? new NoJava() : error))
   const [exitCode, , complaints] = yield* Effect.all([
     java.exitCode,

@@ -1,13 +1,27 @@
-/** How Java runs TLC. The jar unpacks its standard modules into `folder`: two runs at once in the same would trip over each other. */
-export const javaOptions = (folder: string, heapMb?: number): ReadonlyArray<string> => [
+/** The command line of every JVM that Lockstep starts. */
+
+/** A program and its arguments, as `spawn`, `execFile` and `ChildProcess.make` take them. */
+type Command = readonly [program: string, args: Array<string>]
+
+/**
+ * Java with the options that every JVM needs, followed by `args`, which can override them. The jar unpacks its standard
+ * modules into `folder`, so no two JVMs may share it.
+ */
+export const javaCommand = (folder: string, args: ReadonlyArray<string>): Command => ["java", [
   "-XX:+UseParallelGC",
   "-Dfile.encoding=UTF-8",
   "-Dstdout.encoding=UTF-8",
   `-Djava.io.tmpdir=${folder}`,
-  // TLC recurses where the specification does, as `sizeOf` for each entry of a log: Java's usual stack ends after some hundred of them.
+  // TLC recurses where the specification does. Java's default stack ends after a few hundred levels.
   "-Xss256m",
-  ...(heapMb === undefined ? [] : [`-Xmx${heapMb}m`])
-]
+  ...args
+]]
+
+/** Prints Java's version. This command runs no class, and has no option that an old Java could refuse. */
+export const versionCommand: Command = ["java", ["-version"]]
+
+/** The garbage collector for a program with one thread. */
+export const serialCollector = ["-XX:-UseParallelGC", "-XX:+UseSerialGC"]
 
 /** Java compiles so, rather than well. */
 export const quickly = ["-XX:TieredStopAtLevel=1"]

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process"
 import { mkdirSync, writeFileSync } from "node:fs"
 import type { Socket } from "node:net"
 import { delimiter, join, resolve } from "node:path"
-import { javaOptions, residentOptions } from "../../tlc/javaOptions.ts"
+import { javaCommand, quickly, residentOptions, serialCollector } from "../../tlc/javaOptions.ts"
 import { memoClass } from "../../tlc/memoClass.ts"
 import { mended } from "../../tlc/mended.ts"
 import { residentClass } from "../../tlc/residentClass.ts"
@@ -43,10 +43,9 @@ export interface Jvm {
 
 /** The oracle has one thread, and its stdout is for replies alone. */
 const flags = [
-  "-XX:-UseParallelGC",
-  "-XX:+UseSerialGC",
+  ...serialCollector,
   "-XX:-UsePerfData",
-  "-XX:TieredStopAtLevel=1",
+  ...quickly,
   "-XX:+DisplayVMOutputToStderr",
   "-Xlog:disable",
   "-Xlog:all=error:stderr"
@@ -86,9 +85,8 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
   const main = isResident
     ? [...residentOptions, ...mended(jar, classes, "tlc2.tool.impl.ResidentOracle"), jar]
     : [...mended(jar, classes, oracle), name, name, nil]
-  const java = spawn("java", [
+  const java = spawn(...javaCommand(directory, [
     ...sharing,
-    ...javaOptions(directory),
     ...flags,
     ...given.java,
     `-Doracle.temporary=${directory}`,
@@ -96,7 +94,7 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
     `${jar}${delimiter}${classes}`,
     ...main
     // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
-  ], { cwd: directory, detached: process.platform !== "win32" })
+  ]), { cwd: directory, detached: process.platform !== "win32" })
 
   let messages = ""
   java.stdout.on("data", onOutput)

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process"
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { crc32 } from "node:zlib"
-import { quickly } from "../../tlc/javaOptions.ts"
+import { javaCommand, quickly, serialCollector } from "../../tlc/javaOptions.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { sourceOf } from "./readable.ts"
 import type { Readable } from "./readable.ts"
@@ -104,11 +104,10 @@ async function run(module: string, at: number, directory: string, translator: Tr
   mkdirSync(directory, { recursive: true })
   // The translator takes the first of these words for the algorithm, even in prose.
   writeFileSync(file, module.slice(0, at).replace(/--(?=algorithm|fair)/g, "  ") + module.slice(at), "latin1")
-  const options = [...quickly, "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", await jar()]
+  const options = [...quickly, ...serialCollector, "-cp", await jar()]
   const { failed, output } = await new Promise<{ failed: boolean; output: string }>((resolve) => {
     execFile(
-      "java",
-      [...options, "pcal.trans", "-nocfg", ...flags, basename(file)],
+      ...javaCommand(directory, [...options, "pcal.trans", "-nocfg", ...flags, basename(file)]),
       { cwd: directory, signal },
       (error, stdout, stderr) => resolve({ failed: error !== null, output: `${stdout}\n${stderr}` })
     )

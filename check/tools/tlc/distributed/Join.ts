@@ -9,6 +9,7 @@ import { connect } from "node:net"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
 import { NoJava } from "../Jar.ts"
+import { javaCommand } from "../javaOptions.ts"
 import { TlcCrashed } from "../Tlc.ts"
 import { mainOf, packageName } from "./Main.ts"
 
@@ -62,14 +63,18 @@ export const joinServer = Effect.fnUntraced(
     }
     const files = yield* FileSystem.FileSystem
     const temporary = yield* files.makeTempDirectoryScoped({ prefix: "tlc-" })
-    const java = yield* ChildProcess.make("java", [
-      `-Djava.io.tmpdir=${temporary}`,
+    const command = javaCommand(temporary, [
       `-D${packageName}.TLCWorker.threadCount=${threads}`,
       // Otherwise nobody is told which property is violated.
       "-Dsun.rmi.server.exceptionTrace=true",
       ...yield* mainOf(jar, "TLCWorker", host, server.port),
       server.host.includes(":") ? `[${server.host}]` : server.host
-    ], { stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
+    ])
+    const java = yield* ChildProcess.make(...command, {
+      stdin: "ignore",
+      killSignal: "SIGTERM",
+      forceKillAfter: "2 seconds"
+    })
     let joined = false
     let completed = false
     const told = new Set<string>()
