@@ -46,17 +46,20 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
       mkdirSync(classes)
       writeFileSync(join(classes, "Memo.class"), memoClass)
       writeFileSync(join(classes, "Resident.class"), residentClass)
-      const java = spawn(...javaCommand(folder, [
-        ...shared,
-        ...residentOptions,
-        `-Xmx${heapMb}m`,
-        ...quickly,
-        ...frequentProgress,
-        "-cp",
-        `${jar}${delimiter}${classes}`,
-        ...mended(jar, classes, "Resident"),
-        jar
-      ]), { cwd: folder })
+      const java = spawn(
+        ...javaCommand(folder, [
+          ...shared,
+          ...residentOptions,
+          `-Xmx${heapMb}m`,
+          ...quickly,
+          ...frequentProgress,
+          "-cp",
+          `${jar}${delimiter}${classes}`,
+          ...mended(jar, classes, "Resident"),
+          jar
+        ]),
+        { cwd: folder }
+      )
       const resident: Resident = {
         jar,
         java,

@@ -85,16 +85,19 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
   const main = isResident
     ? [...residentOptions, ...mended(jar, classes, "tlc2.tool.impl.ResidentOracle"), jar]
     : [...mended(jar, classes, oracle), name, name, nil]
-  const java = spawn(...javaCommand(directory, [
-    ...sharing,
-    ...flags,
-    ...given.java,
-    `-Doracle.temporary=${directory}`,
-    "-cp",
-    `${jar}${delimiter}${classes}`,
-    ...main
-    // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
-  ]), { cwd: directory, detached: process.platform !== "win32" })
+  const java = spawn(
+    ...javaCommand(directory, [
+      ...sharing,
+      ...flags,
+      ...given.java,
+      `-Doracle.temporary=${directory}`,
+      "-cp",
+      `${jar}${delimiter}${classes}`,
+      ...main
+      // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
+    ]),
+    { cwd: directory, detached: process.platform !== "win32" }
+  )
 
   let messages = ""
   java.stdout.on("data", onOutput)
