@@ -94,8 +94,8 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
       "-cp",
       `${jar}${delimiter}${classes}`,
       ...main
-      // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
     ]),
+    // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
     { cwd: directory, detached: process.platform !== "win32" }
   )
 

@@ -12,6 +12,7 @@ import { NoJava } from "../Jar.ts"
 import { javaCommand } from "../javaOptions.ts"
 import { TlcCrashed } from "../Tlc.ts"
 import { mainOf, packageName } from "./Main.ts"
+import { workerNews } from "./workerNews.ts"
 
 /** Between two looks at whether the server is there. */
 const lookMs = 2_000
@@ -40,16 +41,8 @@ export interface WorkerOptions {
   readonly jar: string
   readonly server: Address
   readonly threads: number
-  /** Something to tell: it waits for the server, has joined, or has found a violation. */
+  /** Receives the lines for the user: the worker waits, has joined, or has found a violation or an error. */
   readonly onNews: (line: string) => void
-}
-
-/** What a worker's line says, if it is for people. */
-const newsOf = (line: string): string | undefined => {
-  const threads = /worker with (\d+) threads? ready/.exec(line)?.[1]
-  if (threads !== undefined) return `joined, with ${threads} ${threads === "1" ? "thread" : "threads"}`
-  if (/reachable but not ready/.test(line)) return "the server isn't ready yet"
-  return /WorkerException: (?:Error: )?(.*)/.exec(line)?.[1]
 }
 
 /** Runs a worker until the server stops its workers. The server may start later than the worker. */
@@ -77,7 +70,7 @@ export const joinServer = Effect.fnUntraced(
     })
     let joined = false
     let completed = false
-    const told = new Set<string>()
+    const tell = workerNews(onNews)
     const reading = java.all.pipe(
       Stream.decodeText(),
       Stream.splitLines,
@@ -85,9 +78,7 @@ export const joinServer = Effect.fnUntraced(
         Effect.sync(() => {
           joined ||= /worker with \d+ threads? ready/.test(line)
           completed ||= line.includes("work completed")
-          const news = newsOf(line)
-          if (news !== undefined && !told.has(news)) onNews(news)
-          if (news !== undefined) told.add(news)
+          tell(line)
         })
       )
     )

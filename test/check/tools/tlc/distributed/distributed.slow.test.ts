@@ -97,6 +97,47 @@ Small == n < 4
     if (existsSync("/proc/net/tcp6")) expect(new Set(open)).toEqual(new Set(["0000000000000000FFFF00000100007F"]))
   })
 
+  /** Checks an invariant on 0, 500 and 1000, and returns the server's result and the worker's lines. */
+  const sums = async (invariant: string) => {
+    writeFileSync(
+      join(dir, "Sum.tla"),
+      `---- MODULE Sum ----
+EXTENDS Naturals
+VARIABLE n
+RECURSIVE SumTo(_)
+SumTo(k) == IF k = 0 THEN 0 ELSE k + SumTo(k - 1)
+Spec == n = 0 /\\ [][n' = (n + 500) % 1500]_n
+Checked == ${invariant}
+====
+`
+    )
+    writeFileSync(join(dir, "Sum.cfg"), "SPECIFICATION Spec\nINVARIANT Checked\n")
+    const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
+    const news: Array<string> = []
+    const found = await run(Effect.gen(function*() {
+      const jar = yield* findJar(root)
+      const worker = yield* Effect.forkChild(
+        joinServer({ jar, server: address, threads: 1, onNews: (line) => news.push(line) })
+      )
+      const found = yield* serveTlc({ jar, dir, module: "Sum" }, address, () => {})
+      yield* Fiber.join(worker)
+      return found
+    }))
+    return { found, errors: news.slice(news.indexOf("joined, with 1 thread") + 1) }
+  }
+
+  test("a worker has the stack for a deep recursion", async () => {
+    expect(await sums("2 * SumTo(n) = n * (n + 1)")).toMatchObject({
+      found: { outcome: "ok", distinct: 3 },
+      errors: []
+    })
+  })
+
+  test("a worker prints all lines of an error", async () => {
+    const { errors } = await sums("n > 0 => <<1>>[n] = 1")
+    expect(errors).toEqual(["Attempted to apply tuple", "<<1>>", "to integer 500 which is out of domain."])
+  })
+
   /** A counter from 0 to 2, whose step back to 0 leads to a known state. */
   const wheel = async (checked: string) => {
     writeFileSync(
