@@ -7,7 +7,10 @@ export interface Machine {
 }
 
 /** The maximum heap of a resident JVM. */
-const laneBytes = 2 * 2 ** 30
+const laneGibibytes = 2
+
+/** Rounds up, because the system keeps some memory: a machine with 8 GiB reports about 7.7. */
+const gibibytesOf = (bytes: number): number => Math.ceil(bytes / 2 ** 30)
 
 /** One thread translates for all solvers, and cannot keep more of them busy. */
 const mostSolvers = 4
@@ -23,7 +26,7 @@ export const thisMachine = (): Machine => ({
  * `hasLargeSearches`: TLC's own search runs on large models, where Java may take a quarter of any machine's memory.
  */
 export const lanesOf = ({ cores, memoryBytes }: Machine, hasLargeSearches = false): number =>
-  Math.min(cores, Math.max(2, hasLargeSearches ? 0 : Math.floor(memoryBytes / laneBytes)))
+  Math.min(cores, Math.max(2, hasLargeSearches ? 0 : Math.floor(gibibytesOf(memoryBytes) / laneGibibytes)))
 
 /** The number of solvers for a proof that may use so many lanes. */
 export const solversOf = (lanes: number): number => Math.min(Math.ceil(lanes), mostSolvers)

@@ -10,7 +10,10 @@ test.each([
   { cores: 2, gibibytes: 1, lanes: 2, large: 2 },
   { cores: 2, gibibytes: 64, lanes: 2, large: 2 },
   { cores: 4, gibibytes: 16, lanes: 4, large: 2 },
-  { cores: 8, gibibytes: 7.9, lanes: 3, large: 2 },
+  { cores: 8, gibibytes: 7, lanes: 3, large: 2 },
+  // Machines with 8 and 16 GiB report this much.
+  { cores: 4, gibibytes: 7.6, lanes: 4, large: 2 },
+  { cores: 8, gibibytes: 15.3, lanes: 8, large: 2 },
   { cores: 8, gibibytes: 16, lanes: 8, large: 2 },
   { cores: 64, gibibytes: 4, lanes: 2, large: 2 },
   { cores: 64, gibibytes: 256, lanes: 64, large: 2 }
