@@ -10,7 +10,7 @@ import {
   livenessViolations
 } from "../../check/models/compare/checkLiveness.ts"
 import type { LivenessResult } from "../../check/models/compare/checkLiveness.ts"
-import { toldText } from "../../check/models/compare/RaftLayer.ts"
+import { toldText } from "../../check/models/counterexample/toldText.ts"
 import type { ModelSpec, RaftSpec } from "../../check/models/table/Table.ts"
 import { livenessNames } from "../../check/models/raft/Liveness.ts"
 import { fromEndless } from "../../check/models/compare/FromEndless.ts"
@@ -58,7 +58,7 @@ export const exploreProgress = Effect.fnUntraced(function*(
     faults.length === 0 ? `holds: ${livenessNames.join(", ")}` : faults.join("\n"),
     ...(!found.complete && full.signal.aborted ? [memoryAdvice(memoryMb)] : []),
     ...(!found.complete && timeIsUp.aborted ? ["stopped (timeout)"] : []),
-    ...told.map(toldText)
+    ...told.map((one) => toldText(one))
   ].join("\n"))
   yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, []) }))
   if (wasInterrupted) return yield* interrupted

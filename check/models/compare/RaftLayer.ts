@@ -2,10 +2,7 @@
 import { settled } from "../../tools/explorer/Naive.ts"
 import { sometimes } from "../raft/Sometimes.ts"
 import { contents, stateLine } from "../scenarios/story/Notation.ts"
-import { spaceTime } from "../scenarios/story/SpaceTime.ts"
-import { storyTable } from "../scenarios/story/Table.ts"
 import { fromBehaviour } from "../scenarios/runner/FromBehaviour.ts"
-import type { Told } from "../scenarios/runner/FromBehaviour.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import type { Ghost } from "../../../src/raft/World.ts"
@@ -17,12 +14,6 @@ import type { RaftWorld } from "../families/RaftModel.ts"
 import { raftModule } from "../families/RaftModule.ts"
 import { reduced } from "../table/singleCheck.ts"
 import type { RaftSpec } from "../table/Table.ts"
-
-/** A counterexample as people read it: a table, a space-time diagram, and a scenario that replays it. */
-export const toldText = ({ missing, story, text }: Told): string => {
-  const gap = missing === undefined ? "" : `\nStep ${missing.step} is not a step of the TypeScript core: ${missing.reason}\n`
-  return `${storyTable(story)}\n\n${spaceTime(story)}\n${gap}\nScenario (save it, then: lockstep scenario FILE):\n\n${text}`
-}
 
 const refuted = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, property: string): string | undefined => {
   const { missing, text } = fromBehaviour(spec, worlds, `violates ${property}`)

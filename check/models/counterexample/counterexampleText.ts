@@ -1,8 +1,7 @@
 /** A counterexample of any model as text: the property's sentence, a sentence for each step, and what is wrong. */
-import { toldText } from "../compare/RaftLayer.ts"
 import type { RaftWorld } from "../families/RaftModel.ts"
 import { fromBehaviour, textOf } from "../scenarios/runner/FromBehaviour.ts"
-import { describeChoice } from "../scenarios/runner/ModelRun.ts"
+import { describeChoice, holds } from "../scenarios/runner/ModelRun.ts"
 import { choicesIn, transitionOf } from "../scenarios/runner/ModelRunChoices.ts"
 import type { ModelStep } from "../scenarios/runner/ModelRunChoices.ts"
 import { runLayerOf } from "../scenarios/runner/ModelRunLayers.ts"
@@ -11,6 +10,7 @@ import { invariantTexts } from "../table/invariantTexts.ts"
 import type { ModelSpec } from "../table/Table.ts"
 import type { Run, Sentences, Step } from "./Explainer.ts"
 import { explainerOf } from "./explainers.ts"
+import { toldText } from "./toldText.ts"
 
 /** Two consecutive worlds. TLC's counterexample may have a pair between which the code has no step. */
 interface Edge {
@@ -38,7 +38,11 @@ const stepOf = ({ from, step, to }: Edge): Step<unknown> =>
 
 const runOf = (first: AnyWorld, edges: ReadonlyArray<Edge>): Run<unknown> => {
   const steps = edges.map(stepOf)
-  return { ...steps.at(-1) ?? stepOf({ from: first, to: first, step: undefined }), steps }
+  return {
+    ...steps.at(-1) ?? stepOf({ from: first, to: first, step: undefined }),
+    steps,
+    world: edges.at(-1)?.to ?? first
+  }
 }
 
 const finished = (sentences: Sentences): ReadonlyArray<string> =>
@@ -47,14 +51,36 @@ const finished = (sentences: Sentences): ReadonlyArray<string> =>
 const indented = (lines: ReadonlyArray<string>, depth: number): ReadonlyArray<string> =>
   lines.map((line) => " ".repeat(depth) + line)
 
+const stateLines = (spec: ModelSpec, world: AnyWorld): ReadonlyArray<string> => {
+  const { state } = explainerOf(spec)
+  return state === undefined ? runLayerOf(spec).lines(world) : finished(state(world.actors[0]))
+}
+
 const stepLines = (spec: ModelSpec, edge: Edge, n: number): ReadonlyArray<string> => {
-  const [{ lines }, { effects }, { from, step, to }] = [runLayerOf(spec), explainerOf(spec), edge]
-  const sentence = step === undefined ? "The TypeScript code has no step to this state" : describeChoice(spec, step)
-  const old = lines(from)
+  const [{ effects, sentence }, { from, step, to }] = [explainerOf(spec), edge]
+  const text = step === undefined
+    ? "The TypeScript code has no step to this state"
+    : sentence?.(stepOf(edge)) ?? describeChoice(spec, step)
+  const old = stateLines(spec, from)
   const details = step === undefined || effects === undefined
-    ? lines(to).filter((line) => !old.includes(line))
+    ? stateLines(spec, to).filter((line) => !old.includes(line))
     : finished(effects(stepOf(edge)))
-  return [`${String(n + 1).padStart(3)}. ${sentence}.`, ...indented(details, 7)]
+  return [`${String(n + 1).padStart(3)}. ${text}.`, ...indented(details, 7)]
+}
+
+/** Nothing is called wrong unless the code's own predicate fails: TLC may have checked a changed specification. */
+const faultLines = (
+  spec: ModelSpec,
+  first: AnyWorld,
+  edges: ReadonlyArray<Edge>,
+  property: string
+): ReadonlyArray<string> => {
+  const predicate = runLayerOf(spec).model.properties.find(({ name }) => name === property)
+  const run = runOf(first, edges)
+  const unnamed = { ...run, actor: "", label: "", message: undefined, sends: [], ignored: edges.length === 0 }
+  if (predicate === undefined || holds(predicate, run.world, edges.at(-1)?.step ?? unnamed)) return []
+  const faults = finished(explainerOf(spec).faults[property]?.(run) ?? [])
+  return faults.length === 0 ? [] : ["", "What is wrong at the end:", ...indented(faults, 2)]
 }
 
 /** `worlds[0]` is the model's first state. `title` is one line. `property` is the violated one, if there is one. */
@@ -68,16 +94,15 @@ export const counterexampleText = (
   const heading = meaning === undefined ? title : `${title}\n${property}: ${meaning}`
   if (spec.layer === "raft") {
     const told = fromBehaviour(spec, worlds as ReadonlyArray<RaftWorld>, title)
-    return toldText({ ...told, story: { ...told.story, title: heading } })
+    return toldText(told, heading, faultLines(spec, worlds.at(-1)!, [], property))
   }
-  const [first, edges, { faults, start }] = [worlds[0]!, edgesOf(spec, worlds, property), explainerOf(spec)]
-  const wrong = finished(faults[property]?.(runOf(first, edges)) ?? [])
+  const [first, edges] = [worlds[0]!, edgesOf(spec, worlds, property)]
   return [
     heading,
     "",
     "At the start:",
-    ...indented(start === undefined ? runLayerOf(spec).lines(first) : finished(start(first.actors[0])), 2),
+    ...indented(stateLines(spec, first), 2),
     ...edges.length === 0 ? [] : ["", "Steps:", ...edges.flatMap((edge, n) => stepLines(spec, edge, n))],
-    ...wrong.length === 0 ? [] : ["", "What is wrong:", ...indented(wrong, 2)]
+    ...faultLines(spec, first, edges, property)
   ].join("\n")
 }

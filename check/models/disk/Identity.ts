@@ -93,7 +93,7 @@ const othersOf = (w: IdentityWorld, s: ServerId): ReadonlyArray<ServerId> =>
 const isKnown = (known: Known | undefined, of: Folder): boolean =>
   known?.starts === of.starts && known.mark === KnownOf(of).mark
 
-const talks = ({ folder, promises, up }: Seat): boolean => up && !IsOutdated(folder, promises)
+export const talks = ({ folder, promises, up }: Seat): boolean => up && !IsOutdated(folder, promises)
 
 const positionAt = (n: number): Position => ({ term: 1 + Math.floor(n / 2), index: 1 + n % 2 })
 

@@ -131,7 +131,13 @@ const Read = (w: TimeWorld, s: number): Result => {
 const Serves = (w: TimeWorld, s: number): boolean =>
   w.age !== null && serverOf(w, s).backlog.length === 0 && serverOf(w, s).state.has
 
-const SomeRead = (w: TimeWorld, result: Result): boolean => serverIds.some((s) => Serves(w, s) && Read(w, s) === result)
+const Finds = (w: TimeWorld, s: number, result: Result): boolean => Serves(w, s) && Read(w, s) === result
+
+const SomeRead = (w: TimeWorld, result: Result): boolean => serverIds.some((s) => Finds(w, s, result))
+
+/** The servers at which a read has this result. */
+export const readersOf = (w: TimeWorld, result: Result): ReadonlyArray<number> =>
+  serverIds.filter((s) => Finds(w, s, result))
 
 // Actions.
 

@@ -57,7 +57,7 @@ const InstallSnapshotAction: Next<string> = (w, s) =>
     .filter(({ ran, version }) => ran.length > w.state[s]!.ran.length && Rules.ApplierOf(w.runs[s]!, version) !== 0)
     .map((sent) => ({ ...w, saved: { ...w.saved, [s]: sent }, state: { ...w.state, [s]: sent } }))
 
-const Refused = (w: World, s: string, code: Versions, oldestVersion: number): boolean =>
+export const Refused = (w: World, s: string, code: Versions, oldestVersion: number): boolean =>
   Rules.NeedsPrevious(code, w.migrating[s]!, w.saved[s]!.version)
   || Rules.IsTooOld(code, oldestVersion, w.saved[s]!.version)
 
@@ -97,7 +97,7 @@ const at = (servers: "every" | "some", name: string, holds: (w: World, s: string
 const mayDelete = ({ intended, saved }: World): boolean =>
   Rules.MayDeletePrevious(intended.version, Object.values(saved).map(({ version }) => version))
 
-const upTo = (version: number): Versions => Array.from({ length: version }, (_, n) => n + 1)
+export const upTo = (version: number): Versions => Array.from({ length: version }, (_, n) => n + 1)
 
 export const properties: ReadonlyArray<Property> = [
   at("every", "PastIsKept", (w, s) => w.state[s]!.ran.every((ran, n) => ran.join() === w.intended.ran[n]!.join())),

@@ -15,7 +15,7 @@ const response = (value: Response): string => JSON.stringify(value)
 
 const said = (all: ReadonlyArray<Said>): string => `{${all.map(([key, value]) => `${key}=${value}`).join(", ")}}`
 
-const operation = (o: Operation): string =>
+export const operation = (o: Operation): string =>
   o.op === "swap" ? `swap ${said(o.from)}->${said(o.to)}` : o.op === "cas" ? `cas ${o.key} ${o.from}->${o.to}` : [o.op, o.key, ..."value" in o ? [o.value] : []].join(" ")
 
 /** What a client asks for: `1:1 append k x`, command 1 of session 1. */

@@ -44,14 +44,14 @@ const MachinesAgree: Property = {
   }
 }
 
-const LogTime = (log: Log, k: Index): number => Math.max(0, ...log.slice(0, k).map(({ time }) => time))
+export const LogTime = (log: Log, k: Index): number => Math.max(0, ...log.slice(0, k).map(({ time }) => time))
 
-const LastUse = (log: Log, session: SessionId, k: Index): Index =>
+export const LastUse = (log: Log, session: SessionId, k: Index): Index =>
   1 + log.slice(0, k).findLastIndex(({ request }, n) =>
     n + 1 === session || (request.type === "command" && request.session === session)
   )
 
-const Alive = (log: Log, session: SessionId, k: Index): boolean => {
+export const Alive = (log: Log, session: SessionId, k: Index): boolean => {
   if (k === session) return true
   const opened = log[session - 1]!.request
   return Alive(log, session, k - 1)

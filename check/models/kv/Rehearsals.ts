@@ -21,9 +21,9 @@ const serversOf = (w: World): ReadonlyArray<string> => Object.keys(w.code)
 const byServer = <A>(servers: ReadonlyArray<string>, value: A): Record<string, A> =>
   Object.fromEntries(servers.map((s) => [s, value]))
 
-const Throws = (w: World, s: string, state: number): boolean => w.code[s] === "fragile" && state > 1
+export const Throws = (w: World, s: string, state: number): boolean => w.code[s] === "fragile" && state > 1
 
-const Result = (w: World, s: string, state: number, run: number): number =>
+export const Result = (w: World, s: string, state: number, run: number): number =>
   10 * state + (w.code[s] === "random" ? (s === "s1" ? 1 : 3) + run : w.code[s] === "other" ? 1 : 0)
 
 const ProgressOf = (w: World, s: string): Progress => ({ changed: w.log[w.applied[s]! - 1]!, applied: w.applied[s]! })

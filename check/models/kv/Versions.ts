@@ -35,7 +35,7 @@ type World = VersionsWorld
 
 const programOf = (version: number): Program => ({ version, commands: `up to ${version}` })
 
-const groupOf = (version: number): Program | undefined => version === 0 ? undefined : programOf(version)
+export const groupOf = (version: number): Program | undefined => version === 0 ? undefined : programOf(version)
 
 const surveyOf = ({ survey: { reports, round } }: World): Survey<number> => ({
   round,

@@ -102,10 +102,23 @@ export const actions: ReadonlyArray<Action> = [{
 
 type Property = Predicate<DigestsWorld, never, null>
 
-export const propertiesOf = ({ configuration }: Constants): ReadonlyArray<Property> => {
+const isQuorum = ({ voters }: Configuration, ids: ReadonlyArray<ServerId>): boolean =>
+  voters.every((half) => 2 * ids.filter((j) => half.includes(j)).length > half.length)
+
+/** `DivergenceNoticed`, of server `i`. */
+export const noticesDivergence = ({ configuration }: Constants, s: Comparing, i: ServerId): boolean => {
+  const [{ isStopped, refuses, round: { digests } }, voters] = [s, Voters(configuration)]
+  if (!(i in digests)) return true
+  const isCommon = (j: ServerId): boolean => isQuorum(configuration, voters.filter((k) => digests[k] === digests[j]))
+  const voting = voters.filter((j) => j in digests)
+  if (isCommon(i)) return !refuses
+  if (voting.some(isCommon)) return isStopped
+  return refuses || new Set(voting.map((j) => digests[j])).size < 2
+}
+
+export const propertiesOf = (constants: Constants): ReadonlyArray<Property> => {
+  const { configuration } = constants
   const voters = Voters(configuration)
-  const isQuorum = (ids: ReadonlyArray<ServerId>): boolean =>
-    configuration.voters.every((half) => 2 * ids.filter((j) => half.includes(j)).length > half.length)
   const ofEach = (name: string, holds: (s: Comparing, i: ServerId, w: DigestsWorld) => boolean): Property => ({
     name,
     reads: "actors",
@@ -113,15 +126,11 @@ export const propertiesOf = ({ configuration }: Constants): ReadonlyArray<Proper
   })
   return [
     ofEach("NoFalseAlarm", (s, _, { faulty }) => !s.refuses || faulty.some((j) => voters.includes(j))),
-    ofEach("OnlyFaultyStop", (s, i, { faulty }) => !s.isStopped || faulty.includes(i) || isQuorum(faulty)),
-    ofEach("DivergenceNoticed", ({ isStopped, refuses, round: { digests } }, i) => {
-      if (!(i in digests)) return true
-      const isCommon = (j: ServerId): boolean => isQuorum(voters.filter((k) => digests[k] === digests[j]))
-      const voting = voters.filter((j) => j in digests)
-      if (isCommon(i)) return !refuses
-      if (voting.some(isCommon)) return isStopped
-      return refuses || new Set(voting.map((j) => digests[j])).size < 2
-    })
+    ofEach(
+      "OnlyFaultyStop",
+      (s, i, { faulty }) => !s.isStopped || faulty.includes(i) || isQuorum(configuration, faulty)
+    ),
+    ofEach("DivergenceNoticed", (s, i) => noticesDivergence(constants, s, i))
   ]
 }
 

@@ -129,7 +129,7 @@ interface Reading {
   readonly began: Index
 }
 
-const readingsOf = ({ began, rounds, servers }: ReadsWorld): ReadonlyArray<Reading> =>
+export const readingsOf = ({ began, rounds, servers }: ReadsWorld): ReadonlyArray<Reading> =>
   Object.values(servers).flatMap((s) => {
     const round = rounds[s.id]!
     return round === null ? [] : [{ s, round, index: RoundIndex(s, round), began: began[s.id]! }]

@@ -24,7 +24,7 @@ import type { Bounds, ClientId, Log, ShardedWorld } from "./ShardedKV.ts"
 type Property = Predicate<ShardedWorld, never, null>
 
 /** Every log that has had number `i`, by its identity. */
-const LogsOf = (
+export const LogsOf = (
   { groups, logs }: ShardedWorld,
   i: GroupId
 ): ReadonlyArray<Log> => [...logs[i - 1]!.former, { group: groups[i - 1]!, since: logs[i - 1]!.since }]

@@ -122,10 +122,10 @@ const state = (name: string, holds: (w: ControllerWorld) => boolean): Property =
 })
 
 /** Each current request, with the configurations that it has written. */
-const requestsOf = ({ admins, configs, ghost }: ControllerWorld) =>
+export const requestsOf = ({ admins, configs, ghost }: ControllerWorld) =>
   Object.entries(admins).flatMap(([admin, { number, since, task }]) => {
     const written = configs.filter((_, n) => isDeepStrictEqual(ghost[n], { admin, number }))
-    return task === null ? [] : [{ ...task, since, written }]
+    return task === null ? [] : [{ ...task, admin, since, written }]
   })
 
 export const properties: ReadonlyArray<Property> = [

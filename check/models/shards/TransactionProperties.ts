@@ -24,7 +24,7 @@ const ofWorld = (name: string, holds: (w: World) => boolean): Property => ({
   holds: ([w]) => holds(w!)
 })
 
-const fits = (cells: Readonly<Record<string, Cell>>, swap: Swap): boolean =>
+export const fits = (cells: Readonly<Record<string, Cell>>, swap: Swap): boolean =>
   swap.from.every(([key, value]) => cells[key]!.value === value)
   && livesOf(swap).every(([key]) => writtenCell(cells[key]!, swap, key).value !== null)
 
@@ -46,13 +46,15 @@ const isAtomicStep = (bounds: Bounds, before: World, after: World): boolean => {
   })
 }
 
-const TellsTruth = ({ machines, restored, results }: World): boolean =>
-  Object.entries(results).every(([c, result]) => {
-    const outcome = machines[c]?.outcome
-    if (outcome === "committed") return restored || result === "yes"
-    if (outcome === "mismatch") return restored ? result !== "yes" : result === "no"
-    return outcome !== "aborted" || result !== "yes"
-  })
+/** Whether the outcome that was reported to client `c` is true. */
+export const isTrue = ({ machines, restored, results }: World, c: string): boolean => {
+  const [outcome, result] = [machines[c]?.outcome, results[c]]
+  if (outcome === "committed") return restored || result === "yes"
+  if (outcome === "mismatch") return restored ? result !== "yes" : result === "no"
+  return outcome !== "aborted" || result !== "yes"
+}
+
+const TellsTruth = (w: World): boolean => Object.keys(w.results).every((c) => isTrue(w, c))
 
 const hasRead = ({ reader, stores }: World): boolean => reader?.checked.length === stores.length
 

@@ -20,8 +20,6 @@ const wording: ReadonlyArray<string> = [
   "check/models/scenarios/runner/FromBehaviour.ts",
   "check/models/shards/StateText.ts",
   "check/models/scenarios/story/Notation.ts",
-  "check/models/scenarios/story/SpaceTime.ts",
-  "check/models/scenarios/story/Table.ts",
   "check/tools/explorer/Trace.ts",
   "check/tools/pages/text.ts",
   "check/tools/protocol/equal/explain.ts",

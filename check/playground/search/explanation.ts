@@ -1,6 +1,7 @@
 /** Sentences about a counterexample: what the bug changed in a step, and what was lost in the end. */
 import { entries } from "../../../src/kv/Table.ts"
-import type { Entry, Log, Server } from "../../../src/raft/Server.ts"
+import type { Log, Server } from "../../../src/raft/Server.ts"
+import { entryText, raftFaults } from "../../models/counterexample/raftFaults.ts"
 import { invariantTexts } from "../../models/table/invariantTexts.ts"
 import type { Promised } from "../../models/kv/KV.ts"
 import { mapText, replyText } from "../../models/kv/Notation.ts"
@@ -8,7 +9,7 @@ import { promised as promisedByStore } from "../../models/kv/Properties.ts"
 import type { KVWorld } from "../../models/kv/ReplicatedKV.ts"
 import { describeModelStep, stateLinesOf } from "../../models/scenarios/runner/ModelRun.ts"
 import type { ModelMoment } from "../../models/scenarios/runner/ModelRun.ts"
-import { entriesOf, entryOf } from "../../models/raft/Log.ts"
+import { entriesOf } from "../../models/raft/Log.ts"
 import { boxes, contents, snapshotText } from "../../models/scenarios/story/Notation.ts"
 import type { Moment, RaftMoment } from "../../models/scenarios/runner/Stepper.ts"
 import { promised as promisedByShards } from "../../models/shards/Properties.ts"
@@ -124,49 +125,16 @@ export const differences = (actual: Moment, correct: Moment): ReadonlyArray<stri
     .map((name) => `the changed rule decides differently in this state; with the correct rule, ${name} holds`)
 }
 
-const entryText = (entry: Entry, index: number): string => {
-  const value = entry.type === "configuration" ? "a configuration" : entry.value === "" ? "no-op" : `“${entry.value}”`
-  return `entry ${index} (term ${entry.term}, ${value})`
-}
-
-const holds = (server: Server, entry: Entry, index: number): boolean =>
-  index <= server.log.lastIncludedIndex || same(entryOf(server.log, index), entry)
-
 const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
-  const { committed, leaders } = moment.ghost
-  const servers = [...moment.servers.values()]
-  if (name === "ElectionSafety") {
-    const rivals = leaders.filter((one) => leaders.some((other) => other !== one && other.term === one.term))
-    const names = rivals.map(({ leader }) => leader).join(" and ")
-    return rivals[0] && `${names} were both elected in term ${rivals[0].term}, and can commit conflicting entries.`
-  }
+  const { committed } = moment.ghost
   if (name === "ReadsAreFresh") {
     const read = moment.reads.findLast(({ answeredAt }) => answeredAt === moment.depth)
     const missed = read && committed[read.index]
     return missed && `${read.leader} serves a stale read: it misses ${entryText(missed.entry, read.index + 1)}, `
         + "which was committed before the read began."
   }
-  for (const [n, { configuration, entry, term }] of committed.entries()) {
-    const lacking = servers.filter((server) => !holds(server, entry, n + 1))
-    const subject = `The committed ${entryText(entry, n + 1)}`
-    const leader = lacking.find(({ currentTerm, role }) => role === "leader" && currentTerm > term)
-    if (name === "LeaderCompleteness" && leader !== undefined) {
-      return `${subject} is lost: ${leader.id} leads term ${leader.currentTerm} without it, and will overwrite it.`
-    }
-    const other = lacking.find(({ commitIndex }) => commitIndex > n)
-    if (name === "StateMachineSafety" && other !== undefined) {
-      return `${subject} is lost at ${other.id}, which commits another entry at that index.`
-    }
-    const holders = servers.filter((server) => !lacking.includes(server)).map(({ id }) => id)
-    const isMinority = (voters: ReadonlyArray<string>): boolean =>
-      2 * voters.filter((id) => holders.includes(id)).length <= voters.length
-    const voters = configuration.voters.find(isMinority)
-    if (name === "CommittedIsDurable" && voters !== undefined) {
-      const where = holders.length === 0 ? "on no server" : `only on ${holders.join(" and ")}`
-      return `${subject} is stored ${where}, not on a majority of ${voters.join(", ")}. An election can erase it.`
-    }
-  }
-  return undefined
+  const fault = raftFaults[name]?.([...moment.servers.values()], moment.ghost).find((one) => one !== false)
+  return fault && `${fault}.`
 }
 
 const promisedAt = ({ spec, world: { actors: [world] } }: ModelMoment): Promised =>

@@ -37,7 +37,8 @@ export interface ModelMoment {
 /** The explorer's model. To search from a moment, replace its `root` by the moment's `world`. */
 export const modelOfRun = (spec: ModelSpec): AnyModel => runLayerOf(spec).model
 
-const holds = (property: Predicate<unknown, unknown, unknown>, world: AnyWorld, step?: ModelStep): boolean => {
+/** Whether a property holds in a world, and of the step that leads to it. */
+export const holds = (property: Predicate<unknown, unknown, unknown>, world: AnyWorld, step?: ModelStep): boolean => {
   switch (property.reads) {
     case "step":
       return step === undefined || step.ignored || property.holds(step)

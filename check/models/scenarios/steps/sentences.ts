@@ -1,4 +1,4 @@
-/** A sentence for each action of the layers without a `Wording`. `%` stands for the actor. */
+/** A sentence for each action, which needs no state. `%` stands for the actor. A layer's `Wording` takes precedence. */
 
 type Sentences = Readonly<Record<string, string>>
 

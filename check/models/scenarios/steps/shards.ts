@@ -1,6 +1,7 @@
 /** The steps of the shard migration models, as scenario lines and as sentences. */
 import * as Table from "../../../../src/kv/Table.ts"
 import { Serve } from "../../../../src/shards/Group.ts"
+import { canonical } from "../../../tools/explorer/Intern.ts"
 import { replyText, requestText } from "../../kv/Notation.ts"
 import type { Mail, ShardedWorld } from "../../shards/ShardedKV.ts"
 import type { Delivery, Transition, Wording } from "./Wording.ts"
@@ -68,11 +69,13 @@ const delivered = (step: Step, m: Mail): string => {
   if (m.type === "Request") {
     const what = `${requestName(m)} of ${m.source}`
     const { request, shard } = m
-    const status = Serve(was, i, { shard, request, time: has?.kv.time ?? 0 }).says[0]?.status
+    const [reply] = Serve(was, i, { shard, request, time: has?.kv.time ?? 0 }).says
+    const status = reply?.status
     if (status !== "OK" && status !== "OPENED") return `${who} refuses ${what}: ${status}`
-    const isRetry = request.type === "command"
-      && had !== undefined
-      && Table.get(Table.get(had.kv.sessions, request.session)?.replies ?? Table.empty, request.seq) !== undefined
+    // Changed rules may apply a command again although its reply is stored.
+    const isRetry = reply?.status === "OK" && had !== undefined && has !== undefined
+      && Table.get(Table.get(had.kv.sessions, reply.session)?.replies ?? Table.empty, reply.seq) === reply.response
+      && canonical(had.kv.data) === canonical(has.kv.data)
     if (isRetry) return `${who} recognizes a retry of ${what}, and repeats the stored reply`
     return step.before === step.after ? `${who} receives ${what}, and changes nothing` : `${who} applies ${what}`
   }

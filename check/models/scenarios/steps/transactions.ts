@@ -1,6 +1,9 @@
 /** The steps of the two-phase commit models, as scenario lines and as sentences. */
+import { valueOf } from "../../../../src/kv/Map.ts"
+import * as Table from "../../../../src/kv/Table.ts"
 import { Step } from "../../../../src/shards/Coordinator.ts"
 import type { Event } from "../../../../src/shards/Coordinator.ts"
+import type { Store } from "../../../../src/shards/Ledger.ts"
 import { canonical } from "../../../tools/explorer/Intern.ts"
 import { clientOf, Deliver, wantedBy } from "../../shards/Transactions.ts"
 import type { Bounds, Sent, TransactionsWorld } from "../../shards/Transactions.ts"
@@ -44,16 +47,25 @@ const exchangeIn = (bounds: Bounds, { action, after, before, of }: Taken): Excha
 const writesOf = ({ after, of }: Taken): string =>
   after.calls[of]!.to.map(([key, value]) => `${key}=${value}`).join(" ")
 
-const results: Readonly<Record<string, string>> = {
-  "prepare yes": "locks the keys and votes yes",
-  "prepare no": "votes no, because a comparison fails",
-  "decide yes": "applies its writes and records the commit",
-  "decide no": "refuses, because a comparison fails",
-  "settle yes": "has the commit record",
-  "settle fenced": "has no commit record, and refuses any later decide",
-  "commit yes": "applies the writes and unlocks the keys",
-  "abort yes": "discards the writes and unlocks the keys",
-  "forget yes": "deletes the commit record"
+/** What a shard does with a request. Each claim is checked in the states, because the rules may have been changed. */
+const resultOf = ({ after, before }: Taken, { event, sent: { id, shard, type } }: Exchange): string => {
+  const [was, is] = [before.stores[shard - 1]!, after.stores[shard - 1]!]
+  const [had, has] = [Table.get(was.ledger.intents, id), Table.get(is.ledger.intents, id)]
+  const hasRecord = ({ ledger }: Store): boolean => Table.get(ledger.records, id) !== undefined
+  const [isChanged, unlocks] = [!isSame(was, is), had !== undefined && has === undefined]
+  const claims: Readonly<Record<string, string | false>> = {
+    "prepare yes": had === undefined && has !== undefined && "locks the keys and votes yes",
+    "prepare no": "votes no",
+    "decide yes": !hasRecord(was) && hasRecord(is) && "records the commit",
+    "decide no": "votes no",
+    "settle yes": hasRecord(was) && "has the commit record",
+    "settle fenced": !hasRecord(was) && isChanged && `has no commit record, and replies "fenced"`,
+    "commit yes": unlocks && had!.to.every(([key, value]) => valueOf(is.kv.data, key) === value)
+      && "applies the writes and unlocks the keys",
+    "abort yes": unlocks && isSame(was.kv.data, is.kv.data) && "discards the writes and unlocks the keys",
+    "forget yes": hasRecord(was) && !hasRecord(is) && "deletes the commit record"
+  }
+  return claims[`${type} ${event}`] || `${isChanged ? "" : "changes nothing, and "}replies "${event}"`
 }
 
 const failures: Readonly<Record<string, string>> = {
@@ -106,9 +118,9 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     if (exchange === undefined) return others[action]?.(of) ?? `${action} ${of}`
     const { event, sent: { id, shard, type } } = exchange
     if (action === "Fail") return `The ${type} from ${of} to shard ${shard} ${failures[event]}`
-    const result = results[`${type} ${event}`] ?? `replies "${event}"`
+    const result = resultOf(taken, exchange)
     return action === "Hear"
       ? `${of === "recovery" ? "The recovery" : of} sends ${type} to shard ${shard}, which ${result}`
-      : `A ${type} for ${clientOf(bounds, id)} reaches shard ${shard}, which ${result}; the reply is lost`
+      : `The ${type} for ${clientOf(bounds, id)} reaches shard ${shard}, which ${result}; the reply is lost`
   }
 })

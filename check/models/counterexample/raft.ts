@@ -1,0 +1,139 @@
+/** Counterexamples in the layers that have Raft's servers. Their states keep Raft's notation. */
+import { IsIndispensable } from "../../../src/raft/Alone.ts"
+import type { Message } from "../../../src/raft/Message.ts"
+import { Confirmed, HoldsLease, ReadIndex } from "../../../src/raft/Read.ts"
+import { lastIndex } from "../../../src/raft/Server.ts"
+import type { Server } from "../../../src/raft/Server.ts"
+import { ConfirmedBy } from "../../../src/raft/Vouch.ts"
+import type { Ghost } from "../../../src/raft/World.ts"
+import { canonical } from "../../tools/explorer/Intern.ts"
+import type { ClockedWorld } from "../raft/Clocks.ts"
+import { stateProperties } from "../raft/Properties.ts"
+import type { SavingWorld } from "../raft/Saving.ts"
+import { readingsOf } from "../raft/ServedReads.ts"
+import type { ReadsWorld } from "../raft/ServedReads.ts"
+import type { AnyModel } from "../scenarios/runner/ModelRunLayers.ts"
+import { listed } from "../scenarios/steps/words.ts"
+import { contents, stateLine } from "../scenarios/story/Notation.ts"
+import type { Explainer, Run, Sentences, Step } from "./Explainer.ts"
+import { entryText, hasEntry, raftFaults } from "./raftFaults.ts"
+
+type Servers = ReadonlyArray<Server>
+
+interface Networked {
+  readonly servers: Readonly<Record<string, Server>>
+  readonly messages: ReadonlyArray<Message>
+  readonly ghost: Ghost
+}
+
+const missedText = ({ committed }: Ghost, index: number): string =>
+  `the committed ${entryText(committed[index]!.entry, index + 1)}`
+
+/** For an invariant of single servers or of pairs: the first server, or else the first pair, that violates it. */
+const culprits =
+  (holds: (servers: Servers, ghost: Ghost) => boolean) => (servers: Servers, ghost: Ghost): Sentences => {
+    const pairs = servers.flatMap((a, n) => servers.slice(n + 1).map((b) => [a, b]))
+    const found = [...servers.map((s) => [s]), ...pairs].find((some) => !holds(some, ghost)) ?? servers
+    return [`The property fails for ${listed(found.map(({ id }) => id))}: ${found.map(stateLine).join("; ")}`]
+  }
+
+const ReadsAreFresh = (servers: Servers, ghost: Ghost): Sentences =>
+  ghost.reads.flatMap((read) =>
+    servers.filter((s) => s.id === read.leader && Confirmed(s, read))
+      .map(({ id }) => `${id} confirms a read at index ${read.index}, which misses ${missedText(ghost, read.index)}`)
+  )
+
+/** The faults of Raft's invariants, in a layer whose last state has these servers. */
+const invariantFaults = <W>(select: (run: Run<W>) => readonly [Servers, Ghost]): Explainer<W>["faults"] =>
+  Object.fromEntries(stateProperties.map(({ holds, name }) => {
+    const fault = { ...raftFaults, ReadsAreFresh }[name] ?? culprits(holds as Parameters<typeof culprits>[0])
+    return [name, (run: Run<W>) => fault(...select(run))]
+  }))
+
+const inMemory = ({ after }: Run<Networked>): readonly [Servers, Ghost] => [Object.values(after.servers), after.ghost]
+
+const asActors = ({ world }: Run<unknown>): readonly [Servers, Ghost] => [world.actors as Servers, world.ghost as Ghost]
+
+/** Names the message of a step `Receives`: one that leads to the same servers and messages if it is the only one. */
+const receiving = (model: AnyModel) => ({ action, after, before, of }: Step<Networked>): string | undefined => {
+  if (action !== "Receives") return undefined
+  const { outcomes } = model.actions.find(({ name }) => name === `${action}_${of}`)!
+  const [old, now] = [new Set(before.messages.map(canonical)), new Set(after.messages.map(canonical))]
+  const rest = canonical({ ...after, messages: [] })
+  const message = before.messages.find((m) =>
+    outcomes({ ...before, messages: [m] }).some(({ actor }) => {
+      const sent = new Set((actor as Networked).messages.map(canonical))
+      return canonical({ ...actor as Networked, messages: [] }) === rest
+        && sent.isSubsetOf(now) && now.isSubsetOf(old.union(sent))
+    })
+  )
+  return message && `${of} receives the message ${message.source}->${of} ${message.type} ${contents(message)}`
+}
+
+export const raftExplainer: Explainer<unknown> = {
+  faults: {
+    ...invariantFaults(asActors),
+    LacksNothing: (run) => {
+      const [servers, ghost] = asActors(run)
+      return servers.filter(IsIndispensable).flatMap((s) =>
+        ghost.committed.map(({ entry }, n) =>
+          !hasEntry(s, entry, n + 1) && `${s.id} may continue alone, but lacks ${missedText(ghost, n)}`
+        )
+      )
+    }
+  }
+}
+
+export const clocksExplainer: Explainer<ClockedWorld> = {
+  faults: {
+    ...invariantFaults<ClockedWorld>(inMemory),
+    LeasesAreFresh: ({ after: { clock, ghost, servers } }) =>
+      Object.values(servers).map((s) =>
+        HoldsLease(s, clock[s.id]!) && s.commitIndex < ghost.committed.length
+        && `${s.id} holds a lease in term ${s.currentTerm} at time ${clock[s.id]} of its clock, `
+          + `but a read there misses ${missedText(ghost, s.commitIndex)}`
+      )
+  }
+}
+
+export const readsExplainer = (model: AnyModel): Explainer<ReadsWorld> => ({
+  sentence: receiving(model),
+  faults: {
+    ServedReadsAreFresh: ({ after }) =>
+      readingsOf(after).map(({ began, index, round, s }) =>
+        index !== undefined && index < began
+        && `${s.id} serves round ${round.number} of its reads at index ${index}, which misses `
+          + `${missedText(after.ghost, index)}, although the round began after that commit`
+      )
+  }
+})
+
+export const savingExplainer = (model: AnyModel): Explainer<SavingWorld> => ({
+  sentence: receiving(model),
+  faults: {
+    ...invariantFaults<SavingWorld>(inMemory),
+    LeaderAppendOnly: ({ after, before, of }) => [
+      `The leader ${of} changes its log of ${lastIndex(before.servers[of]!.log)} entries other than by appending: `
+      + `${stateLine(before.servers[of]!)} becomes ${stateLine(after.servers[of]!)}`
+    ],
+    MatchMonotone: ({ after, before, of }) =>
+      Object.entries(before.servers[of]!.matchIndex).map(([j, match]) => {
+        const now = after.servers[of]!.matchIndex[j]
+        return now !== undefined && now < match
+          && `The leader ${of} lowers its matchIndex for ${j} from ${match} to ${now}`
+      }),
+    CommittedIsSaved: ({ after }) => [
+      "Only the disks count here, and not what the servers have in memory",
+      ...raftFaults["CommittedIsDurable"]!(Object.values(after.disk), after.ghost)
+    ],
+    VouchedReadsAreFresh: ({ after: { ghost, servers, vouches } }) =>
+      Object.values(servers).map((s) => {
+        const read = ReadIndex(s)
+        if (read === undefined || read.index >= ghost.committed.length) return false
+        const later = vouches.filter(({ known, term }) => term === read.term && known > read.index).map(({ by }) => by)
+        return ConfirmedBy(s, read, later)
+          && `${s.id} may serve a read at index ${read.index}, confirmed by ${listed(later, "itself alone")}, `
+            + `which misses ${missedText(ghost, read.index)}`
+      })
+  }
+})
