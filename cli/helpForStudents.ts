@@ -21,6 +21,7 @@ const commonUses: Readonly<Record<string, string>> = {
   A model is a small cluster with bounds, such as three servers and two terms. The command tries every
   order of events in it, and prints a shortest run that violates a property, if there is one.
 
+  After editing a rule:  lockstep explore
   List the models:       lockstep models
   Check one:             lockstep explore election
   Change its bounds:     lockstep explore election --terms 1 --restarts 1

@@ -81,11 +81,16 @@ ${lessonList()}`
   },
 
   models: `
-The sizes are those of the pins, and the large models of \`lockstep check --deep\` have none. A model's
-details also give the commands that lead to its initial state, and its reachability goals. See
-docs/check/models.md.`,
+The sizes are those of the pins. The large models of \`lockstep check --deep\` have no pin, and neither
+have the models zoo-*, which show the zoo's mutants. A model's details also give the commands that
+lead to its initial state, and its reachability goals. See docs/check/models.md.`,
 
   explore: `
+Without a model, the command searches all of Lockstep's models, the smallest first, and stops at the
+first counterexample. It prefers a violation of Figure 3 or RefinesKV to one of a helper invariant.
+With correct rules it takes minutes, and visits only the first states of the large models. It takes
+--timeout, --memory, --json and --html.
+
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
 Java. The search knows a state by a 96-bit hash; docs/check/protocol-rules.md has its assumptions.
 --liveness applies only to Lockstep's models.

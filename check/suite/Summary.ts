@@ -51,6 +51,12 @@ const findings = (rows: ReadonlyArray<Row>): ReadonlyArray<string> =>
     return detail === undefined ? [title, ""] : [title, detail, ""]
   })
 
+/** An edited rule shows as a model with a violation, a differing graph or a stale pin. */
+const afterAnEdit = (rows: ReadonlyArray<Row>): ReadonlyArray<string> =>
+  withStatus(rows, "failed", "undecided").some(({ section }) => section === "models")
+    ? ["If you have edited a rule, `lockstep explore` searches all models for a run that goes wrong.", ""]
+    : []
+
 /** States how far each model was compared with its specification. */
 const comparisons = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
   const byTlc = withStatus(rows, "ran").filter(({ compared }) => compared === "edges")
@@ -82,6 +88,7 @@ export const summary = (rows: ReadonlyArray<Row>, total: number): string =>
   [
     "",
     ...(["failed", "undecided", "skipped"] as const).flatMap((status) => findings(withStatus(rows, status))),
+    ...afterAnEdit(rows),
     ...comparisons(rows),
     `${tally(rows.filter(({ status }) => status !== "omitted"))}, in ${seconds(total)}.`,
     ...notRun(rows)

@@ -17,13 +17,14 @@ import { exploreLiveness } from "../models/compare/checkLiveness.ts"
 import { layerOf, modelOf } from "../models/compare/Layer.ts"
 import type { AnyLayer } from "../models/compare/Layer.ts"
 import type { ModelResult } from "../models/compare/checkModel.ts"
+import { loadModels } from "../models/table/load.ts"
 import type { ModelSpec, RaftSpec } from "../models/table/Table.ts"
 import { livenessNames } from "../models/raft/Liveness.ts"
 import { execute } from "../models/shards/Executions.ts"
 import { fuzzRuntime } from "../runs/simulation/replicas/Fuzz.ts"
 import { ScenarioError } from "../models/scenarios/story/Parse.ts"
 import { runScenario } from "../models/scenarios/runner/Scenario.ts"
-import { allModels, modelNamed, raftModelNamed } from "./models.ts"
+import { modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
 import { amount } from "../tools/pages/text.ts"
 
@@ -42,7 +43,7 @@ export interface Detection {
 
 /** What `check` explores and compares edge by edge, of the rules that most mutants are of: those of shards name their models. */
 const usualModels = (): ReadonlyArray<ModelSpec> =>
-  allModels().filter(({ edges, layer, scope }) => scope === "check" && edges && (layer === "raft" || layer === "kv"))
+  loadModels().filter(({ edges, layer, scope }) => scope === "check" && edges && (layer === "raft" || layer === "kv"))
 
 const whereOf = (model: string, violation: ModelResult["violations"][number], { messageText }: AnyLayer): string => {
   switch (violation.kind) {

@@ -6,7 +6,7 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { compareModel, holds, pinnedFrom } from "../../check/models/compare/checkModel.ts"
-import { isLarge, loadModels } from "../../check/models/table/load.ts"
+import { isLarge, loadModels, needsPin } from "../../check/models/table/load.ts"
 import { livenessInputsDigest } from "../../check/models/compare/stalePins.ts"
 import { hasOwnJar } from "../../check/models/compare/TlcModel.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
@@ -64,8 +64,10 @@ export const equal = Command.make("equal", parameters, (flags) =>
     if (Option.isSome(flags.twin)) return yield* badInput(`${name}: expected a .tla file before the twin`)
     const { config, html, itf, library, maxStates, memory, nil, noProperties, timeout } = flags
     yield* onlyFor("a .tla file", { config, html, itf, library, maxStates, memory, nil, noProperties, timeout })
-    if (name !== undefined && (flags.pin || flags.stale) && isLarge(yield* modelNamed(name))) {
-      return yield* badInput(`${name} is a large model, which has no pin: omit --pin and --stale`)
+    if (name !== undefined && (flags.pin || flags.stale)) {
+      const named = yield* modelNamed(name)
+      const kind = isLarge(named) ? "a large model" : "a model of the zoo"
+      if (!needsPin(named)) return yield* badInput(`${name} is ${kind}, which has no pin: omit --pin and --stale`)
     }
     if (name === undefined || flags.stale) {
       yield* onlyFor("a comparison without --stale", { ...flags.bounds, edges: flags.edges })

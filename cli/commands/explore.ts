@@ -1,18 +1,21 @@
-/** `lockstep explore`: every reachable state of a model of the TypeScript core, or of a user's protocol. */
+/** `lockstep explore`: every reachable state of one or all models of the TypeScript core, or of a user's protocol. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { audits } from "../../check/tools/protocol/finding/Audit.ts"
+import { explore as exploreInThisThread } from "../../check/tools/explorer/Explore.ts"
 import type { Options } from "../../check/tools/explorer/Result.ts"
-import { exploreModel, exploreModelInParallel } from "../../check/models/compare/checkModel.ts"
+import { exploreModelInParallel } from "../../check/models/compare/checkModel.ts"
 import { boundsOf } from "../../check/models/compare/Bounds.ts"
 import { brokenOpening } from "../../check/models/families/brokenOpening.ts"
 import { modelOf } from "../../check/models/compare/Layer.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
+import { exploreAll } from "../common/exploreAll.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
-import { scenarioOfViolations, shown, summary } from "../common/models.ts"
+import { modelWith, scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { memoryAdvice } from "../common/watchMemory.ts"
 import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
@@ -42,36 +45,49 @@ const audit = Flag.Literals("audit", audits).pipe(
   Flag.optional
 )
 
-const model = modelOr("a .ts or .js file whose default export is your protocol")
+const property = Flag.String("property").pipe(
+  Flag.withDescription("check only this property of the named model, and search past violations of the others"),
+  Flag.optional
+)
+
+const model = modelOr("a .ts or .js file whose default export is your protocol (default: all models)").pipe(Argument.optional)
 
 const { html, json, memory, timeout: anyTimeout, ...fileFlags } = findingFlags
 
 const timeout = anyTimeout.pipe(Flag.withDescription("time limit in seconds; the result then says how deep the search got (default: none)"))
 
 /** In the order of the help: the common flags, those for a user's protocol, and the custom bounds. */
-const parameters = { model, html, json, liveness, workers, timeout, memory, deadlock, fingerprints, audit, ...walkFlags, ...fileFlags, bounds }
+const parameters = { model, html, json, liveness, property, workers, timeout, memory, deadlock, fingerprints, audit, ...walkFlags, ...fileFlags, bounds }
 
 export const explore = Command.make("explore", parameters, (flags) =>
   Effect.gen(function*() {
     const threads = Option.getOrElse(flags.workers, () => 1)
     if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
-    if (isFile(flags.model)) {
-      yield* onlyFor(builtInModel, { ...flags.bounds, liveness: flags.liveness })
+    const name = Option.getOrUndefined(flags.model)
+    const forOneModel = { ...flags.bounds, liveness: flags.liveness, property: flags.property }
+    if (name !== undefined && isFile(name)) {
+      yield* onlyFor(builtInModel, forOneModel)
       const { deadlock, fingerprints } = flags
       const options = { deadlock, fingerprints, audit: Option.getOrUndefined(flags.audit), ...yield* walkOptions(flags) }
       if (threads > mostWorkers) return yield* badInput(`--workers ${threads}: expected at most ${mostWorkers}`)
-      return yield* checkFiles({ tool: "explore", file: flags.model, options, workers: threads }, flags)
+      return yield* checkFiles({ tool: "explore", file: name, options, workers: threads }, flags)
     }
     const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks } = flags
     yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks })
-    const bounded = yield* boundedModel(flags.model, flags.bounds)
-    const { own, spec } = bounded
     const memory = Option.getOrElse(flags.memory, () => defaultMemoryMb)
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
     const timeout = Option.getOrUndefined(flags.timeout)
     if (timeout !== undefined && timeout <= 0) return yield* badInput(`--timeout ${timeout}: expected more than 0`)
+    if (name === undefined) {
+      yield* onlyFor("a named model, as in `lockstep explore election`", { ...forOneModel, workers: flags.workers })
+      return yield* exploreAll(flags, memory, timeLimit(timeout))
+    }
+    const bounded = yield* boundedModel(name, flags.bounds)
+    const { own, spec } = bounded
     const broken = brokenOpening(spec, modelOf)
     if (broken !== undefined) return yield* badInput(`model ${spec.name}: with these rules, ${broken.reason}`)
+    if (flags.liveness || threads > 1) yield* onlyFor("a search in one thread, without --liveness", { property: flags.property })
+    const checked = yield* modelWith(spec, Option.getOrUndefined(flags.property))
     const timeIsUp = timeLimit(timeout)
     if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags, memory, timeIsUp)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
@@ -85,7 +101,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
           )
       }
       return threads === 1
-        ? Effect.map(exploreModel(spec, options), ({ result }) => result)
+        ? Effect.promise(async () => (await exploreInThisThread(checked, options)).result)
         : exploreModelInParallel(spec, threads, options)
     })
     progress("")
@@ -93,15 +109,15 @@ export const explore = Command.make("explore", parameters, (flags) =>
     const stopped = found.stopped === "aborted" && !wasInterrupted ? "timeout" : found.stopped
     const violations = countedWithin(bounded, found.violations)
     const unreached = complete ? mustReach.filter((m) => m.depth === undefined).map(({ name }) => name) : []
-    const properties = modelOf(spec).properties.map(({ name }) => name)
+    const properties = checked.properties.map(({ name }) => name)
     const counted = `${model}: ${grouped(distinct)} distinct ${distinct === 1 ? "state" : "states"}, ${grouped(generated)} generated, depth ${depth}, ${seconds(found.seconds)}`
     const lines = [
       counted,
       ...boundsLines(bounded),
       ...(violations.length > 0 ? [] : [
         complete
-          ? `all ${properties.length} properties hold: ${properties.join(", ")}`
-          : `no violation so far of ${properties.length} properties: ${properties.join(", ")}`
+          ? `${properties.length === 1 ? "1 property holds" : `all ${properties.length} properties hold`}: ${properties.join(", ")}`
+          : `no violation so far of ${properties.length} ${properties.length === 1 ? "property" : "properties"}: ${properties.join(", ")}`
       ]),
       `edges: ${Object.entries(labels).map(([label, n]) => `${label} ${grouped(n)}`).join(", ")}`,
       `reached: ${mustReach.filter((m) => m.depth !== undefined).map((m) => `${m.name} at depth ${m.depth}`).join(", ")}`,

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import { boundsOf } from "../../check/models/compare/Bounds.ts"
-import { everyModel } from "../../check/models/table/load.ts"
+import { everyModel, knownStates } from "../../check/models/table/load.ts"
 import type { ModelSpec } from "../../check/models/table/Table.ts"
 import { json, result } from "../common/results.ts"
 import { table, wrap } from "../../check/tools/pages/text.ts"
@@ -30,7 +30,7 @@ const row = (model: ModelSpec): Array<string> => [
   model.name,
   model.layer,
   String(boundsOf(model)["servers"] ?? "-"),
-  count(model.pinned?.distinct),
+  count(knownStates(model)),
   count(model.pinned?.generated),
   count(model.pinned?.depth),
   model.pinned === undefined ? "-" : model.pinned.edges ? "states, edges" : "numbers",

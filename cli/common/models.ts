@@ -1,8 +1,9 @@
 /** What the commands about models have in common. */
 import * as Effect from "effect/Effect"
 import { everyModel } from "../../check/models/table/load.ts"
-import { layerOf } from "../../check/models/compare/Layer.ts"
 import { counterexampleText } from "../../check/models/counterexample/counterexampleText.ts"
+import { layerOf, modelOf } from "../../check/models/compare/Layer.ts"
+import { withProperties } from "../../check/models/compare/searchModels.ts"
 import { fromBehaviour } from "../../check/models/scenarios/runner/FromBehaviour.ts"
 import { scenarioOfBehaviour } from "../../check/models/scenarios/runner/ModelRun.ts"
 import type { AnyWorld } from "../../check/models/scenarios/runner/ModelRunLayers.ts"
@@ -17,6 +18,15 @@ export const modelNamed = (name: string) => {
   const found = everyModel().find((model) => model.name === name)
   return found === undefined ? Effect.fail(badInput(`no model ${name} in spec/models.json (lockstep models lists them)`)) : Effect.succeed(found)
 }
+
+/** The explorer's model, with only the given property if there is one. An unknown property is bad input. */
+export const modelWith = Effect.fnUntraced(function*(spec: ModelSpec, property: string | undefined) {
+  const model = modelOf(spec)
+  if (property === undefined) return model
+  const names = model.properties.map(({ name }) => name)
+  if (names.includes(property)) return withProperties(model, [property])
+  return yield* badInput(`--property ${property}: expected a property of ${spec.name}: ${names.join(", ")}`)
+})
 
 export type Violation = ModelResult["violations"][number]
 

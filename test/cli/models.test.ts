@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { loadModels } from "../../check/models/table/load.ts"
+import { everyModel } from "../../check/models/table/load.ts"
 import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { main } from "../support/Program.ts"
 
@@ -11,6 +11,6 @@ it("lockstep models fits 100 columns", () => {
 
 it("lockstep models prints each model's whole description, and its bounds", () => {
   const unwrapped = output.replaceAll("\n    ", " ")
-  for (const { about, name } of loadModels()) expect(unwrapped).toContain(`\n${name}: ${about}\n`)
+  for (const { about, name } of everyModel()) expect(unwrapped).toContain(`\n${name}: ${about}\n`)
   expect(unwrapped).toMatch(/^election: .*\n {2}bounds: terms 2$/m)
 })

@@ -44,8 +44,10 @@ const common = {
   about: Schema.String,
   /** What leads to the world it starts from; none: nothing has happened yet. */
   root: Schema.Array(Schema.String),
-  /** Whether `check` explores it, or only `check --deep`. */
-  scope: Schema.Literals(["check", "deep"]),
+  /** Whether `check` explores it, or only `check --deep`. A model of the scope `zoo` shows a mutant, and has no pin. */
+  scope: Schema.Literals(["check", "deep", "zoo"]),
+  /** The number of distinct states of a model without a pin. Absent: too many for `lockstep explore` to visit unasked. */
+  states: Schema.optionalKey(Count),
   /** Whether states and edges are compared, too, and not only their numbers (models of at most 100,000 states). */
   edges: Schema.Boolean,
   mustReach: Schema.Array(Schema.String),

@@ -59,8 +59,14 @@ export const everyModel = (): ReadonlyArray<ModelSpec> => {
 
 export const isLarge = (spec: ModelSpec): spec is LargeSpec => spec.layer === "raft" && spec.large !== undefined
 
-/** The models that are small enough to be pinned. Throws as `everyModel`. */
-export const loadModels = (): ReadonlyArray<ModelSpec> => everyModel().filter((spec) => !isLarge(spec))
+/** Whether TLC's result for the model is pinned. The large models and those of the zoo have no pin. */
+export const needsPin = (spec: ModelSpec): boolean => !isLarge(spec) && spec.scope !== "zoo"
+
+/** The number of distinct states with the correct rules, if the table or a pin has it. */
+export const knownStates = (spec: ModelSpec): number | undefined => spec.pinned?.distinct ?? spec.states
+
+/** The models that need a pin. Throws as `everyModel`. */
+export const loadModels = (): ReadonlyArray<ModelSpec> => everyModel().filter(needsPin)
 
 /** Those of Raft. Throws as `modelsIn`. */
 export const raftModels = (): ReadonlyArray<RaftSpec> => loadModels().filter((spec) => spec.layer === "raft")

@@ -2,9 +2,8 @@
 import { globSync } from "node:fs"
 import { basename } from "node:path"
 import { layerOf } from "../../models/compare/Layer.ts"
-import { loadModels } from "../../models/table/load.ts"
+import { everyModel, loadModels } from "../../models/table/load.ts"
 import type { ModelSpec } from "../../models/table/Table.ts"
-import { allModels } from "../../zoo/models.ts"
 import type { Mutant } from "../../zoo/mutants/Mutant.ts"
 import { mutants } from "../../zoo/mutants/mutants.ts"
 import type { Data, OfferedModel, Texts } from "../Data.ts"
@@ -43,7 +42,7 @@ const withEmptyComments = (tla: string): string => tla.replaceAll(/(?<=\\\*)(?!.
 
 export const pageData = async (): Promise<Data> => {
   const modules = engineModules()
-  const models = allModels()
+  const models = everyModel()
   // A specification compresses best right after its TypeScript.
   const files = ruleFiles.flatMap((file) => [file, specFileOf(file)])
   const texts = Object.fromEntries(files.map((file) => [file, read(file)]))

@@ -49,5 +49,7 @@ replay
 UNDECIDED models: m0, m1, m2, m3, m4, m5 and 94 more: found
 renew
 
+If you have edited a rule, \`lockstep explore\` searches all models for a run that goes wrong.
+
 0 of 101 hold, 1 violated, 100 undecided, in 1.0 s.`)
 })

@@ -1,0 +1,54 @@
+/** `lockstep explore` without a model: searches all models for one counterexample. */
+import * as Effect from "effect/Effect"
+import { searchModels } from "../../check/models/compare/searchModels.ts"
+import type { Pass, SearchOptions } from "../../check/models/compare/searchModels.ts"
+import { everyModel } from "../../check/models/table/load.ts"
+import { amount } from "../../check/tools/pages/text.ts"
+import type { FindingFlags } from "../protocols/flags.ts"
+import { honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
+import { scenarioOfViolations } from "./models.ts"
+import { progress } from "./progress.ts"
+import { result } from "./results.ts"
+import { searchReport } from "./searchReport.ts"
+import { writePlayground } from "./writePlayground.ts"
+
+const announcements: Readonly<Record<Pass, (models: string) => string>> = {
+  small: (models) => `Searching ${models} with a small budget, the smallest first.`,
+  full: (models) => `No counterexample so far. Searching the remaining states of ${models}, which takes minutes.`,
+  guarantees: (models) => `A run goes wrong. Searching ${models} for one that violates Figure 3 or RefinesKV.`
+}
+
+/** Each pass gets a line on stderr. A terminal also shows the current model. */
+const progressReporter = (): SearchOptions["onProgress"] => {
+  let announced: Pass | undefined
+  return ({ models, pass, position, spec, states }) => {
+    if (pass !== announced) {
+      progress("")
+      process.stderr.write(`${announcements[pass](amount(models, "model"))}\n`)
+      announced = pass
+    }
+    progress(`${position} of ${models}: ${spec.name}${states === 0 ? "" : `, ${amount(states, "state")}`}`)
+  }
+}
+
+export const exploreAll = Effect.fnUntraced(function*(
+  { html, json }: Pick<FindingFlags, "html" | "json">,
+  memoryMb: number,
+  timeIsUp: AbortSignal
+) {
+  const specs = everyModel()
+  const options = { processMemory: memoryMb * 2 ** 20, onProgress: progressReporter() }
+  const { value: search, wasInterrupted } = yield* honouringInterrupts((signal) =>
+    Effect.promise(() => searchModels(specs, { ...options, signal: AbortSignal.any([signal, timeIsUp]) }))
+  )
+  progress("")
+  const report = searchReport(specs, search, wasInterrupted ? "aborted" : timeIsUp.aborted ? "timeout" : undefined)
+  yield* result(json, report.json, report.text)
+  const found = search.counterexample
+  yield* writePlayground(html, () => ({
+    scenario: found === undefined ? scenarioOfViolations(specs[0]!, []) : scenarioOfViolations(found.spec, [found.violation])
+  }))
+  if (report.verdict === "violated") return yield* violated
+  if (wasInterrupted) return yield* interrupted
+  if (report.verdict === "undecided") return yield* undecided
+})

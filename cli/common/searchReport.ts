@@ -1,0 +1,96 @@
+/** The result of `lockstep explore` without a model, as text and as JSON. */
+import type { Counterexample, Search, Visit } from "../../check/models/compare/searchModels.ts"
+import { knownStates } from "../../check/models/table/load.ts"
+import type { ModelSpec } from "../../check/models/table/Table.ts"
+import { amount, wrap } from "../../check/tools/pages/text.ts"
+import { shown, summary } from "./models.ts"
+
+export interface SearchReport {
+  readonly verdict: "holds" | "violated" | "undecided"
+  readonly json: Readonly<Record<string, unknown>>
+  readonly text: string
+}
+
+const width = 100
+const mostProblems = 10
+
+const paragraph = (text: string): ReadonlyArray<string> => wrap(text.split(" "), width)
+
+const commandOf = ({ ignoresHelpers, spec, violation }: Counterexample): string =>
+  `lockstep explore ${spec.name}${ignoresHelpers ? ` --property ${violation.name}` : ""}`
+
+const counterexampleLines = (found: Counterexample): ReadonlyArray<string> => [
+  ...paragraph(`Counterexample in the model ${found.spec.name}: ${found.spec.about}`),
+  "",
+  shown(found.spec, found.violation).trimEnd(),
+  "",
+  `To repeat this finding: ${commandOf(found)}`
+]
+
+/** What is wrong with a model without a run that shows it: its opening, its pruning or its goals. */
+const problemsOf = ({ brokenOpening, result, spec }: Visit): ReadonlyArray<{ model: string; summary: string }> =>
+  (result === undefined ? [brokenOpening] : result.violations.map(summary))
+    .map((text) => ({ model: spec.name, summary: text }))
+
+const problemLines = (problems: ReturnType<typeof problemsOf>): ReadonlyArray<string> => [
+  "No run was found that violates a property, but with these rules some models fail in another way:",
+  ...problems.slice(0, mostProblems).map(({ model, summary }) => `  ${model}: ${summary}`),
+  ...problems.length > mostProblems ? [`  and ${problems.length - mostProblems} more, which --json lists`] : [],
+  `To repeat the first finding: lockstep explore ${problems[0]!.model}`
+]
+
+const listOf = (specs: ReadonlyArray<ModelSpec>, most: number): string =>
+  specs.slice(0, most).map(({ name }) => name).join(", ") + (specs.length > most ? ` and ${specs.length - most} more` : "")
+
+/** `stopped` says what has ended the search early, if anything has. */
+export const searchReport = (
+  specs: ReadonlyArray<ModelSpec>,
+  { counterexample, visits }: Search,
+  stopped: "timeout" | "aborted" | undefined
+): SearchReport => {
+  const results = new Map(visits.map(({ result, spec }) => [spec, result]))
+  const complete = specs.filter((spec) => results.get(spec)?.complete === true)
+  const large = specs.filter((spec) => !complete.includes(spec) && knownStates(spec) === undefined)
+  const unfinished = specs.filter((spec) => !complete.includes(spec) && !large.includes(spec))
+  const states = complete.reduce((sum, spec) => sum + results.get(spec)!.distinct, 0)
+  const problems = counterexample === undefined ? visits.flatMap(problemsOf) : []
+  const isOutOfMemory = unfinished.some((spec) => results.get(spec)?.stopped === "memory")
+  const reason = counterexample === undefined ? stopped ?? (isOutOfMemory ? "memory" : undefined) : undefined
+  const verdict = counterexample !== undefined || problems.length > 0
+    ? "violated"
+    : reason === undefined ? "holds" : "undecided"
+
+  const extent = [
+    `Searched completely: ${complete.length} of ${amount(specs.length, "model")}, with ${amount(states, "state")}.`,
+    ...unfinished.length === 0 ? [] : [`Not finished: ${listOf(unfinished, 6)}.`],
+    ...large.length === 0 ? [] : [
+      `Too large for this search, which visits at most their first states: ${listOf(large, Infinity)}. `
+      + "Name one to search all of it."
+    ],
+    "Not checked: liveness (--liveness), and the specification (lockstep equal)."
+  ].flatMap(paragraph)
+  const head = problems.length > 0
+    ? problemLines(problems)
+    : [reason === undefined ? "No counterexample was found." : `Undecided: stopped (${reason}) without a counterexample.`]
+
+  return {
+    verdict,
+    text: (counterexample === undefined ? [...head, "", ...extent] : counterexampleLines(counterexample)).join("\n"),
+    json: {
+      verdict,
+      stopped: reason ?? null,
+      model: counterexample?.spec.name ?? null,
+      command: counterexample === undefined ? null : commandOf(counterexample),
+      violations: counterexample === undefined
+        ? []
+        : [{ ...counterexample.violation, summary: summary(counterexample.violation) }],
+      problems,
+      models: specs.map((spec) => ({
+        model: spec.name,
+        complete: complete.includes(spec),
+        distinct: results.get(spec)?.distinct ?? 0,
+        levels: results.get(spec)?.levels ?? 0
+      }))
+    }
+  }
+}

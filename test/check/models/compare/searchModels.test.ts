@@ -1,0 +1,59 @@
+// Goal: the search of many models keeps its order, and its report claims no more than it has searched.
+import { expect, test } from "vitest"
+import { searchModels } from "../../../../check/models/compare/searchModels.ts"
+import { everyModel, isLarge, knownStates, raftModels } from "../../../../check/models/table/load.ts"
+import type { ModelSpec, RaftSpec } from "../../../../check/models/table/Table.ts"
+import { searchReport } from "../../../../cli/common/searchReport.ts"
+
+const table = everyModel()
+const named = (name: string): ModelSpec => table.find((spec) => spec.name === name)!
+const oneServer: RaftSpec = raftModels().find(({ name }) => name === "one-server")!
+
+const searched = async (specs: ReadonlyArray<ModelSpec>, processMemory = Infinity, signal = new AbortController().signal) => {
+  const started = new Set<string>()
+  const search = await searchModels(specs, {
+    signal,
+    processMemory,
+    onProgress: ({ pass, spec }) => started.add(`${pass} ${spec.name}`)
+  })
+  return { started: [...started], search, ...searchReport(specs, search, signal.aborted ? "timeout" : undefined) }
+}
+
+test("small models come first, and a model of unknown size gets only the small budget", async () => {
+  const { started, text, verdict } = await searched(["large-restarts", "election", "zoo-two-two", "kv-retry"].map(named))
+  expect(started).toEqual(["small zoo-two-two", "small kv-retry", "small election", "small large-restarts", "full election"])
+  expect(verdict).toBe("holds")
+  expect(text).toContain("Searched completely: 3 of 4 models, with 22,143 states.")
+  expect(text).toMatch(/Too large for this search.*: large-restarts\./)
+})
+
+test("an unreached goal and an impossible opening are reported after all other models were searched", async () => {
+  const unreached = { ...oneServer, name: "unreached", mustReach: ["TwoLeaders"] }
+  const impossible = { ...oneServer, name: "impossible", root: ["heartbeat s1"] }
+  const { json, started, text, verdict } = await searched([unreached, impossible, named("conflict")])
+  expect([verdict, started.at(-1)]).toEqual(["violated", "small conflict"])
+  expect(json["problems"]).toEqual([
+    { model: "unreached", summary: "never reaches TwoLeaders" },
+    { model: "impossible", summary: expect.stringContaining("step 1 of its opening script") }
+  ])
+  expect(text).toContain("To repeat the first finding: lockstep explore unreached")
+})
+
+test("a search without time or memory is undecided, and names the unfinished models", async () => {
+  const late = await searched([oneServer], Infinity, AbortSignal.abort())
+  expect(late.json).toMatchObject({ verdict: "undecided", stopped: "timeout" })
+  expect(late.text).toContain("Not finished: one-server.")
+  expect((await searched([named("election")], 1)).json).toMatchObject({ verdict: "undecided", stopped: "memory" })
+})
+
+test("the zoo's models hold, and have the sizes that the table states", async () => {
+  const zoo = table.filter(({ scope, states }) => scope === "zoo" && states !== undefined)
+  const { search, verdict } = await searched(zoo)
+  expect([verdict, zoo.length > 0]).toEqual(["holds", true])
+  for (const { result, spec } of search.visits) expect(result?.distinct, spec.name).toBe(spec.states)
+})
+
+test("besides the large models, only three have no known size, as the manual says", () => {
+  expect(table.filter((spec) => !isLarge(spec) && knownStates(spec) === undefined).map(({ name }) => name))
+    .toEqual(["zoo-unapplied", "zoo-unapplied-restart", "zoo-two-removals"])
+})
