@@ -46,7 +46,9 @@ export const exploreAll = Effect.fnUntraced(function*(
   yield* result(json, report.json, report.text)
   const found = search.counterexample
   yield* writePlayground(html, () => ({
-    scenario: found === undefined ? scenarioOfViolations(specs[0]!, []) : scenarioOfViolations(found.spec, [found.violation])
+    scenario: found === undefined
+      ? scenarioOfViolations(specs[0]!, [])
+      : scenarioOfViolations(found.spec, [found.violation])
   }))
   if (report.verdict === "violated") return yield* violated
   if (wasInterrupted) return yield* interrupted

@@ -40,7 +40,8 @@ const problemLines = (problems: ReturnType<typeof problemsOf>): ReadonlyArray<st
 ]
 
 const listOf = (specs: ReadonlyArray<ModelSpec>, most: number): string =>
-  specs.slice(0, most).map(({ name }) => name).join(", ") + (specs.length > most ? ` and ${specs.length - most} more` : "")
+  specs.slice(0, most).map(({ name }) => name).join(", ")
+  + (specs.length > most ? ` and ${specs.length - most} more` : "")
 
 /** `stopped` says what has ended the search early, if anything has. */
 export const searchReport = (
@@ -58,7 +59,9 @@ export const searchReport = (
   const reason = counterexample === undefined ? stopped ?? (isOutOfMemory ? "memory" : undefined) : undefined
   const verdict = counterexample !== undefined || problems.length > 0
     ? "violated"
-    : reason === undefined ? "holds" : "undecided"
+    : reason === undefined
+    ? "holds"
+    : "undecided"
 
   const extent = [
     `Searched completely: ${complete.length} of ${amount(specs.length, "model")}, with ${amount(states, "state")}.`,
@@ -71,7 +74,9 @@ export const searchReport = (
   ].flatMap(paragraph)
   const head = problems.length > 0
     ? problemLines(problems)
-    : [reason === undefined ? "No counterexample was found." : `Undecided: stopped (${reason}) without a counterexample.`]
+    : [
+      reason === undefined ? "No counterexample was found." : `Undecided: stopped (${reason}) without a counterexample.`
+    ]
 
   return {
     verdict,

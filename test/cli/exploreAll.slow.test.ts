@@ -17,11 +17,15 @@ test.for([
   using scratch = folder()
   const mutant = makeMutant(join(scratch.path, "mutant"), id, mutants.find((one) => one.id === id)!.edits)
   const run = (args: ReadonlyArray<string>) => {
-    const { status, stdout } = spawnSync(process.execPath, ["--import", "./check/zoo/hooks.ts", "cli/main.ts", ...args], {
-      cwd: root,
-      encoding: "utf8",
-      env: { ...process.env, LOCKSTEP_MUTANT: mutant }
-    })
+    const { status, stdout } = spawnSync(
+      process.execPath,
+      ["--import", "./check/zoo/hooks.ts", "cli/main.ts", ...args],
+      {
+        cwd: root,
+        encoding: "utf8",
+        env: { ...process.env, LOCKSTEP_MUTANT: mutant }
+      }
+    )
     expect(status).toBe(1)
     return JSON.parse(stdout) as { command: string; violations: ReadonlyArray<unknown> }
   }
@@ -39,7 +43,10 @@ test("a search that runs out of time is undecided", () => {
 test.for([
   { args: ["--terms", "1"], message: "--terms applies only to a named model" },
   { args: ["election", "--property", "RefinesKV"], message: "--property RefinesKV: expected a property of election" },
-  { args: ["election", "--property", "VoteOnce", "--workers", "2"], message: "--property applies only to a search in one thread" }
+  {
+    args: ["election", "--property", "VoteOnce", "--workers", "2"],
+    message: "--property applies only to a search in one thread"
+  }
 ])("$args is bad input", ({ args, message }) => {
   expect(explore(...args)).toMatchObject({ status: 2, stdout: "", stderr: expect.stringContaining(message) })
 })

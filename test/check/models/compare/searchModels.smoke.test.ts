@@ -9,7 +9,11 @@ const table = everyModel()
 const named = (name: string): ModelSpec => table.find((spec) => spec.name === name)!
 const oneServer: RaftSpec = raftModels().find(({ name }) => name === "one-server")!
 
-const searched = async (specs: ReadonlyArray<ModelSpec>, processMemory = Infinity, signal = new AbortController().signal) => {
+const searched = async (
+  specs: ReadonlyArray<ModelSpec>,
+  processMemory = Infinity,
+  signal = new AbortController().signal
+) => {
   const started = new Set<string>()
   const search = await searchModels(specs, {
     signal,
@@ -20,8 +24,16 @@ const searched = async (specs: ReadonlyArray<ModelSpec>, processMemory = Infinit
 }
 
 test("small models come first, and a model of unknown size gets only the small budget", async () => {
-  const { started, text, verdict } = await searched(["large-restarts", "election", "zoo-two-two", "kv-retry"].map(named))
-  expect(started).toEqual(["small zoo-two-two", "small kv-retry", "small election", "small large-restarts", "full election"])
+  const { started, text, verdict } = await searched(
+    ["large-restarts", "election", "zoo-two-two", "kv-retry"].map(named)
+  )
+  expect(started).toEqual([
+    "small zoo-two-two",
+    "small kv-retry",
+    "small election",
+    "small large-restarts",
+    "full election"
+  ])
   expect(verdict).toBe("holds")
   expect(text).toContain("Searched completely: 3 of 4 models, with 22,143 states.")
   expect(text).toMatch(/Too large for this search.*: large-restarts\./)
