@@ -1,10 +1,10 @@
 /** `lockstep explore` without a model: searches all models for one counterexample. */
 import * as Effect from "effect/Effect"
+import type * as Option from "effect/Option"
 import { searchModels } from "../../check/models/compare/searchModels.ts"
 import type { Pass, SearchOptions } from "../../check/models/compare/searchModels.ts"
 import { everyModel } from "../../check/models/table/load.ts"
 import { amount } from "../../check/tools/pages/text.ts"
-import type { FindingFlags } from "../protocols/flags.ts"
 import { honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
 import { scenarioOfViolations } from "./models.ts"
 import { progress } from "./progress.ts"
@@ -32,7 +32,7 @@ const progressReporter = (): SearchOptions["onProgress"] => {
 }
 
 export const exploreAll = Effect.fnUntraced(function*(
-  { html, json }: Pick<FindingFlags, "html" | "json">,
+  { html, json }: { readonly html: Option.Option<string>; readonly json: boolean },
   memoryMb: number,
   timeIsUp: AbortSignal
 ) {
