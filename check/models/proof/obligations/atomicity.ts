@@ -6,7 +6,7 @@ import {
   homeOf,
   isUnconditional,
   keysOf,
-  mergedStores,
+  mergedStoreSteps,
   objectOf,
   Opaque,
   sessionRulesOf,
@@ -157,7 +157,7 @@ const asVote = (reply: Value): Value =>
   isEither(reply) ? merge(reply.c, asVote(reply.a), asVote(reply.b)) : isRecord(reply) ? word("locked") : reply
 
 const rulesInCode = ({ read, sources }: Request): Scope => {
-  const rule = shardRulesOf(sources, { ...transparentSwaps, ...mergedStores(sources, read) }, read)
+  const rule = shardRulesOf(sources, { ...transparentSwaps, ...mergedStoreSteps(sources, read) }, read)
   const Transact = rule("Intents.Transact")
   const { Advance, InitKV } = sessionRulesOf(sources)
   const machine = ["Begin", "RecoverIntent", "RecoverRecord", "Wanted", "Step"]

@@ -20,7 +20,7 @@ import { appliedFrom, fromCode, toCode } from "./states.ts"
 import { checkTable, entryWith, storeMachine, trusted } from "./trusted.ts"
 
 export { Contents, emptyTable, falseResponse, objectOf, trueResponse } from "./data.ts"
-export { mergedStores, withNames } from "./merged.ts"
+export { mergedStoreSteps, withNames } from "./merged.ts"
 export { anyFunction, asOpaque, Opaque } from "./opaque.ts"
 export { shardRulesOf } from "./shards.ts"
 export { changed, executeSwapAt, isUnconditional, keysOf, transparentSwaps } from "./swaps.ts"
