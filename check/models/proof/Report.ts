@@ -109,7 +109,12 @@ const conclusion = (report: ProofReport): ReadonlyArray<string> => {
     return ["The proof is wrong for these rules. That need not make them unsafe: a safe change may need a new proof."]
   }
   if (report.interrupted) return ["The run was interrupted, and establishes no property."]
-  if (report.verdict === "undecided") return ["No property is established, and no counterexample was found."]
+  if (report.verdict === "undecided") {
+    return [
+      "No property is established, and no counterexample was found. An obligation is sat if it is false of some state, "
+      + "which need not be reachable, and unknown if Z3 gave up. `lockstep explore` searches the models for a real run."
+    ]
+  }
   return report.partial ? ["This run is partial: it proves the selected obligations, and no property."] : claim(report)
 }
 
