@@ -81,10 +81,16 @@ export class Checks<S extends object> {
     }
   }
 
-  /** The steps of each action. */
-  steps(from: State<S>): ReadonlyArray<ReadonlyArray<State<S>>> {
+  /** Checks a known state in another order. The result is its steps, unless it is outside `within`. */
+  repeat(state: State<S>, onReached: (name: string) => void): ReadonlyArray<ReadonlyArray<State<S>>> | undefined {
+    this.state(state, onReached)
+    return this.within === undefined || this.test(this.within, state) ? this.steps(state, true) : undefined
+  }
+
+  /** The steps of each action. The other audits do not get a repeat. */
+  steps(from: State<S>, isRepeat = false): ReadonlyArray<ReadonlyArray<State<S>>> {
     try {
-      const steps = this.twin.expand(from)
+      const steps = isRepeat ? this.twin.callers.map((caller) => caller.at(from)) : this.twin.expand(from)
       if (this.deadlock && steps.every((own) => own.every(({ isHidden }) => isHidden))) {
         throw new Violated(violations.deadlock())
       }

@@ -2,6 +2,7 @@
  * The queue of a search. The states of a wide level are not stored, but made again by the steps of the search's tree.
  * Neighbouring nodes share most of their paths, so that costs few calls. Where it costs many, one level is kept.
  */
+import { Ints } from "../../explorer/Tables.ts"
 import { Thrown } from "../twin/index.ts"
 import type { State, Twin } from "../twin/index.ts"
 import { impure } from "../twin/UserFunction.ts"
@@ -56,6 +57,8 @@ export class Frontier<S extends object> {
   depth = -1
   private readonly twin: Twin<S>
   private readonly tree = new Tree()
+  /** A bit for each node that repeats a known state. */
+  private readonly repeats = new Ints()
   private taken = -1
   private levelStart = 0
   private levelEnd = 0
@@ -105,6 +108,18 @@ export class Frontier<S extends object> {
   addMove(move: number): void {
     this.tree.add(this.node, move)
     this.coming?.push(follow(this.twin, this.latest ??= { state: this.state() }, move))
+  }
+
+  /** Says that the node which was added last repeats a known state in another order. */
+  noteRepeat(): void {
+    const { repeats } = this
+    const node = this.size - 1
+    while (repeats.length <= node >>> 5) repeats.push(0)
+    repeats.items[node >>> 5]! |= 1 << node
+  }
+
+  isRepeat(node: number): boolean {
+    return node >>> 5 < this.repeats.length && (this.repeats.items[node >>> 5]! & 1 << node) !== 0
   }
 
   next(): void {

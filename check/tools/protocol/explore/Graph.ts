@@ -68,6 +68,12 @@ export class Graph<S extends object> implements Edges {
     })
   }
 
+  /** Whether a predicate has another result in this state than in the equal one whose steps were added. */
+  hasOtherFlags(state: State<S>): boolean {
+    const node = this.nodes.indexOf(state)
+    return this.flags.some(({ items }, k) => (items[node]! & isOpen) === 0 && items[node] !== this.flagsOf(state, k))
+  }
+
   flagsOf(state: State<S>, property: number): number {
     const { checks } = this
     const [trigger, goal] = checks.leadsTo[property]!

@@ -159,6 +159,7 @@ export class Lookahead<S extends object> {
     thread.send({
       first,
       paths,
+      repeats: Array.from({ length: size }, (_, k) => frontier.isRepeat(first + k)),
       sample: frontier.pathsTo(sample, Infinity)!,
       learned: this.learnedNow(),
       reached: this.reached!.memory

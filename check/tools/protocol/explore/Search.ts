@@ -1,4 +1,4 @@
-/** The breadth-first search. It keeps a hash of each state, and the step that first led to it. */
+/** The breadth-first search. It keeps a hash and a mark of each state, and the step that first led to it. */
 import { Stopped } from "../finding/Budget.ts"
 import type { Counts, Step, Witness } from "../finding/index.ts"
 import { areEqual, newHash } from "../twin/Hash.ts"
@@ -6,6 +6,7 @@ import type { Hash } from "../twin/Hash.ts"
 import { HashIndex } from "../twin/HashIndex.ts"
 import type { State } from "../twin/index.ts"
 import { impure } from "../twin/UserFunction.ts"
+import { Digest, digestBits, noSteps, orderBits, orderOf } from "./arrivals.ts"
 import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { FingerprintSet } from "./FingerprintSet.ts"
@@ -14,11 +15,13 @@ import { Graph } from "./Graph.ts"
 import type { SearchOptions } from "./method.ts"
 import {
   countsAt,
+  digestAt,
   endAt,
   generatedAt,
   hashAt,
   inside,
   moveAt,
+  orderAt,
   statusAt,
   stepsAt,
   stepWords,
@@ -58,6 +61,9 @@ export class Search<S extends object> {
   beyond = 0
   /** Whether the depth limit has kept a state from being explored. */
   isCutOff = false
+  /** The first repeat whose results have differed from those of the state's first order. */
+  oddRepeat: ReadonlyArray<State<S>> | undefined
+  private readonly digest: Digest
   private readonly identity: Identity<S> | undefined
   private readonly maxDepth: number
   private readonly frontier: Frontier<S>
@@ -77,7 +83,8 @@ export class Search<S extends object> {
     this.identity = identity
     this.lookahead = lookahead
     this.maxDepth = maxDepth
-    this.seen = fingerprints ? new FingerprintSet() : new HashIndex()
+    this.digest = new Digest(identity !== undefined)
+    this.seen = fingerprints ? new FingerprintSet(checks.twin.sample.isOfEveryState) : new HashIndex()
     this.frontier = new Frontier(checks.twin)
     this.graph = checks.leadsTo.length > 0 ? new Graph(checks) : undefined
   }
@@ -103,7 +110,7 @@ export class Search<S extends object> {
 
   start(): void {
     const { init, starts } = this.checks.twin
-    this.checking(() => init.forEach((start, k) => this.reach(start, k)))
+    this.checking(() => init.forEach((start, k) => this.reach(start, this.identity?.of(start) ?? start, k)))
     this.generated = starts.length
     if (this.states === 0) throw nothingWithin()
   }
@@ -129,61 +136,104 @@ export class Search<S extends object> {
   private adopt(records: Int32Array, at: number): boolean {
     const { checks: { twin }, frontier, seen } = this
     const [first, end] = [records[at + stepsAt]!, records[at + endAt]!]
-    if (!seen.has(hashIn(records, at + hashAt))) throw new ThreadsDisagree()
+    const mark = seen.markOf(hashIn(records, at + hashAt))
+    if (mark < 0) throw new ThreadsDisagree()
+    const isRepeat = frontier.isRepeat(frontier.node)
+    if (isRepeat && (mark & digestBits) !== records[at + digestAt]) return false
     if (frontier.depth < this.maxDepth || !this.isCutOff) {
       for (let step = first; step < end; step += stepWords) {
         if (records[step + statusAt] === unchecked && !seen.has(hashIn(records, step))) return false
       }
     }
-    if (!twin.sample.passOver(records.subarray(at + countsAt, first))) return false
+    if (!isRepeat && !twin.sample.passOver(records.subarray(at + countsAt, first))) return false
     this.generated += records[at + generatedAt]!
+    seen.setMark(hashIn(records, at + hashAt), mark | records[at + digestAt]!)
     for (let step = first; step < end; step += stepWords) {
+      const hash = hashIn(records, step)
+      const order = records[step + orderAt]!
       const status = records[step + statusAt]
-      if (status === unchecked || seen.has(hashIn(records, step))) continue
-      seen.add(hashIn(records, step))
-      if (status === inside) frontier.addMove(records[step + moveAt]!)
-      else this.beyond++
+      const known = seen.markOf(hash)
+      if (known >= 0) {
+        if (!this.claimRepeat(hash, known, order)) continue
+        frontier.addMove(records[step + moveAt]!)
+        frontier.noteRepeat()
+      } else if (status !== unchecked) {
+        seen.add(hash, order)
+        if (status === inside) frontier.addMove(records[step + moveAt]!)
+        else this.beyond++
+      }
     }
     return true
   }
 
   /** `Helper.expand` runs the same checks in other threads. */
   private expand(): void {
-    const { checks, frontier, identity } = this
+    const { checks, digest, frontier, graph, identity, seen } = this
     const from = this.from = frontier.state()
     this.to = undefined
+    const splits = identity?.splits === true
+    const own = identity === undefined || splits ? from : identity.of(from)
     // A kept state was made again if another thread has found it.
     const isRemade = frontier.isRemade || this.lookahead?.wasUsed
-    if (isRemade && !identity?.splits && !this.seen.has(identity?.of(from) ?? from)) throw impure("an action")
-    const steps = checks.steps(from)
-    const splits = identity?.splits === true
+    if (isRemade && !splits && !seen.has(own)) throw impure("an action")
+    const isRepeat = frontier.isRepeat(frontier.node)
+    const steps = isRepeat ? checks.repeat(from, this.addWitness) : checks.steps(from)
+    if (steps === undefined) return this.compare(own, noSteps)
     if (splits) identity.visit(from, steps)
     for (let action = 0; action < steps.length; action++) {
       const outcomes = steps[action]!
       for (let outcome = 0; outcome < outcomes.length; outcome++) {
         const to = outcomes[outcome]!
-        if (splits || !to.isHidden) this.generated++
-        if ((splits || !areEqual(from, to)) && this.reach(to, moveOf(checks.twin, action, outcomes, outcome)))
-          checks.step(from, to)
+        if (!splits && to.isHidden) continue
+        if (!isRepeat) this.generated++
+        if (!splits && areEqual(from, to) && orderOf(to) === orderOf(from)) continue
+        const hash = identity === undefined ? to : identity.of(to)
+        digest.add(action, from, to, hash)
+        // The graph has the steps of first orders only, so it would have no path to this state.
+        if (isRepeat && graph !== undefined && !seen.has(hash)) continue
+        if (this.reach(to, hash, moveOf(checks.twin, action, outcomes, outcome))) checks.step(from, to)
       }
     }
     this.to = undefined
-    this.graph?.add(from, steps.flat())
+    if (isRepeat) return this.compare(own, digest.take())
+    if (!splits) seen.setMark(own, seen.markOf(own) | digest.take())
+    graph?.add(from, steps.flat())
     checks.twin.refuseChanges(from)
     if (!splits) identity?.visit(from, this.isCutOff ? undefined : steps)
   }
 
+  /** Compares the results of a repeat with those of the state's first order. */
+  private compare(hash: Hash, digest: number): void {
+    const isAlike = (this.seen.markOf(hash) & digestBits) === digest && this.graph?.hasOtherFlags(this.from!) !== true
+    if (!isAlike) this.oddRepeat ??= this.frontier.pathToLatest()
+  }
+
+  /** Whether an arrival at a known state is its first in another order. */
+  private claimRepeat(hash: Hash, mark: number, order: number): boolean {
+    const first = mark & orderBits
+    if (first === 0 || first === order || this.frontier.depth === this.maxDepth) return false
+    if (!this.checks.twin.sample.wantsRepeats(this.identity !== undefined)) return false
+    this.seen.setMark(hash, mark & digestBits)
+    return true
+  }
+
   /** False if the state is beyond the depth limit. */
-  private reach(state: State<S>, move: number): boolean {
+  private reach(state: State<S>, hash: Hash, move: number): boolean {
     const { checks, frontier, identity, seen } = this
-    const hash = identity === undefined ? state : identity.of(state)
     this.to = state
-    if (seen.has(hash)) return true
+    const mark = seen.markOf(hash)
+    if (mark >= 0) {
+      if (mark > digestBits && this.claimRepeat(hash, mark, orderOf(state))) {
+        frontier.add(state, move)
+        frontier.noteRepeat()
+      }
+      return true
+    }
     if (frontier.depth === this.maxDepth) {
       this.isCutOff = true
       return false
     }
-    seen.add(hash)
+    seen.add(hash, orderOf(state))
     this.lookahead?.reached?.claim(hash, frontier.node)
     checks.state(state, this.addWitness)
     if (checks.isWithin(state)) frontier.add(state, move)

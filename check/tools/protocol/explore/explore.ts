@@ -2,7 +2,7 @@
 import { checkOptions, Watch, withNotes } from "../finding/index.ts"
 import type { Finding, Limits, Method } from "../finding/index.ts"
 import { waysOn } from "../finding/waysOn.ts"
-import { audited, DependsOnPath } from "../twin/comparePaths.ts"
+import { audited, dependsOn, DependsOnPath } from "../twin/comparePaths.ts"
 import { HashIndex } from "../twin/HashIndex.ts"
 import { Twin } from "../twin/index.ts"
 import type { Protocol, State } from "../twin/index.ts"
@@ -70,8 +70,10 @@ const searching = async <S extends object>(
   const classes = new HashIndex()
   const isFirstOfClass = (state: State<S>): boolean =>
     symmetry === undefined || classes.size === classes.numberOf(symmetry.of(state))
+  const isExpanded = (state: State<S>): boolean => isFirstOfClass(state) && checks.isWithin(state)
+  const odd = search.oddRepeat && dependsOn(search.oddRepeat)
   try {
-    const audit = () => audited(twin, finding, watch, (state) => isFirstOfClass(state) && checks.isWithin(state))
+    const audit = () => audited(twin, finding, watch, isExpanded, odd)
     return await (lookahead?.audited(finding, watch, audit) ?? audit())
   } catch (error) {
     // Fairness and symmetry are defined on values.

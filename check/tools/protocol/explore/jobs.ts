@@ -5,6 +5,8 @@ import type { Paths } from "./Tree.ts"
 export interface Job {
   readonly first: number
   readonly paths: Paths
+  /** For each node: whether it repeats a known state in another order. */
+  readonly repeats: ReadonlyArray<boolean>
   /** The states that have joined the audit's sample since the thread's last job. */
   readonly sample: Paths
   /** What the search has learned, as `learnedBy` returns it. */
@@ -21,14 +23,14 @@ export interface Report {
 }
 
 /**
- * The places in a node's record. It starts with the places of its steps and of its end, the hash of the state, and the
- * number of steps that count as generated. The number of steps of each action follows, then the forms for the audit,
- * and then the steps that change the state.
+ * The places in a node's record. It starts with the places of its steps and of its end, the hash of the state, the
+ * number of steps that count as generated, and their digest. The number of steps of each action follows, then the forms
+ * for the audit, and then the steps that change the state or its order.
  */
-export const [stepsAt, endAt, hashAt, generatedAt, countsAt] = [0, 1, 2, 5, 6]
+export const [stepsAt, endAt, hashAt, generatedAt, digestAt, countsAt] = [0, 1, 2, 5, 6, 7]
 
-/** A step has the three words of its target's hash, its move and its status. */
-export const [moveAt, statusAt, stepWords] = [3, 4, 5]
+/** A step has the three words of its target's hash, its move, the target's order and its status. */
+export const [moveAt, orderAt, statusAt, stepWords] = [3, 4, 5, 6]
 
 /** The target of a step was not checked, or it has passed its checks and is inside or outside `within`. */
 export const [unchecked, inside, outside] = [0, 1, 2]

@@ -10,15 +10,24 @@ export class HashIndex {
 
   /** The number of a hash, or -1. */
   indexOf({ a, b, c }: Hash): number {
-    return this.slots[this.slotOf(a, b, c) + 3]! - 1
+    return this.slots[this.slotOf(a, b, c) + 3]! - 1 | 0
   }
 
   has(hash: Hash): boolean {
     return this.indexOf(hash) >= 0
   }
 
+  /** The mark of a hash, or -1. An index that needs no numbers can keep a mark in the place of each. */
+  markOf(hash: Hash): number {
+    return this.indexOf(hash)
+  }
+
+  setMark({ a, b, c }: Hash, mark: number): void {
+    this.put(a, b, c, mark + 1)
+  }
+
   /** Adds a hash that the index lacks, and returns its number. */
-  add({ a, b, c }: Hash): number {
+  add({ a, b, c }: Hash, mark = this.size): number {
     const old = this.slots
     if (6 * this.size > old.length) {
       // Positions must fit in 31 bits.
@@ -28,8 +37,8 @@ export class HashIndex {
         if (old[at + 3] !== 0) this.put(old[at]!, old[at + 1]!, old[at + 2]!, old[at + 3]!)
       }
     }
-    this.put(a, b, c, ++this.size)
-    return this.size - 1
+    this.put(a, b, c, mark + 1)
+    return this.size++
   }
 
   /** The number of a hash, which is added if it is new. */

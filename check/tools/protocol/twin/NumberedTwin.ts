@@ -7,7 +7,8 @@ import type { Machine } from "./Machine.ts"
 import type { Kind, Observer } from "./Observer.ts"
 import type { Protocol } from "./Protocol.ts"
 import type { State } from "./State.ts"
-import { Twin } from "./Twin.ts"
+import { Repeats } from "./Repeats.ts"
+import { coversAllStates, Twin } from "./Twin.ts"
 
 /** A predicate on a numbered state, or on a step from it to `after`. */
 export interface Check {
@@ -22,6 +23,7 @@ export class NumberedTwin<S extends object> implements Machine<S> {
   private readonly index = new HashIndex()
   private readonly states: Array<State<S>> = []
   private readonly expanded = new HashIndex()
+  private readonly repeats: Repeats<S>
   /** A step property needs the objects of the very step, and not those of the first path to its target. */
   private latest: { readonly from: State<S>; readonly steps: ReadonlyArray<State<S>> } | undefined
 
@@ -30,6 +32,8 @@ export class NumberedTwin<S extends object> implements Machine<S> {
     this.twin.lookups.isStrict = true
     this.names = Object.keys(protocol.actions)
     this.init = this.twin.starts.map((state) => this.numberOf(state))
+    this.repeats = new Repeats(this.twin, (state) => this.states[this.index.indexOf(state)], this.isExpanded)
+    for (const start of this.twin.init) this.repeats.arrive(start)
   }
 
   state(state: number): S {
@@ -38,9 +42,11 @@ export class NumberedTwin<S extends object> implements Machine<S> {
 
   next(state: number, take: (label: number, to: number) => void): void {
     this.expanded.numberOf(this.states[state]!)
-    for (const to of this.at(state, (from) => this.twin.expand(from).flat())) {
+    const steps = this.at(state, (from) => this.twin.expand(from))
+    for (const to of steps.flat()) {
       if (!to.isHidden) take(to.label, this.numberOf(to))
     }
+    this.repeats.visit(this.states[state]!, steps)
   }
 
   check(name: string, holds: (state: S, after: S) => boolean, kind: Kind = "state"): Check {
@@ -55,8 +61,11 @@ export class NumberedTwin<S extends object> implements Machine<S> {
 
   /** The finding of a search, after the audits of what the search has assumed. */
   audited(finding: Finding, watch: Watch): Promise<Finding> {
-    return audited(this.twin, finding, watch, (state) => this.expanded.has(state))
+    const odd = coversAllStates(finding) ? this.repeats.finish() : undefined
+    return audited(this.twin, finding, watch, this.isExpanded, odd)
   }
+
+  private readonly isExpanded = (state: State<S>): boolean => this.expanded.has(state)
 
   private holds(observer: Observer<S>, from: State<S>, after: number): boolean {
     if (after < 0) return observer.at(from) === 1

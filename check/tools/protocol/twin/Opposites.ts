@@ -63,7 +63,11 @@ export class Opposites<S> {
 
   /** Whether any state may have an opposite. */
   get exist(): boolean {
-    return this.copied.size > 0 || this.varies.some(Boolean)
+    return this.copied.size > 0 || this.hasVariedOrder
+  }
+
+  get hasVariedOrder(): boolean {
+    return this.varies.some(Boolean)
   }
 
   /** For the other threads of a search. Constants cannot be set: each thread finds its own, in the same states. */

@@ -70,6 +70,11 @@ export class Sample<S extends object> {
     for (const state of twin.init) state.parts.forEach((part, place) => this.noteForm(part, place))
   }
 
+  /** Whether the audit goes beyond the sample. */
+  get isOfEveryState(): boolean {
+    return this.audit !== undefined && this.audit !== "quick"
+  }
+
   /** Whether states may have opposites, and only those of the sample are tried. */
   get skipsOpposites(): boolean {
     return this.audit === "quick" && this.opposites.exist
@@ -84,6 +89,14 @@ export class Sample<S extends object> {
     this.opposites.learned = opposites
     Object.assign(this.repeats, repeats)
     this.doubt = doubt ?? undefined
+  }
+
+  /**
+   * Whether a search repeats a state that arrives in another order. The members of a class differ in their hashes of
+   * order anyway, so they count only once equal values have differed in order.
+   */
+  wantsRepeats(isOfClasses: boolean): boolean {
+    return this.isOfEveryState && (!isOfClasses || this.opposites.hasVariedOrder)
   }
 
   /** Must be called for each expanded state, with the steps of each action. */

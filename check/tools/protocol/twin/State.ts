@@ -4,7 +4,7 @@ import type { Step } from "../finding/index.ts"
 import { isRecord } from "../values/defect.ts"
 import { numberOf, ProtocolError } from "../values/index.ts"
 import { frozen } from "./copies.ts"
-import { areEqual, paired } from "./Hash.ts"
+import { areEqual, mix, paired } from "./Hash.ts"
 import type { Hash } from "./Hash.ts"
 import { nothing, snapshotOf } from "./Snapshot.ts"
 import type { Snapshot } from "./Snapshot.ts"
@@ -39,6 +39,14 @@ export class State<S> implements Hash {
   /** Most steps lead to a known state, and never need their object. */
   get object(): S {
     return this.made ??= this.variables.objectOf(this.parts)
+  }
+
+  /** A hash that tells equal states apart by the order of their Sets and keys. */
+  get order(): number {
+    const { parts } = this
+    let word = 0
+    for (let k = 0; k < parts.length; k++) word = Math.imul(word, 0x9e3779b1) + parts[k]!.setOrder ^ parts[k]!.keyOrder
+    return mix(word)
   }
 
   /** The number of the value `[action, ...args]`, or -1 for an initial state. */

@@ -42,6 +42,12 @@ const pathText = (trail: Trail | undefined): string => {
   return [trail === undefined ? "Init" : "Init, …", ...calls].join(", ")
 }
 
+/** The error for a path whose last state has other results than an equal one. */
+export const dependsOn = <S>(path: ReadonlyArray<State<S>>): DependsOnPath => {
+  const trail = path.slice(1).reduce<Trail | undefined>((before, { call }) => ({ call: call!, before }), undefined)
+  return new DependsOnPath("an action or a predicate", pathText(trail))
+}
+
 /** Whether the search has taken the steps of an equal state. */
 export type IsExpanded<S> = (state: State<S>) => boolean
 
@@ -112,12 +118,16 @@ const notesOf = <S extends object>(sample: Sample<S>, isComplete: boolean): Read
   ]
 }
 
-/** Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. */
+/**
+ * Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. `odd` is
+ * a difference that the search has met itself. It is thrown unless the comparison finds one, with a function and a path.
+ */
 export const audited = async <S extends object>(
   twin: Twin<S>,
   finding: Finding,
   watch: Watch,
-  isExpanded?: IsExpanded<S>
+  isExpanded?: IsExpanded<S>,
+  odd?: DependsOnPath
 ): Promise<Finding> => {
   const { sample } = twin
   const isOfAllStates = coversAllStates(finding)
@@ -125,8 +135,10 @@ export const audited = async <S extends object>(
   function* audits(): Generator<void> {
     yield* sample.repeat()
     if (!isOfAllStates || isExpanded === undefined) return
+    if (odd !== undefined) sample.doubt ??= odd.message
     const left = sample.doubt !== undefined ? Infinity : sample.stepCount > fullSteps ? firstSteps : undefined
     notes = notesOf(sample, yield* comparePaths(twin, isExpanded, [left ?? Infinity, left ?? furtherSteps]))
+    if (odd !== undefined) throw odd
   }
   for (const _ of audits()) {
     const stopped = watch.isDue() && await watch.check(finding.counts)

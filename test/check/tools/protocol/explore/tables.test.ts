@@ -73,17 +73,26 @@ test("the tree keeps parents and moves of any size", () => {
   expect(JSON.stringify(edges.map((_, node) => tree.edgeTo(node)))).toBe(JSON.stringify(edges))
 })
 
-test("from 50,000 states on, the arrays of the set and the tree have at most 15 bytes a state", () => {
+test("the set keeps its marks while it grows", () => {
+  const set = new FingerprintSet(true)
+  const hashes = Array.from({ length: 40_000 }, (_, k) => snapshotOf(k))
+  hashes.forEach((hash, k) => set.add(hash, k))
+  set.setMark(hashes[0]!, 2 ** 31 - 1)
+  expect(hashes.every((hash, k) => set.markOf(hash) === (k || 2 ** 31 - 1))).toBe(true)
+  expect(set.markOf(snapshotOf(-1))).toBe(-1)
+})
+
+test.each([[15, false], [21, true]])("from 50,000 states on, a state has at most %i bytes (marks: %s)", (most, marks) => {
   const bytesOf = (part: unknown): number =>
     ArrayBuffer.isView(part)
       ? part.byteLength
       : typeof part === "object"
       ? Object.values(part!).reduce((sum, inner) => sum + bytesOf(inner), 0)
       : 8
-  const [set, tree] = [new FingerprintSet(), new Tree()]
+  const [set, tree] = [new FingerprintSet(marks), new Tree()]
   for (let states = 1; states <= 500_000; states++) {
     set.add(snapshotOf(states))
     tree.add(states >> 1, states % 100)
-    if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(15)
+    if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(most)
   }
 })

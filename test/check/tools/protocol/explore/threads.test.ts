@@ -4,30 +4,11 @@ import { describe, expect, test } from "vitest"
 import { twoPhase } from "../../../../../bench/protocol/twin.ts"
 import { explore, exploreWith } from "../../../../../check/tools/protocol/explore/explore.ts"
 import type { ExploreOptions } from "../../../../../check/tools/protocol/explore/explore.ts"
-import { Helper } from "../../../../../check/tools/protocol/explore/Helper.ts"
 import { ThreadsDisagree } from "../../../../../check/tools/protocol/explore/jobs.ts"
-import type { Job, Thread } from "../../../../../check/tools/protocol/explore/jobs.ts"
 import { Reached } from "../../../../../check/tools/protocol/explore/Reached.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
-
-/** Makes the protocol anew, as each thread that loads its file does. */
-type Load = (isHelper: boolean) => any
-
-/** A helper that answers at every `lag`-th look. */
-const threadOf = (load: Load, options: ExploreOptions, lag: number): Thread => {
-  const helper = new Helper(load(true), options)
-  const jobs: Array<Job> = []
-  let looks = 0
-  return {
-    send: (job) => void jobs.push(job),
-    receive: () => ++looks % lag === 0 ? helper.do(jobs.shift()!) : undefined,
-    failure: () => undefined,
-    audit: () => Promise.resolve(helper.audit())
-  }
-}
-
-const withHelpers = (load: Load, options: ExploreOptions = {}, lags = [2]) =>
-  exploreWith(load(false), options, { delayMs: 0, start: () => lags.map((lag) => threadOf(load, options, lag)) })
+import { threadOf, withHelpers } from "./helpers.ts"
+import type { Load } from "./helpers.ts"
 
 const width = 400
 const leaves = Array.from({ length: width }, (_, k) => k + 1)
@@ -64,6 +45,7 @@ test("the search leaves the rare state to a helper", async () => {
 describe.each([[[2]], [[1, 3, 40]]])("with helpers that lag by %j, the finding is that of one thread", (lags) => {
   test.each<[string, Load, ExploreOptions, string]>([
     ["a pass", () => twoPhase(4), {}, "holds"],
+    ["repeats in another order", () => twoPhase(4), { fingerprints: true }, "holds"],
     ["fingerprints", () => fan(), { fingerprints: true }, "holds"],
     ["the depth limit", () => twoPhase(5), { maxDepth: 6 }, "undecided"],
     ["the limit of states", () => fan(), { maxStates: width + rare }, "undecided"],
