@@ -83,7 +83,10 @@ export class FingerprintSet {
   }
 
   private newTable(pages: number): Table {
-    return Array.from({ length: pages }, () => this.sparePages.pop()?.fill(0) ?? new Int32Array(this.slotWords * pageSlots))
+    return Array.from(
+      { length: pages },
+      () => this.sparePages.pop()?.fill(0) ?? new Int32Array(this.slotWords * pageSlots)
+    )
   }
 
   private grown(old: Table): Table {

@@ -1,6 +1,7 @@
 /**
- * How much of a search is audited. `standard` tries one renaming of every class, and the repeat and the opposite of every
- * state. `quick` has no repeats, and a sample of the others. `full` tries every renaming, and other paths to every state.
+ * How much of a search is audited. `standard` tries one renaming of every class, and the repeat and the opposite of
+ * every state. `quick` has no repeats, and a sample of the others. `full` tries every renaming, and other paths to
+ * every state.
  *
  * - Purity: at every level, the sample's calls are repeated at once, and after the search.
  * - Repeats: a state is checked again at its first arrival with another order of Sets or keys, and must have the same

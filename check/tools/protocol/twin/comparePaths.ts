@@ -119,8 +119,8 @@ const notesOf = <S extends object>(sample: Sample<S>, isComplete: boolean): Read
 }
 
 /**
- * Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. `odd` is
- * a difference that the search has met itself. It is thrown unless the comparison finds one, with a function and a path.
+ * Runs the audits after a search. A counterexample is a path that Node takes, and needs no comparison of paths. `odd`
+ * is a difference that the search has met itself. It is thrown unless the comparison finds one and can say more.
  */
 export const audited = async <S extends object>(
   twin: Twin<S>,

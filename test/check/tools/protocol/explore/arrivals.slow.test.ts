@@ -17,7 +17,8 @@ const listings = (): any => {
   const Store = each(
     sites,
     files,
-    (s: any, site, file) => !s.stored[site][file] && { stored: { ...s.stored, [site]: { ...s.stored[site], [file]: 1 } } }
+    (s: any, site, file) =>
+      !s.stored[site][file] && { stored: { ...s.stored, [site]: { ...s.stored[site], [file]: 1 } } }
   )
   const Scrub = each(
     sites,
@@ -67,7 +68,12 @@ test("two listings differ under symmetry too", async () => {
 test("members of a class may take the same step by different actions", async () => {
   const add = (name: string) => each([1, 2], (s: any, k) => ({ of: { ...s.of, [name]: new Set(s.of[name]).add(k) } }))
   const init = [{ of: { p: new Set(), q: new Set() } }]
-  const twin: any = { init, actions: { P: add("p"), Q: add("q") }, always: { True: () => true }, symmetry: [["p", "q"]] }
+  const twin: any = {
+    init,
+    actions: { P: add("p"), Q: add("q") },
+    always: { True: () => true },
+    symmetry: [["p", "q"]]
+  }
   expect(await explore(twin)).toMatchObject({ verdict: "holds", counts: { states: 10 } })
 })
 
@@ -93,9 +99,11 @@ describe("a difference that shows long after the second arrival", () => {
   test("is refused by equal", async () => {
     const { init } = late()
     const next = (s) => [
-      ...s.n > 0 ? [] : ["x", "y"].flatMap((name) =>
-        ["a", "b"].map((id) => ["Add", name, id, { ...s, [name]: new Set(s[name]).add(id) }])
-      ),
+      ...s.n > 0
+        ? []
+        : ["x", "y"].flatMap((name) =>
+          ["a", "b"].map((id) => ["Add", name, id, { ...s, [name]: new Set(s[name]).add(id) }])
+        ),
       ...s.n < 120 ? range(60).map((k) => ["Up", k, { ...s, n: s.n + 1 }]) : []
     ]
     const twin = late({ actions: { Back: (s) => disagree(s) && { n: 1 } }, always: {} })
@@ -122,5 +130,8 @@ test("the first of three votes decides in one state, which only the opposite sho
   const Add = each(["a", "b", "c"], (s: any, id) => s.n === 0 && { x: new Set(s.x).add(id) })
   const Up = each(range(120), (s: any) => s.n < 120 && { n: s.n + 1 })
   const always = { First: (s) => s.n !== 110 || s.x.size < 3 || [...s.x][0] !== "c" }
-  expect(await explore(late({ actions: { Add, Up }, always }))).toMatchObject({ verdict: "violated", property: "First" })
+  expect(await explore(late({ actions: { Add, Up }, always }))).toMatchObject({
+    verdict: "violated",
+    property: "First"
+  })
 })

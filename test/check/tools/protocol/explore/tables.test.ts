@@ -82,17 +82,20 @@ test("the set keeps its marks while it grows", () => {
   expect(set.markOf(snapshotOf(-1))).toBe(-1)
 })
 
-test.each([[15, false], [21, true]])("from 50,000 states on, a state has at most %i bytes (marks: %s)", (most, marks) => {
-  const bytesOf = (part: unknown): number =>
-    ArrayBuffer.isView(part)
-      ? part.byteLength
-      : typeof part === "object"
-      ? Object.values(part!).reduce((sum, inner) => sum + bytesOf(inner), 0)
-      : 8
-  const [set, tree] = [new FingerprintSet(marks), new Tree()]
-  for (let states = 1; states <= 500_000; states++) {
-    set.add(snapshotOf(states))
-    tree.add(states >> 1, states % 100)
-    if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(most)
+test.each([[15, false], [21, true]])(
+  "from 50,000 states on, a state has at most %i bytes (marks: %s)",
+  (most, marks) => {
+    const bytesOf = (part: unknown): number =>
+      ArrayBuffer.isView(part)
+        ? part.byteLength
+        : typeof part === "object"
+        ? Object.values(part!).reduce((sum, inner) => sum + bytesOf(inner), 0)
+        : 8
+    const [set, tree] = [new FingerprintSet(marks), new Tree()]
+    for (let states = 1; states <= 500_000; states++) {
+      set.add(snapshotOf(states))
+      tree.add(states >> 1, states % 100)
+      if (states >= 50_000 && states % 5000 === 0) expect(bytesOf([set, tree]) / states).toBeLessThanOrEqual(most)
+    }
   }
-})
+)
