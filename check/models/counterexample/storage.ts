@@ -15,7 +15,7 @@ const frameText = (frame: Frame): string => isTorn(frame) ? "a torn frame" : `a 
 
 const statuses = { up: "is up", stopped: "has stopped", down: "is down", refused: "refuses to start" }
 
-const durableText = (disk: Disk): string => `a power cut may leave only ${records(Read(Durable(disk)))}`
+const durableText = (disk: Disk): string => `the durable part of its disk has ${records(Read(Durable(disk)))}`
 
 export const diskExplainer: Explainer<Disk> = {
   state: (disk) => [

@@ -1,0 +1,15 @@
+/** The counterexample that the explorer prints for a mutant of the zoo. */
+import { mutants } from "../../../../check/zoo/mutants/mutants.ts"
+import { runMutated } from "../../zoo/simulation/runMutated.ts"
+
+const script = new URL("printCounterexample.ts", import.meta.url)
+
+export const counterexampleOf = (id: string, property: string): string => {
+  const { edits, expected, given } = mutants.find((mutant) => mutant.id === id)!
+  const wanted = expected.filter(({ name }) => name === property).slice(0, 1)
+  return (runMutated(id, [...given?.code ?? [], ...edits], script, wanted) as ReadonlyArray<string>)[0]!
+}
+
+/** The sentences under the heading "What is wrong at the end". */
+export const faultsIn = (text: string): ReadonlyArray<string> =>
+  /\nWhat is wrong at the end:\n((  .*\n?)+)/.exec(text)?.[1]!.trimEnd().split("\n").map((line) => line.trim()) ?? []
