@@ -5,6 +5,7 @@
  *   `node test/docs/chapters.ts` fills these blocks. With `PATH` alone, a block is an excerpt that its author copies.
  * - A block `diff PATH` breaks a rule: its `+` lines replace its `-` lines, which may be part of a source line. The next
  *   block is `sh broken violates=VoteOnce`, and its header names the property that each of its commands reports.
+ *   A block `text output` after that is an excerpt of what the first command prints.
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -37,6 +38,8 @@ export interface Breakage {
   /** The arguments of `lockstep`. */
   readonly command: string
   readonly violated: string
+  /** Empty if the page quotes no output. */
+  readonly excerpt: string
 }
 
 /** Each command that the page runs on a broken rule. */
@@ -46,12 +49,12 @@ export const breakagesOf = (page: string): ReadonlyArray<Breakage> =>
     const without = (sign: string): string =>
       text.trimEnd().split("\n").filter((row) => !row.startsWith(sign)).map((row) => row.slice(1)).join("\n")
     const edit = { file: info, from: without("+"), to: without("-") }
-    const next = blocks[index + 1]
+    const [next, quote] = [blocks[index + 1], blocks[index + 2]]
     return (next?.text ?? "").trimEnd().split("\n").map((row, n) => {
       const [command, violated] = [/^lockstep (.+)$/.exec(row)?.[1], next?.lists["violates"]?.[n]]
       if (command === undefined || violated === undefined)
         throw new Error(`${page}:${line}: expected a block "sh broken violates=NAME" after the edit`)
-      return { page, edit, command, violated }
+      return { page, edit, command, violated, excerpt: n === 0 && quote?.info === "output" ? quote.text.trimEnd() : "" }
     })
   })
 

@@ -12,7 +12,7 @@ import { blocksOf, commandLines, folder, guides, root, runCommand } from "./Page
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
 const blocks = [...guides, "docs/check/histories.md"].flatMap(blocksOf)
 
-test.for(guides.flatMap(breakagesOf))("$page: $command violates $violated", ({ command, edit, violated }) => {
+test.for(guides.flatMap(breakagesOf))("$page: $command violates $violated", ({ command, edit, excerpt, violated }) => {
   using scratch = folder()
   const mutant = makeMutant(join(scratch.path, "mutant"), "exercise", [edit])
   const args = ["--import", hooks, join(root, "cli/main.ts"), ...command.split(" ")]
@@ -23,6 +23,7 @@ test.for(guides.flatMap(breakagesOf))("$page: $command violates $violated", ({ c
   })
   expect(status).toBe(1)
   expect(stdout).toContain(`violates ${violated}`)
+  expect(stdout).toContain(excerpt)
 })
 
 const withSavedFiles = blocks.filter(({ info }) => info === "saved")

@@ -33,7 +33,7 @@ const lockState = (world: LocksWorld): Sentences => {
     stored(world, name) !== null && `${subject} ${stored(world, name)}${until(name)}`
   return [
     `Log time is ${world.kv.time}`,
-    fact("lock", "The lock is taken with") || "The lock is free",
+    fact("lock", "The lock is taken, with the value") || "The lock is free",
     fact("token", "The lock's latest token is"),
     fact("owner", "The lock's token and owner are"),
     fact("counter", "The shared counter is"),

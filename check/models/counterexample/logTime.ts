@@ -37,7 +37,7 @@ export const logTimeExplainer = ({ rates, ttl }: Pick<Bounds, "rates" | "ttl">):
     ],
     faults: {
       NeverEarly: ({ after }) => [
-        `A ${readText(after, "gone")} ${ageText(after)}, although its TTL is ${ttl}, `
+        `A ${readText(after, "gone")} ${ageText(after)}, although it must outlast its TTL of ${ttl}, `
         + `and the fastest clock has advanced by only ${after.age! * Math.max(...rates)}`
       ],
       NeverBack: (run) => {
