@@ -49,8 +49,9 @@ export const pageData = async (): Promise<Data> => {
   const lessons = globSync("check/playground/lessons/*.txt", { cwd: root }).toSorted()
   const table = new Set(loadModels().map(({ name }) => name))
   const offered = offeredMutants(models, texts)
-  const isNeeded = ({ name }: ModelSpec): boolean =>
-    table.has(name) || offered.some(({ expected }) => expected.some(({ model }) => model === name))
+  // Outside Raft, the scenario of a counterexample names its model.
+  const isNeeded = ({ layer, name }: ModelSpec): boolean =>
+    layer !== "raft" || table.has(name) || offered.some(({ expected }) => expected.some(({ model }) => model === name))
   return {
     texts,
     proofTexts: Object.fromEntries(Object.values(proofParts).map(({ file }) => [file, withEmptyComments(read(file))])),

@@ -1,6 +1,6 @@
 /** The line that begins a model run: `model NAME [SETTING=VALUE ...]`, such as `model lease lease=2`. */
 import { canonical } from "../../../tools/explorer/Intern.ts"
-import { loadModels } from "../../table/load.ts"
+import { everyModel } from "../../table/load.ts"
 import type { ModelSpec } from "../../table/Table.ts"
 
 type Fields = Readonly<Record<string, unknown>>
@@ -12,6 +12,8 @@ const fixed = [
   "layer",
   "root",
   "scope",
+  "states",
+  "large",
   "edges",
   "mustReach",
   "pinned",
@@ -81,7 +83,7 @@ const withSetting = (spec: ModelSpec, word: string): ModelSpec => {
 let table: ReadonlyArray<ModelSpec> | undefined
 
 const findRow = (name: string | undefined): ModelSpec | undefined =>
-  (table ??= loadModels()).find((spec) => spec.name === name)
+  (table ??= everyModel()).find((spec) => spec.name === name)
 
 const rowOf = (name: string | undefined): ModelSpec => {
   const row = findRow(name)

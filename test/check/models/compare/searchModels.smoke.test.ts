@@ -1,6 +1,7 @@
 // Goal: the search of many models keeps its order, and its report claims no more than it has searched.
 import { expect, test } from "vitest"
 import { searchModels } from "../../../../check/models/compare/searchModels.ts"
+import { specOfLine } from "../../../../check/models/scenarios/runner/ModelRunSetup.ts"
 import { everyModel, isLarge, knownStates, raftModels } from "../../../../check/models/table/load.ts"
 import type { ModelSpec, RaftSpec } from "../../../../check/models/table/Table.ts"
 import { searchReport } from "../../../../cli/common/searchReport.ts"
@@ -68,4 +69,8 @@ test("the zoo's models hold, and have the sizes that the table states", async ()
 test("besides the large models, only three have no known size, as the manual says", () => {
   expect(table.filter((spec) => !isLarge(spec) && knownStates(spec) === undefined).map(({ name }) => name))
     .toEqual(["zoo-unapplied", "zoo-unapplied-restart", "zoo-two-removals"])
+})
+
+test("a scenario can name each model that the search visits", () => {
+  for (const { name } of table) expect(specOfLine(`model ${name}`).name).toBe(name)
 })
