@@ -37,7 +37,7 @@ const symbolic = ({ a, b, t, xs }: Input): Value =>
     b: number(b)
   })
 
-/** The body is on line 3 of src/shards/Example.ts. */
+/** The body is on line 3 of a made-up module of the shards. */
 export const inReader = (body: string): (input: Input) => Value => {
   const text = `import * as Table from "../kv/Table.ts"\nexport const f = ({ xs, t, a, b }) => {\n${body}\n}`
   const rule = shardRulesOf({ read: (path: string) => path === "src/shards/Example.ts" ? text : read(path) })(
