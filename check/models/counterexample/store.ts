@@ -6,7 +6,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 import { Alive, foldOf, LastUse, LogTime, promised } from "../kv/Properties.ts"
 import type { KVWorld } from "../kv/ReplicatedKV.ts"
-import { entryName, isCopyOf } from "../scenarios/steps/kv.ts"
+import { entryName, isCopyOf, storeSentence } from "../scenarios/steps/kv.ts"
 import { keyText, listed, numbered, resultOf } from "../scenarios/steps/words.ts"
 import { contentChanges, contentsText, expiryOf } from "./contents.ts"
 import { statesOf } from "./Explainer.ts"
@@ -102,6 +102,7 @@ const KeysEndByLogTime = ({ after: world }: Run<KVWorld>): Sentences => {
 
 export const storeExplainer: Explainer<KVWorld> = {
   state,
+  sentence: storeSentence,
   effects: ({ action, after, before }) =>
     action !== "Decide" ? [] : [
       `The entry ${replyText(after.log.at(-1)!.request, after.ghost.answers.at(-1)!)}`,

@@ -11,7 +11,6 @@ import { raftModel } from "../../families/RaftModel.ts"
 import type { RaftModel } from "../../families/RaftModel.ts"
 import { worldLines as shardsLines } from "../../shards/StateText.ts"
 import { shardsModel } from "../../families/ShardsModel.ts"
-import { kvWording } from "../steps/kv.ts"
 import { shardsWording } from "../steps/shards.ts"
 import type { Wording } from "../steps/Wording.ts"
 import { contents } from "../story/Notation.ts"
@@ -52,7 +51,7 @@ const build = (spec: ModelSpec): RunLayer => {
     case "one-of-two":
       return servers(oneOfTwoModel(spec))
     case "kv":
-      return oneActor(kvModel(spec), kvLines, kvWording)
+      return oneActor(kvModel(spec), kvLines)
     case "disk":
       return oneActor(diskModel(spec), fieldLines)
     case "shards":

@@ -1,10 +1,9 @@
-/** The steps of the models of sessions, as sentences. */
+/** The steps of the models of sessions, as sentences with their commands and entries. */
 import type { Command, Request } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { canonical } from "../../../tools/explorer/Intern.ts"
 import type { KVWorld, Mail } from "../../kv/ReplicatedKV.ts"
-import { actionSentences } from "./sentences.ts"
-import type { Transition, Wording } from "./Wording.ts"
+import type { Transition } from "./Wording.ts"
 import { operationText, resultOf } from "./words.ts"
 
 type Step = Transition<KVWorld>
@@ -69,7 +68,4 @@ const sentences: Readonly<Record<string, (step: Step) => string | undefined>> = 
   Install: ({ after, of }) => `${of} installs a snapshot up to entry ${after.servers[of]!.snapshot.index}`
 }
 
-export const kvWording: Wording<KVWorld> = {
-  line: () => undefined,
-  sentence: (step) => sentences[step.action]?.(step) ?? actionSentences["kv"]![step.action]!.replace("%", step.of)
-}
+export const storeSentence = (step: Step): string | undefined => sentences[step.action]?.(step)
