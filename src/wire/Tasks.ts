@@ -2,6 +2,8 @@
  * Starts the tasks of a server or a client. Effect drops the defect of a fiber that nobody joins, so no other file of
  * `src` forks one. A task that has died is never restarted: it may have left its work at any point, and a second
  * migration driver in one term would lose writes.
+ *
+ * The calls at the top level are marked as pure, or the playground would bundle Effect for the client's pure helpers.
  */
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
@@ -13,7 +15,7 @@ import { dual } from "effect/Function"
 import type * as Scope from "effect/Scope"
 
 /** The names of a server's tasks that have ended with a defect. */
-export const DeadTasks: Context.Reference<Set<string>> = Context.Reference("lockstep/wire/DeadTasks", {
+export const DeadTasks: Context.Reference<Set<string>> = /* @__PURE__ */ Context.Reference("lockstep/wire/DeadTasks", {
   defaultValue: () => new Set<string>()
 })
 
@@ -24,9 +26,12 @@ export const withOwnDeadTasks = <A, E, R>(start: Effect.Effect<A, E, R>): Effect
 export type OnDefect = (task: string, cause: Cause.Cause<unknown>) => void
 
 /** Is told of each task that ends with a defect. The simulations report a violation. */
-export const DefectObserver: Context.Reference<OnDefect> = Context.Reference("lockstep/wire/DefectObserver", {
-  defaultValue: (): OnDefect => () => {}
-})
+export const DefectObserver: Context.Reference<OnDefect> = /* @__PURE__ */ Context.Reference(
+  "lockstep/wire/DefectObserver",
+  {
+    defaultValue: (): OnDefect => () => {}
+  }
+)
 
 export const deadTaskText = (name: string): string => `the task "${name}" has stopped after an internal error`
 
@@ -54,7 +59,7 @@ type Started<A, R> = Effect.Effect<Fiber.Fiber<A>, never, R>
 export const startTask: {
   (name: string, options?: StartOptions): <A, R>(work: Effect.Effect<A, never, R>) => Started<A, R | Scope.Scope>
   <A, R>(work: Effect.Effect<A, never, R>, name: string, options?: StartOptions): Started<A, R | Scope.Scope>
-} = dual(
+} = /* @__PURE__ */ dual(
   (args) => Effect.isEffect(args[0]),
   <A, R>(work: Effect.Effect<A, never, R>, name: string, options?: StartOptions) =>
     Effect.forkScoped(asTask(work, name), options)
