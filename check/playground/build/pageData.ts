@@ -40,6 +40,9 @@ const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): Readonl
 /** The page shows no comments but those that name a rule of Figure 2. The lines keep their numbers. */
 const withEmptyComments = (tla: string): string => tla.replaceAll(/(?<=\\\*)(?!.*Fig2\.).*/g, "")
 
+/** The page runs the compiled rules, and never shows them. The lines keep their numbers. */
+const compactProbed = (file: string): string => compile(file, read(file)).probed.replaceAll(/^ *(\/\/.*)?/gm, "")
+
 export const pageData = async (): Promise<Data> => {
   const modules = engineModules()
   const models = everyModel()
@@ -58,7 +61,7 @@ export const pageData = async (): Promise<Data> => {
     models: Object.fromEntries(models.filter(isNeeded).map((spec) => [spec.name, withoutPins(spec)])),
     mutants: offered,
     lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),
-    probed: Object.fromEntries(ruleFiles.map((file) => [file, compile(file, read(file)).probed])),
+    probed: Object.fromEntries(ruleFiles.map((file) => [file, compactProbed(file)])),
     modules: await modules
   }
 }
