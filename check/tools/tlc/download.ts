@@ -1,14 +1,13 @@
 /** Downloads an artifact from a Maven repository. The caller verifies the file's checksum. */
+import type artifactUrl from "mvn-artifact-url"
 import { createWriteStream } from "node:fs"
 import { createRequire } from "node:module"
 import { pipeline } from "node:stream/promises"
 import type * as Undici from "undici"
 import type { Environment } from "../support/userCache.ts"
 
-/** The library is loaded only for a download, and stays out of the command line's bundle. */
+/** The libraries are loaded only for a download, and stay out of the command line's bundle. */
 const load = createRequire(import.meta.url)
-
-const mavenCentral = "https://repo1.maven.org/maven2/"
 
 /** The longest wait for the reply, and for each later chunk of the body. */
 const timeoutMs = 60_000
@@ -16,17 +15,12 @@ const timeoutMs = 60_000
 export interface Download {
   /** `GROUP:ARTIFACT:VERSION` */
   readonly coordinates: string
-  /** The repository's address, with a final slash. The default is Maven Central. */
+  /** The repository's address. The default is Maven Central. */
   readonly mirror: string | undefined
   readonly file: string
   /** May name a proxy, in the variables that curl reads. */
   readonly env: Environment
   readonly signal: AbortSignal
-}
-
-const pathOf = (coordinates: string): string => {
-  const [group = "", artifact = "", version = ""] = coordinates.split(":")
-  return `${group.replaceAll(".", "/")}/${artifact}/${version}/${artifact}-${version}.jar`
 }
 
 const proxiesIn = (env: Environment): Undici.EnvHttpProxyAgent.Options => {
@@ -47,7 +41,9 @@ const authorizationIn = ({ password, username }: URL): Record<string, string> =>
 /** Rejects if the download fails at any point, and may then leave a partial file. */
 export const download = async ({ coordinates, env, file, mirror, signal }: Download): Promise<void> => {
   const { EnvHttpProxyAgent, interceptors, request } = load("undici") as typeof Undici
-  const url = new URL(`${mirror ?? mavenCentral}${pathOf(coordinates)}`)
+  const [groupId = "", artifactId = "", version = ""] = coordinates.split(":")
+  const locate = (load("mvn-artifact-url") as typeof artifactUrl).default
+  const url = new URL(await locate({ groupId, artifactId, version }, mirror))
   const address = `${url.origin}${url.pathname}`
   const agent = new EnvHttpProxyAgent(proxiesIn(env))
   try {
