@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Option from "effect/Option"
 import { searchModels } from "../../check/models/compare/searchModels.ts"
-import type { Pass, SearchOptions } from "../../check/models/compare/searchModels.ts"
+import type { Counterexample, Pass, SearchOptions } from "../../check/models/compare/searchModels.ts"
 import { everyModel } from "../../check/models/table/load.ts"
 import { amount } from "../../check/tools/pages/text.ts"
 import { honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
@@ -12,18 +12,22 @@ import { result } from "./results.ts"
 import { searchReport } from "./searchReport.ts"
 import { writePlayground } from "./writePlayground.ts"
 
+const findingText = ({ spec, violation: { kind, name } }: Counterexample): string =>
+  `A run of the model ${spec.name} ${kind === "property" ? `violates ${name}` : "fails"}.`
+
 const announcements: Readonly<Record<Pass, (models: string) => string>> = {
   small: (models) => `Searching ${models} with a small budget, the smallest first.`,
   full: (models) => `No counterexample so far. Searching the remaining states of ${models}, which takes minutes.`,
-  guarantees: (models) => `A run goes wrong. Searching ${models} for one that violates Figure 3 or RefinesKV.`
+  guarantees: (models) => `Searching ${models} for a run with a failure that a client could notice.`
 }
 
 /** Each pass gets a line on stderr. A terminal also shows the current model. */
 const progressReporter = (): SearchOptions["onProgress"] => {
   let announced: Pass | undefined
-  return ({ models, pass, position, spec, states }) => {
+  return ({ found, models, pass, position, spec, states }) => {
     if (pass !== announced) {
       progress("")
+      if (found !== undefined) process.stderr.write(`${findingText(found)}\n`)
       process.stderr.write(`${announcements[pass](amount(models, "model"))}\n`)
       announced = pass
     }

@@ -20,7 +20,7 @@ const commandOf = ({ ignoresHelpers, spec, violation }: Counterexample): string 
   `lockstep explore ${spec.name}${ignoresHelpers ? ` --property ${violation.name}` : ""}`
 
 const counterexampleLines = (found: Counterexample): ReadonlyArray<string> => [
-  ...paragraph(`Counterexample in the model ${found.spec.name}: ${found.spec.about}`),
+  ...paragraph(`Counterexample in the model ${found.spec.name}. What this model allows: ${found.spec.about}`),
   "",
   shown(found.spec, found.violation).trimEnd(),
   "",

@@ -33,12 +33,23 @@ export const withProperties = (model: AnyModel, names: ReadonlyArray<string>): A
 /** The pass `guarantees` follows the violation of a helper invariant. */
 export type Pass = "small" | "full" | "guarantees"
 
+export interface Progress {
+  readonly pass: Pass
+  /** From 1 to `models`. */
+  readonly position: number
+  readonly models: number
+  readonly spec: ModelSpec
+  readonly states: number
+  /** In the pass `guarantees`: the finding that it follows. */
+  readonly found?: Counterexample
+}
+
 export interface SearchOptions {
   readonly signal: AbortSignal
   /** The bytes of resident memory that the process may take. */
   readonly processMemory: number
-  /** Called before each model of a pass, and about once a second. `position` counts from 1 to `models`. */
-  readonly onProgress: (at: { pass: Pass; position: number; models: number; spec: ModelSpec; states: number }) => void
+  /** Called before each model of a pass, and about once a second. */
+  readonly onProgress: (at: Progress) => void
 }
 
 /** One model's exploration, or the reason why the rules cannot reach its initial state. */
@@ -107,14 +118,16 @@ const preferred = async (
 ): Promise<Counterexample> => {
   const { spec } = visit
   const own = violatedGuarantee(visit)
+  const found = { spec, violation: own ?? runsOf(visit)[0]!, ignoresHelpers: false }
   if (own === undefined && withProperties(modelOf(spec), guarantees).properties.length > 0) {
     const others = ordered.filter((other) => other !== spec && other.layer === spec.layer && costOf(other) <= smallCost)
-    for await (const next of visitsOf([spec, ...others], "guarantees", options)) {
+    const onProgress = (at: Progress): void => options.onProgress({ ...at, found })
+    for await (const next of visitsOf([spec, ...others], "guarantees", { ...options, onProgress })) {
       const violation = violatedGuarantee(next)
       if (violation !== undefined) return { spec: next.spec, violation, ignoresHelpers: true }
     }
   }
-  return { spec, violation: own ?? runsOf(visit)[0]!, ignoresHelpers: false }
+  return found
 }
 
 /** Stops at the first counterexample. A model of unknown size gets only the small budget. */

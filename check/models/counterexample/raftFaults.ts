@@ -56,7 +56,7 @@ export const raftFaults: Readonly<Record<string, Fault>> = {
   StateMachineSafety: (servers, ghost) =>
     committedIn(servers, ghost).flatMap(({ index, lacking, subject }) =>
       lacking.filter(({ commitIndex }) => commitIndex >= index).map(({ id, log }) =>
-        `${subject} is lost at ${id}, which commits `
+        `${subject} is missing at ${id}, which commits `
         + (entryOf(log, index) === undefined ? "that index without any entry" : "another entry at that index")
       )
     ),

@@ -61,10 +61,11 @@ const wrongEffect = (before: Promised, after: Promised, name: string, { answer, 
 const unexplainedWrites = ({ applied, history }: Observation, before: Promised, after: Promised): Sentences => {
   const written = writtenKeys(before, after)
   const own = written.filter((key) => applied !== undefined && keysOf(applied.operation).includes(key))
-  const origin = (key: string): string => {
+  const unwritten = (key: string): string => {
     const step = history.slice(0, -1).findLastIndex(({ data }) => valueOf(data, key) !== valueOf(before.data, key)) + 1
-    if (valueOf(before.data, key) === null) return `it had been absent since ${step > 0 ? `step ${step}` : "the start"}`
-    return step > 0 ? `the write of step ${step} is lost` : "its value from the start is lost"
+    const [was, is] = [valueText(valueOf(before.data, key)), valueText(valueOf(after.data, key))]
+    return `${keyText(key)} has been ${was} since ${step > 0 ? `step ${step}` : "the start"}, and no command writes it `
+      + `in this step, but for clients it is now ${is}`
   }
   const how = applied?.twice === undefined
     ? "takes effect, but no client gets a result for it"
@@ -72,9 +73,7 @@ const unexplainedWrites = ({ applied, history }: Observation, before: Promised, 
   return [
     own.length > 0 && `${applied!.name} ${how}`,
     own.length > 0 && `${applied!.twice === undefined ? "So" : "The second time,"} ${changesText(before, after, own)}`,
-    ...written.filter((key) => !own.includes(key)).map((key) =>
-      `${changesText(before, after, [key])}, although no command writes it in this step: ${origin(key)}`
-    ),
+    ...written.filter((key) => !own.includes(key)).map(unwritten),
     ...Table.keys(after.data).filter((key) => !written.includes(key)).map((key) =>
       before.mortal.includes(key) !== after.mortal.includes(key)
       && `${keyText(key)} ${

@@ -71,15 +71,17 @@ const state = ({ clients, configs, groups, messages }: World): Sentences => [
   ...messages.map((m) => m.type === "Request" ? `The network still has ${requestName(m)} of ${m.source}` : sending(m))
 ]
 
+const keeps = ({ leaving, shards }: Group, s: number): boolean =>
+  Table.get(shards, s) !== undefined || leaving.some(({ shard }) => shard === s)
+
 const groupChanges = (was: Group, is: Group, i: number, isRequest: boolean): Sentences => {
   if (isRequest) {
     return Table.entries(is.shards).flatMap(([s, { kv }]) => contentChanges(Table.get(was.shards, s)?.kv ?? kv, kv))
   }
   const old = holdings(was, i)
-  const isKept = (s: number): boolean => Table.get(is.shards, s) !== undefined || is.leaving.some((l) => l.shard === s)
   return [
     ...holdings(is, i).filter((sentence) => !old.includes(sentence)),
-    ...Table.keys(was.shards).map((s) => !isKept(s) && `g${i} no longer has shard ${s}`)
+    ...Table.keys(was.shards).map((s) => !keeps(is, s) && `g${i} no longer has shard ${s}`)
   ]
 }
 
@@ -191,10 +193,31 @@ const RefinesKV = (run: Run<World>): Sentences => {
     ...refinementFaults({ history: statesOf(run).map(promised), applied, callerName }),
     ...shardsOf(run.after).map((s) => {
       const [was, is] = [keysText(ContentOf(run.before, s).kv), keysText(ContentOf(run.after, s).kv)]
-      return applied === undefined && was !== is && `Shard ${s} had ${was}, and now has ${is}`
+      const isKept = run.after.groups.flatMap((_, n) => LogsOf(run.after, n + 1)).some(({ group }) => keeps(group, s))
+      return applied === undefined && was !== is
+        && `Shard ${s} had ${was}, and now ${isKept ? `has ${is}` : "no group serves it or has a frozen copy of it"}`
     })
   ]
 }
+
+/** The steps in which the log time of a shard falls, while one group holds it. */
+const timeReversals = ({ steps }: Run<World>): Sentences =>
+  steps.flatMap(({ after, before }, n) =>
+    after.groups.flatMap(({ shards }, g) =>
+      Table.entries(shards).map(([s, { kv: { time } }]) => {
+        const old = Table.get(before.groups[g]!.shards, s)?.kv.time ?? time
+        return time < old && `The log time of shard ${s} has gone back from ${old} to ${time} in step ${n + 1}`
+      })
+    )
+  )
+
+const ExpireOnlyByTime = (run: Run<World>): Sentences => [
+  ...timeReversals(run),
+  ...run.after.messages.map((m) =>
+    m.type === "Reply" && m.reply.status === "SESSION_EXPIRED" && ContentOf(run.after, m.shard).kv.time === 0
+    && `Session ${m.reply.session} of ${m.dest} is lost: shard ${m.shard} reports it as expired at log time 0`
+  )
+]
 
 const EndsSettled = ({ after: { clients, groups } }: Run<World>): Sentences => [
   "No group can take a step, and no client can receive a reply",
@@ -221,11 +244,7 @@ export const shardsExplainer: Explainer<World> = {
     DeletedAfterArrival,
     LockedStays,
     LooksAreFresh,
-    ExpireOnlyByTime: ({ after }) =>
-      after.messages.map((m) =>
-        m.type === "Reply" && m.reply.status === "SESSION_EXPIRED" && ContentOf(after, m.shard).kv.time === 0
-        && `Session ${m.reply.session} of ${m.dest} is lost: shard ${m.shard} reports it as expired at log time 0`
-      ),
+    ExpireOnlyByTime,
     RefinesKV,
     EndsSettled
   }

@@ -1,5 +1,5 @@
 /** Counterexamples in the models of two-phase commit. */
-import { keysOf, valueOf } from "../../../src/kv/Map.ts"
+import { keysOf, livesOf, untilOf, valueOf } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { Outcome } from "../../../src/shards/Coordinator.ts"
 import { homeOf } from "../../../src/shards/Ledger.ts"
@@ -117,24 +117,83 @@ const partHistory = (bounds: Bounds, { after: last, steps }: Run<World>, c: stri
 const historyOf = (bounds: Bounds, run: Run<World>, c: string): Sentences =>
   shardsOf(bounds, run.after, c).map((s) => partHistory(bounds, run, c, s))
 
+const storedValue = (bounds: Bounds, { stores }: World, key: string): string | null =>
+  valueOf(stores[bounds.shardOf[key]! - 1]!.kv.data, key)
+
+/** The clients whose transactions have locked the key. */
+const lockersOf = (bounds: Bounds, { calls, stores }: World, key: string): ReadonlyArray<string> =>
+  Object.keys(calls).filter((c) =>
+    intentOf(bounds, stores[bounds.shardOf[key]! - 1]!, c)?.held.some(([name]) => name === key)
+  )
+
+/** The client whose committed intent gives the key its value in `Cells`, if the shard still stores another one. */
+const pendingWriter = (bounds: Bounds, world: World, key: string): string | undefined =>
+  Cells(bounds, world)[key]!.value === storedValue(bounds, world, key)
+    ? undefined
+    : lockersOf(bounds, world, key).find((c) => world.stores.some((store) => hasRecord(bounds, store, c)))
+
+/** `"x"`, or `"y" once shard 2 applies the committed intent of c2`. */
+const committedText = (bounds: Bounds, world: World, key: string): string => {
+  const writer = pendingWriter(bounds, world, key)
+  return cellText(Cells(bounds, world)[key]!)
+    + (writer === undefined ? "" : ` once shard ${bounds.shardOf[key]} applies the committed intent of ${writer}`)
+}
+
+/** The keys that a step writes although another transaction than that of `c` keeps them locked. */
+const ignoredLocks = (bounds: Bounds, { after, before }: Step<World>, c: string): Sentences =>
+  Object.keys(bounds.shardOf).filter((key) => storedValue(bounds, before, key) !== storedValue(bounds, after, key))
+    .flatMap((key) =>
+      lockersOf(bounds, before, key).map((other) =>
+        other !== c && lockersOf(bounds, after, key).includes(other)
+        && `Shard ${bounds.shardOf[key]} writes ${key} while the transaction of ${other} has it locked`
+      )
+    )
+
 /** The faults of a step that decides the transaction of `c`. */
 const wrongDecision = (bounds: Bounds, run: Run<World>, c: string): Sentences => {
   const { after, before } = run
   const [old, now, swap] = [Cells(bounds, before), Cells(bounds, after), after.calls[c]!]
   const isCommit = after.results[c] === "yes"
   const subject = `The transaction of ${c} ${isCommit ? "commits" : "is refused"}`
-  const found = valuesText(keysOf(swap).map((key) => [key, old[key]!.value]))
+  const compared = new Set([...swap.from, ...untilOf(swap), ...livesOf(swap)].map(([key]) => key))
+  const found = listed([...compared].map((key) => `${key} is ${committedText(bounds, before, key)}`))
+  const conditions = compared.size === 0
+    ? "it has no conditions"
+    : `its conditions ${isCommit ? "fail" : "hold"}: ${found}`
   const right = isCommit
     ? Object.fromEntries(Object.entries(old).map(([key, cell]) => [key, writtenCell(cell, swap, key)]))
     : old
   const wrong = differingKeys(right, now)
   return [
+    ...ignoredLocks(bounds, run, c),
     before.results[c] !== "none"
       ? `${subject}, although it ${before.results[c] === "yes" ? "has committed" : "was refused"} before`
-      : fits(old, swap) !== isCommit && `${subject}, although its conditions ${isCommit ? "fail" : "hold"}: ${found}`,
-    ...wrong.map((key) => `${subject}, so ${key} must be ${cellText(right[key]!)}, but it is ${cellText(now[key]!)}`),
+      : fits(old, swap) !== isCommit && `${subject}, although ${conditions}`,
+    ...wrong.map((key) =>
+      `${subject}, so ${key} must be ${cellText(right[key]!)}, but it is ${committedText(bounds, after, key)}`
+    ),
     ...historyOf(bounds, run, c)
   ]
+}
+
+/** The faults of a step that decides nothing, and yet changes the key in `Cells`. */
+const undecidedChange = (bounds: Bounds, { after, before }: Step<World>, key: string): Sentences => {
+  const [c, s] = [pendingWriter(bounds, before, key), bounds.shardOf[key]!]
+  const [old, now] = [committedText(bounds, before, key), committedText(bounds, after, key)]
+  if (c !== undefined && before.results[c] === "yes") {
+    const subject = `The transaction of ${c} has committed, so ${key} must become ${
+      cellText(Cells(bounds, before)[key]!)
+    }`
+    if (!lockersOf(bounds, after, key).includes(c))
+      return [`${subject}, but shard ${s} no longer has its intent, and ${key} is ${now}`]
+    if (!after.stores.some((store) => hasRecord(bounds, store, c))) {
+      return [
+        `${subject}, but its commit record is gone before shard ${s} has applied its intent`,
+        `Without the record, a recovery may abort the transaction in shard ${s}, where ${key} is ${now}`
+      ]
+    }
+  }
+  return [`No transaction is newly decided in this step, so ${key} must still be ${old}, but it is ${now}`]
 }
 
 const Atomic = (bounds: Bounds, run: Run<World>): Sentences => {
@@ -158,10 +217,7 @@ const Atomic = (bounds: Bounds, run: Run<World>): Sentences => {
       before.results[c] === "yes" && commits(bounds, run, c)
       && `The transaction of ${c} has taken effect twice in shard ${shardsOf(bounds, after, c).at(-1)}`
     ),
-    ...keys.map((key) =>
-      `The committed value of ${key} changes from ${cellText(old[key]!)} to ${cellText(now[key]!)}, `
-      + "although this step decides no transaction for the first time"
-    ),
+    ...keys.flatMap((key) => undecidedChange(bounds, run, key)),
     ...involved.flatMap((c) => historyOf(bounds, run, c))
   ]
 }

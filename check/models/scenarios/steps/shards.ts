@@ -62,9 +62,10 @@ const delivered = (step: Step, m: Mail): string => {
   const [was, is] = [step.before.groups[i - 1]!, step.after.groups[i - 1]!]
   const [had, has] = [Table.get(was.shards, m.shard), Table.get(is.shards, m.shard)]
   if (m.type === "Arrived") {
-    return was.leaving.length > is.leaving.length
-      ? `${who} learns that shard ${m.shard} has arrived, and deletes its frozen copy`
-      : `${who} ignores the acknowledgement for shard ${m.shard}`
+    const what = `the acknowledgement for shard ${m.shard} in configuration ${m.num}`
+    const deleted = was.leaving.filter((l) => !is.leaving.some(({ num, shard }) => l.num === num && l.shard === shard))
+      .map(({ num, shard }) => `, and deletes its frozen copy of shard ${shard} for configuration ${num}`)
+    return `${who} ${deleted.length > 0 ? "receives" : "ignores"} ${what}${deleted.join("")}`
   }
   if (m.type === "Request") {
     const what = `${requestName(m)} of ${m.source}`
@@ -82,7 +83,8 @@ const delivered = (step: Step, m: Mail): string => {
   const chunk = `chunk ${m.offset + 1} of shard ${m.shard}`
   if (had === undefined && has !== undefined) return `${who} installs ${chunk}, the last, and serves the shard`
   if (had !== has) return `${who} installs ${chunk} over the shard that it serves`
-  if (step.before !== step.after && was.arriving === is.arriving) return `${who} acknowledges ${chunk} again`
+  if (step.before !== step.after && was.arriving === is.arriving)
+    return `${who} does not store ${chunk}, but acknowledges the shard`
   return was.arriving === is.arriving ? `${who} ignores ${chunk}` : `${who} stores ${chunk}`
 }
 

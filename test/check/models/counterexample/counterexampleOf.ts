@@ -1,4 +1,5 @@
-/** The counterexample that the explorer prints for a mutant of the zoo. */
+/** The counterexample that the explorer prints for a mutant. */
+import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../check/zoo/mutants/mutants.ts"
 import { runMutated } from "../../zoo/simulation/runMutated.ts"
 
@@ -9,6 +10,10 @@ export const counterexampleOf = (id: string, property: string): string => {
   const wanted = expected.filter(({ name }) => name === property).slice(0, 1)
   return (runMutated(id, [...given?.code ?? [], ...edits], script, wanted) as ReadonlyArray<string>)[0]!
 }
+
+/** The counterexample after an edit that the zoo does not have. */
+export const counterexampleAfter = (edit: Edit, model: string, name: string): string =>
+  (runMutated("edit", [edit], script, [{ model, name }]) as ReadonlyArray<string>)[0]!
 
 /** The sentences under the heading "What is wrong at the end". */
 export const faultsIn = (text: string): ReadonlyArray<string> =>

@@ -1,6 +1,6 @@
 // Goal: each layer says what is wrong, with the values of the run. Method: print the counterexamples of the zoo's mutants.
 import { expect, it } from "vitest"
-import { counterexampleOf, faultsIn } from "./counterexampleOf.ts"
+import { counterexampleAfter, counterexampleOf, faultsIn } from "./counterexampleOf.ts"
 
 const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: ReadonlyArray<string>]> = [
   ["K03", "RefinesKV", [
@@ -16,7 +16,7 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
     + "true, but a single store in which no key expires returns false."
   ]],
   ["G07", "RefinesKV", [
-    `k1 changes from "x" to absent, although no command writes it in this step: the write of step 6 is lost.`,
+    `k1 has been "x" since step 6, and no command writes it in this step, but for clients it is now absent.`,
     `Shard 1 had k1 = "x", and now has no key.`
   ]],
   ["G16", "RefinesKV", [
@@ -46,8 +46,7 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
     `Transaction of c1: shard 2 committed it in step 4, and now has k2 = "x".`
   ]],
   ["TX16", "Atomic", [
-    `The committed value of k1 changes from "x" to "0", although this step decides no `
-    + "transaction for the first time.",
+    `The transaction of c1 has committed, so k1 must become "x", but shard 1 no longer has its intent, and k1 is "0".`,
     "Transaction of c1: shard 1 prepared it in step 2 and lost its intent in the migration in "
     + `step 6, and now has k1 = "0".`,
     `Transaction of c1: shard 2 committed it in step 3, and now has k2 = "x".`
@@ -102,4 +101,60 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
 
 it.for(cases)("mutant %s violates %s", ([mutant, property, faults]) => {
   expect(faultsIn(counterexampleOf(mutant, property))).toEqual(faults)
+})
+
+const [intents, group] = ["src/shards/Intents.ts", "src/shards/Group.ts"]
+
+it.for([
+  {
+    title: "a decision that ignores a lock",
+    edit: { file: intents, from: " ?? blockerOf(store.ledger, keysOf(swap))", to: "" },
+    model: "transactions-chain",
+    property: "Atomic",
+    sentences: [
+      "Shard 2 writes k2 while the transaction of c2 has it locked.",
+      `so k2 must be "x", but it is "y" once shard 2 applies the committed intent of c2.`
+    ]
+  },
+  {
+    title: "a refused transaction without conditions",
+    edit: { file: "src/kv/Map.ts", from: "return operation.from.every(", to: "return operation.from.some(" },
+    model: "transactions-move",
+    property: "Atomic",
+    sentences: ["The transaction of c1 is refused, although it has no conditions."]
+  },
+  {
+    title: "a record that is forgotten early",
+    edit: { file: "src/shards/Coordinator.ts", from: `"commit" && m.knowsAll ?`, to: `"commit" ?` },
+    model: "transactions-three",
+    property: "Atomic",
+    sentences: [`so k2 must become "x", but its commit record is gone before shard 2 has applied its intent.`]
+  },
+  {
+    title: "an acknowledgement of a shard that never arrived",
+    edit: { file: group, from: " || awaited(g, i).length > 0", to: "" },
+    model: "shards-recreate",
+    property: "RefinesKV",
+    sentences: [
+      "g2 does not store chunk 1 of shard 1, but acknowledges the shard.",
+      `Shard 1 had k1 = "x", and now no group serves it or has a frozen copy of it.`
+    ]
+  },
+  {
+    title: "an acknowledgement of an earlier migration",
+    edit: { file: group, from: "l.shard !== shard || l.num !== num", to: "l.shard !== shard" },
+    model: "shards-recreate",
+    property: "RefinesKV",
+    sentences: ["for shard 1 in configuration 2, and deletes its frozen copy of shard 1 for configuration 3."]
+  },
+  {
+    title: "a log time that falls",
+    edit: { file: "src/kv/Sessions.ts", from: "const time = Math.max(kv.time, reading)", to: "const time = reading" },
+    model: "shards-expiry",
+    property: "ExpireOnlyByTime",
+    sentences: ["The log time of shard 1 has gone back from "]
+  }
+])("$title is told as it happened", ({ edit, model, property, sentences }) => {
+  const text = counterexampleAfter(edit, model, property)
+  for (const sentence of sentences) expect(text).toContain(sentence)
 })
