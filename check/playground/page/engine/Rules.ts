@@ -94,7 +94,9 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
   for (const [file, text] of Object.entries(edits ?? {})) refuseImpure(file, text, unedited[file] ?? "")
   const code = (codeOf: (file: string) => string): Texts => ({
     ...data.modules,
-    [modelLoader]: `const models=${JSON.stringify(Object.values(data.models))};exports.loadModels=exports.everyModel=()=>models`,
+    [modelLoader]: `const models=${
+      JSON.stringify(Object.values(data.models))
+    };exports.loadModels=exports.everyModel=()=>models`,
     ...Object.fromEntries(ruleFiles.map((file) => [file, codeOf(file)]))
   })
   return {
