@@ -2,7 +2,7 @@
 import { IsOutdated, MayHaveForgotten, Unknown } from "../../../src/shell/identity/DiskIdentity.ts"
 import type { Folder } from "../../../src/shell/identity/DiskIdentity.ts"
 import { amount } from "../../tools/pages/text.ts"
-import { Durable, isTorn, Read } from "../disk/Disk.ts"
+import { Durable, Read, Torn } from "../disk/Disk.ts"
 import type { Disk, Frame } from "../disk/Disk.ts"
 import { talks } from "../disk/Identity.ts"
 import type { IdentityWorld } from "../disk/Identity.ts"
@@ -11,7 +11,7 @@ import type { Explainer } from "./Explainer.ts"
 
 const records = (numbers: ReadonlyArray<number>): string => numbered("record", numbers)
 
-const frameText = (frame: Frame): string => isTorn(frame) ? "a torn frame" : `a frame with ${records(frame)}`
+const frameText = (frame: Frame): string => frame[0] === Torn[0] ? "a torn frame" : `a frame with ${records(frame)}`
 
 const statuses = { up: "is up", stopped: "has stopped", down: "is down", refused: "refuses to start" }
 

@@ -48,7 +48,7 @@ export const InitDisk: Disk = {
   renamed: { records: [], first: 1 }
 }
 
-export const isTorn = (frame: Frame | undefined): boolean => frame?.[0] === 0
+const isTorn = (frame: Frame | undefined): boolean => frame?.[0] === 0
 
 const last = (d: Disk): Segment => d.segments.at(-1)!
 
