@@ -83,7 +83,7 @@ export const assumptionMistakes: Readonly<Record<string, Mistake>> = {
     "a coordinator sends a command in a session of its transactions",
     sessions,
     'const opened = this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline)',
-    `const get = { type: "command", seq: 1, first: 1, operation: { op: "get", key: "k" } }
+    `const get = { type: "command", seq: 1, first: 1, operation: { op: "get", key: "k" } } as const
       const opened = Effect.tap(
         this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline),
         ({ reply }) => reply ? this.#leader.ask(() => ({ ...get, session: reply.session }), deadline) : Effect.void
