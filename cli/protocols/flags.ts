@@ -37,7 +37,8 @@ export const findingFlags = {
   timeout: optional(Flag.Finite("timeout"), "time limit in seconds for your own files (default: none)"),
   memory: optional(
     Flag.Int("memory"),
-    `memory limit of the process in MiB; at any limit the result is undecided (default ${defaultMemoryMb})`
+    `memory limit of the process in MiB; at any limit the result is undecided (default ${defaultMemoryMb}; `
+      + "for tlc: Java's heap, by default a quarter of the machine's memory)"
   ),
   maxStates: optional(Flag.Int("max-states"), "maximum number of states for your own files"),
   itf: optional(Flag.String("itf"), "write the counterexample for your own files to this file as an ITF trace"),

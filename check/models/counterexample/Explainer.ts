@@ -6,6 +6,8 @@ import type { Transition } from "../scenarios/steps/Wording.ts"
 export interface Step<W> extends Transition<W> {
   /** For a delivery: `before`, with only the delivered message in the network. */
   readonly alone?: W
+  /** The messages that the step sends, in a layer whose network is outside `W`. */
+  readonly sends?: ReadonlyArray<unknown>
 }
 
 /** A counterexample. Without any step, `before` and `after` are both the first state. */

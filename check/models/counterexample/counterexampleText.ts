@@ -34,7 +34,7 @@ const edgesOf = (spec: ModelSpec, worlds: ReadonlyArray<AnyWorld>, property?: st
 const stepOf = ({ from, step, to }: Edge): Step<unknown> =>
   step === undefined
     ? { action: "", of: "", before: from.actors[0], after: to.actors[0] }
-    : { ...transitionOf(step), alone: step.alone }
+    : { ...transitionOf(step), alone: step.alone, sends: step.sends }
 
 const runOf = (first: AnyWorld, edges: ReadonlyArray<Edge>): Run<unknown> => {
   const steps = edges.map(stepOf)
@@ -94,7 +94,8 @@ export const counterexampleText = (
   const heading = meaning === undefined ? title : `${title}\n${property}: ${meaning}`
   if (spec.layer === "raft") {
     const told = fromBehaviour(spec, worlds as ReadonlyArray<RaftWorld>, title)
-    return toldText(told, heading, faultLines(spec, worlds.at(-1)!, [], property))
+    const last = edgesOf(spec, worlds.slice(-2), property)
+    return toldText(told, heading, faultLines(spec, worlds.at(-1)!, last, property))
   }
   const [first, edges] = [worlds[0]!, edgesOf(spec, worlds, property)]
   return [

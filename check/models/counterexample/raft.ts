@@ -8,7 +8,7 @@ import { ConfirmedBy } from "../../../src/raft/Vouch.ts"
 import type { Ghost } from "../../../src/raft/World.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 import type { ClockedWorld } from "../raft/Clocks.ts"
-import { stateProperties } from "../raft/Properties.ts"
+import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import type { SavingWorld } from "../raft/Saving.ts"
 import { readingsOf } from "../raft/ServedReads.ts"
 import type { ReadsWorld } from "../raft/ServedReads.ts"
@@ -54,6 +54,8 @@ const inMemory = ({ after }: Run<Networked>): readonly [Servers, Ghost] => [Obje
 
 const asActors = ({ world }: Run<unknown>): readonly [Servers, Ghost] => [world.actors as Servers, world.ghost as Ghost]
 
+const messageText = (m: Message): string => `${m.source}->${m.dest} ${m.type} ${contents(m)}`
+
 /** Names the message of a step `Receives`: one that leads to the same servers and messages if it is the only one. */
 const receiving = (model: AnyModel) => ({ action, after, before, of }: Step<Networked>): string | undefined => {
   if (action !== "Receives") return undefined
@@ -67,12 +69,50 @@ const receiving = (model: AnyModel) => ({ action, after, before, of }: Step<Netw
         && sent.isSubsetOf(now) && now.isSubsetOf(old.union(sent))
     })
   )
-  return message && `${of} receives the message ${message.source}->${of} ${message.type} ${contents(message)}`
+  return message && `${of} receives the message ${messageText(message)}`
 }
+
+type StepFault = (before: Server, after: Server) => Sentences
+
+/** What a step of one server has done wrong, by property. */
+const stepFaults: Readonly<Record<string, StepFault>> = {
+  TermMonotone: (before, { currentTerm, id }) => [`${id} lowers its term from ${before.currentTerm} to ${currentTerm}`],
+  VoteOnce: (before, { currentTerm, id, votedFor }) => [
+    `${id} has voted for ${before.votedFor} in term ${currentTerm}, and now `
+    + (votedFor === null ? "forgets that vote" : `votes for ${votedFor} in the same term`)
+  ],
+  LeaderAppendOnly: (before, after) => [
+    `The leader ${after.id} changes its log of ${lastIndex(before.log)} entries other than by appending: `
+    + `${stateLine(before)} becomes ${stateLine(after)}`
+  ],
+  CommitMonotone: (before, after) =>
+    (["commitIndex", "lastApplied"] as const).map((name) =>
+      after[name] < before[name] && `${after.id} lowers its ${name} from ${before[name]} to ${after[name]}`
+    ),
+  MatchMonotone: (before, { id, matchIndex }) =>
+    Object.entries(before.matchIndex).map(([j, match]) => {
+      const now = matchIndex[j]
+      return now !== undefined && now < match
+        && `The leader ${id} lowers its matchIndex for ${j} from ${match} to ${now}`
+    })
+}
+
+/** A property without a sentence of its own gets all that the last step has done. */
+const stepFault = (name: string) => (run: Run<unknown>): Sentences => {
+  const { after, before, sends = [] } = run as Run<Server>
+  return stepFaults[name]?.(before, after) ?? [
+    `The property fails in the last step, in which ${stateLine(before)} becomes ${stateLine(after)}`,
+    ...sends.map((m) => `That step sends ${messageText(m as Message)}`)
+  ]
+}
+
+const ofActingServer = (name: string) => ({ after, before, of }: Run<Networked>): Sentences =>
+  stepFaults[name]!(before.servers[of]!, after.servers[of]!)
 
 export const raftExplainer: Explainer<unknown> = {
   faults: {
     ...invariantFaults(asActors),
+    ...Object.fromEntries(stepProperties.map(({ name }) => [name, stepFault(name)])),
     LacksNothing: (run) => {
       const [servers, ghost] = asActors(run)
       return servers.filter(IsIndispensable).flatMap((s) =>
@@ -112,16 +152,8 @@ export const savingExplainer = (model: AnyModel): Explainer<SavingWorld> => ({
   sentence: receiving(model),
   faults: {
     ...invariantFaults<SavingWorld>(inMemory),
-    LeaderAppendOnly: ({ after, before, of }) => [
-      `The leader ${of} changes its log of ${lastIndex(before.servers[of]!.log)} entries other than by appending: `
-      + `${stateLine(before.servers[of]!)} becomes ${stateLine(after.servers[of]!)}`
-    ],
-    MatchMonotone: ({ after, before, of }) =>
-      Object.entries(before.servers[of]!.matchIndex).map(([j, match]) => {
-        const now = after.servers[of]!.matchIndex[j]
-        return now !== undefined && now < match
-          && `The leader ${of} lowers its matchIndex for ${j} from ${match} to ${now}`
-      }),
+    LeaderAppendOnly: ofActingServer("LeaderAppendOnly"),
+    MatchMonotone: ofActingServer("MatchMonotone"),
     CommittedIsSaved: ({ after }) => [
       "Only the disks count here, and not what the servers have in memory",
       ...raftFaults["CommittedIsDurable"]!(Object.values(after.disk), after.ghost)

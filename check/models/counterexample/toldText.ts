@@ -3,6 +3,12 @@ import type { Told } from "../scenarios/runner/FromBehaviour.ts"
 import { spaceTime } from "../scenarios/story/SpaceTime.ts"
 import { storyTable } from "../scenarios/story/Table.ts"
 
+const legend = [
+  "F, P, C, L: follower, pre-candidate, candidate, leader. t2: term 2. c1: commit index 1. v=s1: voted for s1.",
+  "[t1 x]: an entry of term 1 with the command x. [t1]: a no-op. +[t1]: appended. {3/t2}: a snapshot up to index 3.",
+  "Vote(4): a message that was sent in step 4. Answer: a response to AppendEntries."
+]
+
 /** `heading` stands above the table, and the lines of `ending` follow the diagram. */
 export const toldText = (
   { missing, story, text }: Told,
@@ -13,6 +19,7 @@ export const toldText = (
     storyTable({ ...story, title: heading }),
     "",
     spaceTime(story),
+    ...legend,
     ...missing === undefined
       ? []
       : ["", `Step ${missing.step} is not a step of the TypeScript core: ${missing.reason}`],

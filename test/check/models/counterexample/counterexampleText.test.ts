@@ -69,6 +69,21 @@ describe.each([...Map.groupBy(models.filter(({ layer }) => layer !== "raft"), ({
   }
 )
 
+describe("the layer raft", () => {
+  it("can say what is wrong for each of its properties", () => {
+    const missing = models.filter(({ layer }) => layer === "raft").flatMap((spec) =>
+      runLayerOf(spec).model.properties.filter(({ name }) => explainerOf(spec).faults[name] === undefined)
+    )
+    expect([...new Set(missing.map(({ name }) => name))]).toEqual([])
+  })
+
+  it("explains its notation, and a step that violates a property", () => {
+    const text = counterexampleOf("E07", "VoteOnce")
+    expect(text).toContain("t2: term 2. c1: commit index 1.")
+    expect(faultsIn(text)[0]).toMatch(/^s\d has voted for s\d in term 1, and now /)
+  })
+})
+
 describe("a state that the code does not reach, as TLC may find one", () => {
   const ending = (layer: string, property: string, change: (first: never) => unknown): string => {
     const spec = models.find((one) => one.layer === layer)!
