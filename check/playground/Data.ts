@@ -31,7 +31,7 @@ export interface Data {
   readonly models: Readonly<Record<string, OfferedModel>>
   /** The mutants of rule files that violate a safety property, or that Figure 2 names. */
   readonly mutants: ReadonlyArray<Mutant>
-  /** The files `lessons/NAME.txt`, by name, in alphabetical order. */
+  /** The files `lessons/NAME.txt`, by name, in the order of the course. */
   readonly lessons: Texts
   readonly opened?: Opened
 }

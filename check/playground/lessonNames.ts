@@ -1,4 +1,4 @@
-/** A lesson's address is its file's name without the number, so it survives a new order: `#snapshots`. */
+/** A lesson's address is its file's name without the number, as in `#snapshots`. The number says nothing about the order. */
 
 export const lessonName = (id: string): string => id.replace(/^\d+[a-z]-/, "")
 
@@ -6,22 +6,36 @@ export const lessonName = (id: string): string => id.replace(/^\d+[a-z]-/, "")
 export const lessonNamed = (name: string, ids: ReadonlyArray<string>): string | undefined =>
   ids.find((id) => lessonName(id) === name)
 
-/** The pages of docs/learn, each with the ids of the lessons that it explains. */
-const chapters: Readonly<Record<string, RegExp>> = {
-  "raft-from-the-start": /^00/,
-  "1-elections": /^(01|08|13[ab])/,
-  "2-replication": /^(02|05|06|13[c-fi])/,
-  "3-crashes": /^03/,
-  "4-snapshots": /^(07|13[gh])/,
-  "5-membership": /^09/,
-  "6-clients": /^(11|14)/,
-  "7-reads": /^(04|10)/,
-  "8-sharding": /^12[ac]/,
-  "9-transactions": /^12b/,
-  "10-locks": /^15/
+/** The pages of docs/learn, each with its lessons in order. A lesson is given by the beginning of its id. */
+const chapters: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "raft-from-the-start": ["00"],
+  "1-elections": ["01", "13a", "13b", "08"],
+  "2-replication": ["02", "05", "06", "13c", "13d", "13e", "13f", "13i"],
+  "3-crashes": ["03"],
+  "4-snapshots": ["07", "13g", "13h"],
+  "5-membership": ["09"],
+  "6-clients": ["14", "11"],
+  "7-reads": ["04", "10"],
+  "8-sharding": ["12a", "12c"],
+  "9-transactions": ["12b"],
+  "10-locks": ["15"]
 }
 
 export const chapterNames: ReadonlyArray<string> = Object.keys(chapters)
 
 /** The lesson's chapter of the manual: the name of a page of docs/learn. */
-export const chapterOf = (id: string): string | undefined => chapterNames.find((name) => chapters[name]!.test(id))
+export const chapterOf = (id: string): string | undefined =>
+  chapterNames.find((name) => chapters[name]!.some((start) => id.startsWith(start)))
+
+/** "Chapter 6" for `6-clients`. */
+export const chapterLabel = (name: string): string =>
+  /^\d/.test(name) ? `Chapter ${Number.parseInt(name, 10)}` : "Introduction"
+
+/** Sorts ids by the table of chapters. Throws if a lesson has no place there. */
+export const inCourseOrder = (ids: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const starts = Object.values(chapters).flat()
+  const place = (id: string): number => starts.findIndex((start) => id.startsWith(start))
+  const homeless = ids.find((id) => place(id) < 0)
+  if (homeless !== undefined) throw new Error(`${homeless}.txt has no chapter in lessonNames.ts`)
+  return ids.toSorted().sort((a, b) => place(a) - place(b))
+}

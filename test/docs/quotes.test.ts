@@ -10,7 +10,7 @@ const blocks = guides.flatMap(blocksOf)
 
 test("quoted code is in its source file, apart from comments and layout", () => {
   const code = (text: string) => uncommented(text).replace(/\s+/g, " ").trim()
-  const quotes = blocks.filter(({ info, language }) => language !== "diff" && /^(src|spec)\/[^#]+$/.test(info))
+  const quotes = blocks.filter(({ info, language }) => language !== "diff" && /^(src|spec|examples)\/[^#]+$/.test(info))
   expect(quotes.length).toBeGreaterThan(0)
   for (const { info, text } of quotes) expect(code(source(info))).toContain(code(text))
 })

@@ -27,12 +27,11 @@ const momentsOf = (part: Part, commands: Route, { engine } = rulesOf(part.mutant
 }
 
 describe("the lessons", () => {
-  it("are 0 to 15, each with a title and a chapter, and from 1 on with a challenge", () => {
-    const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ number }) => number))
-    const all = new Set(Array.from({ length: 16 }, (_, n) => n))
-    expect(numbers(parts)).toEqual(all)
-    expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(all)
-    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(new Set([...all].slice(1)))
+  it("have a chapter under each number, and from 1 on a challenge", () => {
+    const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ id }) => Number.parseInt(id, 10)))
+    const all = numbers(parts)
+    expect(numbers(parts.filter((part) => part.challenge === undefined))).toEqual(all)
+    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(all.difference(new Set([0])))
   })
 
   it("name the file and the line that a challenge lacks", () => {

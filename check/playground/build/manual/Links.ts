@@ -20,7 +20,7 @@ export interface Build {
 
 /** The path in the site. Web hosts leave out names that begin with a dot. */
 export const sitePathOf = (file: string): string => {
-  if (file === "docs/README.md") return "index.html"
+  if (file === "docs/README.md") return "contents.html"
   const path = file.startsWith("docs/")
     ? file.slice("docs/".length)
     : `source/${file.replaceAll(/(?<=^|\/)\./g, "dot-")}`

@@ -30,5 +30,6 @@ export const codeBlock = (header: string, code: string, links: Links, inputs: In
   const [language = "", word = ""] = header.split(/\s+/)
   if (language === "mermaid") return `<pre class="mermaid" tabindex="0">${escaped(code)}</pre>\n`
   const pre = `<pre tabindex="0"><code>${highlighted(code, language)}</code></pre>`
-  return `<figure class="code">${captionOf(word, links, inputs)}${pre}${lessonButtons(code, links)}</figure>\n`
+  const kind = language !== "text" ? "" : word === "" ? " text" : word === "output" ? " output" : ""
+  return `<figure class="code${kind}">${captionOf(word, links, inputs)}${pre}${lessonButtons(code, links)}</figure>\n`
 }

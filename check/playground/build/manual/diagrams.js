@@ -1,11 +1,34 @@
 /** Draws a page's Mermaid blocks in the browser. This is a classic script, because `file:` pages cannot load modules. */
+const sources = new Map(Array.from(document.querySelectorAll("pre.mermaid"), (block) => [block, block.textContent]))
+const narrow = matchMedia("(max-width: 700px)")
+let drawn = 0
+
+const wideLayout = (source) => ({
+  source,
+  flowchart: { minNodeWidth: 60 },
+  sequence: { mirrorActors: false, width: 100, height: 40, actorMargin: 40, diagramMarginX: 8 }
+})
+
+/** A phone gets a taller diagram, and not a smaller one: the participants share the width, and their labels wrap. */
+const narrowLayout = (source) => {
+  const gap = 6
+  const participants = source.match(/^ *participant /gm)?.length ?? 1
+  const width = Math.min(170, (document.documentElement.clientWidth - gap) / participants - gap)
+  return {
+    source: source.replaceAll("<br/>", " ").replace(/^flowchart LR/, "flowchart TD"),
+    fontSize: 13,
+    flowchart: { minNodeWidth: 60, nodeSpacing: 70, wrappingWidth: 80 },
+    sequence: { mirrorActors: false, width, height: 36, actorMargin: gap, diagramMarginX: gap, wrap: true, wrapPadding: 3 }
+  }
+}
+
 const drawDiagrams = async () => {
   const { mermaid } = globalThis
   const isDark = matchMedia("(prefers-color-scheme: dark)").matches
   const [fill, border, note, text] = isDark
     ? ["#202939", "#82a8ff", "#3b3620", "#e4eaf4"]
     : ["#eef2f7", "#566478", "#fff6d6", "#172030"]
-  mermaid.initialize({
+  const style = {
     startOnLoad: false,
     suppressErrorRendering: true,
     theme: "base",
@@ -21,23 +44,24 @@ const drawDiagrams = async () => {
       tertiaryColor: fill,
       noteBkgColor: note,
       noteTextColor: text
-    },
-    flowchart: { minNodeWidth: 60 },
-    sequence: { mirrorActors: false, width: 100, height: 40, actorMargin: 40, diagramMarginX: 8 }
-  })
+    }
+  }
   // `render` measures outside the block, so a diagram in a folded answer gets its size too.
-  for (const [n, block] of document.querySelectorAll("pre.mermaid").entries()) {
+  for (const [block, written] of sources) {
     try {
-      block.innerHTML = (await mermaid.render(`diagram-${n}`, block.textContent)).svg
-      // On a narrow screen, a diagram scrolls before its text becomes too small to read.
-      const svg = block.firstElementChild
-      const { width } = svg.viewBox.baseVal
-      svg.style.minWidth = `${0.65 * width}px`
+      const { source, ...layout } = narrow.matches ? narrowLayout(written) : wideLayout(written)
+      mermaid.initialize({ ...style, ...layout })
+      block.innerHTML = (await mermaid.render(`diagram-${drawn++}`, source)).svg
+      const { width } = block.firstElementChild.viewBox.baseVal
       if (width > block.clientWidth) block.style.maxWidth = `${width}px`
     } catch (error) {
       console.error(error)
     }
   }
+}
+
+const drawPage = async () => {
+  await drawDiagrams()
   // The diagrams have moved the sections below them.
   if (performance.getEntriesByType("navigation")[0]?.type === "navigate") {
     document.querySelector(":target")?.scrollIntoView()
@@ -45,4 +69,5 @@ const drawDiagrams = async () => {
   document.documentElement.toggleAttribute("data-ready", true)
 }
 
-void drawDiagrams()
+let drawing = drawPage()
+narrow.addEventListener("change", () => drawing = drawing.then(drawDiagrams))

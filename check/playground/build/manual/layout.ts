@@ -11,6 +11,8 @@ export interface Manual extends Build {
   readonly articles: ReadonlyMap<string, Article>
 }
 
+const firstPage = "learn/raft-from-the-start.html"
+
 const list = (items: ReadonlyArray<string>): string => `<ul>${items.map((item) => `<li>${item}</li>`).join("")}</ul>`
 
 const titleOf = (file: string, { articles }: Manual): string => escaped(articles.get(file)!.title)
@@ -39,6 +41,18 @@ const lessons = (file: string, manual: Manual, links: Links): string => {
   return `<nav class="lessons" aria-label="Lessons"><strong>This chapter in the playground</strong>${list(items)}</nav>`
 }
 
+/** The site opens on the course's first page. An anchor, as in `index.html#run`, names a section of the contents. */
+export const startPage = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<title>Lockstep</title>
+<link rel="icon" href="data:,">
+<script>location.replace(location.hash ? "contents.html" + location.hash : "${firstPage}")</script>
+<noscript><meta http-equiv="refresh" content="0; url=${firstPage}"></noscript>
+${link(firstPage, "Raft from the start")}
+</html>
+`
+
 export const pageOf = (file: string, manual: Manual): string => {
   const { html, kind, title } = manual.articles.get(file)!
   const links = new Links(manual, file)
@@ -51,7 +65,7 @@ export const pageOf = (file: string, manual: Manual): string => {
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="${links.toSitePath("assets/manual.css")}">
 ${html.includes('<pre class="mermaid"') ? script("mermaid.js") + script("diagrams.js") : ""}<header>
-${link(links.toSitePath("index.html"), "<strong>Lockstep</strong> Manual")}
+${link(links.toSitePath("contents.html"), "<strong>Lockstep</strong> Manual")}
 ${link(links.toSitePath("playground.html"), "Playground", 'class="button"')}
 </header>
 <div class="${kind}">

@@ -1,6 +1,7 @@
 /** `node main.ts FILE` builds the manual's archive. `--package` makes it smaller, and equal for equal sources. */
 import { writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
+import { inCourseOrder } from "../../lessonNames.ts"
 import { packManual } from "../../ManualArchive.ts"
 import { parseLesson } from "../../page/lessons/parseLesson.ts"
 import { Inputs } from "./Inputs.ts"
@@ -17,9 +18,11 @@ for (const file of [...inputs.entries(here), ...code.map((name) => `check/playgr
   inputs.kind(file)
 }
 
+const directory = "check/playground/lessons"
+const ids = inputs.entries(directory).filter((file) => file.endsWith(".txt")).map((file) => basename(file, ".txt"))
 const lessons = new Map(
-  inputs.entries("check/playground/lessons").filter((file) => file.endsWith(".txt")).map((file) => {
-    const { challenge, id, title } = parseLesson(basename(file, ".txt"), inputs.text(file))
+  inCourseOrder(ids).map((id) => {
+    const { challenge, title } = parseLesson(id, inputs.text(`${directory}/${id}.txt`))
     return [id, challenge === undefined ? title : `Challenge: ${title}`]
   })
 )

@@ -3,7 +3,7 @@ import type { ManualArchive } from "../../ManualArchive.ts"
 import type { Article } from "./Article.ts"
 import { contentsOf } from "./contents.ts"
 import type { Inputs } from "./Inputs.ts"
-import { pageOf } from "./layout.ts"
+import { pageOf, startPage } from "./layout.ts"
 import { isImage, Links, sitePathOf } from "./Links.ts"
 import type { Build } from "./Links.ts"
 import { markdownArticle } from "./markdown.ts"
@@ -29,5 +29,5 @@ export const renderManual = (inputs: Inputs, lessons: ReadonlyMap<string, string
   }
   const manual = { ...build, articles, contents: contentsOf(inputs) }
   const texts = Object.fromEntries(articles.keys().map((file) => [sitePathOf(file), pageOf(file, manual)]))
-  return { texts, images, problems: build.problems }
+  return { texts: { ...texts, "index.html": startPage }, images, problems: build.problems }
 }

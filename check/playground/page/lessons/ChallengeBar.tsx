@@ -24,7 +24,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   const [shown, show] = useState<"task" | "hint" | "solution">("task")
   const { index, part, routes } = position
   const start = routes[0]!
-  const caption = `Lesson ${part.number} · challenge`
+  const caption = "Challenge"
   const following = nextPart(part)
   const startOver = (): void => {
     show("task")

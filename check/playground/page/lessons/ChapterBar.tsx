@@ -16,12 +16,11 @@ export const onward = ({ arrived, index, route, routes }: Position): (() => void
 /** A chapter: Back and Next move by paragraphs, and Next leads on into the next part. */
 export const ChapterBar = ({ position }: { readonly position: Position }): JSX.Element => {
   const { index, part, route, routes } = position
-  const lesson = `Lesson ${part.number}`
   if (index < 0) {
     const left = routes.findLast((other) => startsWith(route, other)) ?? routes[0]!
     const resume = <button onClick={() => jumpTo(left)}>Return to the lesson</button>
     return (
-      <Bar caption={`${lesson} · your own branch`} tone="plain" actions={resume}>
+      <Bar caption="Your own branch" tone="plain" actions={resume}>
         You are steering now, on a branch of your own. Try anything: the invariants are checked after every step, and
         Back undoes a step.
       </Bar>
@@ -30,7 +29,7 @@ export const ChapterBar = ({ position }: { readonly position: Position }): JSX.E
   const following = onward(position) === undefined ? nextPart(part) : undefined
   return (
     <Bar
-      caption={`${lesson} · ${index + 1} of ${routes.length}`}
+      caption={`${index + 1} of ${routes.length}`}
       onBack={index === 0 ? wayBack(part) : () => jumpTo(routes[index - 1]!)}
       onNext={following === undefined ? onward(position) : () => openLesson(following.id)}
       actions={following && (

@@ -22,7 +22,7 @@ export const LessonBar = (): JSX.Element => {
   if (part !== undefined) {
     const restore = <button onClick={() => openLesson(part.id)}>Restart the lesson</button>
     return (
-      <Bar caption={`Lesson ${part.number} · other rules`} tone="plain" actions={restore}>
+      <Bar caption="Other rules" tone="plain" actions={restore}>
         You have changed the rules, so the lesson's text may no longer apply. Step through the same run to see what
         differs, or run the model checker.
       </Bar>

@@ -1,9 +1,13 @@
 import type { JSX } from "preact"
+import { chapterLabel, chapterNames, chapterOf } from "../../lessonNames.ts"
 import { useFinished } from "../progress/store.ts"
 import { useSession } from "../session/session.ts"
 import { openLesson, partOf, parts } from "./parts.ts"
 
-/** The menu of all chapters and challenges, grouped by lesson. */
+const subjectOf = (chapter: string): string =>
+  chapter.replace(/^\d+-/, "").replaceAll("-", " ").replace(/^./, (letter) => letter.toUpperCase())
+
+/** The menu of all chapters and challenges, grouped by the chapters of the course. */
 export const LessonPicker = (): JSX.Element => {
   const { lesson } = useSession()
   const finished = useFinished()
@@ -12,13 +16,11 @@ export const LessonPicker = (): JSX.Element => {
       <span>Lesson</span>
       <select value={partOf(lesson)?.id ?? ""} onChange={(event) => openLesson(event.currentTarget.value)}>
         <option value="" disabled>Choose a lesson</option>
-        {parts.filter((first) => first.lesson !== undefined).map((first) => (
-          <optgroup label={`${first.number}. ${first.lesson}`}>
-            {parts.filter(({ number }) =>
-              number === first.number
-            ).map(({ challenge, id, number, title }) => (
+        {chapterNames.map((name) => (
+          <optgroup label={`${chapterLabel(name)}: ${subjectOf(name)}`}>
+            {parts.filter(({ id }) => chapterOf(id) === name).map(({ challenge, id, title }) => (
               <option value={id}>
-                {`${finished.has(id) ? "✓ " : ""}${number}. ${challenge === undefined ? "" : "Challenge: "}${title}`}
+                {`${finished.has(id) ? "✓ " : ""}${challenge === undefined ? "" : "Challenge: "}${title}`}
               </option>
             ))}
           </optgroup>

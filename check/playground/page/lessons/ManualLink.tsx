@@ -1,5 +1,5 @@
 import type { JSX } from "preact"
-import { chapterOf } from "../../lessonNames.ts"
+import { chapterLabel, chapterOf } from "../../lessonNames.ts"
 import { manualUrl } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
@@ -19,8 +19,7 @@ export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element
   const session = useSession()
   const chapter = chapterOf(lesson)
   if (chapter === undefined) return null
-  const number = /\d+/.exec(chapter)?.[0]
-  const label = number === undefined ? "Introduction" : `Chapter ${number}`
+  const label = chapterLabel(chapter)
   if (manualUrl === undefined) {
     return <span class="lesson-manual" title={`In the manual: docs/learn/${chapter}.md`}>{label}</span>
   }

@@ -23,11 +23,8 @@ export interface Challenge {
 
 /** A chapter of a lesson, or a challenge. The paragraphs of a challenge are its task, and then its solution. */
 export interface Part {
-  /** The file's name without `.txt`. It begins with the number of the lesson. */
+  /** The file's name without `.txt`. */
   readonly id: string
-  readonly number: number
-  /** The title of the whole lesson, which its first part gives. */
-  readonly lesson: string | undefined
   readonly title: string
   readonly mutant: string | undefined
   readonly challenge: Challenge | undefined
@@ -60,8 +57,6 @@ export const parseLesson = (id: string, source: string): Part => {
   const challenge = directive(lines, "challenge")
   return {
     id,
-    number: Number.parseInt(id, 10),
-    lesson: directive(lines, "lesson"),
     title: challenge ?? required("chapter"),
     mutant: /^mutant (\S+)/m.exec(source)?.[1],
     challenge: challenge === undefined

@@ -6,9 +6,7 @@ import type { Part } from "./parseLesson.ts"
 import { routesOf } from "./routes.ts"
 import { jumpTo } from "./walk.ts"
 
-export const parts: ReadonlyArray<Part> = Object.keys(data.lessons).sort().map((id) =>
-  parseLesson(id, data.lessons[id]!)
-)
+export const parts: ReadonlyArray<Part> = Object.entries(data.lessons).map(([id, text]) => parseLesson(id, text))
 
 export const partOf = (id: string | undefined): Part | undefined => parts.find((part) => part.id === id)
 

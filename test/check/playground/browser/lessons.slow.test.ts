@@ -4,7 +4,7 @@ import { parseLesson } from "../../../../check/playground/page/lessons/parseLess
 import { playgroundData } from "../../../support/Playground.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 
-const parts = Object.entries((await playgroundData()).lessons).sort().map(([id, text]) => parseLesson(id, text))
+const parts = Object.entries((await playgroundData()).lessons).map(([id, text]) => parseLesson(id, text))
 
 const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
 const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
@@ -41,6 +41,16 @@ describe.skipIf(chromium === undefined)("lessons in the page", () => {
         expect(shown[n]!.includes("Solved"), id).toBe(challenge !== undefined && n === paragraphs.length - 1)
       }
     }
+  })
+
+  it("are listed by the course's chapters, and show no number of their own", async () => {
+    const page = await visit({ hash: "#linearizability" })
+    const values = (selector: string, name: string): Promise<Array<string>> =>
+      page.locator(selector).evaluateAll((all, name) => all.map((one) => one.getAttribute(name)!), name)
+    expect(await values(".lesson-picker optgroup option", "value")).toEqual(parts.map(({ id }) => id))
+    expect(await values(".lesson-picker optgroup", "label")).toContain("Chapter 6: Clients")
+    expect(await page.locator(".lesson-picker option", { hasText: /\d\. / }).count()).toBe(0)
+    expect(await page.innerText(".lesson-caption")).toBe("1 of 7 Chapter 6")
   })
 
   it("walk through the steps of a paragraph, and go back by paragraphs", async () => {

@@ -17,8 +17,27 @@ const chromium = findChromium()
 const docs = join(import.meta.dirname, "../../../../docs")
 const pages = globSync("*/*.md", { cwd: docs }).toSorted().map((name) => ({
   path: name.replace(/md$/, "html"),
+  drawings: readFileSync(join(docs, name), "utf8").match(/^ *```(mermaid|text)$/gm)?.length ?? 0,
   diagrams: readFileSync(join(docs, name), "utf8").match(/^ *```mermaid/gm)?.length ?? 0
 }))
+
+/** Runs in the page. For each drawing: the pixels that are cut off, and the size on screen of its smallest text. */
+const measureDrawings = `(() => {
+  for (const answer of document.querySelectorAll("main details")) answer.open = true
+  return Array.from(document.querySelectorAll(".code.text:not(:has(figcaption)) pre, .mermaid"), (block) => {
+    const svg = block.querySelector("svg")
+    const frame = (svg ?? block).getBoundingClientRect()
+    const texts = svg ? Array.from(svg.querySelectorAll("text, p")).filter((text) => text.textContent.trim()) : [block]
+    const boxes = texts.map((text) => text.getBoundingClientRect())
+    const outside = boxes.flatMap(({ left, right }) => [frame.left - left, right - frame.right])
+    const scale = svg ? frame.width / svg.viewBox.baseVal.width : 1
+    return {
+      text: texts[0].textContent,
+      cut: Math.max(block.scrollWidth - block.clientWidth, -frame.left, frame.right - innerWidth, ...outside),
+      fontSize: scale * Math.min(...texts.map((text) => parseFloat(getComputedStyle(text).fontSize)))
+    }
+  })
+})()`
 
 describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
   const directory = temporaryDirectory()
@@ -103,6 +122,30 @@ describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
     await page.waitForURL("**/learn/5-membership.html")
     expect(await page.innerText("h1")).toContain("Membership")
   })
+
+  it.each(["file", "http"] as const)(
+    "opens on the course, or on a section of the contents, over %s",
+    async (scheme) => {
+      await page.goto(`${bases[scheme]}class/raft/index.html`)
+      await page.waitForURL("**/class/raft/learn/raft-from-the-start.html")
+      await page.goto(`${bases[scheme]}class/raft/index.html#run`)
+      await page.waitForURL("**/class/raft/contents.html#run")
+      expect(await page.innerText("h2:target")).toBe("Run")
+    }
+  )
+
+  const course = pages.filter(({ drawings, path }) => path.startsWith("learn/") && drawings > 0)
+  it.each(course.flatMap((one) => [390, 1400].map((width) => ({ ...one, width }))))(
+    "shows the $drawings drawings of $path whole and readable at $width pixels",
+    async ({ diagrams, drawings, path, width }) => {
+      await page.setViewportSize({ width, height: 800 })
+      await page.goto(`${bases.file}class/raft/${path}`)
+      if (diagrams > 0) await page.waitForSelector("html[data-ready]")
+      const measured = await page.evaluate<Array<{ cut: number; fontSize: number }>>(measureDrawings)
+      expect(measured).toHaveLength(drawings)
+      expect(measured.filter(({ cut, fontSize }) => !(cut < 1 && fontSize >= 12))).toEqual([])
+    }
+  )
 
   it.each(pages)("draws the $diagrams diagrams of $path, and fits a phone", async ({ diagrams, path }) => {
     await page.setViewportSize({ width: 375, height: 700 })

@@ -45,7 +45,7 @@ test.each([
 })
 
 test("a lesson's name inside a link stays part of that link", () => {
-  expect(targets("[the lesson `a`](../README.md)")).toEqual(["../index.html"])
+  expect(targets("[the lesson `a`](../README.md)")).toEqual(["../contents.html"])
 })
 
 test("a link to a source leads to a page with its lines", () => {
