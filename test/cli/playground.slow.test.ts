@@ -49,7 +49,7 @@ describe("lockstep playground", () => {
     const browser = file("unused.sh", "#!/bin/sh\n: > started\n")
     const { status, stdout } = lockstep(["playground", "--site", "class/raft", "--json"], browser)
     expect(status).toBe(0)
-    expect(readFileSync(JSON.parse(stdout).file, "utf8")).toContain('href="learn/1-elections.html"')
+    expect(readFileSync(JSON.parse(stdout).file, "utf8")).toContain('href="learn/raft-from-the-start.html"')
     expect(existsSync(join(directory, "started"))).toBe(false)
     file("class/raft/CNAME", "raft.example")
     expect(lockstep(["playground", "--site", "class/raft"]).status).toBe(0)

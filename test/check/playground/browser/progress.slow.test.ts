@@ -62,7 +62,7 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
 
     await reload(page)
     expect(await textOf(page)).toBe(paragraph)
-    expect(await marked(page)).toEqual(["04b-two-leaders", "13d-truncation-fixed"])
+    expect(await marked(page)).toEqual(["13d-truncation-fixed", "04b-two-leaders"])
 
     await page.evaluate((hash) => history.replaceState(null, "", hash), homework)
     await reload(page)
