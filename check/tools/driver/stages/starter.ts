@@ -1,6 +1,7 @@
 /** Derives the starter from the TypeScript example, without its injected bugs, reads and leadership transfer. */
 import { readFileSync } from "node:fs"
-import { storeStarter } from "../store/starter.ts"
+import { starterOf } from "../service/starter.ts"
+import { blanks as storeBlanks } from "../sessions/blanks.ts"
 
 const root = import.meta.url.endsWith(".ts") ? "../../../.." : "../../../../.."
 
@@ -82,7 +83,7 @@ export const starterFiles = (solved: number = 0): Readonly<Record<string, string
     (whole: string, head: string, stage: string, type: string) =>
       Number(stage) <= solved ? whole : head + emptyBody(type)
   ),
-  "store.ts": storeStarter(edited("store.ts", []), solved >= 5),
+  "store.ts": starterOf(edited("store.ts", []), storeBlanks, solved >= 5),
   "adapter.ts": edited("adapter.ts", adapterEdits),
   "main.ts": edited("main.ts", mainEdits),
   "package.json": `{ "private": true, "type": "module" }\n`,

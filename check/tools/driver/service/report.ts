@@ -1,20 +1,19 @@
 /** The grade of a store, as plain data and as text. */
 import { amount, grouped, printable, wrap } from "../../pages/text.ts"
 import { alternatives } from "../explanation/alternatives.ts"
-import { chapter, type Fault, sections } from "./Fault.ts"
-import { type Met, situations } from "./met.ts"
+import { operationText, quote } from "./Client.ts"
+import type { Fault } from "./Fault.ts"
 import type { Failure } from "./shrinkRun.ts"
-import { type Method, operationText, quote } from "./Store.ts"
-import type { StoreRun } from "./StoreRun.ts"
+import type { Run, Wording } from "./Stage.ts"
 import type { Event } from "./Timeline.ts"
 
 export interface StoreFinding {
   /** Absent if the history is illegal, and no method has broken a rule. */
-  readonly method?: Method
+  readonly method?: string
   /** The private methods that `method` has called in its faulty call. The mistake may be in one of them. */
   readonly helpers: ReadonlyArray<string>
   readonly reason: string
-  /** A heading of chapter 6. */
+  /** A heading of the stage's chapter. */
   readonly section: string
   /** What the clients see. */
   readonly consequence: string
@@ -22,41 +21,31 @@ export interface StoreFinding {
 }
 
 export type StoreGrade =
-  & { readonly seed: number; readonly summary: Met & { readonly runs: number } }
+  & { readonly seed: number; readonly summary: Readonly<Record<string, number> & { runs: number }> }
   & (
     | { readonly verdict: "passed" }
     | { readonly verdict: "undecided"; readonly reason: string }
     | { readonly verdict: "violated" | "incomplete"; readonly finding: StoreFinding }
   )
 
-/** Of a call that never finishes, and of a run that could not be shrunk. */
-const shownAttempts = 9
+/** Of a run that could not be shrunk. */
 const shownEvents = 60
 
-const isPrint = ({ text }: { readonly text: string }): boolean => text.startsWith("prints")
-
-/** Leaves out the constructors, and the entries that a server applies after its last part in the run. */
-const linesOf = (events: ReadonlyArray<Event>, faultAt: number | undefined): ReadonlyArray<string> => {
-  const matters = (at: number): boolean => at === faultAt || !events[at]!.effects.every(isPrint)
-  const shown = [...events.entries()].filter(([at, { actor, method }]) =>
-    matters(at)
-    || !method?.endsWith("constructor")
-      && (method !== "Server.apply" || events.some((it, later) => later > at && it.actor === actor && matters(later)))
-  )
-  return shown.map(([at, { actor, change, effects, text }], n) => {
+const linesOf = (
+  events: ReadonlyArray<Event>,
+  shown: ReadonlyArray<number>,
+  faultAt: number | undefined
+): ReadonlyArray<string> =>
+  shown.map((at, n) => {
+    const { actor, change, effects, text } = events[at]!
     const all = effects.map((it) => it.isDelivered === false ? `${it.text} (lost)` : it.text)
     const outcome = [...change ? [change] : [], ...all].join("; ")
     return `${at === faultAt ? "!" : " "}${String(n + 1).padStart(4)}  ${actor}  ${text}${outcome && ` → ${outcome}`}`
   }).slice(-shownEvents)
-}
 
 /** What the clients see, and the last event that it needs. */
-const endOf = ({ clients: { calls }, stuck, timeline }: StoreRun, failure: Failure): readonly [string, number] => {
-  if (failure === "stuck") {
-    const { call: { client, operation }, from, leader, peer } = stuck!
-    const text = `never finishes, although s${leader} leads, s${peer} follows, and only the third server is down`
-    return [`The call ${operationText(operation)} of c${client} ${text}.`, from + shownAttempts]
-  }
+const endOf = ({ timeline, world: { calls, stuck } }: Run<unknown>, failure: Failure): readonly [string, number] => {
+  if (failure === "stuck") return [stuck!.consequence, stuck!.last]
   if (failure === "halt") return [`The run ends: ${timeline.halt!.reason}.`, timeline.now]
   if (failure === "fault")
     return ["No client has noticed it in this search, but the method breaks the rule in its comment.", 0]
@@ -67,7 +56,12 @@ const endOf = ({ clients: { calls }, stuck, timeline }: StoreRun, failure: Failu
   return [`The history is not linearizable: no order of the calls lets ${result}.`, call.end.at]
 }
 
-export const findingOf = (run: StoreRun, failure: Failure, fault: Fault | undefined): StoreFinding => {
+export const findingOf = (
+  { sections }: Wording,
+  run: Run<unknown>,
+  failure: Failure,
+  fault: Fault | undefined
+): StoreFinding => {
   const [consequence, end] = endOf(run, failure)
   const at = run.timeline.fault?.at
   const event = at === undefined ? undefined : run.timeline.events[at]
@@ -75,22 +69,22 @@ export const findingOf = (run: StoreRun, failure: Failure, fault: Fault | undefi
     ...fault && { method: fault.method },
     helpers: event?.method === fault?.method ? [...event?.helpers ?? []] : [],
     reason: fault === undefined ? "the clients' results contradict each other" : `${fault.method} ${fault.text}`,
-    section: sections[fault?.section ?? "reads"],
+    section: sections[fault?.section ?? "reads"]!,
     consequence,
-    timeline: linesOf(run.timeline.events.slice(0, Math.max(end, at ?? 0) + 1), at)
+    timeline: linesOf(run.timeline.events, run.world.shown(Math.max(end, at ?? 0), at), at)
   }
 }
 
 const headline = (word: string, text: string): ReadonlyArray<string> =>
   wrap(text.split(" "), 105).map((line, n) => `${(n === 0 ? word : "").padEnd(Math.max(9, word.length))} ${line}`)
 
-const linesOfGrade = (grade: StoreGrade): ReadonlyArray<string> => {
+const linesOfGrade = ({ advice, chapter, file, situations }: Wording, grade: StoreGrade): ReadonlyArray<string> => {
   const { summary } = grade
   if (grade.verdict === "undecided") return headline("undecided", grade.reason)
   if (grade.verdict === "passed") {
     return [
       `passed    ${amount(summary.runs, "run")}, each with a linearizable history. The runs met:`,
-      ...Object.entries(situations).map(([name, text]) => `${grouped(summary[name as keyof Met]).padStart(15)} ${text}`)
+      ...Object.entries(situations).map(([name, text]) => `${grouped(summary[name]!).padStart(15)} ${text}`)
     ]
   }
   const { consequence, helpers, reason, section, timeline } = grade.finding
@@ -102,13 +96,20 @@ const linesOfGrade = (grade: StoreGrade): ReadonlyArray<string> => {
     ...timeline,
     "",
     consequence,
-    `See store.ts, and "${section}" in ${chapter}.`,
-    ...section === sections.reads ? [`Chapter 7 has the repair: "A read through the log".`] : []
+    `See ${file}, and "${section}" in ${chapter}.`,
+    ...advice?.[section] === undefined ? [] : [advice[section]]
   ]
 }
 
 /** `replay` is the command that repeats the search. No control character of the student's reaches the terminal. */
-export const storeText = (grade: StoreGrade, note: string, replay: string | undefined): string =>
-  [...linesOfGrade(grade), "", note, ...replay === undefined ? [] : ["", "Replay:", `  ${replay}`]].map(printable).join(
-    "\n"
-  )
+export const gradeText = (
+  wording: Wording,
+  grade: StoreGrade,
+  note: string | undefined,
+  replay: string | undefined
+): string =>
+  [
+    ...linesOfGrade(wording, grade),
+    ...note === undefined ? [] : ["", note],
+    ...replay === undefined ? [] : ["", "Replay:", `  ${replay}`]
+  ].map(printable).join("\n")

@@ -1,23 +1,31 @@
 /** Random moves for a store. Most come in episodes, each of which leads to a situation of `met.ts`. */
 import type { Random } from "../../support/Random.ts"
+import type { Until } from "../moves/Move.ts"
 import { leaderOf } from "../run/healthy.ts"
-import { clientIds, keys, type Operation, serverIds } from "./Store.ts"
-import type { StoreMove, StoreRun } from "./StoreRun.ts"
+import type { Run } from "../run/Run.ts"
+import type { Calls } from "../service/Calls.ts"
+import { clientIds, letters, type Operation } from "../service/Client.ts"
+import { keys, serverIds } from "./Store.ts"
 
-const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+export type StoreMove =
+  | { readonly move: "call"; readonly call: number; readonly client: number; readonly operation: Operation }
+  /** Delivers a request of the call, and loses those to other servers. After the call, it delivers a late copy. */
+  | { readonly move: "ask"; readonly call: number; readonly server: number }
+  /** Delivers a reply to the call. `age` counts them from the newest, which is 0. */
+  | { readonly move: "hear"; readonly call: number; readonly age: number }
+  /** The third server hears nothing of it. In a `calm`, that server is down, and every call must finish. */
+  | { readonly move: "elect" | "calm"; readonly server: number; readonly peer: number }
+  | { readonly move: "replicate"; readonly server: number; readonly peer: number; readonly until: Until }
+  | { readonly move: "no-op" | "restart" | "compact"; readonly server: number }
 
 type Moves = ReadonlyArray<StoreMove>
 
 const mostEpisodes = 20
 
-/**
- * `run` plays each move before it asks for the next. `number` counts the runs from 0. The first are short, and have no
- * snapshots, so the basic mistakes are found first.
- */
-export function* schedule(run: StoreRun, random: Random, number: number): Generator<StoreMove> {
+/** The first runs are short, and have no snapshots, so the basic mistakes are found first. */
+export function* schedule(raft: Run, calls: Calls, random: Random, number: number): Generator<StoreMove> {
   const episodes = 1 + number % mostEpisodes
   const hasSnapshots = number >= mostEpisodes
-  const { calls } = run.clients
   let lastCall = 0
   let writes = 0
   const begin = (client: number, op: Operation["op"], key: string): StoreMove & { readonly call: number } => {
@@ -28,7 +36,7 @@ export function* schedule(run: StoreRun, random: Random, number: number): Genera
     random.of(ids.filter((id) => !taken.includes(id)))
 
   for (let left = episodes; left > 0; left--) {
-    const leader = leaderOf(run.raft) ?? (left === episodes ? 1 : random.of(serverIds))
+    const leader = leaderOf(raft) ?? (left === episodes ? 1 : random.of(serverIds))
     const peer = other(serverIds, leader)
     const third = other(serverIds, leader, peer)
     const any = random.of(serverIds)

@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from "node:util"
 import { checkLinearizable } from "../../linearizability/check/check.ts"
 import type { Model } from "../../linearizability/history/Model.ts"
 import type { CheckResult } from "../../linearizability/history/Result.ts"
-import type { Fault } from "./Fault.ts"
-import { type Operation, operationText, quote, type Reply, type Request, valueAfter } from "./Store.ts"
+import type { Breach } from "./Fault.ts"
+import { type Operation, operationText, quote, type Reply, type Request, valueAfter } from "./Client.ts"
 
 export interface Call {
   readonly id: number
   readonly client: number
   readonly operation: Operation
-  /** The position in the timeline, and the number of committed entries, when the call began. */
+  /** The position in the timeline, and the position of the stage's reference, when the call began. */
   readonly began: number
   readonly committed: number
   /** A get may have several sequence numbers, because it is safe to repeat. */
@@ -19,8 +19,6 @@ export interface Call {
   readonly heard: Set<unknown>
   end?: { readonly at: number; readonly value: string }
 }
-
-export type Breach = Omit<Fault, "method">
 
 const model: Model<string> = {
   name: "store",

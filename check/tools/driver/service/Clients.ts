@@ -1,7 +1,7 @@
 /** The student's clients, and the network between them and the servers, which can deliver any message again. */
 import { type Call, Calls } from "./Calls.ts"
-import { type Client, clientIds, type Operation, operationText, quote, type Reply, replyText } from "./Store.ts"
-import { type Request, serverIds, type Store } from "./Store.ts"
+import { type Client, type ClientHost, clientIds, type Operation, operationText, quote } from "./Client.ts"
+import { type Reply, replyText, type Request } from "./Client.ts"
 import type { Effect, Timeline } from "./Timeline.ts"
 
 export interface Message<Body> {
@@ -10,6 +10,12 @@ export interface Message<Body> {
   readonly server: number
   readonly body: Body
   readonly effect: Effect
+}
+
+/** What the clients send to. A timeline calls the server 1 `s1`, and the group 1 `g1`. */
+export interface Destinations {
+  readonly kind: "server" | "group"
+  readonly ids: ReadonlyArray<number>
 }
 
 /** Copies a request as the network would, and throws if the student's code has built something else. */
@@ -25,14 +31,16 @@ export class Clients {
   readonly requests: Array<Message<Request>> = []
   readonly replies: Array<Message<Reply>> = []
   readonly #timeline: Timeline
+  readonly #destinations: Destinations
   readonly #clients = new Map<number, Client>()
   #handling: Reply | undefined
 
-  constructor(timeline: Timeline) {
+  constructor(timeline: Timeline, destinations: Destinations) {
+    this.#destinations = destinations
     this.#timeline = timeline
   }
 
-  start(store: Store): void {
+  start(create: (id: number, host: ClientHost) => Client): void {
     for (const id of clientIds) {
       const host = {
         send: (server: number, request: Request): void => this.#send(id, server, copyOf(request)),
@@ -42,7 +50,7 @@ export class Clients {
         }
       }
       this.#timeline.invoke(`c${id}`, "Client.constructor", "", () => {
-        this.#clients.set(id, new store.Client(id, [...serverIds], host))
+        this.#clients.set(id, create(id, host))
       })
     }
   }
@@ -62,8 +70,12 @@ export class Clients {
     effect.isDelivered = true
     if (body.ok) this.calls.of(client, body.seq)?.heard.add(body.value)
     this.#handling = body
-    this.#invoke(client, "receive", `${replyText(body)} from s${server}`, (it) => it.receive({ ...body }))
+    this.#invoke(client, "receive", `${replyText(body)} from ${this.#nameOf(server)}`, (it) => it.receive({ ...body }))
     this.#handling = undefined
+  }
+
+  #nameOf(server: number): string {
+    return `${this.#destinations.kind[0]}${server}`
   }
 
   #invoke(client: number, method: keyof Client, text: string, work: (client: Client) => void): void {
@@ -71,8 +83,9 @@ export class Clients {
   }
 
   #send(client: number, server: number, body: Request): void {
-    if (!serverIds.includes(server)) throw new RangeError(`there is no server ${server}`)
-    const effect = this.#timeline.effect({ text: `sends #${body.seq} to s${server}`, isDelivered: false })
+    const { ids, kind } = this.#destinations
+    if (!ids.includes(server)) throw new RangeError(`there is no ${kind} ${server}`)
+    const effect = this.#timeline.effect({ text: `sends #${body.seq} to ${this.#nameOf(server)}`, isDelivered: false })
     this.#timeline.blame(this.calls.sent(client, body, this.#timeline.current.method === "Client.call"))
     this.requests.push({ call: this.calls.of(client, body.seq), client, server, body, effect })
   }

@@ -1,14 +1,11 @@
 /** Records which of the student's private methods run within a call, so that a finding can list them. */
-import type { Store } from "./Store.ts"
-
-const publicMethods = "constructor call receive timeout value request apply snapshot restore".split(" ")
 
 const traced = new WeakSet<object>()
 let running: Set<string> | undefined
 
-/** Wraps the private methods of both classes, once. */
-export const traceHelpers = ({ Client, Server }: Store): void => {
-  for (const { prototype } of [Client, Server]) {
+/** Wraps the other methods of the classes, once. */
+export const traceHelpers = (classes: ReadonlyArray<Function>, publicMethods: ReadonlyArray<string>): void => {
+  for (const { prototype } of classes) {
     if (traced.has(prototype)) continue
     traced.add(prototype)
     for (const [name, { value: method }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {

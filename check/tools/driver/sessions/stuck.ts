@@ -1,8 +1,8 @@
 /** Finds the method at which a call stops, although a leader can commit and no message to it is lost. */
-import type { Call } from "./Calls.ts"
-import type { Fault } from "./Fault.ts"
+import type { Call } from "../service/Calls.ts"
+import type { Fault } from "../service/Fault.ts"
+import type { Event } from "../service/Timeline.ts"
 import type { Method } from "./Store.ts"
-import type { Event } from "./Timeline.ts"
 
 export const noResult: Fault = {
   method: "Server.apply",

@@ -2,10 +2,9 @@
 // Method: the starter and edits of the example, on the example's Raft. everyVariant.slow.test.ts has all edits.
 import { expect, test } from "vitest"
 import { starterFiles } from "../../../../../check/tools/driver/stages/starter.ts"
-import { chapter, sections } from "../../../../../check/tools/driver/store/Fault.ts"
+import { chapter, sections } from "../../../../../check/tools/driver/sessions/sections.ts"
 import { readFileSync } from "node:fs"
-import { gradeStore } from "../../../../../check/tools/driver/store/gradeStore.ts"
-import { storeText } from "../../../../../check/tools/driver/store/report.ts"
+import { gradeStore, storeText } from "../../../../../check/tools/driver/sessions/gradeStore.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
 import { classics, edited, graded, load } from "./variants.ts"
 

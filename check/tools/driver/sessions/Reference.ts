@@ -1,6 +1,8 @@
 /** What a correct store makes of the committed log, and the rules for a server's values and replies. */
-import type { Breach, Call } from "./Calls.ts"
-import { keys, operationText, quote, valueAfter } from "./Store.ts"
+import type { Call } from "../service/Calls.ts"
+import { operationText, quote, valueAfter } from "../service/Client.ts"
+import type { Breach } from "../service/Fault.ts"
+import { keys } from "./Store.ts"
 
 type Data = Readonly<Record<string, string>>
 

@@ -2,16 +2,22 @@
 import { isDeepStrictEqual } from "node:util"
 import { lastOf } from "../adapter/protocol.ts"
 import type { Run } from "../run/Run.ts"
-import type { Breach, Call } from "./Calls.ts"
-import { type Clients, copyOf, type Message } from "./Clients.ts"
+import type { Call } from "../service/Calls.ts"
+import { clientIds, quote, type Reply, replyText, type Request, requestText } from "../service/Client.ts"
+import { type Clients, copyOf, type Message } from "../service/Clients.ts"
+import type { Breach } from "../service/Fault.ts"
+import { Undecided } from "../service/Stage.ts"
+import type { Timeline } from "../service/Timeline.ts"
 import type { Met } from "./met.ts"
 import { type Applying, Reference } from "./Reference.ts"
-import { clientIds, keys, quote, type Reply, replyText, type Request, requestText } from "./Store.ts"
-import type { Server, ServerHost, Store } from "./Store.ts"
-import type { Timeline } from "./Timeline.ts"
+import { keys, type Server, type ServerHost, type Store } from "./Store.ts"
 
 /** The Raft has done what the stage cannot map to a store. */
-export class RaftProblem extends Error {}
+export class RaftProblem extends Undecided {
+  constructor(problem: string) {
+    super(`raft.ts has failed under the store: ${problem}. --stage sessions uses the example's Raft`)
+  }
+}
 
 interface Snapshot {
   readonly server: number

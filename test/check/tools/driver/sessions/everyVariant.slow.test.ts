@@ -1,6 +1,6 @@
 // Goal: with any seed, a mistake in a store is blamed on its method, and a correct store passes. Method: edits of the example.
 import { describe, expect, test } from "vitest"
-import { sections } from "../../../../../check/tools/driver/store/Fault.ts"
+import { sections } from "../../../../../check/tools/driver/sessions/sections.ts"
 import { classics, edited, graded, mistakes, variations } from "./variants.ts"
 
 describe.for([1, 2, 3])("seed %i", (seed) => {

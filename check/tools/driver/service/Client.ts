@@ -1,4 +1,4 @@
-/** What the student's `store.ts` exports. The example of that name documents each method. */
+/** The client of a student's store, and its messages. They are the same in both stages. */
 
 export type Operation =
   | { readonly op: "get"; readonly key: string }
@@ -27,30 +27,9 @@ export interface Client {
   timeout(): void
 }
 
-export interface ServerHost {
-  isLeader(): boolean
-  propose(request: Request): number | undefined
-  reply(client: number, reply: Reply): void
-}
-
-export interface Server {
-  value(key: string): string
-  request(request: Request): void
-  apply(index: number, request: Request | null): void
-  snapshot(): unknown
-  restore(snapshot: unknown): void
-}
-
-export interface Store {
-  readonly Client: new(id: number, servers: Array<number>, host: ClientHost) => Client
-  readonly Server: new(host: ServerHost) => Server
-}
-
-export type Method = `Client.${keyof Client | "constructor"}` | `Server.${keyof Server | "constructor"}`
-
 export const clientIds: ReadonlyArray<number> = [1, 2, 3]
-export const serverIds: ReadonlyArray<number> = [1, 2, 3]
-export const keys: ReadonlyArray<string> = ["x", "y"]
+/** The values of a run's writes, in turn. */
+export const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /** A key's value after an operation, which is also the operation's result. */
 export const valueAfter = (before: string, { op, value }: { readonly op: string; readonly value?: unknown }): string =>

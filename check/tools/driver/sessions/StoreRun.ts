@@ -1,73 +1,79 @@
-/** One run of the student's store. A move that has lost its purpose does nothing, so any list of moves is a run. */
+/** One run of the student's store: its clients and servers, on a run of Raft. */
+import type { Random } from "../../support/Random.ts"
 import { lastOf } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
 import { loseWhere, play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
-import type { Call } from "./Calls.ts"
-import { Clients, type Message } from "./Clients.ts"
-import type { Fault } from "./Fault.ts"
+import type { Call, Calls } from "../service/Calls.ts"
+import { operationText, type Request } from "../service/Client.ts"
+import { Clients, type Message } from "../service/Clients.ts"
+import type { Stuck, World } from "../service/Stage.ts"
+import type { Timeline } from "../service/Timeline.ts"
 import { type Met, nothingMet } from "./met.ts"
+import { schedule, type StoreMove } from "./schedule.ts"
 import { RaftProblem, Servers } from "./Servers.ts"
-import { type Operation, type Request, serverIds, type Store } from "./Store.ts"
+import { serverIds, type Store } from "./Store.ts"
 import { noResult, whyStuck } from "./stuck.ts"
-import { Halt, Timeline } from "./Timeline.ts"
-
-export type StoreMove =
-  | { readonly move: "call"; readonly call: number; readonly client: number; readonly operation: Operation }
-  /** Delivers a request of the call, and loses those to other servers. After the call, it delivers a late copy. */
-  | { readonly move: "ask"; readonly call: number; readonly server: number }
-  /** Delivers a reply to the call. `age` counts them from the newest, which is 0. */
-  | { readonly move: "hear"; readonly call: number; readonly age: number }
-  /** The third server hears nothing of it. In a `calm`, that server is down, and every call must finish. */
-  | { readonly move: "elect" | "calm"; readonly server: number; readonly peer: number }
-  | { readonly move: "replicate"; readonly server: number; readonly peer: number; readonly until: Until }
-  | { readonly move: "no-op" | "restart" | "compact"; readonly server: number }
 
 const timeoutsToReach = 6
 /** Enough for a client that tries each server several times. */
 const calmSteps = 120
+/** Of a call that never finishes. */
+const shownAttempts = 9
 
-export class StoreRun {
-  readonly met: Met = nothingMet()
-  readonly moves: Array<StoreMove> = []
+export class StoreRun implements World<StoreMove> {
   readonly raft: Run
   readonly timeline: Timeline
   readonly clients: Clients
-  /** A call that has not finished in a calm, which began at the event `from`. */
-  stuck: {
-    readonly call: Call
-    readonly from: number
-    readonly leader: number
-    readonly peer: number
-    readonly fault: Fault
-  } | undefined
+  stuck: Stuck | undefined
+  readonly #met: Met = nothingMet()
   readonly #store: Store
   readonly #servers: Servers
 
-  constructor(store: Store, raft: Run, hasWatchdog: boolean) {
+  constructor(store: Store, raft: Run, timeline: Timeline) {
     this.#store = store
     this.raft = raft
-    this.timeline = new Timeline(hasWatchdog)
-    this.clients = new Clients(this.timeline)
-    this.#servers = new Servers(store, raft, this.timeline, this.clients, this.met)
+    this.timeline = timeline
+    this.clients = new Clients(timeline, { kind: "server", ids: serverIds })
+    this.#servers = new Servers(store, raft, timeline, this.clients, this.#met)
   }
 
-  /** Call it once. Throws a `RaftProblem`. */
-  async playAll(moves: Iterable<StoreMove>): Promise<void> {
-    try {
-      this.clients.start(this.#store)
-      for (const server of serverIds) this.#servers.start(server)
-      for (const move of moves) {
-        this.moves.push(move)
-        await this.#play(move)
-        await this.#servers.follow()
-        if (this.raft.violation) throw new RaftProblem(this.raft.violation.reason)
-        if (this.stuck) break
-      }
-    } catch (error) {
-      if (!(error instanceof Halt)) throw error
-    }
-    this.met.calls = this.clients.calls.all.filter(({ end }) => end !== undefined).length
+  get calls(): Calls {
+    return this.clients.calls
+  }
+
+  get met(): Met {
+    return { ...this.#met, calls: this.calls.all.filter(({ end }) => end !== undefined).length }
+  }
+
+  start(): void {
+    this.clients.start((id, host) => new this.#store.Client(id, [...serverIds], host))
+    for (const server of serverIds) this.#servers.start(server)
+  }
+
+  schedule(random: Random, number: number): Iterable<StoreMove> {
+    return schedule(this.raft, this.calls, random, number)
+  }
+
+  /** Throws a `RaftProblem`. */
+  async play(move: StoreMove): Promise<void> {
+    await this.#play(move)
+    await this.#servers.follow()
+    if (this.raft.violation) throw new RaftProblem(this.raft.violation.reason)
+  }
+
+  /** Leaves out the constructors, and the entries that a server applies after its last part in the run. */
+  shown(last: number, faultAt: number | undefined): ReadonlyArray<number> {
+    const events = this.timeline.events.slice(0, last + 1)
+    const matters = (at: number): boolean =>
+      at === faultAt || !events[at]!.effects.every(({ text }) => text.startsWith("prints"))
+    return [...events.keys()].filter((at) => {
+      const { actor, method } = events[at]!
+      return matters(at)
+        || !method?.endsWith("constructor")
+          && (method !== "Server.apply"
+            || events.some((it, later) => later > at && it.actor === actor && matters(later)))
+    })
   }
 
   async #play(move: StoreMove): Promise<unknown> {
@@ -81,7 +87,7 @@ export class StoreRun {
       case "hear": {
         const own = replies.filter((it) => it.call === call)
         const reply = own.at(-1 - move.age) ?? own[0]
-        if (reply?.body.ok && (calls.pending(reply.client) ?? call) !== call) this.met.lateReplies++
+        if (reply?.body.ok && (calls.pending(reply.client) ?? call) !== call) this.#met.lateReplies++
         return reply && this.clients.receive(reply)
       }
       case "elect":
@@ -93,7 +99,7 @@ export class StoreRun {
       case "no-op":
         return this.raft.state(move.server).leader && this.raft.propose(move.server)
       case "restart":
-        this.met.restarts++
+        this.#met.restarts++
         this.timeline.note(`s${move.server}`, "crashes, and restarts")
         return this.raft.restart(move.server)
       case "compact":
@@ -165,16 +171,16 @@ export class StoreRun {
         else if ([server, peer].includes(request.server) && !await this.#serve(request, server, peer)) return
       }
       if (call.end === undefined) {
+        const although = `although s${server} leads, s${peer} follows, and only the third server is down`
         this.stuck = {
-          call,
           from,
-          leader: server,
-          peer,
+          last: from + shownAttempts,
+          consequence: `The call ${operationText(call.operation)} of c${call.client} never finishes, ${although}.`,
           fault: whyStuck(call, this.timeline.events, from, server, peer)
         }
         return
       }
-      this.met.recoveries++
+      this.#met.recoveries++
     }
   }
 

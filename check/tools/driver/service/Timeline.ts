@@ -1,10 +1,8 @@
 /** The events of a run. It calls the student's methods, so that each effect, fault and exception has its event. */
 import { format } from "node:util"
 import { Script } from "node:vm"
-import type { Breach } from "./Calls.ts"
-import type { Fault } from "./Fault.ts"
+import { type Breach, type Fault, nameOf } from "./Fault.ts"
 import { recordHelpers } from "./helpers.ts"
-import type { Method } from "./Store.ts"
 
 export interface Effect {
   readonly text: string
@@ -16,8 +14,8 @@ export interface Event {
   /** Such as `c1` or `s2`. */
   readonly actor: string
   readonly text: string
-  /** Absent for an event of Raft. */
-  readonly method?: Method
+  /** Absent for an event of the environment. */
+  readonly method?: string
   readonly effects: Array<Effect>
   /** The private methods that `method` has called. */
   readonly helpers?: ReadonlySet<string>
@@ -28,9 +26,9 @@ export interface Event {
 /** Ends a run in which a method has thrown. */
 export class Halt extends Error {}
 
-/** With the line of `store.ts`, if the stack has one. */
-export const errorText = (error: unknown): string => {
-  const place = /\bstore\.ts:\d+/.exec(error instanceof Error ? error.stack ?? "" : "")
+/** With the line of the student's file, if the stack has one. */
+export const errorText = (error: unknown, file: string): string => {
+  const place = new RegExp(`\\b${file}:\\d+`).exec(error instanceof Error ? error.stack ?? "" : "")
   return `${String(error)}${place ? ` (${place[0]})` : ""}`
 }
 
@@ -49,9 +47,11 @@ export class Timeline {
   /** The first fault. The run goes on, to show what it does to the clients. */
   fault: Fault & { readonly at: number } | undefined
   halt: { readonly reason: string; readonly isHang: boolean } | undefined
+  readonly #file: string
   readonly #hasWatchdog: boolean
 
-  constructor(hasWatchdog: boolean) {
+  constructor(file: string, hasWatchdog: boolean) {
+    this.#file = file
     this.#hasWatchdog = hasWatchdog
   }
 
@@ -76,14 +76,14 @@ export class Timeline {
     return effect
   }
 
-  blame(breach: Breach | undefined, method: Method = this.current.method!): void {
+  blame(breach: Breach | undefined, method: string = this.current.method!): void {
     if (breach !== undefined) this.fault ??= { ...breach, method, at: this.now }
   }
 
-  invoke(actor: string, method: Method, argumentText: string, work: () => void): void {
+  invoke(actor: string, method: string, argumentText: string, work: () => void): void {
     const effects: Array<Effect> = []
     const helpers = new Set<string>()
-    this.events.push({ actor, text: `${method.split(".")[1]}(${argumentText})`, method, effects, helpers })
+    this.events.push({ actor, text: `${nameOf(method)}(${argumentText})`, method, effects, helpers })
     const { log } = console
     const printed: Array<Effect> = []
     console.log = (...words: Array<unknown>): void => {
@@ -93,7 +93,7 @@ export class Timeline {
       recordHelpers(helpers, this.#hasWatchdog ? () => withWatchdog(work) : work)
     } catch (error) {
       const isHang = (Object(error) as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT"
-      const text = isHang ? "does not return" : `throws ${errorText(error)}`
+      const text = isHang ? "does not return" : `throws ${errorText(error, this.#file)}`
       this.blame({ text, section: "exercise" })
       this.halt = { reason: `${method} ${text}`, isHang }
       throw new Halt()
