@@ -29,18 +29,31 @@ export const isStuck = (violation: Violation | undefined): violation is Stuck =>
 /** A report shows so many messages of a cycle. */
 export const shownMessages = 16
 
-/** Numbers may grow for ever. So the last message of each form stays, and the latest others fill the remaining room. */
+const formOf = ({ from, text, to }: Repeated): string => `${from} ${to} ${text.replace(/\d+/g, "")}`
+
+/**
+ * One of each of the different messages of one form. A number that keeps growing, such as the length of a log, makes no
+ * message different. Such a number exceeds, in the second half of the messages, all its values of the first half.
+ */
+const differentOf = (messages: ReadonlyArray<Repeated>): ReadonlyArray<Repeated> => {
+  const rows = messages.map(({ text }) => text.match(/\d+/g)?.map(Number) ?? [])
+  const half = Math.ceil(rows.length / 2)
+  const highest = (part: typeof rows, column: number): number =>
+    part.reduce((most, row) => Math.max(most, row[column] ?? 0), 0)
+  const grows = rows[0]!.map((_, column) => highest(rows.slice(half), column) > highest(rows.slice(0, half), column))
+  return [...new Map(messages.map((it, n) => [rows[n]!.filter((_, column) => !grows[column]).join(), it])).values()]
+}
+
+/** The last message of each form stays, and the latest others fill the remaining room. */
 const cycleOf = (run: Run, { from, waiting }: Ending): Array<Repeated> => {
-  const different = new Map<string, Repeated>()
-  for (const { step, message } of run.transcript.slice(lastQuarterOf(run, from))) {
-    if (step.op !== "deliver" || !waiting.some((server) => server === message!.from || server === message!.to)) continue
-    const { from, to, text } = message!
-    const key = `${from} ${to} ${text}`
-    different.delete(key)
-    different.set(key, { from, to, text })
-  }
-  const all = [...different.values()]
-  const kept = new Set(new Map(all.map((it) => [`${it.from} ${it.to} ${it.text.replace(/\d+/g, "")}`, it])).values())
+  const delivered = run.transcript.slice(lastQuarterOf(run, from))
+    .flatMap(({ message, step }) => step.op === "deliver" ? [message!] : [])
+    .filter(({ from, to }) => waiting.includes(from) || waiting.includes(to))
+    .map(({ from, text, to }) => ({ from, to, text }))
+  const forms = [...Map.groupBy(delivered, formOf).values()]
+  const different = new Set(forms.flatMap(differentOf))
+  const all = delivered.filter((message) => different.has(message))
+  const kept = new Set(forms.map((messages) => messages.at(-1)!))
   for (const message of all.slice(-shownMessages).reverse()) if (kept.size < shownMessages) kept.add(message)
   return all.filter((message) => kept.has(message))
 }

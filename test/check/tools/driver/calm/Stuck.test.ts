@@ -64,8 +64,14 @@ test("a cycle has the messages that differ only in their digits", async () => {
   expect(cycle.map(({ text }) => text).sort()).toEqual(["Append prev=0", "Append prev=1", "Append prev=2"])
 })
 
+test.for(["Entries:[N]", "entries=N"])("a cycle does not repeat a message in which only %s grows", async (length) => {
+  const text = (n: number): string => `Append prev=${n % 2} ${length.replace("N", String((n >> 2) - n % 2))}`
+  const { cycle } = await stuckAmong(renamed(text), [1, 2, 3])
+  expect(cycle.map(({ text }) => text.split(" ")[1]).sort()).toEqual(["prev=0", "prev=1"])
+})
+
 test("numbers that never repeat leave room for a rare message", async () => {
-  const { cycle } = await stuckAmong(renamed((n) => n % 25 === 0 ? "Snapshot" : `Append ${n}`), [1, 2, 3])
+  const { cycle } = await stuckAmong(renamed((n) => n % 25 === 0 ? "Snapshot" : `Append ${9999 - n}`), [1, 2, 3])
   expect(cycle).toHaveLength(16)
   expect(cycle.map(({ text }) => text)).toContain("Snapshot")
 })
