@@ -5,6 +5,10 @@ interface Field {
   readonly name: string
   readonly path: string
   readonly type: string
+  /** Whether Go promotes the fields of this one to the variable. */
+  readonly isEmbedded: boolean
+  /** The names that can follow `rf.` in an expression that reads this field, or a struct around it. */
+  readonly selectors: ReadonlyArray<string>
 }
 
 /** Stands in a draft for what was not found. */
@@ -13,16 +17,32 @@ export const unknown = "TODO"
 const underlying = (code: string, type: string): string =>
   /^\w+$/.test(type) ? new RegExp(`^type ${type} (?:= )?(?!struct)(\\S+)`, "m").exec(code)?.[1] ?? type : type
 
-/** The fields of a struct, followed by those of the structs inside it. */
-const fieldsOf = (code: string, type: string, path: string, depth = 2): ReadonlyArray<Field> => {
-  const struct = /^\*?(\w+)$/.exec(type)?.[1]
-  const body = struct && new RegExp(`\\b${struct}\\s+struct\\s*\\{((?:[^{}]|\\{[^{}]*\\})*)\\}`).exec(code)?.[1]
+/** The fields of a struct, followed by those of the structs inside it. An `ApplyMsg` is a message, and holds no state. */
+const fieldsOf = (code: string, outer: Omit<Field, "name">, depth = 2): ReadonlyArray<Field> => {
+  const struct = /^\*?(\w+)$/.exec(outer.type)?.[1]
+  if (struct === undefined || struct === "ApplyMsg") return []
+  const body = new RegExp(`\\b${struct}\\s+struct\\s*\\{((?:[^{}]|\\{[^{}]*\\})*)\\}`).exec(code)?.[1]
   const own = (body ?? "").split(/[\n;]/).flatMap((line) => {
     const [, names, written] = /^\*?(\w+(?:\s*,\s*\w+)*)(?:\s+(.+))?$/.exec(line.trim()) ?? []
-    return (names?.split(/\s*,\s*/) ?? [])
-      .map((name) => ({ name, path: `${path}.${name}`, type: underlying(code, written ?? name) }))
+    return (names?.split(/\s*,\s*/) ?? []).map((name) => ({
+      name,
+      path: `${outer.path}.${name}`,
+      type: underlying(code, written ?? name),
+      isEmbedded: outer.isEmbedded && written === undefined,
+      selectors: outer.isEmbedded ? [...outer.selectors, name] : outer.selectors
+    }))
   })
-  return depth === 0 ? own : [...own, ...own.flatMap((field) => fieldsOf(code, field.type, field.path, depth - 1))]
+  return depth === 0 ? own : [...own, ...own.flatMap((field) => fieldsOf(code, field, depth - 1))]
+}
+
+const fieldsOfVariable = (code: string, path: string, type: string): ReadonlyArray<Field> =>
+  fieldsOf(code, { path, type, isEmbedded: true, selectors: [] })
+
+/** The fields that a function with a call of `Encode` mentions, and which the lab thus seems to persist. */
+const savedOf = (code: string, fields: ReadonlyArray<Field>): ReadonlyArray<Field> => {
+  const encoders = code.split(/^func /m).filter((text) => text.includes(".Encode(")).join("")
+  const mentioned = new Set(encoders.match(/(?<=\.)\w+/g))
+  return fields.filter(({ selectors }) => selectors.some((name) => mentioned.has(name)))
 }
 
 /** Earlier patterns take precedence. */
@@ -51,17 +71,22 @@ const leaderOf = (code: string, fields: ReadonlyArray<Field>): string | undefine
 
 const snapshotIndex = /(snap|include).*(index|idx)|^(log)?(base|offset)(index)?$|^index0$/
 
-/** The drafts differ in where the log starts. The likeliest is first. */
+/**
+ * The drafts differ in where the log starts. The likeliest is first. The log and the snapshot's position are persistent,
+ * so a field that the lab does not save, such as a pending snapshot, serves only after those that it saves.
+ */
 export const draftsOf = ({ code, prefix }: Pick<Lab, "code" | "prefix">): ReadonlyArray<string> => {
-  const fields = fieldsOf(code, "Raft", "rf")
-  const entryOf = ({ type }: Field): ReadonlyArray<Field> => fieldsOf(code, type.slice(2), "entry")
-  const slices = fields.filter((field) => field.type.startsWith("[]") && integer(entryOf(field), /term/))
-  const slice = named(slices, /^logs?$/, /log|entries/, /./)
+  const fields = fieldsOfVariable(code, "rf", "Raft")
+  const saved = savedOf(code, fields)
+  const entryOf = ({ type }: Field): ReadonlyArray<Field> => fieldsOfVariable(code, "entry", type.slice(2))
+  const isLog = (field: Field): boolean => field.type.startsWith("[]") && integer(entryOf(field), /term/) !== undefined
+  const choices = saved.some(isLog) ? [saved, fields] : [fields]
+  const slice = named(choices[0]!.filter(isLog), /^logs?$/, /log|entries/, /./)
   const [log, entry] = slice ? [slice.path, entryOf(slice)] : [unknown, []]
   const [term = unknown, index] = [integer(entry, /^term$/, /term/), integer(entry, /^index$/, /index|idx/)]
   const command = entry.find(({ type }) => /^(any|interface\s*\{\s*\})$/.test(type))?.path ?? unknown
   const first = (expression: string): string => expression.replace("entry", `${log}[0]`)
-  const draft = (condition: string, start: string | undefined): string =>
+  const draft = (persistent: ReadonlyArray<Field>, condition: string, start: string | undefined): string =>
     `//go:build lockstep
 
 package ${/^package (\w+)/m.exec(code)?.[1]}
@@ -78,9 +103,9 @@ func TestMain(*testing.M) {
 		state.VotedFor = ${integer(fields, /^voted?(for|to)(id)?$/, /^voted?$/) ?? unknown}
 		state.Leader = ${leaderOf(code, fields) ?? unknown}
 		state.CommitIndex = ${integer(fields, /^commit(ted)?(index|idx)$/, /commit/) ?? unknown}
-		state.SnapshotIndex = ${integer(fields, snapshotIndex) ?? start ?? 0}
+		state.SnapshotIndex = ${integer(persistent, snapshotIndex) ?? start ?? 0}
 		if state.SnapshotIndex > 0 {
-			state.SnapshotTerm = ${integer(fields, /(snap|include|base).*term/) ?? first(term)}
+			state.SnapshotTerm = ${integer(persistent, /(snap|include|base).*term/) ?? first(term)}
 		}
 		for ${condition.startsWith("n ") ? "n" : "_"}, entry := range ${log} {
 			if ${condition} {
@@ -91,8 +116,9 @@ func TestMain(*testing.M) {
 	}}.Serve()
 }
 `
-  return [
-    ...index ? [draft(`${index} > state.SnapshotIndex`, first(index))] : [],
-    ...["n > 0", "n >= 0", "n > 0 || state.SnapshotIndex > 0"].map((condition) => draft(condition, undefined))
-  ]
+  const drafts = choices.flatMap((persistent) => [
+    ...index ? [draft(persistent, `${index} > state.SnapshotIndex`, first(index))] : [],
+    ...["n > 0", "n >= 0", "n > 0 || state.SnapshotIndex > 0"].map((it) => draft(persistent, it, undefined))
+  ])
+  return [...new Set(drafts)]
 }
