@@ -14,11 +14,15 @@ import type { Ending } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import type { Flags } from "./flags.ts"
 
-const notes = (lab: Lab, { draft, measurement }: Built, file: string): ReadonlyArray<string> => [
+const notes = (lab: Lab, { draft, measurement, misfit }: Built, file: string): ReadonlyArray<string> => [
   draft === undefined
     ? `${file} reads the state.`
     : `This draft reads the state. If a name is wrong, save a corrected copy as ${file}.\n\n${draft}`,
   `Lab of ${lab.year}: election timeout up to ${measurement.electionTimeoutMs} ms, heartbeat every ${measurement.heartbeatMs} ms.`,
+  ...misfit === undefined ? [] : [
+    `Random numbers are not seeded: the edit of ${misfit} does not fit this version of Go.`,
+    "A seed may not repeat a run, and a replay may be `undecided`."
+  ],
   ...measurement.timed ? [] : ["The timeouts are guesses: no leader, heartbeat or second election was observed."],
   ...measurement.restart ? [] : ["Persistence is not judged: the Raft saves nothing, or NoRestarts is set."],
   ...measurement.compact ? [] : ["Snapshots are not judged: Snapshot is missing or has no effect."],

@@ -120,6 +120,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     const { status, stderr, stdout } = spawnSync(program, ["drive", raft, "--runs", "4"], { encoding: "utf8" })
     expect(stderr).toContain("state.Term = int(rf.currentTerm)")
     expect(stderr).toMatch(/Lab of 2023 or 2024: election timeout up to [67]00 ms, heartbeat every 100 ms/)
+    expect(stderr).not.toContain("not seeded")
     expect(stdout).toContain("races between goroutines")
     expect([status, tree()]).toEqual([0, before])
   })
@@ -151,6 +152,11 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     mkdirSync(join(directory, "lockstep"))
     writeFileSync(join(directory, "lockstep/lockstep.go"), "package lockstep\ntype Lab struct{}")
     expect((await build(raft)).measurement).toMatchObject({ heartbeatMs: 99, restart: false, compact: true })
+  })
+
+  it("passes with a field for a pending snapshot", async () => {
+    const adapter = await adapterWith([inRaft("type Raft struct {", "type Raft struct {\npending *ApplyMsg")])
+    expect(await drive(adapter, { runs: 2 })).toMatchObject({ verdict: "passed" })
   })
 
   it("names the file and line of a compiler's error", async () => {

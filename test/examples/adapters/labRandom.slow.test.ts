@@ -1,13 +1,12 @@
 // Goal: the seed of a run decides a lab's timeouts, however the lab draws them. Method: build the sample lab with one
 // generator of each kind, and let each server print its first draws.
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs"
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { spawnAdapter } from "../../../check/tools/driver/adapter/spawnAdapter.ts"
 import { buildLab } from "../../../check/tools/driver/lab/build.ts"
 import type { Built } from "../../../check/tools/driver/lab/build.ts"
 import { readLab } from "../../../check/tools/driver/lab/Lab.ts"
-import { seededLibrary } from "../../../check/tools/driver/lab/standardLibrary.ts"
 import { Run } from "../../../check/tools/driver/run/Run.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
@@ -106,12 +105,29 @@ describe.skipIf(findProgram(["go"]) === undefined)("a lab's random numbers (need
     expect(await outputOf(await build(), 1)).toBe(first)
   })
 
-  it("are left alone in a version of Go that one edit does not fit", () => {
+  it.for(
+    [
+      ["lacks the text to edit", "os/exec.go", (): string => "package os"],
+      ["does not compile after its edit", "os", (text: string): string => text]
+    ] as const
+  )("are left alone if a file of Go %s, and the command says so", ([, place, change]) => {
+    const real = spawnSync("go", ["env", "GOROOT"], { encoding: "utf8" }).stdout.trim()
     const root = temporaryDirectory()
-    const source = join(spawnSync("go", ["env", "GOROOT"], { encoding: "utf8" }).stdout.trim(), "src")
     mkdirSync(join(root, "src/os"), { recursive: true })
-    for (const name of ["time", "math", "crypto"]) symlinkSync(join(source, name), join(root, "src", name))
-    writeFileSync(join(root, "src/os/exec.go"), "package os")
-    expect(seededLibrary(root).size).toBe(0)
+    for (const name of ["time", "math", "crypto"]) symlinkSync(join(real, "src", name), join(root, "src", name))
+    writeFileSync(join(root, "src/os/exec.go"), change(readFileSync(join(real, "src/os/exec.go"), "utf8")))
+    // This Go names the changed copy as its root, and refuses an overlay of it. The real one does all other work.
+    const go = `#!/bin/sh
+[ "$1" = env ] && exec printf '%s\\n' "${root}" "${root}/cache"
+for word; do case "$word" in *overlay.json) grep -qF "${root}/src" "$word" && echo "# os" && exit 1;; esac; done
+exec "${real}/bin/go" "$@"`
+    writeFileSync(join(root, "go"), go, { mode: 0o755 })
+    const program = join(import.meta.dirname, "../../../bin/lockstep")
+    const { status, stderr } = spawnSync(program, ["drive", copySampleLab(temporaryDirectory()), "--runs", "4"], {
+      encoding: "utf8",
+      env: { ...process.env, PATH: `${root}:${process.env["PATH"]}` }
+    })
+    expect(stderr).toContain(`Random numbers are not seeded: the edit of ${place} does not fit this version of Go.`)
+    expect(status).toBe(0)
   })
 })

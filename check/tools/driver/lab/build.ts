@@ -5,9 +5,9 @@ import { basename, join, relative } from "node:path"
 import type { Traits } from "../adapter/protocol.ts"
 import { draftsOf, unknown } from "./draft.ts"
 import { LabError, readGo } from "./Lab.ts"
-import type { Lab, Sources } from "./Lab.ts"
+import type { Lab } from "./Lab.ts"
 import { overlayOf, stateFile } from "./overlay.ts"
-import { seededLibrary } from "./standardLibrary.ts"
+import { brokenPackageIn, type Library, seededLibrary } from "./standardLibrary.ts"
 
 export class MissingGo extends Error {}
 
@@ -33,6 +33,8 @@ export interface Built {
   readonly measurement: Measurement
   /** Absent if the lab has its own state file. */
   readonly draft?: string
+  /** The file or package of Go's library that has prevented the seeding. */
+  readonly misfit?: string | undefined
 }
 
 type Execute = (
@@ -66,7 +68,7 @@ const environmentOf = ({ directory, prefix }: Lab, scratch: string): NodeJS.Proc
 interface Toolchain {
   readonly go: string
   readonly env: NodeJS.ProcessEnv
-  readonly library: Sources
+  readonly library: Library
 }
 
 /** The Go that the lab selects. An overlay cannot replace files in the module cache, so a Go there gets another path. */
@@ -75,18 +77,23 @@ const toolchainOf = async (lab: Lab, scratch: string, execute: Execute): Promise
   const { ok, output } = await execute(["go", "env", "GOROOT", "GOMODCACHE"], lab.directory, env)
   const [root, cache] = output.split("\n").slice(-2)
   // The build reports why Go refuses the lab.
-  if (!ok || root === undefined) return { go: "go", env, library: new Map() }
+  if (!ok || root === undefined) return { go: "go", env, library: { files: new Map() } }
   if (cache === undefined || relative(cache, root).startsWith(".."))
     return { go: "go", env, library: seededLibrary(root) }
   const link = join(scratch, "goroot")
-  rmSync(link, { force: true })
   symlinkSync(root, link)
   return { go: join(link, "bin/go"), env: { ...env, GOROOT: link, GOTOOLCHAIN: "local" }, library: seededLibrary(link) }
 }
 
-const buildWith = async (lab: Lab, state: string, scratch: string, execute: Execute): Promise<Built> => {
-  const { env, go, library } = await toolchainOf(lab, scratch, execute)
-  const replacements = [...overlayOf(lab, state), ...library].map(([file, text], n) => {
+const buildWith = async (
+  lab: Lab,
+  state: string,
+  toolchain: Toolchain,
+  scratch: string,
+  execute: Execute
+): Promise<Built> => {
+  const { env, go, library } = toolchain
+  const replacements = [...overlayOf(lab, state), ...library.files].map(([file, text], n) => {
     if (text === undefined) return [file, ""] as const
     const copy = join(scratch, `overlay-${n}-${basename(file)}`)
     writeFileSync(copy, text)
@@ -98,6 +105,8 @@ const buildWith = async (lab: Lab, state: string, scratch: string, execute: Exec
   const words = [go, "test", "-c", "-vet=off", "-tags=lockstep", "-overlay", overlay, "-o", program]
   const compiled = await execute(words, lab.directory, env)
   if (!compiled.ok) {
+    const misfit = library.files.size > 0 && brokenPackageIn(compiled.output)
+    if (misfit) return buildWith(lab, state, { ...toolchain, library: { files: new Map(), misfit } }, scratch, execute)
     const errors = compiled.output.split("\n").filter((line) => !line.startsWith("#")).map((line) =>
       line.replace(/^.*overlay-\d+-|^\.\//, "")
     )
@@ -109,7 +118,8 @@ const buildWith = async (lab: Lab, state: string, scratch: string, execute: Exec
   if (!existsSync(result)) throw new LabError(`the lab does not start: ${output.split("\n", 1)[0]}`)
   const text = readFileSync(result, "utf8")
   const mismatch = /the adapter cannot read server.*/.exec(output)?.[0]
-  return { command: [program, text], measurement: { ...JSON.parse(text) as Measurement, ...mismatch && { mismatch } } }
+  const measurement = { ...JSON.parse(text) as Measurement, ...mismatch && { mismatch } }
+  return { command: [program, text], measurement, misfit: library.misfit }
 }
 
 /** Uses the lab's state file, or else the first draft that agrees with the lab's behaviour. */
@@ -119,12 +129,13 @@ export const buildLab = async (lab: Lab, scratch: string, signal?: AbortSignal):
   if (!ok || Number(/go1\.(\d+)/.exec(output)?.[1]) < 25) {
     throw new MissingGo(`a lab needs Go 1.25 or later on the PATH${ok ? `, not ${output}` : ""}`)
   }
+  const toolchain = await toolchainOf(lab, scratch, execute)
   const own = join(lab.directory, stateFile)
-  if (existsSync(own)) return buildWith(lab, readGo(own), scratch, execute)
+  if (existsSync(own)) return buildWith(lab, readGo(own), toolchain, scratch, execute)
   let firstFailure: BadDraft | undefined
   for (const draft of draftsOf(lab)) {
     if (draft.includes(unknown)) throw new BadDraft(`no field was found for the places marked ${unknown}`, draft)
-    const built = await buildWith(lab, draft, scratch, execute).catch((error: unknown) => {
+    const built = await buildWith(lab, draft, toolchain, scratch, execute).catch((error: unknown) => {
       throw error instanceof LabError && error.message.startsWith(stateFile)
         ? new BadDraft(error.message, draft)
         : error

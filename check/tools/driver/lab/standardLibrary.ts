@@ -3,7 +3,7 @@
  * Generators and `Seed` stay as they are, so equal seeds still give equal timeouts. Every edit keeps the line numbers.
  */
 import { existsSync } from "node:fs"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { readGo } from "./Lab.ts"
 import type { Sources } from "./Lab.ts"
 
@@ -82,14 +82,25 @@ const edits: ReadonlyArray<Edit> = [
   { file: "os/exec.go", imports, from: /^func Getpid\(\) int \{/m, to: "$& return lockstepTime.LockstepPid();" }
 ]
 
-/** The edited files of a GOROOT. If one edit does not fit that version of Go, the library stays as it is. */
-export const seededLibrary = (root: string): Sources => {
+/** If one edit does not fit a version of Go, its library stays as it is. */
+export interface Library {
+  readonly files: Sources
+  /** The file or package that an edit does not fit. */
+  readonly misfit?: string
+}
+
+/** The edited files of a GOROOT. */
+export const seededLibrary = (root: string): Library => {
   const files = new Map<string, string>()
   for (const { appended = "", file, from, imports, to } of edits) {
     const path = join(root, "src", file)
     const text = existsSync(path) ? readGo(path) : ""
-    if (text.search(from) < 0) return new Map()
+    if (text.search(from) < 0) return { files: new Map(), misfit: file }
     files.set(path, text.replace(from, to).replace(/^package \w+/m, `$&; import (${imports})`) + appended)
   }
-  return files
+  return { files }
 }
+
+/** The edited package that has failed to compile. Go prints `# PACKAGE` above the errors of each package. */
+export const brokenPackageIn = (output: string): string | undefined =>
+  edits.map(({ file }) => dirname(file)).find((name) => output.split("\n").includes(`# ${name}`))
