@@ -1,5 +1,5 @@
 /** The rules on the election timer. They judge when a server campaigns, so the timer may have any form. */
-import { changer, dispatcher, entry, handler, named } from "./blame.ts"
+import { campaigner, dispatcher, entry, handler, isTimerHelper, setterOf, worker } from "./blame.ts"
 import type { Context, Timing } from "./Context.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { type Call, campaigns, hearsLeader, sentOf, type Turn } from "./Turn.ts"
@@ -8,15 +8,10 @@ import { type Call, campaigns, hearsLeader, sentOf, type Turn } from "./Turn.ts"
 export const equalTimeouts = 8
 export const timeoutShares = 60
 
-/** The call that has touched the timer in a step. */
-export const setterOf = ({ changers, drawer }: Turn): Call | undefined => drawer ?? changers.timer
-
 /** The method that has decided to set the timer, and not the helper that has done so. */
 export const resetterOf = (turn: Turn): Call => {
   let call = setterOf(turn)!
-  const isHelper = ({ args, name }: Call): boolean =>
-    /timer|timeout|deadline/i.test(name) || call === turn.drawer && args.length === 0
-  while (call.parent && isHelper(call)) call = call.parent
+  while (isTimerHelper(turn, call)) call = call.parent!
   return call
 }
 
@@ -84,13 +79,13 @@ export class ElectionTimer {
     const broken = (call: Call, cause: string): Fault =>
       fault(campaigns(due) ? "Fig2.C1" : "Fig2.F2", call, `${early}: ${cause}`, "election")
     if (this.#deposed) {
-      const call = changer(this.#deposed, "role") ?? entry(this.#deposed)
+      const call = this.#deposed.changers.role ?? entry(this.#deposed)
       return fault("Fig2.F2", call, `${early}: it stepped down as leader, and kept the heartbeat's timer`, "election")
     }
-    const setter = due.drawer ?? named(due, "resetElectionTimer")
+    // No field is watched while the constructor runs.
+    const setter = due.drawer ?? (due.op === "start" ? worker(due) : due.calls.find((it) => isTimerHelper(due, it)))
     if (setter === undefined) {
-      const starter = named(due, "campaign") ?? changer(due, "term") ?? entry(due)
-      const call = campaigns(due) ? starter : hearsLeader(due) ? dispatcher(due) : handler(due)
+      const call = campaigns(due) ? campaigner(due) : hearsLeader(due) ? dispatcher(due) : handler(due)
       return broken(call, "it did not reset its timer then")
     }
     const call = isOff ? setter : this.#meddling ? resetterOf(this.#meddling) : entry(turn)
@@ -107,7 +102,7 @@ export class ElectionTimer {
       return fault("Fig2.F2", resetterOf(meddling), action, "timer-reset")
     }
     const { isOff, turn: due } = this.#restart
-    const call = named(turn, "campaign") ?? (isOff && turn.changers.timer ? due.drawer : undefined) ?? entry(turn)
+    const call = worker(turn) ?? (isOff && turn.changers.timer ? due.drawer : undefined) ?? entry(turn)
     const action = `${late}: the longest timeout is ${this.#timing.max} ms`
     return turn.after.role === "candidate" ? fault("Fig2.C4", call, action) : fault("Fig2.F2", call, action, "election")
   }

@@ -1,7 +1,8 @@
 /** The rules on candidates and voters. */
-import { author, changer, dispatcher, entry, handler, named } from "./blame.ts"
+import { author, campaigner, dispatcher, entry, handler } from "./blame.ts"
 import { type Context, isMajority } from "./Context.ts"
 import { type Fault, fault } from "./Fault.ts"
+import { majorityTestsOf } from "./majority.ts"
 import { lists } from "./members.ts"
 import { type Call, campaigns, isSame, lastOf, type MessageOf, sentOf, shown, type Turn, wins } from "./Turn.ts"
 
@@ -30,7 +31,7 @@ const voterFault = (turn: Turn, request: MessageOf<"RequestVote">, mayIgnore: bo
   if (after.term < term) return undefined
   if (isFree && !isBehind) {
     if (mayIgnore && after.vote === vote) return undefined
-    const call = named(turn, "grantVote")?.result === true ? dispatcher(turn) : handler(turn)
+    const call = handler(turn).result === true ? dispatcher(turn) : handler(turn)
     const has = vote === null ? "has its vote free" : `has voted for s${from}`
     return broken(`${has} in term ${term}, and does not grant it to s${from}, ${logs}`, "election", call)
   }
@@ -61,12 +62,14 @@ export class Elections {
   #campaignFault(turn: Turn): Fault | undefined {
     const { after, before, id, sent } = turn
     const { instance, peers } = this.#context
-    const call = named(turn, "campaign") ?? changer(turn, "term") ?? changer(turn, "role") ?? entry(turn)
+    const call = campaigner(turn)
     for (const voter of this.#voters) this.#earlier.add(voter)
     this.#voters = new Set([id])
     this.#campaign = call
     this.#misled = undefined
-    this.#omitsOwnVote = !lists(instance, id) && !named(turn, "countVote")
+    const countsItself = (it: Call): boolean =>
+      it.parent === call && it.args[0] === id && it.result === undefined && it !== turn.changers.term
+    this.#omitsOwnVote = !lists(instance, id) && !turn.calls.some(countsItself)
     const broken = (action: string): Fault => fault("Fig2.C1", call, `starts an election ${action}`)
     if (after.term !== before.term + 1) return broken(`in term ${after.term}, after term ${before.term}`)
     if (after.role === "leader") return undefined
@@ -83,7 +86,7 @@ export class Elections {
       const last = lastOf(wins(turn) ? turn.before : turn.after)
       if (message.type !== "RequestVote" || isSame(message.last, last)) continue
       const action = `asks for votes with last ${shown(message.last)}, but its log ends at ${shown(last)}`
-      const source = turn.calls.findLast(({ result }) => result !== undefined && result === message.last)
+      const source = turn.calls.findLast(({ args, result }) => args.length === 0 && result === message.last)
       return fault("Fig2.C1", source ?? author(turn, sending), action, "longest-log")
     }
     return undefined
@@ -110,7 +113,8 @@ export class Elections {
     if (wins(turn) ? isVote && hasMajority : !isVote || !hasMajority) return undefined
     const votes = `${this.#voters.size} of ${context.peers.length + 1} votes of term ${after.term}, its own included`
     if (!wins(turn)) {
-      const isListed = lists(context.instance, input!.from) && named(turn, "isMajority")?.args[0] !== this.#voters.size
+      const counted = majorityTestsOf(turn, context)[0]?.args[0]
+      const isListed = lists(context.instance, input!.from) && counted !== this.#voters.size
       const isUncounted = isListed && (this.#omitsOwnVote || this.#earlier.has(input!.from))
       return fault("Fig2.C2", isUncounted ? this.#campaign! : handler(turn), `has ${votes}, and does not become leader`)
     }
@@ -127,8 +131,8 @@ export class Elections {
     if ([...this.#earlier].some((voter) => !this.#voters.has(voter))) {
       return fault("Fig2.C1", this.#campaign!, `${action}: it has kept the votes of an earlier election`)
     }
-    const promoter = changer(turn, "role") ?? entry(turn)
-    const decider = promoter.name === "countVote" || promoter.args.length > 0 ? promoter : promoter.parent ?? promoter
+    const promoter = turn.changers.role ?? entry(turn)
+    const decider = promoter.args.length > 0 ? promoter : promoter.parent ?? promoter
     return fault("Fig2.C2", decider, action)
   }
 }

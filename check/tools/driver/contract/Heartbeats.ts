@@ -1,7 +1,7 @@
 /** The rules on the time of one leadership. */
-import { changer, entry, named } from "./blame.ts"
+import { broadcaster, entry, nonSender, setterOf, unwritten, worker } from "./blame.ts"
 import { type Context, isMajority, type Timing } from "./Context.ts"
-import { resetterOf, setterOf } from "./ElectionTimer.ts"
+import { resetterOf } from "./ElectionTimer.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { isReplication, type Turn } from "./Turn.ts"
 
@@ -45,24 +45,24 @@ export class Heartbeats {
   #silenceFault(turn: Turn): Fault | undefined {
     const { heartbeat, min } = this.#timing
     const { instance, peers } = this.#context
+    const election = this.#election
+    const promoter = election.changers.role ?? entry(election)
     for (const peer of peers) {
       const last = this.#sentAt.get(peer)
       if (last === undefined) {
-        const election = this.#election
-        const sender = election.sent.length === 0 ? named(election, "replicate") : undefined
-        const call = sender ?? named(election, "broadcast") ?? changer(election, "role") ?? entry(election)
+        const call = unwritten(election) ?? nonSender(election, peer) ?? broadcaster(election) ?? promoter
         return fault("Fig2.L1", call, `has won the election, and has sent no AppendEntries to s${peer}`)
       }
       if (this.#now - last < Math.max(min, 2 * heartbeat)) continue
       const setting = this.#setting
       const setter = setterOf(setting)
       const isSetWrongly = setting.drawer || setting.sent.length === 0 || Number(instance["timerMs"]) > heartbeat
-      const call = turn.calls.length > 1
-        ? named(turn, "replicate") ?? turn.calls[1]!
+      const call = worker(turn)
+        ? nonSender(turn, peer) ?? broadcaster(turn) ?? worker(turn)
         : setter && isSetWrongly
         ? resetterOf(setting)
         : setter === undefined
-        ? named(setting, "broadcast") ?? changer(setting, "role")
+        ? broadcaster(setting) ?? promoter
         : undefined
       const action = `leads, and has sent nothing to s${peer} for ${this.#now - last} ms; HEARTBEAT_MS is ${heartbeat}`
       return fault("Fig2.L1", call ?? entry(turn), action)
@@ -77,6 +77,6 @@ export class Heartbeats {
     else this.#hasty = isEmpty && turn.ms <= heartbeat / 10 ? this.#hasty + 1 : Math.min(0, this.#hasty)
     if (this.#hasty < 3) return undefined
     const action = `sends heartbeats at every tick, ${turn.ms} ms apart; HEARTBEAT_MS is ${heartbeat}`
-    return fault("Fig2.L1", named(turn, "broadcast") ?? entry(turn), action)
+    return fault("Fig2.L1", broadcaster(turn) ?? entry(turn), action)
   }
 }

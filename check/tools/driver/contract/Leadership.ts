@@ -1,5 +1,5 @@
 /** The rules on what one leader sends, and on what it concludes from the replies. */
-import { author, changer, committer, dispatcher, entry, handler, nonCommitter } from "./blame.ts"
+import { author, committer, dispatcher, entry, handler, nonCommitter } from "./blame.ts"
 import { type Context, isMajority } from "./Context.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { progressOf } from "./members.ts"
@@ -95,7 +95,7 @@ export class Leadership {
     if (op === "tick" && turn.sent.length === 0) return
     const culprit = (): Call =>
       wins(turn)
-        ? changer(turn, "role") ?? entry(turn)
+        ? turn.changers.role ?? entry(turn)
         : input === undefined
         ? turn.sent[0] ? author(turn, turn.sent[0]) : entry(turn)
         : input.term < after.term

@@ -1,5 +1,5 @@
 /** The rules on what a server applies and acknowledges, and on the state that its snapshots hold. */
-import { author, changer, entry, handler } from "./blame.ts"
+import { author, entry, handler } from "./blame.ts"
 import type { Context } from "./Context.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { keeps } from "./members.ts"
@@ -32,7 +32,7 @@ export class Machine {
     const found = op === "start" ? undefined : this.#applyFault(turn) ?? this.#acknowledgeFault(turn)
     if (op === "start" || !isSame(after.snapshot, before.snapshot)) {
       const isKept = after.snapshot[0] === 0 || keeps(instance, sums.get(after.snapshot[0])!)
-      this.forgetter = isKept ? undefined : changer(turn, "snapshot") ?? handler(turn)
+      this.forgetter = isKept ? undefined : turn.changers.snapshot ?? handler(turn)
     }
     return found ?? this.#sendingFault(turn)
   }
@@ -43,7 +43,7 @@ export class Machine {
     const isInstalled = input?.type === "InstallSnapshot" && after.commit > before.commit
     if (isInstalled && applied.length === 0 && after.snapshot[0] === after.commit) return undefined
     const broken = (action: string, call: Call | undefined): Fault =>
-      fault("Fig2.A1", call ?? changer(turn, "commit") ?? handler(turn), action)
+      fault("Fig2.A1", call ?? turn.changers.commit ?? handler(turn), action)
     let { sum } = before
     let n = 0
     for (let index = before.commit + 1; index <= after.commit; index++) {
@@ -67,7 +67,7 @@ export class Machine {
     }
     if (after.sum === sum) return undefined
     const action = `has sum ${after.sum}, but its values up to index ${after.commit} add up to ${sum}`
-    return broken(action, changer(turn, "sum") ?? applied[0]?.call)
+    return broken(action, turn.changers.sum ?? applied[0]?.call)
   }
 
   #acknowledgeFault({ acked, after, applied }: Turn): Fault | undefined {

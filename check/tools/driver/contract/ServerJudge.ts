@@ -1,5 +1,4 @@
 /** Applies all rules to the steps of one server, from a start to the next crash. */
-import { changer } from "./blame.ts"
 import type { Context, Timing } from "./Context.ts"
 import { Elections } from "./Elections.ts"
 import { ElectionTimer } from "./ElectionTimer.ts"
@@ -57,7 +56,7 @@ export class ServerJudge {
     const { before, input } = turn
     const { log, snapshot, term, vote } = turn.changers
     if (term ?? vote ?? log ?? snapshot) {
-      for (const field of savedFields) this.#changers[field] = changer(turn, field) ?? this.#changers[field]
+      for (const field of savedFields) this.#changers[field] = turn.changers[field] ?? this.#changers[field]
     }
     this.#sinceLeader = hearsLeader(turn) || before.role === "leader" ? 0 : this.#sinceLeader + turn.ms
     const mayIgnore = this.#sinceLeader <= (this.#timing?.max ?? Number.MAX_VALUE)

@@ -22,12 +22,12 @@ const placeholder = /\{\s*\/\/ TODO\s*(?:return .*\s*)?\}$/
 export class Tracer {
   /** The newest instance of each server. */
   readonly instances = new Map<number, Instance>()
-  /** The methods that the student has yet to write. */
-  readonly unwritten = new Set<string>()
   /** The class that the adapter must use in place of the student's. */
   readonly Raft: RaftClass
   /** The student's class, whose methods record nothing outside a step. */
   readonly Untraced: RaftClass
+  /** The methods that the student has yet to write. */
+  readonly #unwritten = new Set<string>()
   #trace: Trace | undefined
   #at = 0
   #call: Call | undefined
@@ -102,7 +102,7 @@ export class Tracer {
     const trace = this.#trace
     if (trace === undefined) return method.apply(self!, args as Array<unknown>)
     this.#noteChanges(trace)
-    const call: Call = { name, args, parent: this.#call, at: this.#at }
+    const call: Call = { name, args, parent: this.#call, at: this.#at, isUnwritten: this.#unwritten.has(name) }
     trace.calls.push(this.#call = call)
     try {
       return call.result = method.apply(self!, args as Array<unknown>)
@@ -126,7 +126,7 @@ export class Tracer {
     for (const name of Object.getOwnPropertyNames(owner)) {
       const { value: method, writable } = Object.getOwnPropertyDescriptor(owner, name)!
       if (typeof method !== "function" || !writable || readers.has(name)) continue
-      if (placeholder.test(String(method))) this.unwritten.add(name)
+      if (placeholder.test(String(method))) this.#unwritten.add(name)
       Reflect.set(owner, name, function(this: Instance, ...args: ReadonlyArray<unknown>): unknown {
         return record(name, method, this, args)
       })

@@ -43,6 +43,8 @@ export interface Call {
   readonly parent: Call | undefined
   /** The position of its step in the run. */
   readonly at: number
+  /** Whether the method's body is still the starter's placeholder. */
+  readonly isUnwritten: boolean
   result?: unknown
 }
 

@@ -1,17 +1,17 @@
 /** Puts a fault into the words of a finding. */
 import type { Breach } from "../adapter/protocol.ts"
 import { stepLessons } from "../explanation/stepRules.ts"
-import { helpersOf, isHelper } from "./blame.ts"
 import type { Context } from "./Context.ts"
 import { isMajority } from "./Context.ts"
 import type { Fault } from "./Fault.ts"
+import { majorityTestsOf } from "./majority.ts"
 import { type Call, entryAt, isSame, lastIndexOf, lastOf, type Turn, termAt } from "./Turn.ts"
 
 /** The starter's helper that gives a wrong result, if the student has changed one. */
 const brokenHelper = (turn: Turn, context: Context): string | undefined => {
   const { after } = turn
-  const miscount = turn.calls.find(({ args: [count], name, result }) =>
-    /^is(Majority|Quorum)$/.test(name) && typeof count === "number" && result !== isMajority(context, count)
+  const miscount = majorityTestsOf(turn, context).find(({ args, result }) =>
+    result !== isMajority(context, Number(args[0]))
   )
   if (miscount !== undefined) return miscount.name
   const last = lastIndexOf(after)
@@ -36,7 +36,14 @@ const brokenHelper = (turn: Turn, context: Context): string | undefined => {
 
 /** The names of a call's callers, the outermost first. */
 export const callersOf = ({ parent }: Call): ReadonlyArray<string> =>
-  parent === undefined ? [] : [...callersOf(parent), ...isHelper(parent) ? [] : [parent.name]]
+  parent === undefined ? [] : [...callersOf(parent), parent.name]
+
+/** The methods whose results this call has used. A test for a majority is left out, because it has been checked. */
+const helpersOf = (turn: Turn, call: Call, context: Context): ReadonlyArray<string> => {
+  const checked = majorityTestsOf(turn, context)
+  const used = turn.calls.filter((it) => it.parent === call && it.result !== undefined && !checked.includes(it))
+  return [...new Set(used.map(({ name }) => name))].filter((name) => name !== call.name)
+}
 
 export const breachOf = ({ action, call, lesson, rule }: Fault, turn: Turn, context: Context): Breach => {
   const helper = turn.op === "start" ? undefined : brokenHelper(turn, context)
@@ -45,7 +52,7 @@ export const breachOf = ({ action, call, lesson, rule }: Fault, turn: Turn, cont
     action,
     handler: helper ?? call.name,
     callers: helper === undefined ? [...new Set(callersOf(call))] : [],
-    helpers: helper === undefined ? helpersOf(turn, call) : [],
+    helpers: helper === undefined ? helpersOf(turn, call, context) : [],
     step: helper === undefined ? call.at : turn.at,
     lesson: lesson ?? stepLessons[rule]
   }

@@ -15,8 +15,9 @@ import { lastIndexOf, type Message, type Sending, type Turn, type View } from ".
 
 const blank: View = { role: "follower", term: 0, vote: null, snapshot: [0, 0], log: [], commit: 0, sum: 0 }
 
-/** An empty handler makes a stage incomplete, since it misses a goal. No goal needs these, so they get a finding. */
-const beyondGoals = new Set(["saved", "retry", "install"])
+/** An empty handler makes a stage incomplete, since it misses a goal. No goal needs these steps. */
+const isBeyondGoals = ({ input, op }: Turn): boolean =>
+  op === "start" || input?.type === "Rejected" || input?.type === "InstallSnapshot"
 
 interface Server {
   readonly context: Context
@@ -50,9 +51,9 @@ const expressible = (reply: Reply, servers: number): Reply => {
 }
 
 /** A method that throws because it is asked to commit beyond the log only obeys its caller. */
-const overreachFault = ({ after, changers, thrower }: Turn): Fault | undefined => {
+const overreachFault = ({ after, thrower }: Turn, committers: ReadonlySet<string>): Fault | undefined => {
   const index = thrower?.args[0]
-  const isCommitting = thrower !== undefined && (thrower === changers.commit || /commit/i.test(thrower.name))
+  const isCommitting = thrower !== undefined && committers.has(thrower.name)
   if (!isCommitting || !thrower.parent || typeof index !== "number" || index <= lastIndexOf(after)) return undefined
   const action = `commits up to index ${index}, but its log ends at index ${lastIndexOf(after)}`
   return fault(after.role === "leader" ? "Fig2.L4" : "Fig2.AE5", thrower.parent, action, "replication")
@@ -65,6 +66,8 @@ class CheckedRun {
   readonly #servers = new Map<number, Server>()
   readonly #sendings = new Map<number, Sending>()
   readonly #sums = new Map([[0, 0]])
+  /** The methods that have changed a commit index in this run. */
+  readonly #committers = new Set<string>()
   #at = -1
   #hasEnded = false
   #hasBreach = false
@@ -117,8 +120,9 @@ class CheckedRun {
       isMisled: print !== undefined && print !== fingerprintOf(instance),
       remembers: items !== undefined && itemCountOf(instance) > items
     }
+    if (trace.changers.commit) this.#committers.add(trace.changers.commit.name)
     if (reply.error) {
-      const found = overreachFault(turn)
+      const found = overreachFault(turn, this.#committers)
       return found ? this.#breach(reply, found, turn) : this.#failure(reply, owner(thrower!).name)
     }
     return this.#judge(turn, reply)
@@ -164,8 +168,8 @@ class CheckedRun {
   }
 
   #breach(reply: Reply, found: Fault, turn: Turn): Reply {
-    const { name } = found.call
-    if (this.#subject.tracer.unwritten.has(name) && !beyondGoals.has(name)) {
+    const { isUnwritten, name } = found.call
+    if (isUnwritten && !isBeyondGoals(turn)) {
       return this.#giveUp(reply, `\`${name}\` is still a TODO`)
     }
     this.#hasBreach = true

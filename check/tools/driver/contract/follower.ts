@@ -1,5 +1,5 @@
 /** The rules on a server that receives AppendEntries or InstallSnapshot. */
-import { author, changer, committer, dispatcher, handler, nonCommitter } from "./blame.ts"
+import { author, committer, dispatcher, handler, nonCommitter } from "./blame.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { differenceOf, entryAt, holds, isSame, lastIndexOf, lastOf, sentOf, shown, termAt } from "./Turn.ts"
 import type { MessageOf, Turn, View } from "./Turn.ts"
@@ -51,7 +51,7 @@ const merged = (view: View, { entries, prev }: Append): View => {
 
 const storingFault = (turn: Turn, wanted: View, index: number): Fault => {
   const { after, before } = turn
-  const call = changer(turn, "log") ?? handler(turn)
+  const call = turn.changers.log ?? handler(turn)
   const [had, has, needs] = [before, after, wanted].map((view) => entryAt(view, index))
   if (had !== undefined && isSame(had, needs)) {
     const verb = has === undefined ? "deletes" : "replaces"
@@ -95,7 +95,7 @@ const appendFault = (turn: Turn, request: Append): Fault | undefined => {
     const action = `has commit ${after.commit} after a request that ends at index ${end} and has commit ${commit}; `
       + `it had ${before.commit}, and should have ${least}`
     const call = after.commit < before.commit
-      ? changer(turn, "commit") ?? handler(turn)
+      ? turn.changers.commit ?? handler(turn)
       : after.commit === before.commit
       ? nonCommitter(turn, least)
       : committer(turn)

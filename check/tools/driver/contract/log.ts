@@ -1,5 +1,5 @@
 /** The rules on changes to the log, the snapshot and the commit index that no leader's request asks for. */
-import { changer, committer, dispatcher, entry } from "./blame.ts"
+import { committer, dispatcher, entry } from "./blame.ts"
 import { type Fault, fault } from "./Fault.ts"
 import { differenceOf, entryAt, holds, isSame, lastIndexOf, lastOf, shown, type Turn } from "./Turn.ts"
 
@@ -12,7 +12,7 @@ export const compactionFault = (turn: Turn): Fault | undefined => {
   const broken = (action: string): Fault =>
     fault(
       "Compaction",
-      changer(turn, "snapshot") ?? entry(turn),
+      turn.changers.snapshot ?? entry(turn),
       `takes a snapshot up to ${shown(snapshot)}, ${action}`
     )
   if (snapshot[0] > after.commit) return broken(`above its commit index ${after.commit}`)
@@ -22,7 +22,7 @@ export const compactionFault = (turn: Turn): Fault | undefined => {
 
 export const ownLogFault = (turn: Turn): Fault | undefined => {
   const { after, before, op, proposed } = turn
-  const call = (): ReturnType<typeof entry> => changer(turn, "log") ?? entry(turn)
+  const call = (): ReturnType<typeof entry> => turn.changers.log ?? entry(turn)
   const changed = differenceOf(before, after)
   const isLeader = after.role === "leader"
   if (changed !== undefined && (!isLeader || op === "compact" || changed <= lastIndexOf(before))) {
@@ -45,6 +45,6 @@ export const ownLogFault = (turn: Turn): Fault | undefined => {
   if (after.commit === before.commit || isLeader && after.commit > before.commit) return undefined
   const action = `is a ${after.role}, and changes its commit index from ${before.commit} to ${after.commit}`
   return after.commit < before.commit
-    ? fault("commitIndex", changer(turn, "commit") ?? entry(turn), action)
+    ? fault("commitIndex", turn.changers.commit ?? entry(turn), action)
     : fault("Fig2.L4", turn.input ? dispatcher(turn) : committer(turn), `${action} without a leader`, "late-reply")
 }

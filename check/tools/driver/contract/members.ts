@@ -39,7 +39,7 @@ export const viewOf = ({ commit, log, role, snapshot, sum, term, vote }: View, k
 
 /** The names of the private numbers. */
 export const numbersOf = (instance: Instance): ReadonlyArray<string> =>
-  privateOf(instance).filter(([name, value]) => typeof value === "number" && !/sum/i.test(name)).map(([name]) => name)
+  privateOf(instance).filter(([, value]) => typeof value === "number").map(([name]) => name)
 
 /** A text that changes with the private members. */
 export const fingerprintOf = (instance: Instance): string => {

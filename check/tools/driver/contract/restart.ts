@@ -1,5 +1,5 @@
 /** The rules on what `saved` returns at a crash, and on what the constructor makes of it. */
-import { entry, named } from "./blame.ts"
+import { entry } from "./blame.ts"
 import { type Fault, fault } from "./Fault.ts"
 import type { Call, Turn, View } from "./Turn.ts"
 
@@ -12,7 +12,7 @@ const text = (value: unknown): string => JSON.stringify(value ?? null)
 
 export const restartFault = (turn: Turn, sums: ReadonlyMap<number, number>, culprits: Culprits): Fault | undefined => {
   const { after, before } = turn
-  const saver = named(turn, "saved")
+  const saver = turn.calls.find(({ name }) => name === "saved")
   const saved = saver?.result as Partial<View & { snapshotSum: number }> | undefined
   const builder = entry(turn)
   for (const field of savedFields) {

@@ -7,7 +7,7 @@ import { grade } from "../../../../../check/tools/driver/stages/grade.ts"
 import { loadAdapter } from "../../../../../check/tools/driver/stages/loadAdapter.ts"
 import { starterFiles } from "../../../../../check/tools/driver/stages/starter.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
-import { example, graded, other, written } from "./solutions.ts"
+import { example, graded, other, renamed, written } from "./solutions.ts"
 
 test("a finding names the method, the rule and the lesson, and its saved run passes after the fix", async () => {
   const mistake = ["this.vote = candidate", ""]
@@ -36,6 +36,28 @@ test.for(
   const result = await graded(starterFiles(solved), [], stage, 12)
   expect(result.verdict).toBe(verdict)
   expect(result).not.toHaveProperty("summary.unchecked")
+})
+
+test("a renamed handler is not blamed for a mistake of `receive`", async () => {
+  const [files] = renamed(example, ['        this.role = "follower"\n        this.reset', "        this.reset"])
+  expect(await graded(files, [], "election")).toMatchObject({ finding: { explanation: { handler: "receive" } } })
+})
+
+test.for([[0, "election"], [1, "replication"], [3, "snapshots"]] as const)(
+  "with %i stages solved and renamed methods, the stage %s is incomplete",
+  async ([solved, stage]) => {
+    expect((await graded(renamed(starterFiles(solved), [])[0], [], stage, 12)).verdict).toBe("incomplete")
+  }
+)
+
+test("a `receive` that handles a request itself is blamed, and not the method that commits for it", async () => {
+  const inline = `const match = message.prev[0] + message.entries.length
+        if (message.prev[0] <= this.lastIndex()) this.commitUpTo(Math.min(message.commit, match))
+        return this.send(from, { type: "Appended", match })`
+  const edits = ["return this.send(from, this.append(message.prev, message.entries, message.commit))", inline]
+  expect(await graded(example, edits, "replication")).toMatchObject({
+    finding: { explanation: { handler: "receive" } }
+  })
 })
 
 const findingOf = async (edits, stage) => {

@@ -105,6 +105,20 @@ export const inExample: Mistakes = {
     ["a refusal is counted", "receive C2", "message.granted && ", ""],
     ["a vote of an earlier term is counted", "receive C2", "current && message.granted", "message.granted"],
     ["a repeated vote is counted twice", "countVote C2", "add(voter)", "add(this.votes.size + 10)"],
+    [
+      "a broadcast reaches only one peer",
+      "broadcast L1",
+      "this.peers) this.replicate",
+      "this.peers.slice(1)) this.replicate"
+    ],
+    [
+      "a heartbeat is never sent",
+      "replicate L1",
+      "    const prev = this.next",
+      "    if (peer) return\n    const prev = this.next"
+    ],
+    ["the timeout is too short", "resetElectionTimer F2|C1", "min + this.host.random() * (max - min)", "20"],
+    ["a message has the next term", "send C1", "from: this.id, term: this.term", "from: this.id, term: this.term + 1"],
     ["a unanimous election", "isMajority C2", "2 * count >", "count >="]
   ],
   replication: [
@@ -250,6 +264,18 @@ export const inExample: Mistakes = {
       "this.commitUpTo(Math.min(leaderCommit, match))",
       "this.commit = Math.max(this.commit, Math.min(leaderCommit, match))"
     ],
+    [
+      "only a leader advances its commit index",
+      "commitUpTo AE5",
+      "    while (this.commit <",
+      '    while (this.role === "leader" && this.commit <'
+    ],
+    [
+      "a candidate claims its last committed entry",
+      "campaign C1",
+      "last: this.position(this.lastIndex())",
+      "last: this.position(this.commit)"
+    ],
     ["the applied index is one too low", "commitUpTo A1", "++this.commit", "this.commit++"],
     ["the sum is not kept", "commitUpTo A1", "this.sum += value ?? 0", ""],
     ["every server acknowledges", "commitUpTo L2", "this.waiting.delete(value)", "true"],
@@ -378,6 +404,7 @@ export const inOther: Mistakes = {
       "this.log.slice(prev - this.snapshot[0]).slice(0, 1)"
     ],
     ["a client is forgotten", "propose L2", "this.clients.add(value)", ""],
+    ["the leader needs every server", "advanceCommit L4", "matches.length >> 1", "matches.length - 1"],
     ["the leader does not commit", "onAppended L4", "    this.advanceCommit()\n", ""]
   ],
   snapshots: [

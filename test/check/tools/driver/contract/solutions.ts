@@ -20,16 +20,30 @@ export const other: Files = {
   "adapter.ts": read("released-adapter.txt")
 }
 
-/** Writes a directory. Each pair of texts is an edit of `raft.ts`. */
-export const written = (files: Files, edits: ReadonlyArray<string> = []): string => {
+/** Each pair of texts is an edit of `raft.ts`. */
+const edited = (files: Files, edits: ReadonlyArray<string>): string => {
   let raft = files["raft.ts"]!
   for (let n = 0; n < edits.length; n += 2) {
     if (!raft.includes(edits[n]!)) throw new Error(`raft.ts lacks ${edits[n]}`)
     raft = raft.replace(edits[n]!, () => edits[n + 1]!)
   }
+  return raft
+}
+
+/** Writes a directory with the edited solution. */
+export const written = (files: Files, edits: ReadonlyArray<string> = []): string => {
+  const raft = edited(files, edits)
   const directory = temporaryDirectory()
   for (const [name, text] of Object.entries({ ...files, "raft.ts": raft })) writeFileSync(join(directory, name), text)
   return directory
+}
+
+/** The edited solution, in which each private method has a meaningless name. The map leads back to the old names. */
+export const renamed = (files: Files, edits: ReadonlyArray<string>): readonly [Files, ReadonlyMap<string, string>] => {
+  let raft = edited(files, edits)
+  const names = new Map([...raft.matchAll(/^ {2}private (\w+)\(/gm)].map(([, name], n) => [`method${n}`, name!]))
+  for (const [fresh, old] of names) raft = raft.replaceAll(new RegExp(`(?<=this\\.|private )${old}(?=\\()`, "g"), fresh)
+  return [{ ...files, "raft.ts": raft }, names]
 }
 
 export const graded = async (files: Files, edits: ReadonlyArray<string>, stage: Stage, runs?: number): Promise<Grade> =>
