@@ -15,9 +15,9 @@ const narrowLayout = (source) => {
   const participants = source.match(/^ *participant /gm)?.length ?? 1
   const width = Math.min(170, (document.documentElement.clientWidth - gap) / participants - gap)
   return {
-    source: source.replaceAll("<br/>", " ").replace(/^flowchart LR/, "flowchart TD"),
+    source: source.startsWith("flowchart") ? source.replace("LR", "TD") : source.replaceAll("<br/>", " "),
     fontSize: 13,
-    flowchart: { minNodeWidth: 60, nodeSpacing: 70, wrappingWidth: 80 },
+    flowchart: { minNodeWidth: 60 },
     sequence: { mirrorActors: false, width, height: 36, actorMargin: gap, diagramMarginX: gap, wrap: true, wrapPadding: 3 }
   }
 }

@@ -21,7 +21,7 @@ const pages = globSync("*/*.md", { cwd: docs }).toSorted().map((name) => ({
   diagrams: readFileSync(join(docs, name), "utf8").match(/^ *```mermaid/gm)?.length ?? 0
 }))
 
-/** Runs in the page. For each drawing: the pixels that are cut off, and the size on screen of its smallest text. */
+/** Runs in the page. For each drawing: whether labels overlap, the pixels cut off, and its smallest font on screen. */
 const measureDrawings = `(() => {
   for (const answer of document.querySelectorAll("main details")) answer.open = true
   return Array.from(document.querySelectorAll(".code.text:not(:has(figcaption)) pre, .mermaid"), (block) => {
@@ -31,7 +31,9 @@ const measureDrawings = `(() => {
     const boxes = texts.map((text) => text.getBoundingClientRect())
     const outside = boxes.flatMap(({ left, right }) => [frame.left - left, right - frame.right])
     const scale = svg ? frame.width / svg.viewBox.baseVal.width : 1
+    const covers = (a, b) => Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 4
     return {
+      overlaps: boxes.some((a, n) => boxes.slice(0, n).some((b) => covers(a, b))),
       text: texts[0].textContent,
       cut: Math.max(block.scrollWidth - block.clientWidth, -frame.left, frame.right - innerWidth, ...outside),
       fontSize: scale * Math.min(...texts.map((text) => parseFloat(getComputedStyle(text).fontSize)))
@@ -141,9 +143,9 @@ describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
       await page.setViewportSize({ width, height: 800 })
       await page.goto(`${bases.file}class/raft/${path}`)
       if (diagrams > 0) await page.waitForSelector("html[data-ready]")
-      const measured = await page.evaluate<Array<{ cut: number; fontSize: number }>>(measureDrawings)
+      const measured = await page.evaluate<Array<{ cut: number; fontSize: number; overlaps: boolean }>>(measureDrawings)
       expect(measured).toHaveLength(drawings)
-      expect(measured.filter(({ cut, fontSize }) => !(cut < 1 && fontSize >= 12))).toEqual([])
+      expect(measured.filter(({ cut, fontSize, overlaps }) => overlaps || !(cut < 1 && fontSize >= 12))).toEqual([])
     }
   )
 
