@@ -1,6 +1,6 @@
 /** One run of the student's store: its clients and servers, on a run of Raft. */
 import type { Random } from "../../support/Random.ts"
-import { lastOf } from "../adapter/protocol.ts"
+import { entryAt, lastOf } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
 import { loseWhere, play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
@@ -16,6 +16,7 @@ import { serverIds, type Store } from "./Store.ts"
 import { noResult, whyStuck } from "./stuck.ts"
 
 const timeoutsToReach = 6
+const replications = 3
 /** Enough for a client that tries each server several times. */
 const calmSteps = 120
 /** Of a call that never finishes. */
@@ -156,7 +157,7 @@ export class StoreRun implements World<StoreMove> {
       let [sent, replied] = [requests.length, replies.length]
       for (let left = calmSteps; left > 0 && call.end === undefined; left--) {
         // A Raft that does not follow the script proves nothing against the store.
-        if (!await this.#lead(server, peer)) return
+        if (!await this.#lead(server, peer) || !await this.#rest(server, peer)) return
         queue.push(...requests.slice(sent).filter(({ client }) => client === call.client))
         sent = requests.length
         const reply = replies[replied]
@@ -184,6 +185,21 @@ export class StoreRun implements World<StoreMove> {
     }
   }
 
+  /**
+   * Replicates until the peer has the leader's log and commit index, and returns whether Raft has got there. The leader
+   * must commit its log, unless that ends in an earlier term: only a further proposal commits such an entry.
+   */
+  async #rest(leader: number, peer: number): Promise<boolean> {
+    const [index, term] = lastOf(this.raft.state(leader))
+    const isAtRest = (): boolean => {
+      const [own, other] = [this.raft.state(leader), this.raft.state(peer)]
+      const isStored = other.commit >= index || entryAt(other, index)?.[0] === term
+      return other.commit >= Math.min(own.commit, index) && isStored && (own.commit >= index || term < own.term)
+    }
+    for (let left = replications; left > 0 && !isAtRest(); left--) await this.#replicate(leader, peer, "quiet")
+    return isAtRest()
+  }
+
   /** Delivers a request, and returns whether the leader has committed all that it proposes for it. */
   async #serve(request: Message<Request>, leader: number, peer: number): Promise<boolean> {
     const { replies } = this.clients
@@ -191,7 +207,7 @@ export class StoreRun implements World<StoreMove> {
     await this.#servers.request(request)
     const [index] = lastOf(this.raft.state(leader))
     if (index === lastOf(before)[0]) return true
-    for (let left = 3; left > 0 && this.raft.state(leader).commit < index; left--) {
+    for (let left = replications; left > 0 && this.raft.state(leader).commit < index; left--) {
       await this.#replicate(leader, peer, "committed")
     }
     if (this.raft.state(leader).commit < index) return false

@@ -6,7 +6,7 @@ import { chapter, sections } from "../../../../../check/tools/driver/sessions/se
 import { readFileSync } from "node:fs"
 import { gradeStore, storeText } from "../../../../../check/tools/driver/sessions/gradeStore.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
-import { classics, edited, graded, load } from "./variants.ts"
+import { classics, dropsWaitingRetry, edited, graded, load } from "./variants.ts"
 
 const [empty, solved] = [starterFiles()["store.ts"]!, starterFiles(5)["store.ts"]!]
 
@@ -42,6 +42,12 @@ test.for(classics)("%s is blamed on %s, in a short illegal history", async ([, m
       timeline: expect.toSatisfy((lines: Array<string>) => lines.length <= 14 && lines.some((it) => it[0] === "!"))
     }
   })
+})
+
+test("a leader that nothing disturbs commits its entries, also if the store proposes no more", async () => {
+  const grade = await graded(edited([dropsWaitingRetry]))
+  expect(grade).toMatchObject({ verdict: "incomplete", finding: { method: "Server.request" } })
+  expect(storeText(grade, "", undefined)).toMatch(/proposes entry[^]*is elected in term/)
 })
 
 test("a finding lists the private methods of the faulty call", async () => {

@@ -48,6 +48,11 @@ const cached = (test: string): Edits[number] =>
 const localRead = (test: string): Edits[number] =>
   first(`if (request.operation.op === "get" && ${test}) ${result("this.value(request.operation.key)")}`)
 
+/** It does no harm until a change of leader keeps the first copy from its commit. */
+export const dropsWaitingRetry = first(
+  "if ([...this.waiting.values()].some((it) => it.client === request.client && it.seq === request.seq)) return"
+)
+
 type Mistake = readonly [name: string, method: Method, section: keyof typeof sections, ...edits: Edits]
 
 /** The mistakes that chapters 6 and 7 describe. Each makes a history illegal. */
@@ -130,6 +135,7 @@ export const mistakes: ReadonlyArray<Mistake> = [
     "matching",
     cached(`known.seq <= request.seq && request.operation.op !== "get"`)
   ],
+  ["a retry that is dropped while its first copy waits", "Server.request", "arrival", dropsWaitingRetry],
   ["a waiter that is not noted", "Server.request", "matching", [wait, ""]],
   ["only the latest number as a duplicate", "Server.apply", "sessions", ["seq <= session.seq", "seq === session.seq"]],
   ["only earlier numbers as duplicates", "Server.apply", "sessions", ["seq <= session.seq", "seq < session.seq"]],
