@@ -241,7 +241,8 @@ exits or hangs is a finding, except at reset, where the exit code is 2.
 
 To write your own Raft, run lockstep drive --starter DIRECTORY. Then lockstep drive DIRECTORY grades
 its stages in order, and stops at the first failure. An incomplete stage has the exit code 1.
-The last stage, sessions, grades store.ts. With --stage sessions, the store runs on the example's Raft.
+The fifth stage, sessions, grades store.ts. With --stage sessions, the store runs on the example's Raft.
+The sixth, shards, grades shards.ts, which needs no Raft. A directory without such a file lacks its stage.
 A DIRECTORY with Go files is a solution of the MIT lab (docs/check/your-lab.md), and needs Go 1.25.
 
 Verdicts and exit codes:

@@ -174,6 +174,6 @@ test("a starter has no type error, is never overwritten, and is graded up to its
     stdout: expect.stringContaining("is gone")
   })
   expect(JSON.parse(graded().stdout)).toMatchObject({ verdict: "incomplete", stage: "sessions", raft: "own" })
-  rmSync(join(cwd, "my raft/store.ts"))
+  for (const file of ["store.ts", "shards.ts"]) rmSync(join(cwd, "my raft", file))
   expect(graded().status).toBe(0)
 })

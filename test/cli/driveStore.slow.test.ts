@@ -13,7 +13,9 @@ const cwd = temporaryDirectory()
 mkdirSync(join(cwd, "my"))
 
 const write = (solved: number, store: string): void => {
-  const files = { ...starterFiles(solved), "store.ts": store }
+  // The starter of 0.4.0 has no shards.ts.
+  const { "shards.ts": _, ...older } = starterFiles(solved)
+  const files = { ...older, "store.ts": store }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, "my", name), text)
 }
 

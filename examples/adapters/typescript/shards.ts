@@ -129,17 +129,13 @@ export class Server {
    * request may be a retry, or a late copy from a call that has finished, for which nobody waits.
    */
   serve({ client, seq, operation }: Request): void {
-    const shard = this.shards.get(shardOf(operation.key))
+    const { key } = operation
+    const shard = this.shards.get(shardOf(key))
     if (shard === undefined) return this.host.reply(client, { seq, ok: false })
     if (seq > (shard.sessions.get(client)?.seq ?? 0)) {
-      const before = shard.data.get(operation.key) ?? ""
-      const value = operation.op === "get"
-        ? before
-        : operation.op === "put"
-        ? operation.value
-        : before + operation.value
-      shard.data.set(operation.key, value)
-      shard.sessions.set(client, { seq, value })
+      if (operation.op === "put") shard.data.set(key, operation.value)
+      if (operation.op === "append") shard.data.set(key, (shard.data.get(key) ?? "") + operation.value)
+      shard.sessions.set(client, { seq, value: shard.data.get(key) ?? "" })
     }
     const session = shard.sessions.get(client)!
     if (session.seq === seq) this.host.reply(client, { seq, ok: true, value: session.value })

@@ -33,6 +33,10 @@ const model: Model<string> = {
 export class Calls {
   readonly all: Array<Call> = []
 
+  get finishedCount(): number {
+    return this.all.filter(({ end }) => end !== undefined).length
+  }
+
   latest(client: number): Call | undefined {
     return this.all.findLast((call) => call.client === client)
   }

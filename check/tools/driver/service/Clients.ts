@@ -67,10 +67,15 @@ export class Clients {
   }
 
   receive({ body, client, effect, server }: Message<Reply>): void {
-    effect.isDelivered = true
     if (body.ok) this.calls.of(client, body.seq)?.heard.add(body.value)
     this.#handling = body
-    this.#invoke(client, "receive", `${replyText(body)} from ${this.#nameOf(server)}`, (it) => it.receive({ ...body }))
+    this.#invoke(
+      client,
+      "receive",
+      `${replyText(body)} from ${this.#nameOf(server)}`,
+      (it) => it.receive({ ...body }),
+      effect
+    )
     this.#handling = undefined
   }
 
@@ -78,8 +83,8 @@ export class Clients {
     return `${this.#destinations.kind[0]}${server}`
   }
 
-  #invoke(client: number, method: keyof Client, text: string, work: (client: Client) => void): void {
-    this.#timeline.invoke(`c${client}`, `Client.${method}`, text, () => work(this.#clients.get(client)!))
+  #invoke(client: number, method: keyof Client, text: string, work: (client: Client) => void, cause?: Effect): void {
+    this.#timeline.invoke(`c${client}`, `Client.${method}`, text, () => work(this.#clients.get(client)!), cause)
   }
 
   #send(client: number, server: number, body: Request): void {

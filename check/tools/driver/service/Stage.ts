@@ -11,6 +11,8 @@ export interface Stuck {
   readonly last: number
   readonly consequence: string
   readonly fault: Fault
+  /** The event that shows the fault. */
+  readonly at?: number
 }
 
 /** The environment has failed, so the search says nothing about the student's file. */
@@ -53,9 +55,13 @@ export interface Wording {
 }
 
 export interface Stage<Move> extends Wording {
+  /** Judges a function before the runs. Blames a wrong result in the timeline, and returns its consequence. */
+  examine?(timeline: Timeline, random: Random): string | undefined
   begin(seed: number, timeline: Timeline): Promise<World<Move>> | World<Move>
   /** Variations that may give a shorter run. `best` returns the shortest moves so far. */
   simpler(best: () => ReadonlyArray<Move>): Iterable<ReadonlyArray<Move>>
+  /** What a move adds to the size of a run, if not 1. */
+  weightOf?(move: Move): number
   /** Moves a fault to its cause. `needsSnapshot` says that the same moves do not fail without compaction. */
   blame(fault: Fault, needsSnapshot: boolean, hasRestored: boolean): Fault
 }

@@ -17,6 +17,8 @@ export interface Event {
   /** Absent for an event of the environment. */
   readonly method?: string
   readonly effects: Array<Effect>
+  /** The message or the proposal that the event has got. */
+  readonly cause?: Effect | undefined
   /** The private methods that `method` has called. */
   readonly helpers?: ReadonlySet<string>
   /** The values that the event has changed. */
@@ -26,10 +28,13 @@ export interface Event {
 /** Ends a run in which a method has thrown. */
 export class Halt extends Error {}
 
+/** The student's code has built a value of the wrong type. The message continues a sentence about the method. */
+export class Misuse extends Error {}
+
 /** With the line of the student's file, if the stack has one. */
 export const errorText = (error: unknown, file: string): string => {
   const place = new RegExp(`\\b${file}:\\d+`).exec(error instanceof Error ? error.stack ?? "" : "")
-  return `${String(error)}${place ? ` (${place[0]})` : ""}`
+  return `${error instanceof Misuse ? error.message : String(error)}${place ? ` (${place[0]})` : ""}`
 }
 
 const mostEffects = 100
@@ -49,8 +54,10 @@ export class Timeline {
   halt: { readonly reason: string; readonly isHang: boolean } | undefined
   readonly #file: string
   readonly #hasWatchdog: boolean
+  readonly #onStep: (() => void) | undefined
 
-  constructor(file: string, hasWatchdog: boolean) {
+  constructor(file: string, hasWatchdog: boolean, onStep?: () => void) {
+    this.#onStep = onStep
     this.#file = file
     this.#hasWatchdog = hasWatchdog
   }
@@ -76,14 +83,16 @@ export class Timeline {
     return effect
   }
 
-  blame(breach: Breach | undefined, method: string = this.current.method!): void {
-    if (breach !== undefined) this.fault ??= { ...breach, method, at: this.now }
+  blame(breach: Breach | undefined, method: string = this.current.method!, at: number = this.now): void {
+    if (breach !== undefined) this.fault ??= { ...breach, method, at }
   }
 
-  invoke(actor: string, method: string, argumentText: string, work: () => void): void {
+  invoke(actor: string, method: string, argumentText: string, work: () => void, cause?: Effect): void {
+    this.#onStep?.()
+    if (cause !== undefined) cause.isDelivered = true
     const effects: Array<Effect> = []
     const helpers = new Set<string>()
-    this.events.push({ actor, text: `${nameOf(method)}(${argumentText})`, method, effects, helpers })
+    this.events.push({ actor, text: `${nameOf(method)}(${argumentText})`, method, effects, cause, helpers })
     const { log } = console
     const printed: Array<Effect> = []
     console.log = (...words: Array<unknown>): void => {
@@ -93,7 +102,9 @@ export class Timeline {
       recordHelpers(helpers, this.#hasWatchdog ? () => withWatchdog(work) : work)
     } catch (error) {
       const isHang = (Object(error) as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT"
-      const text = isHang ? "does not return" : `throws ${errorText(error, this.#file)}`
+      const text = isHang
+        ? "does not return"
+        : `${error instanceof Misuse ? "" : "throws "}${errorText(error, this.#file)}`
       this.blame({ text, section: "exercise" })
       this.halt = { reason: `${method} ${text}`, isHang }
       throw new Halt()

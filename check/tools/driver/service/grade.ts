@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises"
 import { Random } from "../../support/Random.ts"
 import { defaults, type Options } from "../campaign/Report.ts"
-import { findingOf, type StoreFinding, type StoreGrade } from "./report.ts"
+import { findingOf, functionFindingOf, type StoreFinding, type StoreGrade } from "./report.ts"
 import { type Failure, failureOf, shrinkRun } from "./shrinkRun.ts"
 import { type Run, type Stage, Undecided, type World } from "./Stage.ts"
 import { Halt, Timeline } from "./Timeline.ts"
@@ -10,19 +10,29 @@ import { Halt, Timeline } from "./Timeline.ts"
 export interface StoreOptions extends Pick<Options, "runs" | "seed" | "signal"> {
   /** Whether to end a method that does not return. */
   readonly hasWatchdog?: boolean | undefined
-  /** Is called before each move, as a sign that the methods still return. */
-  readonly onMove?: () => void
+  /** Is called before each method, as a sign that the methods still return. */
+  readonly onStep?: () => void
 }
 
 const shortTimeline = 12
 const furtherRuns = 60
 const furtherFindings = 4
 
+/** Runs the student's code until it is done, or until a method throws. */
+const untilHalt = async <A>(work: () => A | Promise<A>): Promise<A | undefined> => {
+  try {
+    return await work()
+  } catch (error) {
+    if (error instanceof Halt) return undefined
+    throw error
+  }
+}
+
 export const grade = async <Move extends { readonly move: string }>(
   stage: Stage<Move>,
   options: StoreOptions
 ): Promise<StoreGrade> => {
-  const { hasWatchdog = false, onMove, runs = defaults.runs, seed = defaults.seed, signal } = options
+  const { hasWatchdog = false, onStep, runs = defaults.runs, seed = defaults.seed, signal } = options
   const random = new Random(seed)
   const situations = Object.keys(stage.situations)
   const summary: Record<string, number> & { runs: number } = {
@@ -32,20 +42,17 @@ export const grade = async <Move extends { readonly move: string }>(
   const played = async (runSeed: number, movesOf: (world: World<Move>) => Iterable<Move>): Promise<Run<Move>> => {
     await setImmediate()
     signal?.throwIfAborted()
-    const timeline = new Timeline(stage.file, hasWatchdog)
+    const timeline = new Timeline(stage.file, hasWatchdog, onStep)
     const world = await stage.begin(runSeed, timeline)
     const moves: Array<Move> = []
-    try {
+    await untilHalt(async () => {
       world.start()
       for (const move of movesOf(world)) {
-        onMove?.()
         moves.push(move)
         await world.play(move)
         if (world.stuck) break
       }
-    } catch (error) {
-      if (!(error instanceof Halt)) throw error
-    }
+    })
     return { seed: runSeed, moves, timeline, world }
   }
   const explain = async (failing: Run<Move>, failure: Failure): Promise<StoreFinding> => {
@@ -76,6 +83,11 @@ export const grade = async <Move extends { readonly move: string }>(
   }
   const undecided = (reason: string): StoreGrade => ({ verdict: "undecided", reason, seed, summary })
 
+  const examined = new Timeline(stage.file, hasWatchdog, onStep)
+  const consequence = await untilHalt(() => stage.examine?.(examined, new Random(seed)))
+  if (examined.fault) {
+    return { verdict: "violated", seed, summary, finding: functionFindingOf(stage, examined, consequence) }
+  }
   try {
     /** A fault that no client has noticed is reported only if no run shows more. */
     let faulty: Run<Move> | undefined

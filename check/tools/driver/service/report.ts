@@ -2,10 +2,10 @@
 import { amount, grouped, printable, wrap } from "../../pages/text.ts"
 import { alternatives } from "../explanation/alternatives.ts"
 import { operationText, quote } from "./Client.ts"
-import type { Fault } from "./Fault.ts"
+import { type Fault, nameOf } from "./Fault.ts"
 import type { Failure } from "./shrinkRun.ts"
 import type { Run, Wording } from "./Stage.ts"
-import type { Event } from "./Timeline.ts"
+import type { Event, Timeline } from "./Timeline.ts"
 
 export interface StoreFinding {
   /** Absent if the history is illegal, and no method has broken a rule. */
@@ -43,10 +43,12 @@ const linesOf = (
     return `${at === faultAt ? "!" : " "}${String(n + 1).padStart(4)}  ${actor}  ${text}${outcome && ` → ${outcome}`}`
   }).slice(-shownEvents)
 
+const haltText = ({ halt }: Timeline): string => `The run ends: ${halt!.reason}.`
+
 /** What the clients see, and the last event that it needs. */
 const endOf = ({ timeline, world: { calls, stuck } }: Run<unknown>, failure: Failure): readonly [string, number] => {
   if (failure === "stuck") return [stuck!.consequence, stuck!.last]
-  if (failure === "halt") return [`The run ends: ${timeline.halt!.reason}.`, timeline.now]
+  if (failure === "halt") return [haltText(timeline), timeline.now]
   if (failure === "fault")
     return ["No client has noticed it in this search, but the method breaks the rule in its comment.", 0]
   const key = calls.check(true).keys.find((it) => it.verdict === "illegal")
@@ -63,15 +65,34 @@ export const findingOf = (
   fault: Fault | undefined
 ): StoreFinding => {
   const [consequence, end] = endOf(run, failure)
-  const at = run.timeline.fault?.at
+  const at = run.timeline.fault?.at ?? run.world.stuck?.at
   const event = at === undefined ? undefined : run.timeline.events[at]
   return {
     ...fault && { method: fault.method },
-    helpers: event?.method === fault?.method ? [...event?.helpers ?? []] : [],
+    helpers: event?.method === fault?.method
+      ? [...event?.helpers ?? []].filter((it) => it !== nameOf(fault!.method))
+      : [],
     reason: fault === undefined ? "the clients' results contradict each other" : `${fault.method} ${fault.text}`,
     section: sections[fault?.section ?? "reads"]!,
     consequence,
     timeline: linesOf(run.timeline.events, run.world.shown(Math.max(end, at ?? 0), at), at)
+  }
+}
+
+/** Of a function that `examine` has blamed. Without a consequence, it has thrown. */
+export const functionFindingOf = (
+  { sections }: Wording,
+  timeline: Timeline,
+  consequence: string | undefined
+): StoreFinding => {
+  const { at, method, section, text } = timeline.fault!
+  return {
+    method,
+    helpers: [],
+    reason: `${method} ${text}`,
+    section: sections[section]!,
+    consequence: consequence ?? haltText(timeline),
+    timeline: linesOf(timeline.events, [...timeline.events.keys()], at)
   }
 }
 
@@ -87,12 +108,14 @@ const linesOfGrade = ({ advice, chapter, file, situations }: Wording, grade: Sto
       ...Object.entries(situations).map(([name, text]) => `${grouped(summary[name]!).padStart(15)} ${text}`)
     ]
   }
-  const { consequence, helpers, reason, section, timeline } = grade.finding
+  const { consequence, helpers, method, reason, section, timeline } = grade.finding
+  const isFunction = method !== undefined && nameOf(method) === method
+  const mark = timeline.some((line) => line[0] === "!") ? ", and ! marks the mistake" : ""
   const others = helpers.length === 0 ? "" : ` The mistake is there, or in ${alternatives(helpers)}, which it calls.`
   return [
     ...headline(grade.verdict.toUpperCase(), `${reason}.${others}`),
     "",
-    `The run (#1 is a sequence number${timeline.some((line) => line[0] === "!") ? ", and ! marks the mistake" : ""}):`,
+    isFunction ? "The calls:" : `The run (#1 is a sequence number${mark}):`,
     ...timeline,
     "",
     consequence,

@@ -13,15 +13,14 @@ export const failureOf = ({ timeline, world: { calls, stuck } }: Run<unknown>): 
 
 const mostReplays = 1500
 
-const sizeOf = ({ moves, timeline, world: { stuck } }: Run<unknown>): number =>
-  moves.length + (stuck?.from ?? timeline.now)
-
 export const shrinkRun = async <Move>(
   stage: Stage<Move>,
   failing: Run<Move>,
   failure: Failure,
   replay: (moves: ReadonlyArray<Move>) => Promise<Run<Move>>
 ): Promise<Run<Move>> => {
+  const sizeOf = ({ moves, timeline, world: { stuck } }: Run<Move>): number =>
+    moves.reduce((size, move) => size + (stage.weightOf?.(move) ?? 1), stuck?.from ?? timeline.now)
   let best = failing
   let replays = 0
   const improves = async (moves: ReadonlyArray<Move>): Promise<boolean> => {

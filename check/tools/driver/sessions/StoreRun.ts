@@ -44,7 +44,7 @@ export class StoreRun implements World<StoreMove> {
   }
 
   get met(): Met {
-    return { ...this.#met, calls: this.calls.all.filter(({ end }) => end !== undefined).length }
+    return { ...this.#met, calls: this.calls.finishedCount }
   }
 
   start(): void {

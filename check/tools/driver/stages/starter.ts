@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs"
 import { starterOf } from "../service/starter.ts"
 import { blanks as storeBlanks } from "../sessions/blanks.ts"
+import { blanks as shardsBlanks } from "../shards/blanks.ts"
 
 const root = import.meta.url.endsWith(".ts") ? "../../../.." : "../../../../.."
 
@@ -84,10 +85,11 @@ export const starterFiles = (solved: number = 0): Readonly<Record<string, string
       Number(stage) <= solved ? whole : head + emptyBody(type)
   ),
   "store.ts": starterOf(edited("store.ts", []), storeBlanks, solved >= 5),
+  "shards.ts": starterOf(edited("shards.ts", []), shardsBlanks, solved >= 6),
   "adapter.ts": edited("adapter.ts", adapterEdits),
   "main.ts": edited("main.ts", mainEdits),
   "package.json": `{ "private": true, "type": "module" }\n`,
   "tsconfig.json": `${
-    JSON.stringify({ compilerOptions, files: ["raft.ts", "adapter.ts", "store.ts"] }, undefined, 2)
+    JSON.stringify({ compilerOptions, files: ["raft.ts", "adapter.ts", "store.ts", "shards.ts"] }, undefined, 2)
   }\n`
 })

@@ -1,31 +1,18 @@
 /** Edits of the example's store: mistakes, each with the method and section that its finding names, and correct variations. */
-import { readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
+import { readFileSync } from "node:fs"
 import type { sections } from "../../../../../check/tools/driver/sessions/sections.ts"
 import { gradeStore } from "../../../../../check/tools/driver/sessions/gradeStore.ts"
 import type { StoreOptions } from "../../../../../check/tools/driver/service/grade.ts"
 import type { StoreGrade } from "../../../../../check/tools/driver/service/report.ts"
 import type { Method, Store } from "../../../../../check/tools/driver/sessions/Store.ts"
-import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
-
-export type Edits = ReadonlyArray<readonly [old: string, replacement: string]>
+import { editedText, type Edits, loadFile } from "../service/edits.ts"
 
 const example = readFileSync(new URL("../../../../../examples/adapters/typescript/store.ts", import.meta.url), "utf8")
 
-export const edited = (edits: Edits): string =>
-  edits.reduce((text, [old, replacement]) => {
-    if (!text.includes(old)) throw new Error(`The example lacks ${old}`)
-    return text.replace(old, replacement)
-  }, example)
+export const edited = (edits: Edits): string => editedText(example, edits)
 
-export const load = async (text: string): Promise<Store> => {
-  const directory = temporaryDirectory()
-  writeFileSync(join(directory, "package.json"), `{ "type": "module" }`)
-  writeFileSync(join(directory, "store.ts"), text)
-  return import(pathToFileURL(join(directory, "store.ts")).href)
-}
+export const load = (text: string): Promise<Store> => loadFile("store.ts", text)
 
 export const graded = async (text: string, options: StoreOptions = {}): Promise<StoreGrade> =>
   gradeStore(await load(text), exampleWith(), options)
