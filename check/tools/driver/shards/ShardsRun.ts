@@ -14,7 +14,7 @@ import { Reference } from "./Reference.ts"
 import { schedule } from "./schedule.ts"
 import { copyOfEntry } from "./shapes.ts"
 import { type Config, type Entry, entryText, groupIds, keys, type Sharded, shardIds, shardOf } from "./Sharded.ts"
-import type { ShardRequest } from "./Sharded.ts"
+import { type Confirmation, isSameMigration, type ShardRequest } from "./Sharded.ts"
 import { shownEvents } from "./shown.ts"
 import type { Output } from "./Step.ts"
 import { whyStuck } from "./stuck.ts"
@@ -115,14 +115,13 @@ export class ShardsRun implements World<ShardsMove> {
   }
 
   shown(last: number, faultAt: number | undefined): ReadonlyArray<number> {
-    const ends = this.calls.all.flatMap(({ end }) => end?.at ?? [])
-    return shownEvents(this.#timeline.events, {
-      last,
-      faultAt,
-      missed: this.#missed,
-      ends,
-      proposals: this.#groups.proposed
-    })
+    const [missed, { events }] = [this.#missed, this.#timeline]
+    const deletions = this.#groups.steps.filter(({ at, input, method }) =>
+      method === "forget" && missed?.goal === "arrival" && isSameMigration(input as Confirmation, missed)
+      && events[at]!.change
+    )
+    const results = [...this.calls.all.flatMap(({ end }) => end ?? []), ...deletions].map(({ at }) => at)
+    return shownEvents(events, { last, faultAt, missed, results, proposals: this.#groups.proposed })
   }
 
   #ask(call: Call, age: number, commits: boolean): void {

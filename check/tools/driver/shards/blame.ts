@@ -48,7 +48,10 @@ const snapshotAfter = ({ Server }: Sharded, log: ReadonlyArray<Entry>): unknown 
 export const blame = (code: Sharded, fault: Fault, needsSnapshot: boolean, hasRestored: boolean): Fault => {
   if (!needsSnapshot || fault.method === "Server.snapshot" || fault.method.startsWith("Client")) return fault
   try {
-    return blameSnapshots(fault, hasRestored, parts, (log) => snapshotAfter(code, log))
+    const moved = blameSnapshots(fault, hasRestored, parts, (log) => snapshotAfter(code, log))
+    if (moved.method !== "Server.restore" || fault.method === "Server.restore") return moved
+    // The public members were right after `restore`.
+    return { ...moved, text: `${moved.text}. Check that \`snapshot\` and \`restore\` have your private members too` }
   } catch {
     // A method that throws in an experiment leaves the fault with the method that has shown it.
     return fault

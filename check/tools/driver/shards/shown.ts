@@ -8,8 +8,8 @@ export interface Focus {
   readonly faultAt: number | undefined
   /** The goal that the run is stuck at. */
   readonly missed: Goal | undefined
-  /** The ends of calls. */
-  readonly ends: ReadonlyArray<number>
+  /** The ends of calls, and the deletion of a shard that never arrives. */
+  readonly results: ReadonlyArray<number>
   /** The effects that are proposals. */
   readonly proposals: ReadonlySet<Effect>
 }
@@ -38,8 +38,7 @@ const dependencies = (
   const kept: Array<number> = []
   for (let at = last; at >= 0; at--) {
     const { actor, cause, change, effects, method, text } = events[at]!
-    // A deletion matters only if a shard is missing in the end.
-    const changes = Boolean(change) && actors.has(actor) && (method !== "Server.forget" || missed?.goal === "arrival")
+    const changes = Boolean(change) && actors.has(actor) && method !== "Server.forget"
     const isRoot = method === undefined || alwaysShown.includes(method) || roots.includes(at)
     if (!isRoot && !changes && !effects.some((it) => causes.has(it))) continue
     causes.add(cause)
@@ -52,7 +51,7 @@ const dependencies = (
 }
 
 export const shownEvents = (events: ReadonlyArray<Event>, focus: Focus): ReadonlyArray<number> => {
-  const roots = [focus.faultAt, earlierCall(events, focus.faultAt), ...focus.ends]
+  const roots = [focus.faultAt, earlierCall(events, focus.faultAt), ...focus.results]
   const kept = dependencies(events, focus, roots)
   /** A line that only proposes the entry of the next line adds nothing to it. */
   const onlyProposes = (at: number, n: number): boolean => {
@@ -61,5 +60,9 @@ export const shownEvents = (events: ReadonlyArray<Event>, focus: Focus): Readonl
     return !change && !roots.includes(at) && effects.some((it) => focus.proposals.has(it))
       && results.every((later) => later === kept[n + 1] && focus.proposals.has(events[later]!.cause!))
   }
-  return kept.filter((at, n) => !onlyProposes(at, n))
+  /** The refusal that it gets is one of the repeated attempts. */
+  const isDangling = (at: number): boolean =>
+    events[at]!.method === "Client.receive" && !roots.includes(at)
+    && !kept.some((earlier) => events[earlier]!.effects.includes(events[at]!.cause!))
+  return kept.filter((at, n) => !onlyProposes(at, n) && !isDangling(at))
 }

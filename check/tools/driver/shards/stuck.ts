@@ -52,16 +52,18 @@ const ofMigration = (goal: Goal & { goal: "arrival" | "deletion" }, still: Stand
   const unsent = hasOutput(still, from, isCopy)
     ? `stops sending ${name}, although g${from} has had no confirmation: a message can be lost`
     : `does not send the frozen ${name} to g${to}`
-  const unconfirmed = hasOutput(still, to, isConfirmation)
+  const install = stepOf(still, to, "install", isCopy)
+  const astray = install?.outputs.find((it) => it.verb === "sends" && isConfirmation(it.entry))
+  const unconfirmed = astray?.verb === "sends"
+    ? `confirms ${name} to g${astray.to}, although its source is g${from}`
+    : hasOutput(still, to, isConfirmation)
     ? `does not confirm a further copy of ${name}: the first confirmation can be lost`
     : `does not confirm ${name} to g${from}, although it has arrived`
-  const install = stepOf(still, to, "install", isCopy)
+  const uninstalled = `does not install ${name}, although the group waits for it`
   return latestOf(
     [stepOf(still, from, "forget", isConfirmation), `does not delete the frozen copy of ${name}`, "migration"],
     [stepOf(still, from, "receive", isConfirmation), `does not propose the confirmation of ${name}`, "migration"],
-    goal.goal === "arrival"
-      ? [install, `does not install ${name}, although the group waits for it`, "migration"]
-      : [install, unconfirmed, "order"],
+    [install, goal.goal === "arrival" ? uninstalled : unconfirmed, "migration"],
     [stepOf(still, to, "receive", isCopy), `does not propose ${name}`, "migration"],
     [stepOf(still, from, "tick"), unsent, "migration"]
   )!
@@ -114,7 +116,9 @@ const ofCall = ({ call, group }: Goal & { goal: "call" }, still: Standstill): Lo
   const idle = own.find((at) => at > sender && events[at]!.method === "Client.timeout")
   if (idle !== undefined) return clientFault(idle, "does not retry", "routing")
   const owner = `the latest configuration gives shard ${shardOf(call)} to g${group}`
-  return clientFault(sender, `keeps sending to g${latest.server}, although ${owner}`, "routing")
+  // The run has ended before the last request could arrive, so an earlier one shows the mistake.
+  const first = own.find((at) => events[at]!.text === events[sender]!.text && events[at]!.effects.length > 0)
+  return clientFault(first ?? sender, `keeps sending to g${latest.server}, although ${owner}`, "routing")
 }
 
 export const whyStuck = (goal: Goal, still: Standstill): Located =>

@@ -138,7 +138,7 @@ export const endless: ReadonlyArray<Mistake> = [
   ["a late confirmation that deletes a newer copy", "Server.forget", "migration", [isOther, "it.shard !== shard"]],
   ["a snapshot without the frozen shards", "Server.snapshot", "snapshots", ["frozen: this.frozen }", "frozen: [] }"]],
   ["a client that never asks the controller again", "Client.receive", "routing", [requery, "timeout(): void {"]],
-  ["a confirmation that is not repeated", "Server.install", "order", [install, `${install}; else return`]],
+  ["a confirmation that is not repeated", "Server.install", "migration", [install, `${install}; else return`]],
   ["no service while a shard is awaited", "Server.serve", "migration", [
     "shard === undefined)",
     `shard === undefined || ${waits})`
@@ -265,7 +265,10 @@ export const others: ReadonlyArray<Mistake> = [
     early,
     `if (num > this.config.num) return void ${install}`
   ]],
-  ["no confirmation of an old copy", "Server.install", "order", ["num > this.config.num", "num !== this.config.num"]],
+  ["no confirmation of an old copy", "Server.install", "migration", [
+    "num > this.config.num",
+    "num !== this.config.num"
+  ]],
   ["a confirmation for all shards of a configuration", "Server.forget", "migration", [isOther, "it.num !== num"]],
   ["a confirmation only for the current configuration", "Server.forget", "migration", [
     isOther,
