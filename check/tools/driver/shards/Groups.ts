@@ -115,7 +115,7 @@ export class Groups {
     met.lostProposals += group.proposals.splice(0).length
     met.leaders++
     if (how === "reelect")
-      return timeline.note(`g${id}`, "loses its leader's proposals, and elects the same leader again")
+      return timeline.note(`g${id}`, "loses its proposals, and elects the same leader")
     if (how === "restart") {
       timeline.note(`g${id}`, "restarts its leader")
       group.leader = this.#create(id)

@@ -203,15 +203,7 @@ export const others: ReadonlyArray<Mistake> = [
     "migration",
     before(propose, `if (message.type === "confirmation") return this.forget(message)`)
   ],
-  [
-    "a query while an entry is applied",
-    "Server.reconfigure",
-    "order",
-    after(
-      "reconfigure(config: Config): void {",
-      "if (config.num < this.host.query().num - 1) config = { ...this.host.query(), num: config.num }"
-    )
-  ],
+  ["a new number with the old owners", "Server.reconfigure", "order", [enter, "this.config.num = config.num"]],
   [
     "a get without the log",
     "Server.receive",
