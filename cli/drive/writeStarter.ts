@@ -22,7 +22,8 @@ export const writeStarter = Effect.fnUntraced(function*(directory: string, asJso
   })
   const lines = [
     `Wrote the starter. Fill in stage 1 in ${join(directory, "raft.ts")}, and grade it:`,
-    `  ${commandLine(["lockstep", "drive", directory])}`
+    `  ${commandLine(["lockstep", "drive", directory])}`,
+    "Grade store.ts with --stage sessions, and shards.ts with --stage shards."
   ]
   yield* result(asJson, { files }, lines.map(printable).join("\n"))
 })

@@ -4,6 +4,7 @@ import { clientIds } from "../service/Client.ts"
 import type { Clients } from "../service/Clients.ts"
 import type { Breach } from "../service/Fault.ts"
 import { type Effect, Misuse, type Timeline } from "../service/Timeline.ts"
+import { changedPart } from "./changedPart.ts"
 import type { Controller } from "./Controller.ts"
 import type { Met } from "./met.ts"
 import type { Reference } from "./Reference.ts"
@@ -200,7 +201,8 @@ export class Groups {
       work(leader.server)
       leader.view = viewOf(leader.server)
     }, cause)
-    if (method === "snapshot" || method === "restore") timeline.current.change = stateText(leader.view)
+    if (method === "snapshot") timeline.current.change = `the server has ${stateText(leader.view)}`
+    if (method === "restore") timeline.current.change = stateText(leader.view)
     else if (difference(before, leader.view)) timeline.current.change = changeText(id, before, leader.view)
   }
 
@@ -258,7 +260,8 @@ export class Groups {
     const { leader, snapshot } = group
     if (snapshot === undefined || snapshot.index <= leader.applied) return
     if (!isDeepStrictEqual(structuredClone(snapshot.kept), snapshot.copy)) {
-      const text = "returns live state, and not a copy: later entries have changed the snapshot"
+      const part = changedPart(snapshot.copy, structuredClone(snapshot.kept), "snapshot")
+      const text = `returns live state, and not a copy: later entries have changed \`${part}\``
       timeline.blame({ text, section: "snapshots" }, "Server.snapshot", snapshot.at)
     }
     leader.applied = snapshot.index

@@ -43,7 +43,7 @@ const problemOf = (owners: Numbers, groups: Numbers, result: unknown): Problem |
   }
   const orphan = result.findIndex((owner) => !groups.includes(owner))
   if (orphan >= 0) {
-    const text = `gives shard ${orphan} to ${valueText(result[orphan])}, which is not in \`groups\``
+    const text = `gives shard ${orphan} to group ${valueText(result[orphan])}, which is not in \`groups\``
     return [text, "No group would serve that shard."]
   }
   const sorted = groups.toSorted((a, b) => countOf(result, b) - countOf(result, a))

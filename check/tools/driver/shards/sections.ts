@@ -6,7 +6,7 @@ const exercise = "Write the sharded store"
 const routing = "A client with an old configuration"
 
 export const sections = {
-  controller: "The controller",
+  controller: "How Join and Leave choose the shards to move",
   migration: "Moving a shard",
   routing,
   sessions: "A retry follows its shard",

@@ -34,11 +34,14 @@ const dependencies = (
 ): ReadonlyArray<number> => {
   const causes = new Set<Effect | undefined>()
   const actors = new Set(missed && partiesOf(missed).map((group) => `g${group}`))
+  /** A deletion matters only to a later snapshot. */
+  const snapshotTakers = new Set<string>()
   const lines = new Set<string>()
   const kept: Array<number> = []
   for (let at = last; at >= 0; at--) {
     const { actor, cause, change, effects, method, text } = events[at]!
-    const changes = Boolean(change) && actors.has(actor) && method !== "Server.forget"
+    const changes = Boolean(change) && actors.has(actor) && (method !== "Server.forget" || snapshotTakers.has(actor))
+    if (method === "Server.snapshot") snapshotTakers.add(actor)
     const isRoot = method === undefined || alwaysShown.includes(method) || roots.includes(at)
     if (!isRoot && !changes && !effects.some((it) => causes.has(it))) continue
     causes.add(cause)

@@ -94,5 +94,7 @@ test.for(
 
 test("each section that a finding names is a heading of the chapter", () => {
   const lines = readFileSync(new URL(`../../../../../${chapter}`, import.meta.url), "utf8").split("\n")
-  expect(lines).toEqual(expect.arrayContaining(Object.values(sections).map((it) => `## ${it}`)))
+  expect(lines.map((line) => line.replace(/^###/, "##"))).toEqual(
+    expect.arrayContaining(Object.values(sections).map((it) => `## ${it}`))
+  )
 })

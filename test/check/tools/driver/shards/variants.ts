@@ -55,6 +55,11 @@ export type Mistake = readonly [name: string, method: string, section: keyof typ
 
 /** The mistakes that let a client see a history that is not linearizable. */
 export const illegal: ReadonlyArray<Mistake> = [
+  ["a saved result that is empty, and so counts as none", "Server.serve", "sessions", [
+    "if (seq > (shard.sessions.get(client)?.seq ?? 0)) {",
+    `const last = shard.sessions.get(client)
+    if (seq > (last?.seq ?? 0) || (seq === last!.seq && !last!.value && operation.op === "put")) {`
+  ]],
   ["sessions that stay behind", "Server.reconfigure", "sessions", [
     "to, content })",
     "to, content: { ...content, sessions: new Map() } })"
