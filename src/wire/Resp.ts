@@ -132,6 +132,7 @@ export class CommandParser {
   readonly #limits: CommandLimits
   #broken: ProtocolError | undefined
   #args: Array<Bytes> = []
+  #name: Bytes | undefined
   /** Arguments of the command under way that aren't here yet. */
   #missing = 0
   /** The length of the next one, when it is known. */
@@ -156,6 +157,11 @@ export class CommandParser {
   /** The memory that was admitted for the unfinished command. */
   get weight(): number {
     return this.#weight
+  }
+
+  /** The name of the latest command, also of a dropped one; "" if it is too long for a name. */
+  get name(): Bytes {
+    return this.#name ?? ""
   }
 
   /** For `admits`: whether the last byte of the command has come in. */
@@ -212,6 +218,7 @@ export class CommandParser {
           const words = splitWords(line)
           if (words === undefined) return broken("unbalanced quotes in request")
           this.#args = [...words]
+          this.#name = words[0]
           this.#room = 0
           this.#owed = weightOf(words)
           continue
@@ -222,6 +229,7 @@ export class CommandParser {
       // As Redis: none or fewer is no command, and nothing is answered.
       this.#missing = Math.max(0, count)
       this.#args = []
+      this.#name = undefined
       this.#room = count > this.#limits.arguments ? -1 : this.#limits.bytes
     }
     while (this.#missing > 0) {
@@ -235,18 +243,20 @@ export class CommandParser {
         }
         if (length === undefined || length < 0 || length > argumentBytesLimit) return broken("invalid bulk length")
         this.#length = length
+        if (length > nameLimit) this.#name ??= ""
         this.#room = this.#room < length ? -1 : this.#room - length
         this.#owed += wordOverhead + length
         if (this.#room < 0) this.drop()
       }
       if ((this.#args.length > 0 || this.#length > nameLimit) && !this.#admit()) return undefined
-      if (this.#room < 0) {
+      if (this.#room < 0 && this.#name !== undefined) {
         if (this.#length > 0) this.#length -= this.#incoming.skip(this.#length)
         if (this.#length > 0) return undefined
       }
       const arg = this.#incoming.block(this.#length)
       if (arg === undefined) return undefined
       if (arg === null) return broken("expected CRLF after bulk")
+      this.#name ??= arg
       if (this.#room >= 0) this.#args.push(arg)
       this.#length = undefined
       this.#missing--

@@ -12,7 +12,7 @@ test.each([
   ["a transaction over the size limit", encodeCommand(["SET", "b", "x".repeat(256)]).repeat(3)],
   ["an unknown command", "NOPE\r\n"],
   ["a command with too few arguments", "GET\r\n"],
-  ["a command that cannot be queued", "SELECT 1\r\n"]
+  ["a command that cannot be queued", "SELECT 0\r\n"]
 ])("%s aborts the transaction", async (_, refused) => {
   const gateway = new MemoryGateway()
   const terminal = new Terminal(serverOf(gateway))
@@ -45,9 +45,9 @@ test("a WATCH over the size limit adds no key, and a key that is watched twice c
   await runDialogue([
     ...[1, 2, 3].map(() => [`WATCH ${keys.slice(0, 9).join(" ")}`, "+OK"] as const),
     [`WATCH ${keys.slice(9).join(" ")}`, "-ERR watched keys of more than 640 bytes"],
-    [`SET ${keys[9]} 1`, "+OK"],
+    [`WATCH ${keys[10]}`, "+OK"],
     ["MULTI", "+OK"],
-    ["EXEC", "*0"],
+    ["EXEC", "*-1"],
     [`WATCH ${keys.slice(2).join(" ")}`, "+OK"]
   ])
 })
