@@ -263,6 +263,31 @@ test("fewer uploads are admitted at once after slow replies, and more after fast
   expect(counts).toEqual([5, 1, 2, 3, 5])
 })
 
+test("after slow replies the room returns, but not while a large command runs", async () => {
+  const { check, connect, open, store } = start()
+  const finish = upload(connect(), set(limit))
+  finish()
+  await pass(500)
+  await open()
+  const waitsBehindUpload = async (): Promise<boolean> => {
+    const [first, second] = [connect(), connect()]
+    for (const writer of [first, second]) upload(writer, set(10_000))
+    const { paused } = second
+    for (const { conversation } of [first, second]) conversation.abandon()
+    await settled()
+    return paused
+  }
+  await check(1)
+  expect(await waitsBehindUpload()).toBe(true)
+  store.closeUnsafe()
+  connect(set(2500))
+  await check(3)
+  expect(await waitsBehindUpload()).toBe(true)
+  await open()
+  await check(1)
+  expect(await waitsBehindUpload()).toBe(false)
+})
+
 test("EXEC never waits, and its commands count until it ends", () => {
   const { begun, budget, connect } = start()
   const client = connect(`MULTI\r\n${set(20_000)}`)
