@@ -1,6 +1,7 @@
 /**
  * Graceful shutdown, while the ports are still open. A leader transfers leadership, so its clients wait for a few
  * messages instead of an election timeout (diss. 3.10). Every server takes a snapshot if that speeds up its restart.
+ * The client port then finishes its commands in flight, while the replicas still run.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -16,6 +17,9 @@ import { awaitedSuccessors } from "../replica/successors.ts"
  * without this server. It waits equally long for a successor that does not replay, and serves clients meanwhile.
  */
 const catchUpTimeout = "5 seconds"
+
+/** How long a server waits for its commands in flight. With the default `commandTimeout`, their deadlines come first. */
+const drainTimeout = "5 seconds"
 
 /** The time that a server has to close its storage, in milliseconds: with a responsive disk, and with a stalled one. */
 export const closingMs = { usual: 10_000, stalled: 1_000 }
@@ -66,12 +70,20 @@ const shutDown = (
   return Effect.andThen(Effect.interruptible(finished), isStalled)
 }
 
-/** Call this last, so that its finalizer runs first. `replicas`: those that run at that moment. */
-export const shutDownOnClose = (configuration: Configuration, replicas: () => ReadonlyArray<StoppingReplica>) =>
+/**
+ * Call this last, so that its finalizer runs first. `replicas`: those that run at that moment. `drain`: that of the
+ * client port, if the server has one.
+ */
+export const shutDownOnClose = (
+  configuration: Configuration,
+  replicas: () => ReadonlyArray<StoppingReplica>,
+  drain: Effect.Effect<void> = Effect.void
+) =>
   Effect.addFinalizer(Effect.fnUntraced(function*() {
     const stalled = yield* Effect.forEach(replicas(), (replica) => shutDown(configuration, replica), {
       concurrency: "unbounded"
     })
+    yield* Effect.timeoutOption(Effect.interruptible(drain), drainTimeout)
     const onClosing = yield* OnClosing
     onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
   }))

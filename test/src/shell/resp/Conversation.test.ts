@@ -95,7 +95,7 @@ describe("the end", () => {
   test("who has said everything still hears all answers", async () => {
     const { gateway, operations } = slowGateway()
     const terminal = new Terminal(testServer(gateway))
-    terminal.send("GET a\r\nGET b\r\nGET")
+    terminal.send("SET a 1\r\nGET b\r\nGET")
     terminal.conversation.heardAll()
     operations.answer(0, "a")
     await terminal.hear("")
@@ -130,7 +130,7 @@ describe("the end", () => {
     const { gateway } = slowGateway()
     const { replica } = slowReplica()
     const terminal = new Terminal(testServer(gateway, replica))
-    await terminal.hear(`${doGet}GET a\r\nGET b\r\n`)
+    await terminal.hear(`${doGet}GET a\r\nSET b 1\r\n`)
     terminal.conversation.stop()
     await terminal.hear("PING\r\n")
     expect(terminal.output).toBe("-NOTLEADER\r\n-UNKNOWN outcome unknown: this server stops\r\n")

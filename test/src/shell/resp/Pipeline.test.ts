@@ -7,15 +7,17 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import type { Front } from "../../../../src/client/Frontend.ts"
 import { notDone } from "../../../../src/client/Gateway.ts"
 import type { Refusal } from "../../../../src/client/Gateway.ts"
+import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import { writes } from "../../../../src/kv/Demands.ts"
 import { operationBytes } from "../../../../src/kv/Limits.ts"
+import { keysOf } from "../../../../src/kv/Map.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
 import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
 import { table } from "../../../../src/shell/resp/Commands.ts"
 import { integer, simple } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
 import { exampleParts } from "./examples.ts"
-import { MemoryGateway, Terminal, testClient, testServer } from "./fakes.ts"
+import { MemoryGateway, memoryReplica, Terminal, testClient, testServer } from "./fakes.ts"
 import { runSmall, shards, startSmallServer, topologies } from "./SmallServer.ts"
 
 type Words = ReadonlyArray<string>
@@ -105,12 +107,17 @@ describe.each(topologies)("%s", (topology) => {
 const start = (before: (operation: Operation) => Effect.Effect<void, Refusal> = () => Effect.void) => {
   const gateway = new MemoryGateway(before)
   const clock = { ms: 0 }
+  const reads: Array<{ readonly keys: number; readonly mode: InternalReadMode }> = []
+  const read: typeof gateway.service.read = (keys, timeoutMs, mode = "linearizable") => {
+    reads.push({ keys: keys.length, mode })
+    return gateway.service.read(keys, timeoutMs, mode)
+  }
   const server = {
-    ...testServer(gateway.service, undefined, undefined, () => clock.ms),
+    ...testServer({ ...gateway.service, read }, undefined, undefined, () => clock.ms),
     limits: { key: 64, value: 2 ** 23 }
   }
   const written = (): Words => gateway.operations.map(({ op }) => op).filter((op) => op !== "get")
-  return { clock, gateway, server, terminal: new Terminal(server), written }
+  return { clock, gateway, reads, server, terminal: new Terminal(server), written }
 }
 
 test("at the quota only the writes get OOM, and deletions and reads succeed", async () => {
@@ -141,6 +148,98 @@ test("after a conflict the commands run alone, as do the next ones, and later on
   expect(terminal.output.endsWith(":312\r\n")).toBe(true)
 })
 
+test("after a conflict, the writes that read nothing still share an entry, and reads a round", async () => {
+  let conflicts = 1
+  const { gateway, reads, terminal, written } = start(({ op }) =>
+    Effect.sync(() => void (op === "swap" && conflicts-- > 0 && gateway.execute({ op: "put", key: "n", value: "10" })))
+  )
+  const sets = times(20, (n) => `SET k${n} 1`)
+  expect(await terminal.hear(lines(...sets, "INCR n"))).toBe(lines("+OK").repeat(20) + lines(":11"))
+  expect(written()).toEqual(["put", "swap", "put", "swap", "add"])
+  const commands = ["SET a 1 EX 9", "MSET b 1 c 1", "SET a 2 NX", "SET b 2", "SET c 2", "STRLEN a", "STRLEN b"]
+  expect(await terminal.hear(lines(...commands))).toBe(lines("+OK", "+OK", "$-1", "+OK", "+OK", ":1", ":1"))
+  expect(written().slice(5)).toEqual(["swap", "cas", "swap"])
+  expect(reads.at(-1)).toMatchObject({ keys: 2 })
+})
+
+test("a full store is asked for few batches", async () => {
+  let batches = 0
+  const { terminal } = start(({ op }) => {
+    if (op === "swap") batches++
+    return Effect.fail(notDone("OOM full"))
+  })
+  expect(await terminal.hear(lines(...times(200, (n) => `SET k${n} 1`)))).toBe(lines("-OOM full").repeat(200))
+  expect(batches).toBe(2)
+})
+
+describe("pipelined reads", () => {
+  const gets = (count: number): Words => times(count, (n) => `GET k${n}`)
+  const withValues = (count: number, bytes: number): ReturnType<typeof start> & { readonly replies: string } => {
+    const started = start()
+    const values = times(count, (n) => `${n}`.padEnd(bytes, "v"))
+    for (const [n, value] of values.entries()) started.gateway.execute({ op: "put", key: `k${n}`, value })
+    return { ...started, replies: values.map((value) => lines(`$${bytes}`, value)).join("") }
+  }
+
+  test.each(["linearizable", "stale"])("share a read of the store, in the connection's mode: %s", async (mode) => {
+    const { reads, replies, terminal } = withValues(250, 8)
+    expect(await terminal.hear(lines(`LOCKSTEP.READ ${mode}`, ...gets(250)))).toBe(lines("+OK") + replies)
+    expect(reads).toEqual([{ keys: 16, mode }, { keys: 234, mode }])
+  })
+
+  test("are linearizable between writes, in any mode", async () => {
+    const { reads, terminal } = start()
+    await terminal.hear(lines("LOCKSTEP.READ stale", "SETNX a 1", "GET b", "SETNX c 1"))
+    expect(reads).toEqual([{ keys: 3, mode: "linearizable" }])
+  })
+
+  test("before and after the writes see them in order, and stay out of their log entry", async () => {
+    const { gateway, reads, terminal } = start()
+    const lengths = ["STRLEN a", "STRLEN b"]
+    expect(await terminal.hear(lines(...lengths, "SET a 1", "SET b 22", ...lengths)))
+      .toBe(lines(":0", ":0", "+OK", "+OK", ":1", ":2"))
+    expect(reads.map(({ keys }) => keys)).toEqual([2, 2])
+    expect(gateway.operations.find(({ op }) => op === "swap")).toMatchObject({ from: [] })
+  })
+
+  test("that arrive during a batch see what was written before they arrived", async () => {
+    const { gateway, server } = start()
+    const reply = Latch.makeUnsafe(false)
+    const read: typeof server.gateway.read = (...all) => Effect.tap(gateway.service.read(...all), reply.await)
+    const terminal = new Terminal(testServer({ ...gateway.service, read }))
+    await terminal.hear(lines("STRLEN a", "STRLEN a"))
+    gateway.execute({ op: "put", key: "a", value: "1" })
+    await terminal.hear(lines("STRLEN a", "STRLEN a"))
+    reply.openUnsafe()
+    expect(await terminal.hear("")).toBe(lines(":0", ":0", ":1", ":1"))
+  })
+
+  test("of 10 KB each form batches of less than 1 MiB", async () => {
+    const { reads, replies, server, terminal } = withValues(200, 10_000)
+    expect(await terminal.hear(lines(...gets(200))) === replies).toBe(true)
+    expect(reads).toHaveLength(5)
+    expect(server.intake.budget.held).toBe(0)
+  })
+
+  test("of large values run alone after one attempt, and later writes still share an entry", async () => {
+    const { reads, replies, terminal, written } = withValues(40, 100_000)
+    expect(await terminal.hear(lines(...gets(40), "SET a 1", "SET b 1")) === replies + lines("+OK", "+OK")).toBe(true)
+    expect(reads.map(({ keys }) => keys)).toEqual([16, ...times(40, () => 1)])
+    expect(written().at(-1)).toBe("swap")
+  })
+
+  test("and writes of a silent shard do not end the batches of another", async () => {
+    const [down, up] = [keysOfShard(1, 3), keysOfShard(2, 3)]
+    const isDown = (operation: Operation): boolean => keysOf(operation).some((key) => down.includes(key))
+    const { reads, server, written } = start((one) => isDown(one) ? Effect.fail(notDone("silent")) : Effect.void)
+    const gateway = { ...server.gateway, hasSilentShard: (key: string) => down.includes(key) }
+    const commands = [down, up].flatMap((keys) => [...keys.map((k) => `SET ${k} 1`), ...keys.map((k) => `STRLEN ${k}`)])
+    expect(await new Terminal({ ...server, gateway, front: { ...server.front, shards } }).hear(lines(...commands)))
+      .toBe(["-BUSY not done: silent", "+OK", ":1"].map((line, n) => lines(line).repeat(n === 0 ? 6 : 3)).join(""))
+    expect([written(), reads.at(-1)!.keys]).toEqual([["swap"], 3])
+  })
+})
+
 test.each([
   ["makes", times(3, (n) => `SETRANGE k${n} 600000 v`)],
   ["reads", ["DEL large", "SET a 1", "DEL larger"]]
@@ -169,7 +268,38 @@ test("a command whose batch has used up its time gets BUSY and never runs", asyn
   expect(gateway.operations).toEqual([{ op: "put", key: "b", value: "1" }])
 })
 
-test("a server that stops replies to every command of a batch in flight, and to no later one", async () => {
+test("a planned stop finishes the batch in flight, and begins nothing new", async () => {
+  const store = Latch.makeUnsafe(false)
+  const { server, terminal, written } = start(() => store.await)
+  await terminal.hear(lines("SET a 1", "SET b 1", "PING", "SET c 1"))
+  terminal.conversation.drain()
+  await terminal.hear(lines("SET d 1"))
+  expect([terminal.output, terminal.ended, terminal.conversation.isBusy]).toEqual(["", false, true])
+  store.openUnsafe()
+  expect(await terminal.hear("")).toBe(lines("+OK", "+OK"))
+  expect([written(), terminal.ended, server.intake.budget.held]).toEqual([["swap"], true, 0])
+})
+
+test("if a batch has no effect during a planned stop, the commands without a reply have not run", async () => {
+  const store = Latch.makeUnsafe(false)
+  const { terminal, written } = start(({ op }) =>
+    op === "swap" ? Effect.andThen(store.await, Effect.fail(notDone("no leader"))) : Effect.void
+  )
+  await terminal.hear(lines("SET a 1", "SET b 1", "SET c 1"))
+  terminal.conversation.drain()
+  store.openUnsafe()
+  expect([await terminal.hear(""), written(), terminal.ended]).toEqual([lines("+OK"), ["put"], true])
+})
+
+test("a planned stop redirects a session's command at once, since its client retries safely", async () => {
+  const terminal = new Terminal(testServer(undefined, memoryReplica(undefined, Effect.never)))
+  await terminal.hear(lines("LOCKSTEP.DO 1 1 1 put k v"))
+  terminal.conversation.drain()
+  await terminal.hear("")
+  expect([terminal.output, terminal.ended]).toEqual([lines("-NOTLEADER"), true])
+})
+
+test("a server that waits no longer replies to every command of a batch in flight, and to no later one", async () => {
   const { terminal } = start(() => Effect.never)
   await terminal.hear(lines("SET a 1", "SET b 1", "SET c 1", "GET a"))
   terminal.conversation.stop()
