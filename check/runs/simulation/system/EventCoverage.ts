@@ -13,6 +13,7 @@ export const gates: ReadonlyArray<string> = [
   ...["GET", "SET", "APPEND", "DEL", "SWAP"].map((name) => `library.${name}`),
   "crossShard",
   "pipelines",
+  ...["reads", "counter", "mixed"].map((name) => `pipelines.${name}`),
   "watchAborts",
   "watchCommits",
   "disabledScripts",
