@@ -71,6 +71,8 @@ const ofWatchRule = (id: string, ...properties: ReadonlyArray<string>): Mistake 
   return ofWatch(title, properties, ...edits)
 }
 
+const withEdit = (mistake: Mistake, extra: Edit): Mistake => ({ ...mistake, edits: [...mistake.edits, extra] })
+
 export const mistakes: Readonly<Record<string, Mistake>> = {
   "torn-locks": {
     title: "an interrupted transaction frees its locks without reading the record",
@@ -596,8 +598,16 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
   },
   "local-listing": ofWatchRule("WA1", ...wrongReply, "ViewNeverBack"),
-  "emptied-shard": ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack", "NoEventIsMissed"),
-  "silent-leaver": ofWatchRule("WA3", "ViewCatchesUp", "NoEventIsMissed"),
+  // The mutant's empty shard has no ledger, so a first view that waits for an intent would only throw.
+  "emptied-shard": withEdit(
+    ofWatchRule("WA2", "ViewCatchesUp", "ViewIsReal", "ViewNeverBack", "NoEventIsMissed"),
+    edit(backlog, "Table.get(ledger!.intents, id)", "Table.get(ledger?.intents ?? Table.empty, id)")
+  ),
+  // The mutant also opens a watch of a shard that has already left, which would only throw.
+  "silent-leaver": withEdit(
+    ofWatchRule("WA3", "ViewCatchesUp", "NoEventIsMissed"),
+    edit("src/shell/watch/Hub.ts", `Open(read.index, seen) === "end"`, "seen.content === undefined")
+  ),
   // The library also leaves a server that sends no keepalives, so only a subscriber notices this one.
   "ignored-probe": ofWatchRule("WA4", "NoEventIsMissed"),
   "local-probe": ofWatchRule("WA5", "ViewCatchesUp"),
