@@ -79,7 +79,9 @@ const server = {
   addresses: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
   problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
   waitsFor: Schema.optionalKey(Names),
-  lost: Schema.optionalKey(Names)
+  directory: Schema.optionalKey(Schema.String),
+  lost: Schema.optionalKey(Names),
+  directories: Schema.optionalKey(Schema.Record(Schema.String, Schema.String))
 }
 
 /** `GET /status` of any server, sharded or not. */

@@ -15,6 +15,7 @@ import type { StorageError } from "../../src/shell/Storage.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { backupOfGroups } from "./shardedBackup.ts"
 import { backupOfSurvivors, lossesOfOneLog } from "./survivorBackup.ts"
+import type { SurvivorsOptions } from "./survivorBackup.ts"
 import { clusterFlag } from "../common/clusterFlag.ts"
 import { download } from "./download.ts"
 import { badInput } from "../common/Ending.ts"
@@ -33,6 +34,10 @@ const from = Flag.String("from").pipe(
 const data = Flag.String("data").pipe(
   Flag.withDescription("back up this data directory of a stopped server, without changing it; repeatable"),
   Flag.atLeast(0)
+)
+const allowShortened = Flag.Boolean("allow-shortened").pipe(
+  Flag.withDescription("accept a --data directory whose log has lost its end; acknowledged writes may be missing"),
+  Flag.withDefault(false)
 )
 const without = Flag.String("without").pipe(
   Flag.withDescription("group (a number, or controller) whose data to give up if no copy is found; repeatable"),
@@ -106,7 +111,7 @@ const backupOfServer = Effect.fnUntraced(function*({ addresses }: ClusterFile, f
 
 const writeBackup = (
   cluster: ClusterFile,
-  flags: Readonly<Record<"data" | "from" | "without", ReadonlyArray<string>>>,
+  flags: Pick<SurvivorsOptions, "allowShortened" | "data" | "from" | "without">,
   file: string
 ): Effect.Effect<Written, Ending | StorageError> => {
   const { addresses, sharing } = cluster
@@ -120,7 +125,7 @@ const writeBackup = (
 
 export const backup = Command.make(
   "backup",
-  { cluster, from, data, without, json, file },
+  { cluster, from, data, allowShortened, without, json, file },
   (flags) =>
     Effect.gen(function*() {
       const clusterFile = yield* readClusterFile(flags.cluster)

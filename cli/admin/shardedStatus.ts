@@ -55,9 +55,11 @@ const underWay = ({ awaits, copies = [], hands, waitsForGroups = [] }: GroupStat
     ...waitsForGroups.map((group) => `waits for group ${group}`)
   ].join(", ")
 
-const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
-  ...waitsFor === undefined ? [] : [awaitingText(id, waitsFor)],
-  ...lost === undefined ? [] : [`${whatIsLost(id, lost)}. Run lockstep admin replace ${serverNameOf(id)}`]
+const waitingText = ({ directories, directory, id, lost = [], waitsFor }: ShardedStatus): ReadonlyArray<string> => [
+  ...waitsFor === undefined ? [] : [awaitingText(id, waitsFor, directory)],
+  ...[...Map.groupBy(lost, (name) => directories?.[name])].map(([verdict, names]) =>
+    `${whatIsLost(id, names, verdict)}. Run lockstep admin replace ${serverNameOf(id)}`
+  )
 ]
 
 type Servers = ReadonlyArray<Asked<ShardedStatus>>

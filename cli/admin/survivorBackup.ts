@@ -35,6 +35,8 @@ export interface SurvivorsOptions extends Pick<ShardedBackupOptions, "fetched" |
   readonly from: ReadonlyArray<string>
   /** Data directories of stopped servers. */
   readonly data: ReadonlyArray<string>
+  /** Reads a directory whose log has lost its end. */
+  readonly allowShortened?: boolean
   /** Groups, or the controller, whose data the operator gives up if none is found. */
   readonly without: ReadonlyArray<GroupName>
 }
@@ -73,15 +75,23 @@ const candidateOf = (group: GroupName, source: string, file: string, about: Back
   ...about.machine === undefined ? {} : { ofMachine: Struct.pick(about, ["epoch", "machine"]) }
 })
 
-const fromDirectories = Effect.fnUntraced(function*({ cluster: { sharing }, data }: SurvivorsOptions, scratch: string) {
-  const found: Array<Candidate> = []
-  for (const source of data) {
-    progress(`${source}: reading`)
-    const logs = yield* logsIn(source, sharing?.shards ?? 1, scratch)
-    found.push(...logs.map((log) => ({ ...log, source, isConfirmed: false })))
+const fromDirectories = Effect.fnUntraced(
+  function*({ allowShortened, cluster: { sharing }, data }: SurvivorsOptions, scratch: string) {
+    const stopped: Array<Candidate> = []
+    const doubts: Array<string> = []
+    for (const source of data) {
+      progress(`${source}: reading`)
+      const found = yield* logsIn(source, sharing?.shards ?? 1, {
+        scratch,
+        allowShortened,
+        option: "--allow-shortened"
+      })
+      stopped.push(...found.logs.map((log) => ({ ...log, source, isConfirmed: false })))
+      doubts.push(...found.doubts)
+    }
+    return { doubts, stopped }
   }
-  return found
-})
+)
 
 /** The logs that the `--from` servers have of the groups that are not `skipped`. */
 const fromServers = Effect.fnUntraced(function*(
@@ -198,7 +208,7 @@ export const backupOfSurvivors = Effect.fnUntraced(function*(options: SurvivorsO
     Effect.try({ try: () => fs.mkdtempSync(`${file}-`), catch: (cause) => diskFailure(file, "write", cause) }),
     (made) => Effect.sync(() => fs.rmSync(made, { recursive: true, force: true }))
   )
-  const stopped = yield* fromDirectories(options, scratch)
+  const { doubts, stopped } = yield* fromDirectories(options, scratch)
   const leaders = sharing === undefined ? [] : yield* fromLeaders(options, sharing, scratch)
   const isStopped = ({ group }: Candidate): boolean => stopped.some((one) => one.group === group)
   const confirmed = leaders.filter((one) => !isStopped(one))
@@ -214,6 +224,7 @@ export const backupOfSurvivors = Effect.fnUntraced(function*(options: SurvivorsO
   const chosen = new Map([...byGroup].map(([group, logs]) => [group, mostUpToDate(logs)]))
   const caveats = [
     ...[...chosen.values()].filter(({ isConfirmed }) => !isConfirmed).map((one) => caveatOf(one, all)),
+    ...doubts,
     ...leaders.filter(isStopped).map(({ group }) =>
       `${nameOf(group)} has a leader, whose later writes the backup lacks: to use it, give --data DIR/groups/NAME `
       + "for the other groups only"

@@ -36,8 +36,7 @@ export const DefectObserver: Context.Reference<OnDefect> = /* @__PURE__ */ Conte
 export const deadTaskText = (name: string): string => `the task "${name}" has stopped after an internal error`
 
 /**
- * The end of every task passes through this function. `/health` shows the name to anyone, so a name contains nothing
- * from a client or from an error.
+ * The end of every task passes through this function. The log and `/status` show the task's name.
  */
 const reportDefect = (context: Context.Context<never>, name: string, exit: Exit.Exit<unknown, unknown>): void => {
   if (Exit.isSuccess(exit) || !Cause.hasDies(exit.cause)) return

@@ -141,9 +141,8 @@ test.each(kinds)(
     const request = (path: string, method = "GET") => fetch(`http://${host}:${ports.http}${path}`, { method })
     expect((await request("/snapshot", "POST")).status).toBe(200)
     expect(await send(client, "SET a 2")).toBe("+OK")
-    expect(await (await request("/health")).text()).toMatch(
-      /^warning: new clients are refused: .* has 160 file descriptors\)$/m
-    )
+    expect(await (await request("/health")).text()).toMatch(/^warning: new clients are refused$/m)
+    expect(await (await request("/status")).text()).toMatch(/new clients are refused: .* has 160 file descriptors\)/)
     const metrics = await (await request("/metrics")).text()
     expect(metrics).toMatch(/^lockstep_snapshot_index\S* [1-9]/m)
     expect(metrics).toMatch(/^lockstep_clients_refused_total [1-9]/m)

@@ -8,21 +8,17 @@ import { reportedIn, sentencesIn, serverSources } from "./serverMessages.ts"
 
 /** For each call that reports a text from elsewhere, the origins of that text, as `FILE` or `FILE#NAME`. */
 const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
-  "Health.ts: error(reason)": [
-    "Health.ts#outage",
-    "ShardedHttp.ts#outage",
-    "AwaitingAdmission.ts#whatFor",
-    "AwaitingAdmission.ts#whatIsLost"
-  ],
-  "Health.ts: warning(deadTaskText(name))": ["Tasks.ts#deadTaskText"],
+  'Health.ts: warning("a task has stopped after an internal error", deadTaskText(name))': ["Tasks.ts#deadTaskText"],
   "Tasks.ts: Effect.logError(deadTaskText(name), exit.cause)": ["Tasks.ts#deadTaskText"],
-  "Health.ts: warning(status.upgradeError)": ["withVersions.ts#cannotMove"],
+  'Health.ts: warning("the group cannot move to its next version", status.upgradeError)': [
+    "withVersions.ts#cannotMove"
+  ],
   "withVersions.ts: Effect.logError(obstacle)": ["withVersions.ts#cannotMove"],
   "Comparisons.ts: Effect.logWarning(refusal)": ["DivergenceError.ts#disputeReason", "Hasher.ts"],
   "Connectivity.ts: Effect.logWarning(problem)": ["Connectivity.ts#connectivityProblem"],
   "IdentityStore.ts: Effect.logWarning(text + recoveryHint(disk.folder))": ["IdentityStore.ts#lossText"],
   "MigrationDriver.ts: Effect.logError(refusal)": ["TenureClaims.ts"],
-  "ProcessHealth.ts: defects.map(warning)": [
+  [`ProcessHealth.ts: warning("the server's certificate has a defect", defect)`]: [
     "CertificateChecks.ts#defects",
     "ProcessHealth.ts#defects",
     "Certificates.ts#otherThan"

@@ -70,10 +70,16 @@ export const reportedIn = (file: string, source: string): Reported => {
   const indirect: Array<string> = []
   for (const node of nodes) {
     if (node.type !== "CallExpression" || ![node.callee, ...node.arguments].some(isReporter)) continue
-    const message = node.arguments.at(sourceOf(node.callee).endsWith(".warn") ? -1 : 0)!
-    const found = isReporter(node.callee) ? textsOf(message, constants) : ["…"]
-    if (found.every(hasWords)) texts.push(...found)
-    else indirect.push(`${basename(file)}: ${sourceOf(node)}`)
+    const callee = sourceOf(node.callee)
+    // A problem has a summary for `/health`, and may have a longer text.
+    const messages = /^(warning|error)$/.test(callee)
+      ? node.arguments
+      : [node.arguments.at(callee.endsWith(".warn") ? -1 : 0)!]
+    for (const message of messages) {
+      const found = isReporter(node.callee) ? textsOf(message, constants) : ["…"]
+      if (found.every(hasWords)) texts.push(...found)
+      else indirect.push(`${basename(file)}: ${sourceOf(node)}`)
+    }
   }
   return { texts, indirect }
 }

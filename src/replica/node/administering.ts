@@ -5,7 +5,7 @@ import * as Semaphore from "effect/Semaphore"
 import { Members, Voters } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../../shell/ClusterFile.ts"
-import { replicaProblems } from "../../shell/monitoring/Health.ts"
+import { problemOf, replicaProblems } from "../../shell/monitoring/Health.ts"
 import type { Problem } from "../../shell/monitoring/Health.ts"
 import { changesOf } from "../../shell/admin/MembersHttp.ts"
 import type { Answered, Changing } from "../../shell/admin/MembersHttp.ts"
@@ -55,7 +55,7 @@ export interface NodeStatus extends Pick<ReplicaStatus, "id" | "leader" | "role"
   readonly learners: ReadonlyArray<ServerId>
   /** The group's version of the machine; 0 until this server knows it. */
   readonly version: number
-  /** The replica's problems, in the words of `/health`. */
+  /** The replica's problems, in the words of `/status`. */
   readonly problems: ReadonlyArray<Problem>
 }
 
@@ -97,7 +97,7 @@ const nodeStatus = (status: ReplicaStatus, version: number): NodeStatus => {
   const { commitIndex, configuration, id, lastApplied, lastIndex, leader, role, snapshotIndex, term } = status
   const members = { voters: [...Voters(configuration)], learners: [...configuration.learners] }
   const progress = { commitIndex, lastApplied, lastIndex, snapshotIndex }
-  return { id, role, term, leader, ...members, ...progress, version, problems: replicaProblems(status) }
+  return { id, role, term, leader, ...members, ...progress, version, problems: replicaProblems(status).map(problemOf) }
 }
 
 /** @internal */

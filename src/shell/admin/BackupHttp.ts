@@ -13,11 +13,12 @@ import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import type { Machine } from "../../raft/Machine.ts"
 import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
 import type { BackupMetadata, Restorable } from "../backup/BackupFile.ts"
+import { quorumLossHint } from "../identity/Verdict.ts"
 import { backupState } from "../replica/survivorState.ts"
 import type { Pending } from "./AwaitingAdmission.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
 
-const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
+const noReplica = `has no data yet, or has rejected its data directory. ${quorumLossHint}\n`
 
 /** A special backup id, which selects the state after the server's whole log of a group. No quorum is needed. */
 export const ownLog = "log"

@@ -7,6 +7,7 @@ import type { GroupId } from "../../shards/Configs.ts"
 import type { groupMachine } from "../../shards/Machine.ts"
 import type { ConsistentCuts, Taken } from "../backup/ConsistentCut.ts"
 import type { LogEnd } from "../backup/salvage.ts"
+import type { Verdict } from "../identity/Verdict.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import type { Sharding } from "../Sharding.ts"
 import type { Shards } from "../shards/Shards.ts"
@@ -24,7 +25,9 @@ export class ShardedGroups extends Context.Service<ShardedGroups, {
   /** The replicas of the groups of which this server is currently a member. */
   readonly groups: ReadonlyMap<GroupId, Watched<ReturnType<typeof groupMachine>>>
   /** The groups that the server cannot serve, because their directories lack promises that it made. */
-  readonly lost: ReadonlySet<GroupName>
+  readonly lost: ReadonlyMap<GroupName, Verdict>
+  /** The verdict on the server's data directory. */
+  readonly verdict: () => Verdict
   /** The controller's replica, while the server is a member of the controller. */
   readonly controller: () => Watched<typeof mapMachine> | undefined
   /** The consistent cuts for backups. */

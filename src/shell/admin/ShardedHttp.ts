@@ -21,14 +21,14 @@ import { controllerName } from "../GroupMembership.ts"
 import type { MigrationDriver, MigrationProgress } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
 import { healthRoutes, metricsRoute, reportedAddresses } from "./AdminHttp.ts"
-import { replicaProblems } from "../monitoring/Health.ts"
+import { directoryProblem, error, replicaProblems } from "../monitoring/Health.ts"
 import type { Diagnosis, Problem } from "../monitoring/Health.ts"
 import { answersOf } from "./MembersHttp.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
 import type { GroupId as GroupName } from "../Transport.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
-import { whatFor, whatIsLost } from "./AwaitingAdmission.ts"
+import type { Verdict } from "../identity/Verdict.ts"
 
 /** The status of one of a server's groups. Earlier versions omit `sizes` and the progress of migrations. */
 export interface GroupStatus extends ReplicaStatus, Partial<MigrationProgress> {
@@ -61,10 +61,14 @@ export interface ShardedStatus {
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
   /** The peers that have yet to record the server's disk; absent once the disk is admitted. */
   readonly waitsFor?: ReadonlyArray<ServerId>
+  /** The verdict on the data directory, while the server waits. Earlier versions omit the field. */
+  readonly directory?: Verdict
   /**
    * The groups, including the controller, whose data the server has lost and cannot serve; absent if there are none.
    */
   readonly lost?: ReadonlyArray<GroupName>
+  /** The verdict on the directory of each group in `lost`. Earlier versions omit the field. */
+  readonly directories?: Readonly<Record<GroupName, Verdict>>
   /** The latest configuration that the server knows. */
   readonly config: Config
 }
@@ -92,7 +96,7 @@ const statusOf = (
 
 export const shardedStatus = Effect.fnUntraced(
   function*(
-    { controller, groups, id, lost, shards: { catalogue, handovers }, waitingFor }: ShardedGroups["Service"]
+    { controller, groups, id, lost, shards: { catalogue, handovers }, verdict, waitingFor }: ShardedGroups["Service"]
   ): Effect.fn.Return<ShardedStatus> {
     const own = yield* Effect.forEach(
       groups,
@@ -104,8 +108,8 @@ export const shardedStatus = Effect.fnUntraced(
       id,
       groups: Object.fromEntries(own),
       config: catalogue.latest,
-      ...waitsFor === undefined ? {} : { waitsFor },
-      ...lost.size === 0 ? {} : { lost: [...lost] },
+      ...waitsFor === undefined ? {} : { waitsFor, directory: verdict() },
+      ...lost.size === 0 ? {} : { lost: [...lost.keys()], directories: Object.fromEntries(lost) },
       ...one === undefined ? {} : { controller: yield* one.status }
     }
   }
@@ -121,13 +125,10 @@ const replicasIn = (
 export const shardedDiagnosis: Diagnosis<ShardedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
   outage: (status) => {
-    const { groups, id, lost, waitsFor } = status
-    if (waitsFor !== undefined) return whatFor(id, waitsFor)
-    if (lost !== undefined) return whatIsLost(id, lost)
-    const refusals = Object.values(groups).flatMap(({ refusal }) => refusal ?? [])
-    if (refusals.length > 0) return refusals.join("\n")
-    const leaderless = replicasIn(status).flatMap(([name, { leader }]) => leader === null ? [name] : [])
-    return leaderless.length === 0 ? undefined : `no leader of group ${leaderless.join(", ")}`
+    const { directories = {}, directory = Object.values(directories)[0], groups } = status
+    if (directory !== undefined) return directoryProblem(directory)
+    if (Object.values(groups).some(({ refusal }) => refusal !== undefined)) return error("a group refuses its shards")
+    return replicasIn(status).some(([, { leader }]) => leader === null) ? error("no leader of a group") : undefined
   }
 }
 

@@ -8,9 +8,11 @@ import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { FileName } from "../storage/Files.ts"
 import { startTask } from "../../wire/Tasks.ts"
-import { IsOutdated, RecordEnd } from "./DiskIdentity.ts"
-import type { Folder } from "./DiskIdentity.ts"
+import { Blank, RecordEnd } from "./DiskIdentity.ts"
+import type { Folder, Known } from "./DiskIdentity.ts"
 import { readIdentity } from "./IdentityFile.ts"
+import { quorumLossHint, verdictOf } from "./Verdict.ts"
+import type { Evidence, Verdict } from "./Verdict.ts"
 
 export type Log = Pick<Storage["Service"], "end" | "newSegment">
 
@@ -41,13 +43,31 @@ export const lossOf = (folder: Folder, end: number): string =>
     ? "it lacks entries that it has acknowledged to a leader"
     : `it ends at step ${end}, but had reached step ${folder.end}`
 
-/** Fails with `corrupt` if the log has lost its end. For a command that changes the log of a stopped server. */
-export const refuseOutdated = Effect.fnUntraced(
-  function*(disk: Disk, fileName: FileName): Effect.fn.Return<void, StorageError, Storage> {
-    const folder = (yield* readIdentity(disk, fileName))?.folder
-    const { sequence } = yield* Storage.use(({ end }) => end)
-    if (folder === undefined || !IsOutdated(folder, sequence)) return
-    const reason = `the log has lost its end: ${lossOf(folder, sequence)}`
-    return yield* new StorageError({ kind: "corrupt", file: disk.folder, reason })
-  }
-)
+/** The verdict on the directory of a stopped server, and why its log may lack acknowledged writes, if it may. */
+export interface Examined {
+  readonly verdict: Verdict
+  readonly doubt?: string
+}
+
+/** A directory that only older versions have used has no evidence against it. */
+export const examine = (folder: Folder | undefined, evidence: Evidence): Examined => {
+  const found: Folder = folder ?? { ...Blank, standing: "counts" }
+  const verdict = verdictOf(found, evidence)
+  if (verdict === "shortened") return { verdict, doubt: `the log has lost its end: ${lossOf(found, evidence.end)}` }
+  if (verdict !== "another") return { verdict }
+  return { verdict, doubt: "the directory is not the disk that the server last used, and may lack its latest entries" }
+}
+
+/** Fails with `corrupt` if the directory has one of these verdicts. For a command that changes a stopped server's log. */
+export const refuseOutdated = Effect.fnUntraced(function*(
+  disk: Disk,
+  fileName: FileName,
+  refused: ReadonlyArray<Verdict> = ["shortened"],
+  known?: Known
+): Effect.fn.Return<void, StorageError, Storage> {
+  const folder = (yield* readIdentity(disk, fileName))?.folder
+  const { sequence } = yield* Storage.use(({ end }) => end)
+  const { doubt, verdict } = examine(folder, { end: sequence, known })
+  if (!refused.includes(verdict)) return
+  return yield* new StorageError({ kind: "corrupt", file: disk.folder, reason: `${doubt}. ${quorumLossHint}` })
+})

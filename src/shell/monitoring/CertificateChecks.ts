@@ -5,7 +5,7 @@ import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { error, warning } from "./Health.ts"
-import type { Problem } from "./Health.ts"
+import type { Finding } from "./Health.ts"
 
 /** The period in which a certificate is valid, in milliseconds since 1970. */
 export interface Validity {
@@ -77,12 +77,24 @@ const dayMs = 24 * 60 * 60 * 1000
 const dateOf = (time: number): string => new Date(time).toISOString().replace(".000", "")
 
 /** The warning starts 30 days before the expiry, or in the last fifth of a shorter life. Its text changes daily. */
-export const expiryProblems = (validities: ReadonlyArray<Validity>, now: number): ReadonlyArray<Problem> =>
+export const expiryProblems = (validities: ReadonlyArray<Validity>, now: number): ReadonlyArray<Finding> =>
   validities.flatMap(({ certificate, from, to }) => {
     const subject = `the ${certificate}'s certificate`
-    if (now > to) return [error(`${subject} expired at ${dateOf(to)}: new TLS connections fail`)]
-    if (now < from) return [error(`${subject} is not valid before ${dateOf(from)}: new TLS connections fail`)]
+    if (now > to)
+      return [error("a certificate has expired", `${subject} expired at ${dateOf(to)}: new TLS connections fail`)]
+    if (now < from)
+      return [
+        error(
+          "a certificate is not valid yet",
+          `${subject} is not valid before ${dateOf(from)}: new TLS connections fail`
+        )
+      ]
     if (to - now > Math.min(30 * dayMs, (to - from) / 5)) return []
     const days = Math.max(1, Math.ceil((to - now) / dayMs))
-    return [warning(`${subject} expires within ${days} ${days === 1 ? "day" : "days"}, at ${dateOf(to)}`)]
+    return [
+      warning(
+        "a certificate expires soon",
+        `${subject} expires within ${days} ${days === 1 ? "day" : "days"}, at ${dateOf(to)}`
+      )
+    ]
   })

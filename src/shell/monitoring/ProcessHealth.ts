@@ -15,7 +15,7 @@ import { descriptorLimit } from "./Descriptors.ts"
 import { nearLimit } from "../replica/Quota.ts"
 import { startTask } from "../../wire/Tasks.ts"
 import { warning } from "./Health.ts"
-import type { Problem } from "./Health.ts"
+import type { Finding, Problem } from "./Health.ts"
 
 export interface ProcessFigures extends CertificateReport {
   /** Milliseconds since 1970. */
@@ -37,16 +37,22 @@ export class ProcessHealth extends Context.Service<ProcessHealth, Effect.Effect<
 const nearHeapLimit = 0.9
 
 /** The texts contain no figure that changes often, because each new text is logged. */
-export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem> => {
+export const processProblems = (figures: ProcessFigures): ReadonlyArray<Finding> => {
   const { clients = 0, defects, heapBytes, maxClients = Infinity, maxDescriptors, maxHeapBytes, now, validities } =
     figures
-  const problems = [...expiryProblems(validities, now), ...defects.map(warning)]
+  const problems = [
+    ...expiryProblems(validities, now),
+    ...defects.map((defect) => warning("the server's certificate has a defect", defect))
+  ]
   const connections = `${maxClients} client connections are in use (the process has ${maxDescriptors} file descriptors)`
-  if (clients >= maxClients) problems.push(warning(`new clients are refused: all ${connections}`))
-  else if (clients >= nearLimit * maxClients) problems.push(warning(`over ${100 * nearLimit}% of the ${connections}`))
+  if (clients >= maxClients)
+    problems.push(warning("new clients are refused", `new clients are refused: all ${connections}`))
+  else if (clients >= nearLimit * maxClients)
+    problems.push(warning("most client connections are in use", `over ${100 * nearLimit}% of the ${connections}`))
   if (heapBytes >= nearHeapLimit * maxHeapBytes) {
     problems.push(
       warning(
+        "memory is nearly exhausted",
         `memory is nearly exhausted: over ${100 * nearHeapLimit}% of the heap limit of ${maxHeapBytes} bytes is in use`
       )
     )

@@ -80,7 +80,7 @@ test("an expected failure is left to the task's owner", async () => {
   expect(await reportsOf(Effect.map(Tasks.taskRunner("save"), (run) => run(Effect.fail("disk full"))))).toEqual(nothing)
 })
 
-test("/health stays 200, and names a dead task without the text of its error", async () => {
+test("/health stays 200, and /status names a dead task without the text of its error", async () => {
   const dead = new Set<string>()
   const routes = healthRoutes(Effect.succeed({}), { problems: () => [], outage: () => undefined }).pipe(
     Layer.provide([Layer.succeed(ProcessHealth, Effect.succeed(figures)), Layer.succeed(Tasks.DeadTasks, dead)])
@@ -93,6 +93,9 @@ test("/health stays 200, and names a dead task without the text of its error", a
   expect(await health()).toBe("200 ok\n")
   const task = Effect.flatMap(Tasks.startTask(Effect.sync(bug), "gossip"), Fiber.await)
   await reportsOf(Effect.provideService(task, Tasks.DeadTasks, dead))
-  expect(await health()).toBe(`200 ok\nwarning: the task "gossip" has stopped after an internal error\n`)
+  expect(await health()).toBe(`200 ok\nwarning: a task has stopped after an internal error\n`)
+  expect(await (await handler(new Request("http://localhost/status"))).json()).toHaveProperty("problems", [
+    { severity: "warning", text: 'the task "gossip" has stopped after an internal error' }
+  ])
   await dispose()
 })

@@ -2,7 +2,8 @@
 // servers in this process. The identity file is given the old record that a crash would have left.
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { Site } from "./Site.ts"
+import { backUp } from "../../../../src/replica/server/backUp.ts"
+import { counter, Site } from "./Site.ts"
 
 test("a replica stops when a leader reports entries that its log lacks, and is replaced after a restart", async () => {
   const site = await Site.make()
@@ -30,6 +31,19 @@ test("a replica stops when a leader reports entries that its log lacks, and is r
   const [successor] = await Promise.all([start("s2"), start("s3")])
   await admin("replace", "s2")
   expect([await successor.submit(4), successor.id]).toEqual([10, "s2.2"])
+})
+
+test("backUp refuses a shortened log, unless the caller allows it", async () => {
+  const site = await Site.make()
+  const node = await site.start({ data: "s1" })
+  await node.submit(7)
+  await node.close()
+  const options = { data: site.path("s1"), file: site.path("backup") }
+  const { index } = await backUp(counter, options)
+  const identity = site.path("s1/identity")
+  writeFileSync(identity, readFileSync(identity, "utf8").replace(/"end":\d+/, '"end":1000'))
+  await expect(backUp(counter, options)).rejects.toThrow(/has lost its end.*allowShortened/)
+  expect(await backUp(counter, { ...options, allowShortened: true })).toEqual({ index })
 })
 
 test("a standalone server whose log was deleted does not start", async () => {

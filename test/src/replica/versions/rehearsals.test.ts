@@ -35,13 +35,18 @@ const everywhere = <A>(value: A): ReadonlyArray<A> => founders.map(() => value)
 const health = (group: Group) =>
   Effect.forEach(
     group.members.values(),
-    ({ replica }) => Effect.map(replica.status, (status) => healthOf(replicaProblems(status)))
+    ({ replica }) =>
+      Effect.map(replica.status, (status) => {
+        const problems = replicaProblems(status)
+        return { ...healthOf(problems), problems: problems.map(({ text }) => text) }
+      })
   )
 
-const healthy = { status: 200, text: "ok\n" }
+const healthy = { status: 200, text: "ok\n", problems: [] }
 const warned = (reason: string) => ({
   status: 200,
-  text: `ok\nwarning: the group cannot move to version 2 of word: ${reason}\n`
+  text: "ok\nwarning: the group cannot move to its next version\n",
+  problems: [`the group cannot move to version 2 of word: ${reason}`]
 })
 const differs = (where: string) =>
   warned(`migrate gives different states ${where}: it must be deterministic, and the same on every server`)

@@ -120,7 +120,10 @@ describe("Replicas without a majority for any state", () => {
       for (const member of members) {
         const status = yield* statusOf(member)
         expect(status.writesRefused).toEqual(reason)
-        expect(replicaProblems(status)).toEqual([{ severity: "error", text: expect.stringContaining("DIVERGED") }])
+        expect(replicaProblems(status)).toMatchObject([{
+          severity: "error",
+          text: expect.stringContaining("DIVERGED")
+        }])
         expect(member.lines.filter((line) => line.includes("DIVERGED"))).toEqual([reason])
         expect(yield* endOf(member)).toBeUndefined()
       }

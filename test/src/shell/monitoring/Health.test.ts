@@ -6,8 +6,8 @@ import * as TestClock from "effect/testing/TestClock"
 import { expect, test } from "vitest"
 import { Histogram } from "../../../../src/shell/Histogram.ts"
 import { recentMaximum } from "../../../../src/shell/monitoring/EventLoopDelay.ts"
-import { healthOf, replicaProblems, warning } from "../../../../src/shell/monitoring/Health.ts"
-import type { Problem } from "../../../../src/shell/monitoring/Health.ts"
+import { error, healthOf, replicaProblems, warning } from "../../../../src/shell/monitoring/Health.ts"
+import type { Finding } from "../../../../src/shell/monitoring/Health.ts"
 import { logChanges, processProblems } from "../../../../src/shell/monitoring/ProcessHealth.ts"
 import { figures } from "../wholeServer/processFigures.ts"
 
@@ -17,7 +17,7 @@ const withMemory = (estimatedBytes: number) => ({
 })
 const authority = (to: number) => ({ ...figures, validities: [{ certificate: "authority", from: -1e12, to }] as const })
 
-test.each<[string, number, ReadonlyArray<Problem>]>([
+test.each<[string, number, ReadonlyArray<Finding>]>([
   ["the disk is stalled", 503, replicaProblems({ stalledMs: 1500 })],
   ["does not catch up with the leader", 503, replicaProblems({ catchingUp: true })],
   ["is replaying the log", 503, replicaProblems({ replaying: true })],
@@ -31,10 +31,10 @@ test.each<[string, number, ReadonlyArray<Problem>]>([
   ["certificate expires within", 200, processProblems(authority(1))],
   ["certificate expired at", 503, processProblems(authority(-1))]
 ])("%s: /health replies %d", (text, status, problems) => {
-  expect(problems).toHaveLength(1)
+  expect(problems).toMatchObject([{ text: expect.stringContaining(text) }])
   expect(healthOf(problems)).toEqual({
     status,
-    text: expect.stringMatching(`^${status === 200 ? "ok\nwarning: " : ""}.*${text}.*\n$`)
+    text: `${status === 200 ? "ok\nwarning: " : ""}${problems[0]!.summary}\n`
   })
 })
 
@@ -46,15 +46,37 @@ test("a server just below every threshold replies exactly ok", () => {
   expect(healthOf(problems)).toEqual({ status: 200, text: "ok\n" })
 })
 
-test("errors come first, and a problem names its group", () => {
-  expect(healthOf([warning("late"), ...replicaProblems({ stalledMs: 1500 }, "2")]).text)
-    .toBe("group 2: the disk is stalled: a write has been pending for 1.5 s\nwarning: late\n")
+test("errors come first, and a summary appears once", () => {
+  expect(
+    healthOf([warning("late"), ...["1", "2"].flatMap((group) => replicaProblems({ stalledMs: 1500 }, group))]).text
+  )
+    .toBe("the disk is stalled\nwarning: late\n")
+})
+
+test("the type checker refuses a summary that is no literal", () => {
+  const key: string = "k"
+  // @ts-expect-error A variable may have stored data.
+  const variable = warning(key)
+  // @ts-expect-error So may a template.
+  const template = error(`no value of ${key}`)
+  expect([variable.text, template.text]).toEqual(["k", "no value of k"])
+})
+
+test.each<Parameters<typeof replicaProblems>[0]>([
+  { upgradeError: "hunter2" },
+  { snapshotError: "hunter2" },
+  { writesRefused: "hunter2" },
+  { lagging: ["hunter2"] }
+])("only the status has the text in %j", (status) => {
+  const problems = replicaProblems(status)
+  expect(problems).toMatchObject([{ text: expect.stringContaining("hunter2") }])
+  expect(healthOf(problems).text).not.toContain("hunter2")
 })
 
 test("the log names an intermittent problem once, and says when the last problem has ended", () => {
   const rounds = [[], ["a"], [], ["a"], ["a", "b"], ["b"], [], [], ["a"]]
   const log: Array<string> = []
-  const step = logChanges(Effect.sync(() => rounds.shift()!.map(warning)), 2)
+  const step = logChanges(Effect.sync(() => rounds.shift()!.map((text) => warning("a problem", text))), 2)
   const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
   while (rounds.length > 0) Effect.runSync(Effect.provide(step, logger))
   expect(log).toEqual(["a", "b", expect.stringContaining("have cleared"), "a"])

@@ -19,7 +19,7 @@ const samples = join(import.meta.dirname, "endless-lease")
 const replayed = async (name: string, group?: string): Promise<ReadonlyArray<string>> => {
   const folder = temporaryDirectory()
   cpSync(join(samples, name), join(folder, name), { recursive: true })
-  const logs = await Effect.runPromise(logsIn(join(folder, name), 1, folder))
+  const { logs } = await Effect.runPromise(logsIn(join(folder, name), 1, { scratch: folder, option: "" }))
   return [...logs.find((log) => group === undefined || log.group === group)!.pieces()]
 }
 

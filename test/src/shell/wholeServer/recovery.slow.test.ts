@@ -42,10 +42,14 @@ test("copied directories of crashed servers cannot start, and a backup with --da
     cpSync(`${directory}.old`, directory, { recursive: true })
   }
   cluster.start()
-  await until("the way out", () => cluster.logOf("s1").includes(`lockstep admin backup FILE --data ${s1}`))
+  await until("the way out", () => cluster.logOf("s1").includes("docs/run/backup.md#recover-from-quorum-loss"))
+  expect(await cluster.statusOf("s1")).toMatchObject({ directory: "another" })
   expect((await cluster.admin("backup", file, "--data", s1)).stderr).toContain("another process uses this directory")
   await cluster.killAll()
   expect(readFileSync(join(s1, "identity.rejected"))).toEqual(readFileSync(join(`${s1}.old`, "identity")))
+
+  expect(await cluster.admin("alone", "s1", "--data", s1))
+    .toMatchObject({ code: 2, stderr: expect.stringContaining("is not the disk that the server last used") })
 
   const before = fingerprints(s1)
   const { code, stdout } = await cluster.admin("backup", file, "--data", s1, "--data", cluster.folderOf("s2"))

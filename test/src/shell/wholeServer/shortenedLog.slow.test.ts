@@ -39,6 +39,15 @@ const replaceAndRead = async (cluster: ServedCluster, client: Client): Promise<v
 
 const waits = async (cluster: ServedCluster): Promise<boolean> => "waitsFor" in (await cluster.statusOf("s2") ?? {})
 
+const manual = "docs/run/backup.md#recover-from-quorum-loss"
+
+const healthOf = async (cluster: ServedCluster): Promise<string> =>
+  await (await fetch(`http://${cluster.ports.s2!.http}/health`)).text()
+
+const expectRefused = async (cluster: ServedCluster, ...command: ReadonlyArray<string>): Promise<void> =>
+  expect(await cluster.admin(...command, "--data", cluster.folderOf("s2")))
+    .toMatchObject({ code: 2, stderr: expect.stringMatching(`has lost its end.*${manual}`) })
+
 test.each(["file", "sqlite"])("%s: a server notices at its start that its log is shorter", async (storage) => {
   const [cluster, client, [s1, s2, s3]] = await started({ storage })
   const folder = cluster.folderOf("s2")
@@ -59,8 +68,19 @@ test.each(["file", "sqlite"])("%s: a server notices at its start that its log is
   await until("s2 to respond", async () => await cluster.statusOf("s2") !== undefined)
   expect(await waits(cluster)).toBe(true)
   await until("s3 to be refused", () => cluster.logOf("s3").includes("the log of s2 has lost its end"))
+  expect(cluster.logOf("s2")).toContain(manual)
+  expect(cluster.logOf("s2")).not.toContain("--data")
+  expect(await healthOf(cluster)).toBe("this server has a shortened log\n")
+  expect((await cluster.admin("status")).stdout).toContain("s2 has a shortened log")
+  await s2.end()
+  await expectRefused(cluster, "alone", "s2")
+  await expectRefused(cluster, "backup", `${folder}.backup`)
+  expect(await cluster.admin("backup", `${folder}.backup`, "--data", folder, "--allow-shortened"))
+    .toMatchObject({ code: 0, stdout: expect.stringMatching(/warning: .* has lost its end/) })
+  s2.start()
   s1.start()
   await cluster.leader(["s1", "s3"])
+  await until("s2 to wait", () => waits(cluster))
   expect((await cluster.admin("status")).stdout).toContain("lockstep admin replace s2")
   await replaceAndRead(cluster, client)
 })
@@ -99,6 +119,11 @@ test.each(["deleted", "halved"])(
     await until("s2 to lose a group", async () => (await statusOf("s2"))?.lost !== undefined)
     expect(await statusOf("s2")).toMatchObject({ lost: ["1"] })
     expect(cluster.logOf("s2")).toContain("the log of group 1 on s2 has lost its end")
+    expect(await healthOf(cluster)).toBe("this server has a shortened log\n")
+    expect((await cluster.admin("status")).stdout).toContain("s2 has a shortened log of group 1")
+    await s2.end()
+    await expectRefused(cluster, "backup", `${cluster.folderOf("s2")}.backup`)
+    s2.start()
     s3.start()
     await replaceAndRead(cluster, client)
   }
