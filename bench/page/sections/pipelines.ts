@@ -11,48 +11,62 @@ import type { Section } from "./Section.ts"
 
 interface Round {
   readonly perSecond: number
-  /** Of one server, for 1,000 writes. */
+  /** Of one server, for 1,000 commands. */
   readonly fsyncs: number
 }
 
 const inFlight = 50
 
-const measure = async (cluster: Cluster, connections: number, writes: number): Promise<Round> => {
+const measure = async (
+  cluster: Cluster,
+  command: "SET" | "GET",
+  connections: number,
+  count: number
+): Promise<Round> => {
   const { clients: port } = await cluster.leader()
   const fsyncs = async (): Promise<number> => median(await cluster.each("syncs"))
   const before = await fsyncs()
-  const load = `-t set -d 256 -r 5000 -c ${connections} -P ${inFlight / connections} -n ${writes} --csv`
+  const load = `-t ${command} -d 256 -r 5000 -c ${connections} -P ${inFlight / connections} -n ${count} --csv`
   const running = promisify(execFile)("redis-benchmark", `-h 127.0.0.1 -p ${port} ${load}`.split(" "), {
     timeout: 120_000
   })
   endWithUs(running.child)
-  const perSecond = Number(/^"SET","([\d.]+)"/m.exec((await running).stdout)?.[1])
-  return { perSecond, fsyncs: 1000 * (await fsyncs() - before) / writes }
+  const perSecond = Number(/^"[GS]ET","([\d.]+)"/m.exec((await running).stdout)?.[1])
+  return { perSecond, fsyncs: 1000 * (await fsyncs() - before) / count }
+}
+
+const rowsOf = async (
+  cluster: Cluster,
+  command: "SET" | "GET",
+  quick: boolean
+): Promise<Array<ReadonlyArray<string>>> => {
+  const { rounds, warmUp } = paceOf(quick)
+  for (const connections of [inFlight, 1]) await measure(cluster, command, connections, 40_000 * warmUp)
+  const [many, one]: [Array<Round>, Array<Round>] = [[], []]
+  for (let round = 0; round < rounds; round++) {
+    many.push(await measure(cluster, command, inFlight, 10_000 * warmUp))
+    one.push(await measure(cluster, command, 1, 10_000 * warmUp))
+  }
+  const rateOf = (measured: ReadonlyArray<Round>): number => median(measured.map(({ perSecond }) => perSecond))
+  const row = (load: string, measured: ReadonlyArray<Round>): ReadonlyArray<string> => [
+    `${command}, ${load}`,
+    figure(rateOf(measured)),
+    times({ ratio: rateOf(measured) / rateOf(many) }),
+    figure(median(measured.map(({ fsyncs }) => fsyncs)))
+  ]
+  return [row(`${inFlight} connections`, many), row(`1 connection, pipelines of ${inFlight}`, one)]
 }
 
 export const pipelines: Section = {
   name: "pipelines",
   tools: ["redis-benchmark"],
-  seconds: 25,
+  seconds: 35,
   measure: async (quick) => {
     await using cluster = await Cluster.start(lockstep())
-    const { rounds, warmUp } = paceOf(quick)
-    for (const connections of [inFlight, 1]) await measure(cluster, connections, 40_000 * warmUp)
-    const [many, one]: [Array<Round>, Array<Round>] = [[], []]
-    for (let round = 0; round < rounds; round++) {
-      many.push(await measure(cluster, inFlight, 10_000 * warmUp))
-      one.push(await measure(cluster, 1, 10_000 * warmUp))
-    }
-    const rateOf = (measured: ReadonlyArray<Round>): number => median(measured.map(({ perSecond }) => perSecond))
-    const row = (load: string, measured: ReadonlyArray<Round>): ReadonlyArray<string> => [
-      load,
-      figure(rateOf(measured)),
-      times({ ratio: rateOf(measured) / rateOf(many) }),
-      figure(median(measured.map(({ fsyncs }) => fsyncs)))
-    ]
+    const rows = [...await rowsOf(cluster, "SET", quick), ...await rowsOf(cluster, "GET", quick)]
     return {
-      head: ["load", "writes/s", "ratio to the first row", "a server's fsyncs for 1,000 writes"],
-      rows: [row(`${inFlight} connections`, many), row(`1 connection, pipelines of ${inFlight}`, one)]
+      head: ["load", "commands/s", `ratio to ${inFlight} connections`, "a server's fsyncs for 1,000 commands"],
+      rows
     }
   }
 }
