@@ -48,11 +48,13 @@ const rowsOf = async (
     one.push(await measure(cluster, command, 1, 10_000 * warmUp))
   }
   const rateOf = (measured: ReadonlyArray<Round>): number => median(measured.map(({ perSecond }) => perSecond))
+  // `figure` refuses 0, which is the right number for reads.
+  const fsyncsCell = (fsyncs: number): string => command === "GET" && fsyncs === 0 ? "0" : figure(fsyncs)
   const row = (load: string, measured: ReadonlyArray<Round>): ReadonlyArray<string> => [
     `${command}, ${load}`,
     figure(rateOf(measured)),
     times({ ratio: rateOf(measured) / rateOf(many) }),
-    figure(median(measured.map(({ fsyncs }) => fsyncs)))
+    fsyncsCell(median(measured.map(({ fsyncs }) => fsyncs)))
   ]
   return [row(`${inFlight} connections`, many), row(`1 connection, pipelines of ${inFlight}`, one)]
 }
