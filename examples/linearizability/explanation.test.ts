@@ -9,6 +9,6 @@ test("explanationText describes a read of a value that nobody wrote", () => {
   const [x] = checkLinearizable(history, register).keys
   if (x?.verdict !== "illegal" || x.explanation === undefined) throw new Error("expected an explanation")
   const text = explanationText(history, register, { ...x, explanation: x.explanation })
-  expect(text).toContain('"x" is not linearizable: client 2\'s read() -> 2 saw a value that nobody made.')
+  expect(text).toContain('"x" is not linearizable: client 2\'s read() returned 2, which nobody wrote.')
   expect(text).toContain("= 1 read() -> 2 by client 2 @ 20..30")
 })

@@ -32,10 +32,10 @@ const appends = numbers.map((n): Call => [0, "append", `<${n}>`])
 const joined = (some: ReadonlyArray<number>) => some.map((n) => `<${n}>`).join("")
 
 test.each<readonly [string, ReadonlyArray<Call>, Call]>([
-  ["the result lacks 140", adds, [1, "read", null, numbers.toSpliced(40, 1)]],
-  ["the result has 7, which no successful operation added", adds, [1, "read", null, numbers.toSpliced(40, 0, 7)]],
-  ['the result lacks "<140>"', appends, [1, "get", null, joined(numbers.toSpliced(40, 1))]],
-  ['after character 200, at "<7><140>', appends, [1, "get", null, joined(numbers.toSpliced(40, 0, 7))]]
+  ["which lacks 140", adds, [1, "read", null, numbers.toSpliced(40, 1)]],
+  ["nobody wrote its part 7", adds, [1, "read", null, numbers.toSpliced(40, 0, 7)]],
+  ['which lacks "<140>"', appends, [1, "get", null, joined(numbers.toSpliced(40, 1))]],
+  ['nobody wrote its part "<7><140>', appends, [1, "get", null, joined(numbers.toSpliced(40, 0, 7))]]
 ])("a long result is shown at its wrong element: %s", async (expected, writes, read) => {
   expect(await sentences([...writes, read])).toContain(expected)
 })

@@ -99,5 +99,5 @@ test("a double append is named, although a hint tries its result as the initial 
   writeFileSync(file, operations.map((x) => `${JSON.stringify(x)}\n`).join(""))
   const { ending, text } = await verifyHistories(flagsOf([file])!, new AbortController().signal)
   expect(ending).toBe("violated")
-  expect(text).toContain("saw twice")
+  expect(text).toContain("a write took effect twice")
 })

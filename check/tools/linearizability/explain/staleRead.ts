@@ -1,21 +1,21 @@
 // Recognizes a stale read. A read is stale if the history up to its return has no order, but has one when the read may
 // take effect before its call. The definition holds for every model, and any decision procedure can test it.
-import { describeCall, short } from "../history/describe.ts"
 import type { Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { inWhole } from "../history/parts.ts"
 import type { Budget, Part, Procedure } from "../history/Procedure.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
+import type { Violation } from "./Violation.ts"
 import { weakened } from "./weakening.ts"
 
-/** A part that stopped being linearizable with the return of operation `blocked`. */
-export interface Violation {
-  readonly model: Model
-  readonly part: Part
-  readonly operations: ReadonlyArray<Operation>
-  readonly isRead: ReadonlyArray<boolean>
-  readonly blocked: number
+export interface StaleRead {
+  /** The write that the read missed, if it is known. */
+  readonly write: number | undefined
+  /** True if that write replaces the whole state. */
+  readonly overwrites: boolean
+  /** The operation that returned before the read began: that write, or a read that saw a newer value. */
+  readonly proof: number
 }
 
 /** If `blocked` is a stale read: the operations that follow it in an order where it takes effect early enough. */
@@ -35,29 +35,19 @@ export const missedByStaleRead = (
   return whole.verdict === "ok" ? Array.from(whole.order.subarray(whole.order.indexOf(blocked) + 1)) : undefined
 }
 
-/** The sentence for a stale read. `missed` is from `missedByStaleRead`, and `clientOf` names an operation's client. */
-export const staleReadReason = (
+/** Chooses the operations that show a read to be stale. `missed` is from `missedByStaleRead`. */
+export const staleRead = (
   { blocked, isRead, model, operations, part }: Violation,
   missed: ReadonlyArray<number>,
-  core: ReadonlySet<number>,
-  clientOf: (x: Operation) => string
-): string | undefined => {
+  core: ReadonlySet<number>
+): StaleRead | undefined => {
   const isOver = (i: number): boolean => part.returns[i]! < part.calls[blocked]! && part.answered[i] === 1
   // The read fits nowhere after the last of these. One of the core is preferred, because the timeline shows it.
   const proof = missed.findLast((i) => core.has(i) && isOver(i)) ?? missed.findLast(isOver)
   if (proof === undefined) return undefined
-  const describe = model.describe ?? describeCall
-  const words = (i: number): string => `${clientOf(operations[i]!)}'s ${describe(operations[i]!)}`
-  const { op, output, value } = operations[blocked]!
-  const call = `${clientOf(operations[blocked]!)}'s ${op}(${value === null ? "" : short(value)})`
-  const stale = `a stale read: ${call} returned the old value ${short(output)}`
   const write = isRead[proof]! || isPlainRead(model, operations[proof]!) ? writeSeenBy(proof) : proof
-  if (write === undefined) return `${stale}, although ${words(proof)} had seen a newer one before the read began`
-  const verb = valueWritten(operations[write]!) === undefined ? "changed" : "overwritten"
-  const by = `${stale}, although ${words(write)} had ${verb} it`
-  return isOver(write)
-    ? `${by} and completed before the read began`
-    : `${by}, as ${words(proof)} had seen before the read began`
+  if (write === undefined) return { write, overwrites: false, proof }
+  return { write, overwrites: valueWritten(operations[write]!) !== undefined, proof: isOver(write) ? write : proof }
 
   /** A missed write whose effect `read` saw: a completed addition if there is one, or else the last write. */
   function writeSeenBy(read: number): number | undefined {

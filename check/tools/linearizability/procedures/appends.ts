@@ -51,9 +51,9 @@ export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefin
   const lengths = decodableLengths(pieces)
   if (lengths === undefined) return undefined
 
-  const illegal = (operations: ReadonlyArray<number>, reason: string): Found => ({
+  const illegal = (operations: ReadonlyArray<number>): Found => ({
     verdict: "illegal",
-    evidence: { operations: [...new Set(operations.map((i) => at[i]!))], reason }
+    evidence: { operations: [...new Set(operations.map((i) => at[i]!))] }
   })
   let usual = lengths[0]!
   /** The operation whose piece stands in `string` at `from`, or -1. Pieces that follow each other are often of one length. */
@@ -80,7 +80,7 @@ export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefin
   const seenBy = new Int32Array(n).fill(-1)
   for (const { length, readers, value } of strings) {
     const reader = readers[0]!
-    if (length === 0) return illegal([reader], `#${at[reader]} saw a value that nobody made`)
+    if (length === 0) return illegal([reader])
     const first = pieceAt(texts.content(value, longestPiece), 0)
     const put = first !== -1 && kind[first] === Kind.WRITE ? first : -1
     let epoch = epochs.get(put)
@@ -90,13 +90,10 @@ export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefin
       const string = texts.content(value)
       for (let from = 0; from < string.length; ) {
         const i = pieceAt(string, from)
-        if (i === -1) return illegal([reader], `#${at[reader]} saw something that nobody wrote`)
-        if (kind[i] === Kind.WRITE && from > 0) return illegal([reader], `#${at[reader]} saw something before what #${at[i]} put`)
-        if (seenBy[i] === reader) return illegal([reader], `#${at[reader]} saw twice what #${at[i]} wrote once`)
-        if (seenBy[i] !== -1) {
-          const reason = `#${at[seenBy[i]!]} and #${at[reader]} saw what #${at[i]} appended in different places`
-          return illegal([seenBy[i]!, reader], reason)
-        }
+        if (i === -1) return illegal([reader])
+        if (kind[i] === Kind.WRITE && from > 0) return illegal([reader])
+        if (seenBy[i] === reader) return illegal([reader])
+        if (seenBy[i] !== -1) return illegal([seenBy[i]!, reader])
         seenBy[i] = reader
         from += lengthOf(b[i]!)
         if (i === put) continue
@@ -108,9 +105,9 @@ export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefin
     }
     const level = epoch.levels.get(length)
     if (!texts.startsWith(epoch.longest, value)) {
-      return illegal([epoch.reader, reader], `#${at[epoch.reader]} and #${at[reader]} disagree on the order of what was appended`)
+      return illegal([epoch.reader, reader])
     }
-    if (level === undefined || (level === 0 && put === -1)) return illegal([reader], `#${at[reader]} saw only a part of something`)
+    if (level === undefined || (level === 0 && put === -1)) return illegal([reader])
     for (const i of readers) epoch.reads[level]!.push(i)
   }
 

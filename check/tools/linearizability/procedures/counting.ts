@@ -63,12 +63,12 @@ export const counting = (history: History) => {
       const value = unit === 0 ? shown[row]! : shown[row]! / unit
       const least = increments[row] === 0 ? 0 : 1
       if (!Number.isInteger(unit === 0 && value !== 0 ? NaN : value) || value < least || value > adds) {
-        return illegal([i], `#${i} saw a value to which no adds lead`)
+        return illegal([i])
       }
       sees[i] = value
       if (least === 0) continue
       const other = makers[value]!
-      if (other !== NONE) return illegal([other, i], `both #${other} and #${i} say that they led to the same value`)
+      if (other !== NONE) return illegal([other, i])
       makers[value] = i
     }
 

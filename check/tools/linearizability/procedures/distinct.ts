@@ -48,9 +48,9 @@ export const distinct = (values: number) => {
       appears(b[i]!, i)
     }
     const because = (i: number): number => (returns[i] === OPEN ? causes[b[i]!]! : i)
-    const illegal = (operations: ReadonlyArray<number>, reason: string): Found => ({
+    const illegal = (operations: ReadonlyArray<number>): Found => ({
       verdict: "illegal",
-      evidence: { operations: [...new Set(operations.map((i) => at[because(i)]!))], reason }
+      evidence: { operations: [...new Set(operations.map((i) => at[because(i)]!))] }
     })
 
     // Who reads what, and which operations of unknown outcome have therefore happened.
@@ -61,7 +61,7 @@ export const distinct = (values: number) => {
       if (k !== Kind.READ) causes[b[i]!] = i
       if (k === Kind.WRITE) continue
       for (let value = a[i]!; ;) {
-        if (stamps[value] !== stamp) return illegal([i], `#${at[i]} saw a value that nobody made`)
+        if (stamps[value] !== stamp) return illegal([i])
         if (causes[value] !== NONE) break
         causes[value] = i
         const maker = makers[value]!
@@ -81,7 +81,7 @@ export const distinct = (values: number) => {
       swapsLeft++
       const other = swaps[a[i]!]!
       if (other !== NONE) {
-        return illegal([other, i], `both #${at[other]} and #${at[i]} took the same value, which was there only once`)
+        return illegal([other, i])
       }
       swaps[a[i]!] = i
     }
@@ -105,7 +105,7 @@ export const distinct = (values: number) => {
     if (swapsLeft > 0) {
       const all: Array<number> = []
       for (let i = 0; i < n; i++) if (kind[i] === Kind.SWAP && causes[b[i]!] !== NONE) all.push(i)
-      return illegal(all, "operations took their values from each other, in a circle")
+      return illegal(all)
     }
     const found = blocks.arrange(cell, (i) => [because(i)])
     if (found.verdict !== "ok" || (kinds & (1 << Kind.NOT)) === 0) return found

@@ -49,14 +49,14 @@ export const fencing = (history: History) => {
       else if (isAcquire(i)) acquires.push(i)
       else if (!Number.isNaN(token(i)) && !isFailed(i)) {
         const other = named.get(token(i))
-        if (other !== undefined) return illegal([other, i], `both #${other} and #${i} released the same token`)
+        if (other !== undefined) return illegal([other, i])
         named.set(token(i), i)
       }
     }
     acquires.sort((x, y) => token(x) - token(y))
     for (let k = 1; k < acquires.length; k++) {
       const [x, y] = [acquires[k - 1]!, acquires[k]!]
-      if (token(x) === token(y)) return illegal([x, y], `#${x} and #${y} got the same token`)
+      if (token(x) === token(y)) return illegal([x, y])
     }
 
     const events = timeline(n, calls, returns)

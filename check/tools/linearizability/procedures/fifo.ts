@@ -60,11 +60,11 @@ export const fifo = (history: History) => {
       if (answered[i] === 0) open.push(i)
       else if (value === null_) empties.push(i)
       else {
-        if (stamps[value] !== stamp) return illegal([i], `#${i} got an element that nobody had put in`)
+        if (stamps[value] !== stamp) return illegal([i])
         const element = elementOf[value]!
         const other = dequeues[element]!
-        if (other !== NONE) return illegal([other, i], `both #${other} and #${i} got the same element, which was put in once`)
-        if (returns[i]! < calls[enqueues[element]!]!) return illegal([i], `#${i} got an element before it was put in`)
+        if (other !== NONE) return illegal([other, i])
+        if (returns[i]! < calls[enqueues[element]!]!) return illegal([i])
         dequeues[element] = i
       }
     }
@@ -218,10 +218,7 @@ const overtaken = ({ byEr, dc, dequeues, dr, ec, enqueues, er, guessed }: Elemen
     }
     if (latest === NONE || dc[latest]! < dr[y]!) continue
     const [first, took, other] = [enqueues[latest]!, dequeues[latest]!, dequeues[y]!]
-    return illegal(
-      [first, took, other],
-      `#${other} got an element that was put in after #${first} had put in its own, and that was not taken (by #${took}) until later`
-    )
+    return illegal([first, took, other])
   }
   return { verdict: "illegal" }
 }
@@ -242,5 +239,5 @@ const notEmpty = (empty: number, called: number, returned: number, elements: Ele
     operations.push(enqueues[best]!, dequeues[best]!)
     time = dc[best]!
   }
-  return illegal(operations, `#${empty} found the queue empty, but all the time there was an element in it`)
+  return illegal(operations)
 }

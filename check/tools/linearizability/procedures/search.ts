@@ -562,7 +562,7 @@ export const search = (cells: Cells) => {
     const orphan = readOfNothing(init)
     if (orphan !== NONE) {
       const i = cell.at[orphan]!
-      return { verdict: "illegal", evidence: { operations: [i], reason: `#${i} saw a value that nobody made` } }
+      return { verdict: "illegal", evidence: { operations: [i] } }
     }
     furthest = 0
     attempt = 0

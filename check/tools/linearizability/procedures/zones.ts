@@ -55,9 +55,9 @@ export class Blocks {
    * is where it is.
    */
   arrange({ at, calls, returns }: Cell, because: (operation: number) => ReadonlyArray<number>): Found {
-    const illegal = (operations: ReadonlyArray<number>, reason: string): Found => ({
+    const illegal = (operations: ReadonlyArray<number>): Found => ({
       verdict: "illegal",
-      evidence: { operations: [...new Set(operations.flatMap(because).map((i) => at[i]!))], reason }
+      evidence: { operations: [...new Set(operations.flatMap(because).map((i) => at[i]!))] }
     })
     const items = this.#items
     const firstReturn = new Int32Array(this.#blockCount)
@@ -78,7 +78,7 @@ export class Blocks {
           const call = calls[i]!
           const returned = returns[i]!
           if (returned < sAt) {
-            return illegal([i, s], `#${at[i]} must come after #${at[s]}, but had returned when that was called`)
+            return illegal([i, s])
           }
           if (call > latestAt) latestAt = calls[latest = i]!
           if (returned < fAt) fAt = returns[f = i]!
@@ -110,8 +110,7 @@ export class Blocks {
       const fAt = f === -1 ? -1 : returns[f]!
       const sAt = calls[s]!
       if (fAt < zoneEnd) {
-        const members = [firstReturn[zone]!, lastCall[zone]!, f, s].filter((i) => i !== -1)
-        return illegal(members, overlap(members.map((i) => at[i]!), firstReturn[zone] === -1, fAt < sAt))
+        return illegal([firstReturn[zone]!, lastCall[zone]!, f, s].filter((i) => i !== -1))
       }
       if (fAt < sAt) {
         zone = block
@@ -124,15 +123,4 @@ export class Blocks {
     }
     return { verdict: "ok", order }
   }
-}
-
-/** Why a block has no place, of whose members `names` tells, the first two (or one) being those of the zone in its way. */
-const overlap = (names: ReadonlyArray<number>, isFirst: boolean, isForward: boolean): string => {
-  const [s, ...others] = isFirst ? names : names.slice(1)
-  const span = isFirst ? `from the beginning until #${s} was called` : `from the return of #${names[0]} to the call of #${s}`
-  const [of, os] = others
-  const own = isForward
-    ? `another from the return of #${of} to the call of #${os}`
-    : `another at some time from the call of #${os} to the return of #${of}`
-  return `one value must have been there ${span}, and ${own}, which is not possible: the two overlap`
 }

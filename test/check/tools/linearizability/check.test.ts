@@ -99,7 +99,7 @@ describe("several keys", () => {
     const history = [put("a", "1", 0), get("a", null, 2), get("b", null, 4), get("c", "7", 6)]
     const bad = checkLinearizable(history, kv).keys.filter((k) => k.verdict === "illegal")
     expect(bad.map((k) => [k.key, k.explanation?.blocked])).toEqual([["a", 1], ["c", 3]])
-    expect(bad[1]!.explanation?.reason).toBe('client 0\'s get() -> "7" saw a value that nobody made')
+    expect(bad[1]!.explanation?.reason).toBe('client 0\'s get() returned "7", which nobody wrote')
   })
 })
 

@@ -108,6 +108,18 @@ test.each(["register", "cas", "kv", "counter", "set"])("the claim agrees with br
     })
     const orders = read.op === "read" || read.op === "get" ? [...ordersOf(model, early, model.init)] : []
     const context = `${reason} in ${JSON.stringify(history)}`
+    if (reason.startsWith("a lost write")) {
+      // The name "stale" gives way only if a later read still lacks the write, and has one that began afterwards.
+      const [, lacked, prover] = /(?:lacks|has) "?(\w)"?.*?(?:client (\d)|writes of it)/.exec(reason)!
+      const since = prover === undefined ? -1 : history[Number(prover)]!.return!
+      const count = (x: Operation, value: Json): number =>
+        JSON.stringify(x.output ?? "").split(String(value)).length - 1
+      const isProof = (x: Operation): boolean =>
+        x.call >= read.call && count(x, lacked!) <= (prover === undefined ? 1 : 0)
+        && history.some((write) => write.call > since && write.value !== null && count(x, write.value) > 0)
+      expect(history.some(isProof), context).toBe(true)
+      continue
+    }
     expect(reason.startsWith("a stale read"), context).toBe(orders.length > 0)
     counts[orders.length > 0 ? "stale" : "other"]++
     if (orders.length === 0) continue

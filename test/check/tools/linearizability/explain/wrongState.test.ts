@@ -64,9 +64,9 @@ test("a custom model's state is named, and the search for a core gives up", () =
   })
 })
 
-test("an update that overlaps another is not blamed on one state", () => {
+test("an update that overlaps another is compared with the state at its return", () => {
   const operations = [{ ...at(0, "add", 1, 9), return: 50 }, { ...at(10, "add", 5), client: 2 }]
-  expect(explain(operations).reason).toMatch(/^no order has a place for client 1's add\(1\) -> 9/)
+  expect(explain(operations).reason).toBe("client 1's add(1) returned 9, but the counter was 5 when it returned")
 })
 
 test("a stale read of a counter keeps its name", () => {

@@ -57,7 +57,7 @@ describe("missing or unreadable operations never give the verdict ok", () => {
       const log = ["1\t:invoke\t:read\tnil", "1\t:ok\t:read\t2"].map((event) =>
         `2024-08-10 07:24:20,100{GMT}\tINFO\t[jepsen worker 1] ${before}${event}`
       )
-      expect(await found(log.join("\n"))).toMatch(/^illegal cas .*read\(\) -> 2/)
+      expect(await found(log.join("\n"))).toMatch(/^illegal cas .*read\(\) returned 2/)
       expect(await found(`${log[0]}\n${log[1]!.slice(0, -6)}`)).toBe(
         "2: not an operation: expected process, type, f and value"
       )
@@ -513,7 +513,7 @@ describe("files of Jepsen and other tools are read without conversion", () => {
         Buffer.from(`\ufeff${text}`)
       ]
     ) {
-      expect(await found(bytes)).toMatch(/^illegal register client 0's read\(\) -> "ü"/)
+      expect(await found(bytes)).toMatch(/^illegal register client 0's read\(\) returned "ü"/)
     }
   })
 })

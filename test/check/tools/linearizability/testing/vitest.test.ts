@@ -22,7 +22,7 @@ test("linearizable histories pass, and others fail with the explanation", () => 
   expect(good).toBeLinearizable(register)
   expect(History.of(good)).toBeLinearizable(register)
   expect(bad).not.toBeLinearizable(register)
-  expect(message(() => expect(bad).toBeLinearizable(register))).toMatch(/^"x" is not linearizable: .*read\(\) -> 2.*\n[^]*= 1 read\(\) -> 2 by client 1 @ 4\.\.5/)
+  expect(message(() => expect(bad).toBeLinearizable(register))).toMatch(/^"x" is not linearizable: .*read\(\) returned 2.*\n[^]*= 1 read\(\) -> 2 by client 1 @ 4\.\.5/)
   expect(message(() => expect(good).not.toBeLinearizable(register))).toBe("the history of 2 operations is linearizable for register")
 })
 
