@@ -21,7 +21,7 @@ export const startBank = async ({ hasRace = true } = {}): Promise<{ url: string;
     const isEnough = balance >= amount
     if (hasRace) await save()
     if (isEnough) balance -= amount
-    response.end(String(isEnough))
+    response.writeHead(isEnough ? 200 : 409).end()
   })
   await once(server.listen(0, "127.0.0.1"), "listening")
   const address = server.address()

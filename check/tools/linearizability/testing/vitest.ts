@@ -6,7 +6,7 @@ import "../../../../src/node.ts"
 import "vitest"
 import { expect } from "vitest"
 import type { History, Operation } from "../history/History.ts"
-import { judge } from "./judge.ts"
+import { errorUnless } from "./assert.ts"
 import type { JudgeOptions } from "./judge.ts"
 import type { Model } from "../history/Model.ts"
 
@@ -26,12 +26,8 @@ declare module "vitest" {
 
 expect.extend({
   toBeLinearizable(received: History | ReadonlyArray<Operation>, model: Model, options?: JudgeOptions) {
-    const { failure, operations, verdict } = judge(received, model, options)
     const isNot = this.isNot === true
-    const isExpected = verdict === (isNot ? "illegal" : "ok")
-    return {
-      pass: isExpected !== isNot,
-      message: () => (verdict === "ok" ? `the history of ${operations} operations is linearizable for ${model.name}` : failure())
-    }
+    const error = errorUnless(isNot ? "illegal" : "ok", received, model, options)
+    return { pass: (error === undefined) !== isNot, message: () => error?.message ?? "" }
   }
 })

@@ -70,7 +70,10 @@ describe("concurrent clients", () => {
     const failing = (error: Error, isUnknown?: (error: unknown) => boolean) =>
       fc.check(
         linearizable(kv, {
-          system: (schedule) => ({ ...rightServer(schedule), append: () => Promise.reject(error) }),
+          system: (schedule) => {
+            const server = rightServer(schedule)
+            return { ...server, append: (key, value) => (value === "b" ? server.append(key, value) : Promise.reject(error)) }
+          },
           commands,
           ...(isUnknown && { isUnknown })
         }),

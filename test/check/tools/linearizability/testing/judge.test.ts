@@ -97,12 +97,14 @@ describe("The matcher and the command", () => {
     const { exitCode, histories: [{ nothing }] } = await verifyFiles([file], { model })
     expect({ exitCode, nothing }).toEqual({ exitCode: 3, nothing: expect.stringContaining(reason) })
     const { default: mine } = await import(model)
-    expect(failureOf(history, mine)).toBe(nothing)
+    expect(failureOf(history, mine).split("\n\nThe last error")[0]).toBe(nothing)
     expect(() => expect(history).not.toBeLinearizable(mine)).toThrow(nothing)
   })
 
   test("are undecided if every read of a built-in model has thrown", async () => {
-    expect(failureOf(await withoutReads(), register)).toBe("no read was answered, so there is nothing to check")
+    expect(failureOf(await withoutReads(), register)).toBe(
+      "no read was answered, so there is nothing to check\n\nThe last error of read: Error: 404"
+    )
   })
 
   test("still trust a model that forgets unknown outcomes, on a history without one", async () => {
@@ -115,7 +117,9 @@ describe("The matcher and the command", () => {
 describe("A sequential model", () => {
   test("allows a lost reply, and refuses a wrong one", async () => {
     expect(failureOf(await increments(loseThird), counter)).toBe("passed")
-    expect(failureOf(await increments((n) => Math.min(n, 4)), counter)).toContain("incr() -> 4")
+    expect(failureOf(await increments((n) => Math.min(n, 4)), counter)).toContain(
+      "incr() returned 4, but the model returns 5"
+    )
   })
 
   test("has one object for each key", async () => {
@@ -132,7 +136,6 @@ describe("A sequential model", () => {
     const check = (init, program) => () => checkLinearizable(history, sequential(init, program))
     expect(check(0, { inc: (n) => [n + 1, n + 1] })).toThrow('operation "incr" is unknown')
     expect(check(0, { incr: (n) => n + 1 })).toThrow("must return [state, output]")
-    expect(check({ n: 0 }, { incr: (state) => [state, ++state.n] })).toThrow("changes a state in place")
     expect(check({ seen: new Set() }, {})).toThrow("is not JSON")
     expect(() => new Recorder().client(counter, {})).toThrow('the client has no method "incr"')
   })

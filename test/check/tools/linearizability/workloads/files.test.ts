@@ -102,7 +102,7 @@ test("the labs' operations are read with their versions and errors", async () =>
   )
   expect(stale.bad).toMatchObject([{ reason: expect.stringMatching(/stale read: .*get.* old value null, .*put/) }])
   const twice = await verify(text.replace("ErrMaybe", "OK").replace("ErrVersion", "OK"))
-  expect(twice.bad).toMatchObject([{ reason: expect.stringContaining("it conflicts with client 1's put(\"b\", 0)") }])
+  expect(twice.bad).toMatchObject([{ reason: expect.stringContaining('it conflicts with client 1\'s put("b", 0)') }])
 })
 
 test("a Put with ErrMaybe writes if its version is current throughout; a Put that never returns need not", async () => {

@@ -1,0 +1,34 @@
+// The operations that a test called and never checked, such as a read whose every call has thrown.
+import { checkLinearizable } from "../check/check.ts"
+import type { CheckOptions } from "../check/check.ts"
+import type { History } from "../history/History.ts"
+import type { Model } from "../history/Model.ts"
+import { isAnswered } from "../workloads/Workload.ts"
+
+/**
+ * The names of the operations that never returned, and that no other result needs. `history` must be linearizable. An
+ * operation is needed if the history is not linearizable without it.
+ */
+export const untestedIn = (history: History, model: Model, options: CheckOptions): ReadonlyArray<string> => {
+  const returned = new Set(history.ops.filter((_, row) => isAnswered(history, row)))
+  const isNeeded = (name: string): boolean => {
+    const others = history.operations().filter(({ op }) => op !== name)
+    return checkLinearizable(others, model, { ...options, explanations: false }).verdict === "illegal"
+  }
+  const silent = [...new Set(history.ops).difference(returned)].map((op) => history.opNames[op]!)
+  return silent.filter((name) => !isNeeded(name))
+}
+
+export const untestedReason = (names: ReadonlyArray<string>): string =>
+  `${names.join(" and ")} never returned, and no other result needs ${names.length === 1 ? "it" : "them"}`
+
+/** For a history from a recorder: the last error of each operation's name, with the latest at the end. */
+export const lastErrors = new WeakMap<History, ReadonlyMap<string, unknown>>()
+
+/** `fetch` has the reason for its failure only in the error's cause. */
+export const errorText = (error: unknown): string => {
+  const { inspect, types } = process.getBuiltinModule("node:util")
+  const textOf = (thrown: unknown): string => types.isNativeError(thrown) ? String(thrown) : inspect(thrown)
+  const cause = (error as { cause?: unknown } | null | undefined)?.cause
+  return cause === undefined ? textOf(error) : `${textOf(error)}: ${textOf(cause)}`
+}

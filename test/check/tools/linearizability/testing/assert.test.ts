@@ -1,0 +1,82 @@
+// Goal: `assertLinearizable` passes only a history that has tested each of its operations, and says why it fails.
+import fc from "fast-check"
+import { expect, test } from "vitest"
+import * as library from "../../../../../check/tools/linearizability/index.ts"
+import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
+
+const { assertLinearizable, NotLinearizable, Recorder, sequential, Undecided } = library
+
+const account = sequential(0, {
+  deposit: (sum, amount) => [sum + amount, sum + amount],
+  balance: (sum) => [sum, sum],
+  clear: () => [0, null]
+})
+const down = (message) => () => Promise.reject(new Error(message, { cause: new Error("refused") }))
+
+/** Makes the calls in turn. A deposit returns its amount, unless `service` replaces it. */
+const record = async (service, calls, options) => {
+  const recorder = new Recorder(options)
+  const client = recorder.client(account, { deposit: async (n) => n, balance: down("?"), clear: down("?"), ...service })
+  for (const [op, ...args] of calls) await client[op](...args).catch(() => {})
+  return recorder.history()
+}
+
+const errorOf = (history, options) => {
+  try {
+    return assertLinearizable(history, account, options)
+  } catch (error) {
+    return error
+  }
+}
+
+test("a correct history passes, and a violation throws NotLinearizable", async () => {
+  expect(errorOf(await record({}, [["deposit", 5]]))).toBeUndefined()
+  const error = errorOf(await record({}, [["deposit", 5], ["deposit", 1]]))
+  expect(error).toBeInstanceOf(NotLinearizable)
+  expect(error.message).toContain("deposit(1) returned 1, but the model returns 6")
+})
+
+test("a service whose every call throws is undecided, with its last error", async () => {
+  const error = errorOf(await record({ deposit: down("no route") }, [["balance"], ["deposit", 5]]))
+  expect(error).toBeInstanceOf(Undecided)
+  expect(error.message).toMatch(/^no operation was answered[^]*The last error of deposit: Error: no route: .*refused/)
+})
+
+test.for([false, true])("reads that all throw are undecided, where hasFailed is %s", async (hasFailed) => {
+  let reads = 0
+  const calls = [["deposit", 5], ["balance"], ["balance"]]
+  const error = errorOf(
+    await record({ balance: () => down(`read ${++reads}`)() }, calls, { hasFailed: () => hasFailed })
+  )
+  expect(error).toBeInstanceOf(Undecided)
+  expect(error.message).toMatch(/^balance never returned, and no other result needs it[^]*read 2/)
+  expect(error.cause.message).toBe("read 2")
+})
+
+test("an update that never returned counts only if another result needs it", async () => {
+  const calls = [["deposit", 5], ["clear"], ["balance"]]
+  expect(errorOf(await record({ balance: async () => 0 }, calls))).toBeUndefined()
+  expect(errorOf(await record({ balance: async () => 5 }, calls)).message).toMatch(/^clear never returned/)
+})
+
+test("a search that gives up advises fewer overlapping calls", async () => {
+  expect(errorOf(await record({}, [["deposit", 5]]), { timeoutMs: -1 }).message)
+    .toMatch(/out of time[^]*fewer calls overlap, or use a built-in model/)
+})
+
+test("a property fails if an operation returns in no program, and passes if it throws now and then", async () => {
+  const check = (isDown) => {
+    const commands = fc.constantFrom(
+      { op: "deposit", key: "k", value: 1, run: async (bank) => ++bank.sum },
+      { op: "balance", key: "k", run: async (bank) => isDown() ? down("no route")() : bank.sum }
+    )
+    return fc.check(linearizable(account, { system: () => ({ sum: 0 }), commands }), { seed: 1, numRuns: 10 })
+  }
+  expect((await check(() => true)).errorInstance).toMatchObject({
+    name: "NothingReturned",
+    message: expect.stringContaining("balance never returned"),
+    cause: { message: "no route" }
+  })
+  let reads = 0
+  expect((await check(() => ++reads % 9 !== 0)).failed).toBe(false)
+})
