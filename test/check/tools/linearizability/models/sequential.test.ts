@@ -36,23 +36,37 @@ describe("Equal calls", () => {
   })
 
   test("get the verdicts of a search that treats each call alone, also with unknown outcomes", () => {
-    const ring = sequential(0, { incr: (n) => [(n + 1) % 3, n], double: (n) => [2 * n % 3, n] })
+    const ring = sequential(0, { incr: (n) => [(n + 1) % 3, n], reset: () => [0, null] })
     const plain = { name: "plain", init: 0, step: (n, x) => ring.step(n, x) }
-    const call = fc.tuple(fc.constantFrom("incr", "double"), fc.nat(6), fc.option(fc.nat(6), { freq: 3 }), fc.nat(2))
-    const verdicts = fc.sample(fc.array(call, { minLength: 4, maxLength: 7 }), 300).map((calls) => {
+    const call = fc.tuple(
+      fc.constantFrom("incr", "incr", "reset"),
+      fc.nat(6),
+      fc.option(fc.nat(6), { freq: 3 }),
+      fc.nat(2)
+    )
+    const verdicts = fc.sample(fc.array(call, { minLength: 4, maxLength: 7 }), 600).map((calls) => {
       const history = calls.map(([op, call, time, output], client) => ({
         client,
         op,
         key: "k",
         value: null,
         call,
-        ...time === null ? { return: null, output: null } : { return: call + time, output }
+        ...time === null
+          ? { return: null, output: null }
+          : { return: call + time, output: op === "incr" ? output : null }
       }))
       const [found, expected] = [ring, plain].map((m) => checkLinearizable(history, m, { explanations: false }).verdict)
       expect(found).toBe(expected)
       return found
     })
     expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
+  })
+
+  test("let an unknown call go before a different call that has returned", () => {
+    const cell = sequential(0, { set: (_, n) => [n, null], get: (n) => [n, n] })
+    const [slow, lost, ...reads] = inTurn(["set", 1, null], ["set", 2, null], ["get", null, 2], ["get", null, 1])
+    const history = [{ ...slow, client: 1, return: 9 }, { ...lost, client: 2, return: null }, ...reads]
+    expect(verdictOf(history, cell)).toBe("ok")
   })
 
   test("differ for a derived model whose step looks at the client", () => {
