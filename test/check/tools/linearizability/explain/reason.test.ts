@@ -216,3 +216,32 @@ describe.each<readonly [string, Fault]>([
     if (kind === "concurrent") expect(counts.named).toBeGreaterThan(counts.illegal / 2)
   })
 })
+
+/** The states after all valid orders of `left`, by brute force. An order may omit operations of unknown outcome. */
+const statesAfter = (model: Model, left: ReadonlyArray<Operation>, state: string): ReadonlyArray<string> => [
+  ...left.every((x) => x.return === null) ? [state] : [],
+  ...left.flatMap((x) => {
+    const after = left.some((y) => (y.return ?? Infinity) < x.call) ? undefined : model.step(state, x) as string
+    return after === undefined ? [] : statesAfter(model, left.filter((y) => y !== x), after)
+  })
+]
+
+test("a reason lists the states that brute force finds, also for updates that overlap", () => {
+  const [model, random] = [models["cas"]!, new Random(7)]
+  let listed = 0
+  for (let round = 0; round < 200; round++) {
+    const history = historyOf(Array.from({ length: 5 }, (_, n): Call => {
+      const [from, to, times] = [random.below(3), random.below(3), { return: 10 * (n + random.below(3)) + n + 1 }]
+      return random.percent(50) ? ["write", to, null, times] : ["cas", [from, to], random.percent(70), times]
+    }))
+    const [, client, states] =
+      /^client (\d).* the state was ((?:\w+ or )*\w+)(?: when|$)/.exec(reasonOf(model, history) ?? "") ?? []
+    if (states === undefined) continue
+    listed++
+    const blocked = history[Number(client)]!
+    const before = history.filter((x) => x !== blocked && x.call < blocked.return!)
+      .map((x) => (x.return! < blocked.return! ? x : { ...x, return: null, output: null }))
+    expect(new Set(states.split(" or ")), JSON.stringify(history)).toEqual(new Set(statesAfter(model, before, "null")))
+  }
+  expect(listed).toBeGreaterThan(50)
+})
