@@ -47,6 +47,7 @@ test.each<readonly [string, ReadonlyArray<Call>, string]>([
     [append("a", unknown), get("a"), append("b"), get("b")],
     `although client 1's get() -> "a" had seen client 0's append("a")`
   ],
+  ["kv", [["put", "a", null, long], get("a"), append("b"), append("c"), get("ac")], "a lost write: client 4's get()"],
   ["kv", [append("a"), append("b"), get("a"), append("c"), get("ac")], `a lost write: client 2's get() returned "a"`],
   ["kv", [append("a"), append("b"), get("a"), append("c"), get("abc")], `a stale read: client 2's get()`],
   ["kv", [append("a"), append("b"), get("b"), get("ba")], `^client 2's get() returned "b", which lacks "a"`],
