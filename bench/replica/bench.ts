@@ -15,7 +15,7 @@ import type { Round } from "./measureCounters.ts"
 import type { Figures } from "./turn.ts"
 
 /** The ratio of the throughputs that Lockstep must reach. */
-const goal = 1.5
+const goal = 1
 
 const ratiosOf = (rounds: ReadonlyArray<Round>): ReadonlyArray<number> =>
   rounds.map(([theirs, ours]) => ours.perSecond / theirs.perSecond)

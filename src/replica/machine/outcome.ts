@@ -44,7 +44,7 @@ export const outcomeOf = <State, Command, Result>(
   }
   try {
     const returned = guardsBytes ? guardingBytes(state, call) : call()
-    return { response: succeeded(machine, version, returned[1]), data: freeze(returned[0]) }
+    return { response: succeeded(machine, version, returned[1]), data: freeze(returned[0], state) }
   } catch (thrown) {
     return { response: failed(version, explain(thrown)), data: state, thrown }
   }

@@ -12,8 +12,10 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { completed } from "../../raft/Machine.ts"
 import type { Sliced } from "../../raft/Machine.ts"
-import { holdsBytes, noteHolder, watchField } from "./bytes.ts"
+import { holdsBytes, noteHolder } from "./bytes.ts"
+import { partsOfChunk, partsOfHashMap, partsOfHashSet } from "./effectParts.ts"
 import { isPlain } from "./objects.ts"
+import { isFirstVisit } from "./visited.ts"
 
 /** Methods that throw, in place of those that change a built-in object. `Object.freeze` does not stop those. */
 const refusals = (
@@ -37,79 +39,20 @@ const guard = (object: object, methods: PropertyDescriptorMap): void => {
   if (Object.isExtensible(object)) Object.freeze(Object.defineProperties(object, methods))
 }
 
-/** A node of the tree inside a HashMap. The nodes cache hashes and sizes, so they are visited and not frozen. */
-interface HashNode {
-  readonly children?: ReadonlyArray<HashNode | undefined>
-  readonly entries?: ReadonlyArray<readonly [unknown, unknown]>
-  readonly key?: unknown
-  readonly value?: unknown
-}
-
-/** A constructor that returns its argument, which then gets the private fields of a subclass. */
-const Itself = function(object: object) {
-  return object
-} as unknown as new(object: object) => object
-
-class Visited extends Itself {
-  readonly #isVisited = true
-
-  static has(object: object): boolean {
-    return #isVisited in object && object.#isVisited
-  }
-}
-
-/** For an engine that adds no private field to a frozen object. */
-const unmarked = new WeakSet<object>()
-
-/**
- * Remembers objects by adding a private field to them, which no other code can see. A WeakSet with millions of members
- * would slow down every garbage collection, and a frozen object may still hold one that is not frozen. True once for
- * each object.
- */
-const isFirstVisit = (object: object): boolean => {
-  if (Visited.has(object) || unmarked.has(object)) return false
-  try {
-    void new Visited(object)
-  } catch {
-    unmarked.add(object)
-  }
-  return true
-}
-
-function* entriesBelow(root: HashNode): Generator<unknown> {
-  const nodes = [root]
-  for (let node = nodes.pop(); node !== undefined; node = nodes.pop()) {
-    if (node.children !== undefined) {
-      if (isFirstVisit(node)) { for (const child of node.children) if (child !== undefined) nodes.push(child) }
-    } else if (node.entries !== undefined) {
-      const parts = node.entries.flat()
-      yield* parts
-      if (parts.some(holdsBytes) && isFirstVisit(node)) watchField(node, "entries", parts.filter(holdsBytes))
-    } else {
-      const { key, value } = node
-      yield key
-      yield value
-      if (!(holdsBytes(key) || holdsBytes(value)) || !isFirstVisit(node)) continue
-      if (holdsBytes(key)) watchField(node, "key", [key])
-      if (holdsBytes(value)) watchField(node, "value", [value])
-    }
-  }
-}
-
 function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator<unknown> {
   yield* map.keys()
   yield* map.values()
 }
 
-const partsOfChunk = ({ backing }: Chunk.Chunk<unknown>): ReadonlyArray<unknown> =>
-  backing._tag === "IArray" ? backing.array : Object.values(backing)
-
 export const isData = (object: object): boolean =>
   Option.isOption(object) || Result.isResult(object)
   || (Schema.isSchema(object.constructor) && !(object instanceof Error))
 
-/** Freezes one object, and returns what it holds. Other instances may cache in themselves, and stay as they are. */
-const freezeOne = (object: object): Iterable<unknown> => {
+/**
+ * Freezes one object, and returns what it holds. Other instances may cache in themselves, and stay as they are.
+ * `before` gives the value that was in the object's place.
+ */
+const freezeOne = (object: object, before: () => unknown): Iterable<unknown> => {
   if (Array.isArray(object)) return Object.freeze(object)
   if (isPlain(object) || isData(object)) return Object.values(Object.freeze(object))
   if (object instanceof Map) {
@@ -121,30 +64,52 @@ const freezeOne = (object: object): Iterable<unknown> => {
     return object
   }
   if (object instanceof Date) guard(object, ofDate)
-  if (HashMap.isHashMap(object)) return entriesBelow(Reflect.get(HashMap.endMutation(object), "_root"))
-  if (HashSet.isHashSet(object)) return [Reflect.get(object, "keyMap")]
+  if (HashMap.isHashMap(object)) return partsOfHashMap(object, before())
+  if (HashSet.isHashSet(object)) return partsOfHashSet(object)
   return Chunk.isChunk(object) ? partsOfChunk(object) : []
 }
 
 const valuesInSlice = 2000
 
+/** An object whose parts are being frozen. */
+interface Level {
+  readonly holder: object | undefined
+  readonly parts: Iterator<unknown>
+  /** The position of the current part. */
+  position: number
+  /** The parts of the object that was in the holder's place, once a HashMap below it has asked. */
+  oldParts: ReadonlyArray<unknown> | undefined
+}
+
+const oldPartAt = ({ oldParts, position }: Level): unknown => oldParts![position]
+
+const oldPartsOf = (old: unknown): ReadonlyArray<unknown> => {
+  if (typeof old !== "object" || old === null) return []
+  return Array.isArray(old) ? old : isPlain(old) || isData(old) ? Object.values(old) : []
+}
+
 /** `freeze` in slices. */
-export function* freezing<A>(root: A): Sliced<A> {
-  const open: Array<Iterator<unknown>> = [[root].values()]
-  const path: Array<object> = []
+export function* freezing<A>(root: A, before?: unknown): Sliced<A> {
+  const open: Array<Level> = [{ holder: undefined, parts: [root].values(), position: -1, oldParts: [before] }]
+  /** The old value at the current position. An unrelated one is harmless, because it shares nothing. */
+  const oldValue = (): unknown => {
+    let depth = open.findLastIndex(({ oldParts }) => oldParts !== undefined)
+    for (; depth + 1 < open.length; depth++) open[depth + 1]!.oldParts = oldPartsOf(oldPartAt(open[depth]!))
+    return oldPartAt(open[depth]!)
+  }
   const leave = (part: unknown): void => {
-    const holder = path.at(-1)
+    const holder = open.at(-1)?.holder
     if (holder !== undefined && holdsBytes(part) && !HashMap.isHashMap(holder)) noteHolder(holder, part)
   }
   for (let count = 1; open.length > 0; count++) {
-    const { done, value } = open.at(-1)!.next()
-    if (done === true) {
-      open.pop()
-      leave(path.pop())
-    } else if (typeof value === "object" && value !== null) {
+    const level = open.at(-1)!
+    const { done, value } = level.parts.next()
+    level.position++
+    if (done === true) leave(open.pop()!.holder)
+    else if (typeof value === "object" && value !== null) {
       if (isFirstVisit(value)) {
-        open.push(freezeOne(value)[Symbol.iterator]())
-        path.push(value)
+        const parts = freezeOne(value, oldValue)[Symbol.iterator]()
+        open.push({ holder: value, parts, position: -1, oldParts: undefined })
       } else leave(value)
     }
     if (count % valuesInSlice === 0) yield
@@ -154,9 +119,10 @@ export function* freezing<A>(root: A): Sliced<A> {
 
 /**
  * Freezes the value and all that it holds, and returns it. Only new objects are entered, so the cost is that of the
- * objects that a command has made: a copied array or record, or a path in a HashMap.
+ * objects that a command has made: a copied array or record, or a path in a HashMap. That path is found faster with
+ * `before`, the value from which this one was made.
  */
-export const freeze = <A>(value: A): A => completed(freezing(value))
+export const freeze = <A>(value: A, before?: unknown): A => completed(freezing(value, before))
 
 /** The messages of the `TypeError`s of V8 and of the methods above. */
 const ownMessages =

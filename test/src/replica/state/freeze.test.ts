@@ -6,6 +6,7 @@ import * as HashMap from "effect/HashMap"
 import * as HashSet from "effect/HashSet"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
+import fc from "fast-check"
 import { enableMapSet, produce } from "immer"
 import { expect, test } from "vitest"
 import { completed } from "../../../../src/raft/Machine.ts"
@@ -107,4 +108,65 @@ test("freezing a changed state skips the parts that are already frozen", () => {
   expect(Math.min(slices(rows), slices(map))).toBeGreaterThan(10)
   expect(slices(produce(rows, (draft) => void draft[5]![5]!.n++))).toBe(0)
   expect(slices(HashMap.set(map, 5, { n: 0 }))).toBe(0)
+})
+
+const mapOf = (size: number) => HashMap.fromIterable(Array.from({ length: size }, (_, n) => [n, { n }] as const))
+
+test("a change reads no entry that it shares with the state before", () => {
+  const before = freeze({ name: "a", nested: [{ map: mapOf(20) }] })
+  const { map } = before.nested[0]!
+  let reads = 0
+  const leaves = (node) => node === undefined ? [] : node.children?.flatMap(leaves) ?? [node]
+  const after = { ...before, nested: [{ map: HashMap.set(map, 100, { n: 100 }) }] }
+  for (const leaf of leaves((map as any)._root)) {
+    const { value } = leaf
+    Object.defineProperty(leaf, "value", { get: () => (reads++, value) })
+  }
+  freeze(after, before)
+  // A leaf that the new entry has pushed down a level is at another place.
+  expect(reads).toBeLessThanOrEqual(1)
+  expect(Object.isFrozen(HashMap.getUnsafe(after.nested[0]!.map, 100))).toBe(true)
+})
+
+test("every entry is frozen after any changes, also if the state before is unrelated or not frozen", () => {
+  const change = fc.tuple(fc.nat(2000), fc.boolean())
+  fc.assert(
+    fc.property(fc.nat(600), fc.array(fc.array(change, { maxLength: 40 })), fc.nat(2), (size, commands, kind) => {
+      let state = kind === 0 ? { map: mapOf(size) } : freeze({ map: mapOf(size) })
+      for (const changes of commands) {
+        const map = changes.reduce(
+          (it, [n, isSet]) => isSet ? HashMap.set(it, n, { n }) : HashMap.remove(it, n % (size + 1)),
+          state.map
+        )
+        state = freeze({ map }, kind === 1 ? freeze({ map: mapOf(50) }) : state)
+        expect([...HashMap.values(map)].every(Object.isFrozen)).toBe(true)
+      }
+    })
+  )
+})
+
+test("a record with the key that marks a HashMap is a record", () => {
+  const before = freeze({ "~effect/HashMap": { n: 1 } })
+  expect(Object.isFrozen(freeze({ ...before, b: { n: 2 } }, before).b)).toBe(true)
+})
+
+/** A collection of a version of Effect that has renamed a private field. */
+const renamed = (collection: any, change: (copy: any) => void) => {
+  const copy = Object.assign(Object.create(Object.getPrototypeOf(collection)), collection)
+  copy[Symbol.iterator] = () => collection[Symbol.iterator]()
+  change(copy)
+  return copy
+}
+
+test.for<readonly [string, (part: object) => object]>([
+  ["_root", (part) => renamed(HashMap.make([1, part]), (map) => delete map._root)],
+  ["children", (part) => renamed(HashMap.make([1, part], [2, {}]), (map) => map._root = { nodes: [] })],
+  ["value", (part) => renamed(HashMap.make([1, part]), (map) => map._root = { key: 1, data: part })],
+  ["keyMap", (part) => renamed(HashSet.make(part), (set) => delete set.keyMap)],
+  ["backing", (part) => renamed(Chunk.make(part), (chunk) => delete chunk.backing)],
+  ["array", (part) => renamed(Chunk.make(part), (chunk) => chunk.backing = { _tag: "IArray", items: [part] })]
+])("a collection is frozen although Effect has renamed its field %s", ([, holding]) => {
+  const part = { n: 1 }
+  freeze(holding(part))
+  expect(Object.isFrozen(part)).toBe(true)
 })
