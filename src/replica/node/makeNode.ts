@@ -33,6 +33,12 @@ export interface NodeOptions {
   readonly drainTimeout?: Duration.Input | undefined
 }
 
+/**
+ * `Effect.forEach(queries, node.read)` passes an index in place of the options. The compiler accepts a number or a
+ * string for optional fields only if it has one of them, and both have `valueOf`.
+ */
+type OrIndex<Options> = Options & { readonly valueOf?: unknown }
+
 /** No read infers its `Old`. As a mere default, `Earlier` keeps nodes that differ in it assignable to each other. */
 export interface EffectNode<State, Command, Result, Earlier extends States = States> extends Administration, Versioned {
   /** The server's id. It changes when `lockstep admin replace` admits a server that has lost its disk. */
@@ -42,17 +48,17 @@ export interface EffectNode<State, Command, Result, Earlier extends States = Sta
   /** Queries a state that has every command completed before the call. A throw of `query` is a defect of this call. */
   readonly read: <A, Old extends States = Earlier>(
     query: (state: State) => A,
-    options?: NoInfer<ReadOptions<A, Old, []>>
+    options?: OrIndex<NoInfer<ReadOptions<A, Old, []>>>
   ) => Effect.Effect<A, ReadError>
   /** `read`, with the index and the log time of the state. */
   readonly readWithContext: <A, Old extends States = Earlier>(
     query: Query<State, A>,
-    options?: NoInfer<ReadOptions<A, Old>>
+    options?: OrIndex<NoInfer<ReadOptions<A, Old>>>
   ) => Effect.Effect<A, ReadError>
   /** Queries this server's own state, and asks no other. The state may be of any age, and older after a restart. */
   readonly readStale: <A, Old extends States = Earlier>(
     query: Query<State, A>,
-    options?: NoInfer<ReadOptions<A, Old>>
+    options?: OrIndex<NoInfer<ReadOptions<A, Old>>>
   ) => Effect.Effect<A, ReadError>
   /** A linearizable state, then newer ones until the node closes. A slow consumer skips to the latest. */
   readonly states: Stream.Stream<StateAt<State>, Stopped>

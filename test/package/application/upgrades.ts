@@ -1,6 +1,8 @@
 /** The types of machines that have a `previous`, and of their reads. Only the type checker reads this file. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as HashMap from "effect/HashMap"
+import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { defineMachine, layer, open, start } from "lockstep/replica"
 import type { EffectNode, Node, StateMachine } from "lockstep/replica"
@@ -25,6 +27,26 @@ defineMachine({ ...total, version: 2, previous: v1, apply: (s) => [s, "added"] }
 
 // @ts-expect-error The same holds for a copy of a machine.
 defineMachine({ ...v2, previous: v1 })
+
+declare const isUpgrading: boolean
+// @ts-expect-error The same holds for a conditional spread.
+defineMachine({ ...total, version: 2, ...(isUpgrading ? { previous: v1 } : {}), apply: (s) => [s, "added"] })
+
+// @ts-expect-error The field is misspelled.
+defineMachine({ ...total, version: 2, previous: v2, migrat: () => 0, apply: (s) => [s, "added"] })
+
+const holding = <S>(state: Schema.Codec<S, unknown>, initial: NoInfer<S>): StateMachine<S, number, null> =>
+  defineMachine({ ...count, version: 1, state, initial, apply: (s) => [s, null] })
+const byName = holding(Schema.HashMap(Schema.String, Schema.Int), HashMap.empty())
+// @ts-expect-error The keys have another type.
+defineMachine({ ...holding(Schema.HashMap(Schema.Int, Schema.Int), HashMap.empty()), previous: byName })
+// @ts-expect-error The values have another type.
+defineMachine({ ...holding(Schema.HashMap(Schema.String, Schema.String), HashMap.empty()), previous: byName })
+// @ts-expect-error The collection has another type.
+defineMachine({ ...holding(Schema.ReadonlyMap(Schema.String, Schema.Int), new Map()), previous: byName })
+const maybe = holding(Schema.Option(Schema.Int), Option.none())
+// @ts-expect-error The optional value has another type.
+defineMachine({ ...holding(Schema.Option(Schema.String), Option.none()), previous: maybe })
 
 const wider = { ...count, version: 3, previous: v2, initial: { total: 0, fee: 0 } }
 const Fee = Schema.Struct({ total: Schema.Int, fee: Schema.Int })
@@ -97,6 +119,9 @@ export const effects = Effect.flatMap(open(v2, { data: "data" }), (node) =>
       return old
     }
   }))
+
+// @ts-expect-error A query is not an object of options.
+Effect.flatMap(open(v2, { data: "data" }), (node) => node.read((state) => state.total, (old: number) => old))
 
 /** Machines and nodes that differ only in their `previous` have one type. */
 export const deployments = async (isNew: boolean): Promise<Node<{ readonly total: number }, number, string>> => {
