@@ -31,13 +31,6 @@ const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Arra
 })
 
 export default defineConfig({
-  // The examples import the library by the name that it has in the package.
-  resolve: {
-    alias: [
-      { find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` },
-      { find: /^lockstep\/replica$/, replacement: `${import.meta.dirname}/check/runs/machine/index.ts` }
-    ]
-  },
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**"],
     setupFiles: ["test/support/setup.ts"],

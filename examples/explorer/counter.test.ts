@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { explore } from "../../check/tools/explorer/index.ts"
+import { explore } from "lockstep/explorer"
 import { counter } from "./counter.ts"
 
 test("an update is lost if both clients read before either writes", async () => {

@@ -1,5 +1,5 @@
 /** Two clients increment a counter by a read and a write, and one update is lost. */
-import type { Model } from "../../check/tools/explorer/index.ts"
+import type { Model } from "lockstep/explorer"
 
 interface Actor {
   /** At the server, the counter. At a client, the value that it has read. */

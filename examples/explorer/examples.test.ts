@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { explore, modelOfStates, violationText } from "../../check/tools/explorer/index.ts"
+import { explore, modelOfStates, violationText } from "lockstep/explorer"
 
 test("lostUpdate.ts finds the shortest way to lose an update", () => {
   const text = execFileSync(process.execPath, [join(import.meta.dirname, "lostUpdate.ts")], {

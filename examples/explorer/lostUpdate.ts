@@ -1,5 +1,5 @@
 /** A lost update: two clients increment a shared counter. Each reads the value, then writes that value plus one. */
-import { explore, modelOfStates, violationText } from "../../check/tools/explorer/index.ts"
+import { explore, modelOfStates, violationText } from "lockstep/explorer"
 
 const clients = ["alice", "bob"] as const
 

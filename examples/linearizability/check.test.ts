@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkLinearizable, kv } from "../../check/tools/linearizability/index.ts"
+import { checkLinearizable, kv } from "lockstep/linearizability"
 
 test("a history is checked, and explained", () => {
   const history = [

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkLinearizable, explanationText, History, register } from "../../check/tools/linearizability/index.ts"
+import { checkLinearizable, explanationText, History, register } from "lockstep/linearizability"
 
 test("explanationText describes a read of a value that nobody wrote", () => {
   const history = History.of([

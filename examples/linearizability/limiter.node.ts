@@ -1,7 +1,7 @@
 import assert from "node:assert"
 import { test } from "node:test"
 import { setImmediate } from "node:timers/promises"
-import { assertLinearizable, NotLinearizable, Recorder, sequential } from "../../check/tools/linearizability/index.ts"
+import { assertLinearizable, NotLinearizable, Recorder, sequential } from "lockstep/linearizability"
 
 const limiter = sequential(10, {
   take: (left, tokens: number = 1) => left >= tokens ? [left - tokens, true] : [left, false]

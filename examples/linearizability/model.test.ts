@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { checkLinearizable } from "../../check/tools/linearizability/index.ts"
-import type { Model } from "../../check/tools/linearizability/index.ts"
+import { checkLinearizable } from "lockstep/linearizability"
+import type { Model } from "lockstep/linearizability"
 
 /** A bank account: `deposit` n, and `withdraw` n, which answers whether there was enough. */
 const account: Model<number> = {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { kv, Recorder } from "../../check/tools/linearizability/index.ts"
-import "../../check/tools/linearizability/testing/vitest.ts"
+import { kv, Recorder } from "lockstep/linearizability"
+import "lockstep/linearizability/vitest"
 
 /** Any client will do: what matters is that its methods are asynchronous. */
 const connect = (map: Map<string, string>) => ({

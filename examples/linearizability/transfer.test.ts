@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { Recorder, sequential } from "../../check/tools/linearizability/index.ts"
-import "../../check/tools/linearizability/testing/vitest.ts"
+import { Recorder, sequential } from "lockstep/linearizability"
+import "lockstep/linearizability/vitest"
 
 interface Transfer {
   from: "anna" | "bob"

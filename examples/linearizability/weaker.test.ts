@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkBoundedStaleness, checkLinearizable, checkSequential, register } from "../../check/tools/linearizability/index.ts"
+import { checkBoundedStaleness, checkLinearizable, checkSequential, register } from "lockstep/linearizability"
 
 test("weaker promises have names", () => {
   const history = [

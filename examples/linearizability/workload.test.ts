@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkWorkload, gSet } from "../../check/tools/linearizability/index.ts"
+import { checkWorkload, gSet } from "lockstep/linearizability"
 
 test("a final read that lacks an added element violates the grow-only set", () => {
   const { keys, verdict } = checkWorkload([

@@ -29,7 +29,8 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "check/playground": { rooms: ["src", ...tools, "check/models", "check/runs", "check/zoo"], packages: true },
   "check/suite": { rooms: checks, packages: true },
   "cli": { rooms: checks, packages: true },
-  "examples": { rooms: checks, packages: true },
+  "examples/demos": { rooms: checks, packages: true },
+  "examples": { rooms: [], packages: true },
   "bench": { rooms: [...checks, "cli", "test/support"], packages: true },
   "test": { rooms: [...checks, "cli", "examples", "bench"], packages: true }
 }
@@ -157,6 +158,7 @@ it("a wrong import is noticed", () => {
       expect(wrong(`${higher}/X.ts`, `${lower}/Y.ts`), `${higher} imports ${lower}`).toBe(false)
     }
   }
+  expect(wrong("examples/explorer/X.ts", "check/tools/explorer/index.ts")).toBe(true)
   expect(wrong("check/X.ts", "src/raft/Y.ts")).toBe(true)
 })
 

@@ -1,9 +1,12 @@
 // Paxos chooses at most one value and equals its module. The checks detect an acceptor that breaks its promise.
-import { afterAll, describe, expect, test } from "vitest"
+import { afterAll, describe, expect, test, vi } from "vitest"
 import { equal, explore, holds, textOf, tla } from "lockstep/protocol"
 import { hasJava } from "../hasJava.ts"
 import buggy from "./buggy.ts"
 import twin from "./twin.ts"
+
+// These tests can take longer than the 5 seconds that vitest allows by default.
+vi.setConfig({ testTimeout: 600_000 })
 
 test("at most one value is chosen", () => holds(explore(twin)))
 

@@ -1,9 +1,12 @@
 // Two-phase commit is atomic, equals its module, and blocks without a coordinator. The checks detect the buggy twin.
-import { afterAll, describe, expect, test } from "vitest"
+import { afterAll, describe, expect, test, vi } from "vitest"
 import { equal, explore, holds, textOf, tla } from "lockstep/protocol"
 import { hasJava } from "../hasJava.ts"
 import buggy from "./buggy.ts"
 import twin from "./twin.ts"
+
+// These tests can take longer than the 5 seconds that vitest allows by default.
+vi.setConfig({ testTimeout: 600_000 })
 
 test("the protocol is atomic, and nobody stays prepared", () => holds(explore(twin)))
 

@@ -1,0 +1,1 @@
+export * from "../../check/tools/linearizability/index.ts"

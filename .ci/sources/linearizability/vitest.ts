@@ -1,0 +1,1 @@
+export * from "../../../check/tools/linearizability/testing/vitest.ts"

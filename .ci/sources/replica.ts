@@ -1,0 +1,1 @@
+export * from "../../check/runs/machine/index.ts"
