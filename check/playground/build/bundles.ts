@@ -64,5 +64,14 @@ export const engineModules = (): Promise<Texts> => {
   )
 }
 
+/** The page marks the operations of a violation, and never shows the checker's sentence about them. */
+const withoutWording: Plugin = {
+  name: "without-wording",
+  load: (path) =>
+    fileOf(path) === "check/tools/linearizability/explain/reason.ts" ? `export const reasonFor = () => ""` : null
+}
+
 export const pageScript = async (): Promise<string> =>
-  Object.values(await bundle({ input: join(page, "main.tsx") }, { format: "es", codeSplitting: false })).join("")
+  Object.values(
+    await bundle({ input: join(page, "main.tsx"), plugins: [withoutWording] }, { format: "es", codeSplitting: false })
+  ).join("")
