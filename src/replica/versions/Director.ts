@@ -26,8 +26,8 @@ type Reports = ReadonlyArray<readonly [ServerId, Rehearsed | undefined]>
 const namesOf = (reports: Reports, type: Rehearsed["type"] | undefined): ReadonlyArray<ServerId> =>
   reports.filter(([, report]) => report?.type === type).map(([member]) => member)
 
-/** Why these reports rule the migration out, whatever the remaining members will report. */
-const faultIn = (reports: Reports, digests: Digests): string | undefined => {
+/** Why these reports rule the upgrade out, whatever the remaining members will report. */
+const faultIn = (reports: Reports, digests: Digests, hasPrevious: boolean): string | undefined => {
   const failures = reports.flatMap(([member, report]) => report?.type === "failed" ? [{ member, ...report }] : [])
   if (failures.length > 0) return `${failures[0]!.reason} (at ${failures.map(({ member }) => member).join(", ")})`
   const older = namesOf(reports, "unable")
@@ -35,7 +35,9 @@ const faultIn = (reports: Reports, digests: Digests): string | undefined => {
   const states = Object.values(Object.groupBy(Object.keys(digests), (member) => digests[member]![0]!))
   if (new Set(Object.values(digests).flat()).size <= 1) return undefined
   const where = states.length === 1 ? "in two runs" : `(${states.map((same) => same!.join(", ")).join(" | ")})`
-  return `migrate gives different states ${where}: it must be deterministic, and the same on every server`
+  return hasPrevious
+    ? `migrate gives different states ${where}: it must be deterministic, and the same on every server`
+    : `the servers have different states ${where}: roll back, and name the deployed machine in previous`
 }
 
 export class Director {
@@ -45,6 +47,7 @@ export class Director {
   obstacle: string | undefined
   readonly #id: ServerId
   readonly #rehearser: Rehearser
+  readonly #hasPrevious: boolean
   #askedAt = 0
   /** When commands began to wait for a rehearsal. */
   #heldAt: number | undefined
@@ -55,9 +58,10 @@ export class Director {
   /** How often commands have waited in vain for a slow member. Each repetition of that doubles the pause. */
   #overdue = 0
 
-  constructor(id: ServerId, rehearser: Rehearser) {
+  constructor(id: ServerId, rehearser: Rehearser, hasPrevious: boolean) {
     this.#id = id
     this.#rehearser = rehearser
+    this.#hasPrevious = hasPrevious
   }
 
   /** Takes the reports of a survey about `index`, and tells whether the leader may append the upgrade at once. */
@@ -82,7 +86,7 @@ export class Director {
     )
     const late = [...namesOf(reports, "pending"), ...namesOf(reports, undefined)]
     const isOutdated = !HasStateAt(progress, this.index) || namesOf(reports, "missed").length > 0
-    const fault = faultIn(reports, digests)
+    const fault = faultIn(reports, digests, this.#hasPrevious)
 
     if (fault !== undefined) {
       this.#giveUp(fault, time)

@@ -1,4 +1,7 @@
-/** A member's part in a rehearsal: it migrates the state at the index that the leader names, and hashes the result. */
+/**
+ * A member's part in a rehearsal: it migrates the state at the index that the leader names, and hashes the result.
+ * A machine without `previous` hashes that state as it is.
+ */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
@@ -33,13 +36,15 @@ interface Work {
 function* rehearse(machine: AnyMachine, state: Hosted<unknown>, runs: number): Sliced<Rehearsal> {
   const codec = stateCodec(machine.state)
   const digests: Array<string> = []
+  // A version without `previous` may bring the command that repairs a state that does not fit.
+  const mustFit = machine.previous !== undefined
   try {
     for (let run = 1; run <= runs; run++) {
       forgetPreviews(machine)
       // The entry that migrates this state takes the result from the preview.
       const result = ownState(machine, state)
       // A state that does not fit its Schema has a digest too, but no snapshot.
-      for (const _ of run === 1 ? codec.parts(result) : []) yield
+      for (const _ of mustFit && run === 1 ? codec.parts(result) : []) yield
       digests.push(yield* codec.digest(result))
     }
     return { type: "migrated", digests }

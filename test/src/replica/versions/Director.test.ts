@@ -9,7 +9,8 @@ const migrated: Rehearsal = { type: "migrated", digests: ["a"] }
 
 /** A leader that has asked for index 7 at time 0. */
 const asking = (own: () => Rehearsal): Director => {
-  const director = new Director("s1", { follow: () => {}, progress: () => ({ changed: 5, applied: 7 }), at: own })
+  const rehearser = { follow: () => {}, progress: () => ({ changed: 5, applied: 7 }), at: own }
+  const director = new Director("s1", rehearser, true)
   director.step({}, members, quiet, 0)
   return director
 }
