@@ -6,7 +6,7 @@ import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
 import { startTask } from "../../wire/Tasks.ts"
-import { Stopped } from "./errors.ts"
+import { Removal, Stopped } from "./errors.ts"
 
 export class View<State> {
   /** `undefined` until the replica has reported a state. */
@@ -73,7 +73,7 @@ export const watch = Effect.fnUntraced(function*<State>(
     Effect.map(replica.applied, (first) => view.applied ?? view.update(first)),
     "first view of the state"
   )
-  const removed = Effect.flatMap(replica.removed, () => Effect.fail(new Error("it was removed from the cluster")))
+  const removed = Effect.flatMap(replica.removed, () => Effect.fail(new Removal()))
   const stopBy = (failure: Cause.Cause<unknown>): void => {
     if (Cause.hasInterruptsOnly(failure)) return
     const thrown = Cause.squash(failure)

@@ -32,10 +32,19 @@ export class OutcomeUnknown
   override readonly message = `outcome unknown: ${this.reason}`
 }
 
+/** The `cause` of a `Stopped` whose server was removed. */
+export class Removal extends Error {
+  constructor() {
+    super("it was removed from the cluster")
+  }
+}
+
 /** The node is closed, or `cause` has stopped its server. A retry at this node cannot succeed. */
 export class Stopped extends Data.TaggedError("Stopped")<{ readonly reason: string; readonly cause?: unknown }> {
   readonly mayHaveTakenEffect = false
   override readonly message = this.reason
+  /** Whether the server has stopped because it was removed from the cluster. It is false after a failure or `close`. */
+  readonly wasRemoved: boolean = this.cause instanceof Removal
 }
 
 export type ReadError = Unavailable | Stopped

@@ -93,8 +93,9 @@ it("a server that is removed from the cluster stops", () =>
   onVirtualNodes(adder, function*(group) {
     const [leader, ...others] = yield* group.elected
     yield* leader.replica.reconfigure({ voters: others.map(({ id }) => id), learners: [] })
-    const { message } = yield* Effect.flip(leader.node.stopped)
-    expect(message).toBe(`${leader.id} has stopped: it was removed from the cluster`)
+    const stopped = { wasRemoved: true, message: `${leader.id} has stopped: it was removed from the cluster` }
+    for (const call of [leader.node.stopped, leader.node.submit(1)])
+      expect(yield* Effect.flip(call)).toMatchObject(stopped)
     expect(yield* others[0]!.node.submit(1)).toBe(1)
   }))
 
@@ -160,7 +161,8 @@ it("closing ends the commands in flight as unknown, and the waiting and later on
     yield* follower!.close
     const byTag = Object.groupBy(yield* Effect.timeout(Fiber.join(errors), 500), ({ _tag }) => _tag)
     expect([byTag.OutcomeUnknown?.length, byTag.Stopped?.length]).toEqual([maxInFlight, 5000])
-    expect(yield* Effect.flip(node.submit(1))).toMatchObject({ _tag: "Stopped", message: `${node.id} is closed` })
+    expect(yield* Effect.flip(node.submit(1)))
+      .toMatchObject({ _tag: "Stopped", wasRemoved: false, message: `${node.id} is closed` })
     yield* node.stopped
   }))
 
@@ -173,7 +175,7 @@ it("a failed replica fails every call with its cause", () =>
     yield* Effect.sleep(100)
     const cause = new Error("broken")
     replica.fail(cause)
-    const stopped = { _tag: "Stopped", cause, message: `${node.id} has stopped: broken` }
+    const stopped = { _tag: "Stopped", cause, wasRemoved: false, message: `${node.id} has stopped: broken` }
     expect(yield* Fiber.join(inFlight)).toMatchObject({ _tag: "OutcomeUnknown", cause: stopped })
     for (const call of [node.submit(1), node.read(() => 0), node.stopped])
       expect(yield* Effect.flip(call)).toMatchObject(stopped)

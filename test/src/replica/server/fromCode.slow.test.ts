@@ -22,7 +22,7 @@ it("a cluster grows, changes its leader and shrinks", async () => {
   await s1.transferLeadership("s2")
   await expect(s1.removeMember("s1")).rejects.toMatchObject({ _tag: "NotLeader", leader: "s2" })
   await s2.removeMember("s1")
-  await expect(s1.stopped()).rejects.toThrow("removed")
+  await expect(s1.stopped()).rejects.toMatchObject({ wasRemoved: true, message: expect.stringContaining("removed") })
   await s2.removeMember("s2")
   expect(await s3.submit(1)).toBe(2)
   expect(await s3.status()).toMatchObject({ role: "leader", voters: ["s3"] })
