@@ -1,6 +1,7 @@
 /**
  * A tutorial that the reader follows in a project of their own. A block with a file's name is that file; a block `diff` with a
  * file's name changes it; a block `sh project` is a command, and the block `text output` after it is what the command prints.
+ * A command without that block prints nothing.
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -33,8 +34,8 @@ export const session = (page: string, directory: string, run: (command: string) 
     else if (/^\w+\.\w+$/.test(info)) writeFileSync(file, text)
     else if (info === "project") {
       const { command, status } = commandLines(block)[0]!
-      const ended = run(command)
-      shown.push({ command, status, stdout: blocks[index + 1]!.text })
+      const [ended, next] = [run(command), blocks[index + 1]]
+      shown.push({ command, status, stdout: next?.info === "output" ? next.text : "" })
       actual.push({ command, status: ended.status, stdout: ended.stdout })
     }
   }
