@@ -49,6 +49,16 @@ test("a version takes over a state that does not fit its Schema, so that it can 
     expect(yield* group.settled(3000)).toEqual(founders.map(() => [2, { sum: 0.5 }]))
   }))
 
+test("an idle group moves although its last entry is a new leader's no-op", () =>
+  onGroup(v1, function*(group) {
+    yield* group.submit(1)
+    group.letterDelay = ({ text }) => text[0] === "^" ? Infinity : 1
+    for (const id of founders) yield* group.start(id, stamping("any"))
+    for (const id of ["s2", "s1"]) yield* Effect.andThen(group.lead(id), group.settled())
+    group.letterDelay = () => 1
+    expect(yield* versions(group)).toEqual([2, 2, 2])
+  }))
+
 test("a single server moves without a rehearsal", () =>
   onGroup(v1, function*(group) {
     yield* group.lead("s1")
