@@ -22,12 +22,12 @@ describe("A scripted scenario detects the bug", () => {
     title: "a new survey keeps the reports of the last one",
     edit: { file: surveyor, from: "Record(NewSurvey(round), id,", to: "Record({ ...survey, round }, id," },
     story: "early report",
-    outcomes: { right: 1, wrong: 2 }
+    outcomes: { right: false, wrong: true }
   }, {
     title: "a report counts for the survey in which it arrives",
     edit: { file: surveyor, from: "Record(survey, source, round,", to: "Record(survey, source, survey.round," },
     story: "late report",
-    outcomes: { right: 1, wrong: 2 }
+    outcomes: { right: false, wrong: true }
   }, {
     title: "a forwarded command is taken twice",
     edit: { file: "src/replica/node/forwarding.ts", from: `arrival !== "new"`, to: `arrival === "unknown"` },

@@ -3,29 +3,35 @@
  * outcome of one as JSON, for a process that has loaded a mutant.
  */
 import * as Effect from "effect/Effect"
+import { defineMachine } from "../../../../src/replica/defineMachine.ts"
+import { programOf } from "../../../../src/replica/machine/descriptions.ts"
+import { Same } from "../../../../src/replica/machine/Versions.ts"
 import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
 import { adder, onVirtualNodes } from "../../../src/replica/node/virtualNodes.ts"
 import { onGroup } from "../../../src/replica/versions/group.ts"
 import { book, v1, v2 } from "../../../src/replica/versions/seats.ts"
 
-/** The group's version after s3 has reported version 2 with this delay, and was rolled back. */
-const versionAfterRollback = (delayMs: number): number | undefined => {
-  let version: number | undefined
+/** Only the survey guards a new command Schema under the same version. A rehearsal would hide its bugs. */
+const changed = defineMachine({ ...v2, version: 1 })
+
+/** Whether the group has moved after s3 has reported the changed program with this delay, and was rolled back. */
+const hasMovedAfterRollback = (delayMs: number): boolean | undefined => {
+  let hasMoved: boolean | undefined
   onGroup(v1, function*(group) {
     yield* group.submit(book("1A"))
-    yield* group.start("s1", v2)
+    yield* group.start("s1", changed)
     yield* group.lead("s1")
     group.letterDelay = ({ source }) => source === "s3" ? delayMs : 1
-    yield* group.start("s3", v2)
+    yield* group.start("s3", changed)
     yield* Effect.sleep(roundMs)
     group.letterDelay = ({ source }) => source === "s3" ? Infinity : 1
     yield* group.start("s3", v1)
     yield* Effect.sleep(2 * roundMs)
-    yield* group.start("s2", v2)
+    yield* group.start("s2", changed)
     yield* Effect.sleep(3 * roundMs)
-    version = (yield* (yield* group.leader).applied).state.program?.version
+    hasMoved = Same((yield* (yield* group.leader).applied).state.program, programOf(changed))
   })
-  return version
+  return hasMoved
 }
 
 /** The sum after a command of 10 was refused at the leader, and a copy of it came later. */
@@ -45,8 +51,8 @@ const sumAfterRefusal = (): number | undefined => {
 }
 
 export const stories = {
-  "early report": () => versionAfterRollback(1),
-  "late report": () => versionAfterRollback(4 * roundMs),
+  "early report": () => hasMovedAfterRollback(1),
+  "late report": () => hasMovedAfterRollback(4 * roundMs),
   "late copy": sumAfterRefusal
 }
 
