@@ -9,7 +9,7 @@
 (*      whatever configuration it appends later. So no quorum confirms.      *)
 (* The proof builds on that of Safety.tla, which uses nothing of this        *)
 (* module. Served.tla extends it to the functions that a server calls.       *)
-(* Leases are not covered.                                                   *)
+(* Leases.tla extends it to lease reads.                                     *)
 EXTENDS Safety, Vouch
 
 THEOREM IsNewCluster /\ Spec => []ReadsAreFresh

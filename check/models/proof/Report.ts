@@ -70,6 +70,8 @@ const theorems: Readonly<Record<string, string>> = {
     + "image of the applied log.",
   tail: "These theorems also hold if leaders send entries while they save them, and a crash loses those entries, as "
     + "spec/proof/Tails.tla describes.",
+  lease: "LeasesAreFresh holds: while a leader has a lease, no later term has a leader, so a read at its commit index "
+    + "is fresh, if clocks and timers behave as spec/proof/Leases.tla assumes.",
   sessions: "The rule of sessions executes each command at most once, for any log.",
   migration: "Shard migration is safe for any number of groups, shards, configurations and chunks: at most one log "
     + "serves a shard, with the content and the replies of a store that never moves it, and no shard is lost, if the "

@@ -9,8 +9,7 @@ const ids = (module: string, names: string): ReadonlyArray<string> =>
 
 /** Rules that the server calls, and what each decides. Each result of `prove` names them. */
 export const unprovedRules: Readonly<Record<string, string>> = {
-  "Alone.GoOnAlone": "recovery from quorum loss",
-  "Read.HoldsLease": "lease reads"
+  "Alone.GoOnAlone": "recovery from quorum loss"
 }
 
 /** The server calls these too. None of them yields a step or confirms a read. */

@@ -3,6 +3,7 @@ import { atomicityObligations } from "./atomicity.ts"
 import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { helperObligations } from "./helpers.ts"
+import { leaseObligations, leaseOperators } from "./leases.ts"
 import { linkObligations } from "./link.ts"
 import { migrationObligations } from "./migration.ts"
 import { modulesOf } from "./modules.ts"
@@ -26,13 +27,14 @@ export type { Rule } from "./rules.ts"
 export { Theory } from "./Theory.ts"
 export { anyMessage, anyServer } from "./unknowns.ts"
 
-/** The functions that the obligations read from src/raft: the rules of `Next`, of reads and of Unsaved.tla. */
+/** The functions that the obligations read from src/raft: the rules of `Next`, of reads, of leases and of Unsaved.tla. */
 export const operatorsFromCode = (
   sources: Sources
 ): ReadonlyArray<string> => [
   ...new Set(worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? [])),
   ...readOperators,
-  ...tailOperators
+  ...tailOperators,
+  ...leaseOperators
 ]
 
 function* safety(request: Request): Generator<Obligation> {
@@ -48,7 +50,7 @@ export type Part = (typeof parts)[number]
 
 /** Each theorem may use those before it in its part. */
 const theorems: Record<Part, ReadonlyArray<(request: Request) => Iterable<Obligation>>> = {
-  raft: [helperObligations, safety, readObligations, foldObligations, tailObligations],
+  raft: [helperObligations, safety, readObligations, foldObligations, tailObligations, leaseObligations],
   sessions: [sessionObligations],
   shards: [migrationObligations, shardOnceObligations, atomicityObligations]
 }

@@ -42,7 +42,8 @@ const checkReadAction = (modules: Modules): void => {
   }
 }
 
-const H = anyTables("H", { begun: "Id Int Int", seen: "Id Id Int Int" })
+/** An arbitrary history of the rounds. */
+export const H: Value = anyTables("H", { begun: "Id Int Int", seen: "Id Id Int Int" })
 
 /** The explanation of an arbitrary step from s to r. */
 export const anyExplanation = (theory: Theory, s: Value, r: Value): Value => {

@@ -58,6 +58,16 @@ const ruleOf = (
   }
 }
 
+/** The rules of the three further actions. `early` are those of UncountedAction. */
+export const rulesOfTails = (
+  theory: Theory,
+  ofNext: readonly Rule[]
+): { readonly early: readonly Rule[]; readonly count: Rule; readonly crash: Rule } => ({
+  early: ofNext.filter(({ operator }) => appending.includes(operator)).map((rule) => uncounted(theory, rule)),
+  count: ruleOf(theory, "CountSavedAction", "CountSaved", "s, index, term"),
+  crash: ruleOf(theory, "CrashAction", "Restart", "d", ["d.id = s.id", "IsFallback(d, l, A)"])
+})
+
 /** Each step of the rule has the property, which is about `s` and the new server `r`. */
 const eachStep = (theory: Theory, facts: Facts, { action, given, values }: Rule, property: string): Obligation[] =>
   theory.claim(`tail rule ${action}`, {
@@ -94,10 +104,7 @@ export function* tailObligations(request: Request): Generator<Obligation> {
   Object.assign(theory.evaluator.given, operatorsIn(theory, [...tailOperators, "Restart"]))
   const facts = safetyFacts(theory)
   const ofNext = rulesOfNext(theory)
-  const appends = ofNext.filter(({ operator }) => appending.includes(operator))
-  const early = appends.map((rule) => uncounted(theory, rule))
-  const count = ruleOf(theory, "CountSavedAction", "CountSaved", "s, index, term")
-  const crash = ruleOf(theory, "CrashAction", "Restart", "d", ["d.id = s.id", "IsFallback(d, l, A)"])
+  const { count, crash, early } = rulesOfTails(theory, ofNext)
 
   for (const rule of [...early, count, crash]) {
     const [ofRounds, ofImages] = rule === crash ? [rule.given, ["HasImages(d, G)"]] : [[], []]
@@ -106,7 +113,7 @@ export function* tailObligations(request: Request): Generator<Obligation> {
     yield* keepsImages(theory, facts, rule, ofImages)
   }
   for (const rule of ofNext) {
-    const appendsNothing = appends.includes(rule) ? "" : " /\\ ~ Appends(s, r)"
+    const appendsNothing = appending.includes(rule.operator) ? "" : " /\\ ~ Appends(s, r)"
     yield* eachStep(theory, facts, rule, `CountsOnlySaved(s, r, SavedFirst(s, r))${appendsNothing}`)
   }
   for (const rule of early) yield* eachStep(theory, facts, rule, "CountsOnlySaved(s, r, 0)")
