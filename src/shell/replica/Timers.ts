@@ -18,6 +18,8 @@ export type TimerName = "election" | "heartbeat" | "contact" | "quorum"
 export interface Timers {
   /** Restarts the election timer, with a new random timeout each time (5.2). */
   readonly startElection: () => void
+  /** Lets a leader's next heartbeat follow in a millisecond, by when its clock allows a new round. */
+  readonly hastenHeartbeat: () => void
   /** Updates the timers after a step. `wasLeader`: whether the server was the leader before the step. */
   readonly follow: (wasLeader: boolean, step: Step) => void
   /** Whether a timer's expiry is still valid for `s`. The timer may have been reset or stopped since. */
@@ -68,6 +70,7 @@ export const keepTimers = (
   }
   return {
     startElection,
+    hastenHeartbeat: () => timers.heartbeat.set(1),
     follow: (wasLeader, { resetElectionTimer, server }) => {
       const isLeader = server.role === "leader"
       if (isLeader && !wasLeader) {

@@ -18,7 +18,14 @@ const waitingAt = (id: ServerId) => {
   for (const command of ["elect s1 by s2 s3", "replicate s1 to s2 s3"]) runCommand(cluster, command)
   const server = { ...cluster.servers.get(id)!, commitIndex: 1, lastApplied: 1 }
   const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => false }
-  const reads = new Reads({ steps, elapsed: () => 10_000, patience: 100, saved: () => 9, asksLeader: true })
+  const reads = new Reads({
+    steps,
+    elapsed: () => 10_000,
+    hastenHeartbeat: () => {},
+    patience: 100,
+    saved: () => 9,
+    asksLeader: true
+  })
   const proceed = (): void => reads.proceed(true)
   const serve = serveReadIndex({
     mail: {} as Mail["Service"],

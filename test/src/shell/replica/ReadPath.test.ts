@@ -44,7 +44,14 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     post: (to, text) => void done.push(`${to} ${text}`),
     listen: (heard) => void (listener = heard)
   } as Mail["Service"]
-  const reads = new Reads({ steps, elapsed: () => env.now, patience: timeout / 10, saved: () => env.saved, asksLeader })
+  const reads = new Reads({
+    steps,
+    elapsed: () => env.now,
+    hastenHeartbeat: () => void done.push("heartbeat soon"),
+    patience: timeout / 10,
+    saved: () => env.saved,
+    asksLeader
+  })
   const proceed = (): void => {
     reads.proceed()
     readIndexSender(mail, "life", reads.questions())
@@ -135,6 +142,19 @@ describe("A leader", () => {
     expect(s.steps.server.round).toBe(s.env.now + 1)
     expect(s.turn({ answered: { s2: s.env.now } })).toEqual({})
     expect(s.turn({ answered: { s2: s.env.now + 1 } })).toEqual({ a: "saw 1" })
+  })
+
+  test("names no round more than one tick ahead of its clock, and hastens the next heartbeat instead", () => {
+    const s = serverOf("s1")
+    const { now } = s.env
+    for (const name of ["a", "b", "c"]) {
+      s.take()
+      s.read(name)
+      s.turn({ answered: { s2: s.steps.server.round } })
+    }
+    expect([s.steps.server.round, s.take()]).toEqual([now + 1, ["heartbeat soon", vouch("s2", 3)]])
+    expect(s.replies).toEqual({ a: "saw 1", b: "saw 1" })
+    expect(s.turn({ round: now + 10, answered: { s2: now + 10 } })).toHaveProperty("c", "saw 1")
   })
 
   test("holds reads until an entry of its own term is committed", () => {

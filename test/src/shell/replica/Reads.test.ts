@@ -336,6 +336,7 @@ it("a confirmation from before a read began does not count for that read (etcd #
   const reads = new Reads({
     steps: { ...steps, server: { ...steps.server, lastApplied: steps.server.commitIndex } },
     elapsed: () => 1,
+    hastenHeartbeat: () => {},
     patience: 100,
     saved: () => 9,
     asksLeader: false
@@ -363,7 +364,14 @@ it("a follower's reads share one ReadIndex request, and wait until the returned 
   const server = { ...InitServer("s2", serverIds(3), figure2), currentTerm: 1, lastApplied: 3 }
   const answered: Array<string> = []
   const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => true }
-  const reads = new Reads({ steps, elapsed: () => 1, patience: 100, saved: () => 9, asksLeader: true })
+  const reads = new Reads({
+    steps,
+    elapsed: () => 1,
+    hastenHeartbeat: () => {},
+    patience: 100,
+    saved: () => 9,
+    asksLeader: true
+  })
   const ask = (...names: ReadonlyArray<string>) => {
     for (const name of names)
       reads.ask({
@@ -406,7 +414,14 @@ it("the round of many reads begins when no more come, or after 1 ms", () => {
       return step !== undefined
     }
   }
-  const reads = new Reads({ steps, elapsed: () => now, patience: 100, saved: () => 1, asksLeader: false })
+  const reads = new Reads({
+    steps,
+    elapsed: () => now,
+    hastenHeartbeat: () => {},
+    patience: 100,
+    saved: () => 1,
+    asksLeader: false
+  })
   const ask = (...names: ReadonlyArray<string>) => {
     for (const name of names)
       reads.ask({
