@@ -7,6 +7,7 @@ import { vacuous, watchers } from "../../check/zoo/watchers.ts"
 import { controls } from "../check/zoo/labs/controls.ts"
 import { assumptionMistakes } from "../check/zoo/simulation/assumptionMutants.ts"
 import { deadTaskMutants } from "../check/zoo/simulation/deadTaskMutants.ts"
+import { leaseMutants } from "../check/zoo/simulation/leaseMutants.ts"
 import { replicaMistakes } from "../check/zoo/simulation/replicaMutants.ts"
 import { mistakes as shardMistakes } from "../check/zoo/simulation/shardMutants.ts"
 import { mistakes as systemMistakes } from "../check/zoo/simulation/systemMutants.ts"
@@ -19,7 +20,9 @@ export const bugs: ReadonlyArray<Bug> = [
   vacuous.code,
   vacuous.spec,
   ...controls,
-  ...[assumptionMistakes, deadTaskMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(Object.entries).map((
+  ...[assumptionMistakes, deadTaskMutants, leaseMutants, replicaMistakes, shardMistakes, systemMistakes].flatMap(
+    Object.entries
+  ).map((
     [id, bug]
   ) => ({
     ...bug,

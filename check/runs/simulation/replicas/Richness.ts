@@ -68,6 +68,8 @@ export const gates: Readonly<Record<string, number>> = {
   "reads.follower": 0.6,
   "reads.stale": 4,
   "oldReads.stale": 0.8,
+  "checked.IsSilenceOver": 5.3,
+  "checked.IsPast": 24,
   "clocks.speed": 0.06,
   disksRefused: 0.08,
   disksReplaced: 0.03
