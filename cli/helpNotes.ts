@@ -395,7 +395,13 @@ The command changes the log in the data directory, so stop the server first. Exi
 nothing changed. See docs/run/members.md.`,
 
   "admin convert": `
-docs/run/upgrade.md has the steps and the exit codes.`,
+A conversion is final. Upgrade every server and client library first: see "Converting to two-phase
+commit with intents" in CHANGELOG.md. The command is idempotent.
+
+Exit codes:
+  0  every shard is converted
+  2  a server is unreachable or old, and nothing has changed
+  3  the listed shards remain after 20 s without progress: bring their group back, and repeat`,
 
   restore: `
 A truncated or corrupt file creates nothing. --check needs neither --cluster nor --data, and
