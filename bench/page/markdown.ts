@@ -51,15 +51,23 @@ export const pageWith = (page: string, sections: Sections, run: Run): string =>
     ])
   )
 
-const extremes = (outcome: Outcome | undefined): ReadonlyArray<string> => {
-  const cases = isMeasured(outcome) ? outcome.table.cases!.toSorted((a, b) => a.ratio - b.ratio) : []
-  const cell = (one: Case | undefined) => one === undefined ? "not measured" : `**${times(one)}** (${one.name})`
-  return [cell(cases[0]), cell(cases.at(-1))]
+/** The worst and the best case of all the sections. A section that is not measured could have either. */
+const extremes = (sections: Sections, run: Run): ReadonlyArray<string> => {
+  const cases: Array<Case> = []
+  for (const { headline, name } of sections) {
+    const outcome = run.outcomes[name]
+    if (!isMeasured(outcome)) return ["not measured", "not measured"]
+    const prefix = headline?.setting === undefined ? "" : `${headline.setting}: `
+    cases.push(...outcome.table.cases!.map((one) => ({ ...one, name: prefix + one.name })))
+  }
+  cases.sort((a, b) => a.ratio - b.ratio)
+  return [cases[0], cases.at(-1)].map((one) => one === undefined ? "not measured" : `**${times(one)}** (${one.name})`)
 }
 
 export const readmeWith = (readme: string, sections: Sections, run: Run): string => {
-  const rows = sections.flatMap(({ headline, name }) =>
-    headline === undefined ? [] : [[headline.what, headline.peer, ...extremes(run.outcomes[name])]]
+  const byRow = Map.groupBy(sections, ({ headline }) => headline?.what)
+  const rows = [...byRow].flatMap(([what, shared]) =>
+    what === undefined ? [] : [[what, shared[0]!.headline!.peer, ...extremes(shared, run)]]
   )
   return fill(
     readme,

@@ -19,11 +19,21 @@ export interface Table {
   readonly versions?: ReadonlyArray<string>
 }
 
+/** Sections with the same `what` share a row of the README. */
+export interface Headline {
+  readonly what: string
+  readonly peer: string
+  /** What sets this section apart from the others of its row. It precedes the name of a case. */
+  readonly setting?: string
+}
+
+export const durableWrites: Headline = { what: "Durable writes a second", peer: "etcd" }
+
 export interface Section {
   /** The name in `--only` and in the page's marker. */
   readonly name: string
   /** The row of the README, if the section has one. */
-  readonly headline?: { readonly what: string; readonly peer: string }
+  readonly headline?: Headline
   readonly tools: ReadonlyArray<Tool>
   /** The expected duration on two slow cores. */
   readonly seconds: number

@@ -4,11 +4,12 @@ import { amount } from "../../../check/tools/pages/text.ts"
 import { groupRates, pauseOf } from "../../cluster/shards.ts"
 import { measureTransactions } from "../../cluster/transactions.ts"
 import { compareRates, duration, figure, tableOf } from "./cells.ts"
-import { paceOf } from "./Section.ts"
+import { durableWrites, paceOf } from "./Section.ts"
 import type { Section } from "./Section.ts"
 
 export const transactions: Section = {
   name: "transactions",
+  headline: { ...durableWrites, setting: "two groups" },
   tools: ["etcd", "Go"],
   seconds: 70,
   measure: async (quick) => {

@@ -8,7 +8,7 @@ import type { Planned } from "../../cluster/rows.ts"
 import type { Figures } from "../../cluster/sides.ts"
 import { measureSlowDisk } from "../../cluster/slowDisk.ts"
 import { both, compareRates, pick, tableOf } from "./cells.ts"
-import { paceOf } from "./Section.ts"
+import { durableWrites, paceOf } from "./Section.ts"
 import type { Section, Table } from "./Section.ts"
 
 const table = (unit: string, measured: ReadonlyArray<Rounds>): Table =>
@@ -48,7 +48,7 @@ const reading = (plan: Planned): Planned => ({ ...plan, reads: 100 })
 
 export const writes: Section = {
   name: "writes",
-  headline: { what: "Durable writes a second", peer: "etcd" },
+  headline: durableWrites,
   tools: ["etcd", "Go"],
   seconds: 90,
   measure: async (quick) =>
@@ -57,6 +57,7 @@ export const writes: Section = {
 
 export const slowDisk: Section = {
   name: "slow-disk",
+  headline: { ...durableWrites, setting: "slow disk" },
   tools: ["etcd", "Go", "strace"],
   seconds: 55,
   measure: async (quick) => table("writes", await measureSlowDisk(paceOf(quick)))

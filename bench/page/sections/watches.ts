@@ -3,7 +3,7 @@ import { follower, measureWatches, own, shared } from "../../cluster/watch.ts"
 import type { WatchFigures } from "../../cluster/watch.ts"
 import { both, compareRates, pick } from "./cells.ts"
 import type { Comparison, Sides } from "./cells.ts"
-import { paceOf } from "./Section.ts"
+import { durableWrites, paceOf } from "./Section.ts"
 import type { Section, Table } from "./Section.ts"
 
 type Round = Pick<WatchFigures, "perSecond" | "startP50Ms" | "startP99Ms" | "delivered">
@@ -41,6 +41,7 @@ export const watchTable = (measured: ReadonlyArray<Rounds>): Table => ({
 
 export const watches: Section = {
   name: "watches",
+  headline: { ...durableWrites, setting: "watchers" },
   tools: ["etcd", "Go"],
   seconds: 80,
   measure: async (quick) => {

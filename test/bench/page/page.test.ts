@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { pageWith, readmeWith } from "../../../bench/page/markdown.ts"
 import { plan } from "../../../bench/page/Run.ts"
-import type { Measured, Run } from "../../../bench/page/Run.ts"
+import type { Measured, Outcome, Run } from "../../../bench/page/Run.ts"
 import { compareRates, compareTimes, figure, tableOf } from "../../../bench/page/sections/cells.ts"
 import { sections } from "../../../bench/page/sections/index.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
@@ -51,6 +51,16 @@ describe("the writer", () => {
     expect(readme).toContain(
       "| a | etcd | **0.25×** (one) | **3.00×** (many) |\n| b | etcd | not measured | not measured |"
     )
+  })
+
+  test.each(["writes", "slow-disk", "watches", "transactions"])("the headline of writes includes %s", (name) => {
+    const rowWith = (outcome: Outcome): string | undefined => {
+      const outcomes = { ...Object.fromEntries(sections.map((one) => [one.name, measured])), [name]: outcome }
+      return readmeWith(marked("headlines"), sections, { ...run, outcomes }).match(/^\| Durable writes.*/gm)?.join()
+    }
+    const slow = { ...measured, table: tableOf([], [compareRates("slow", { theirs: [10], ours: [1] })]) }
+    expect(rowWith(slow)).toMatch(/^[^*]+ \*\*0\.10×\*\* \(([a-z ]+: )?slow\) \| \*\*3\.00×[^|]+\|$/)
+    expect(rowWith({ missing: [] })).toBe("| Durable writes a second | etcd | not measured | not measured |")
   })
 
   test("refuses a page that lacks a marker", () => {
