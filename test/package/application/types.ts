@@ -43,6 +43,18 @@ true satisfies Same<ResultOf<typeof next>, { error: string } | { total: number }
 const flag = defineMachine({ ...sum, apply: (state, n) => n > 0 ? [state, true] : [state, false] })
 true satisfies Same<ResultOf<typeof flag>, boolean>
 
+const seats = defineMachine({
+  name: "seats",
+  version: 1,
+  state: Schema.Record(Schema.String, Schema.String),
+  command: Schema.Struct({ seat: Schema.String, guest: Schema.String }),
+  initial: {},
+  apply: (state, { guest, seat }) => seat in state ? [state, false] : [{ ...state, [seat]: guest }, true]
+})
+const seated = seats.apply(seats.initial, { seat: "1A", guest: "ada" }, { index: 1, time: 0, version: 1 })
+true satisfies Same<typeof seated[0], { readonly [seat: string]: string }>
+true satisfies Same<typeof seated[1], boolean>
+
 const word = defineMachine({
   ...sum,
   result: Schema.Literals(["yes", "no"]),

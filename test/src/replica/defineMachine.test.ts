@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema"
-import { expect, expectTypeOf, it } from "vitest"
+import { expect, it } from "vitest"
 import { defineMachine } from "../../../src/replica/defineMachine.ts"
 import { maxInitialLength } from "../../../src/replica/machine/limits.ts"
 import { counter, Site } from "./server/Site.ts"
@@ -13,10 +13,8 @@ const seats = defineMachine({
   apply: (state, { guest, seat }) => seat in state ? [state, false] : [{ ...state, [seat]: guest }, true]
 })
 
-it("infers the types from the Schemas and from apply", () => {
+it("keeps the definition's initial state and apply", () => {
   const [state, result] = seats.apply(seats.initial, { seat: "1A", guest: "ada" }, { index: 1, time: 0, version: 1 })
-  expectTypeOf(state).toEqualTypeOf<{ readonly [seat: string]: string }>()
-  expectTypeOf(result).toEqualTypeOf<boolean>()
   expect([state, result]).toEqual([{ "1A": "ada" }, true])
 })
 
