@@ -53,14 +53,14 @@ Exit codes:
 /** By the words that call the command. Each text begins with a line break. */
 export const helpNotes: Readonly<Record<string, string>> = {
   check: `
-The report has a line for each layer, and a layer has one row for each check. The name quick stands
+A row is one check, and a layer is a group of checks, with one line in the report. The name quick stands
 for the rows of plain \`lockstep check\`. The layer traces also runs the random executions that it
 needs. --json lists every row with its figures and its verdict. No tracked file changes.
 docs/check/what-is-checked.md explains the layers.
 
 The worst row decides the result of its layer, and the exit code:
   0  holds      The check ran and found no violation
-  0  as pinned  The explorer ran, and TLC's pinned result still applies
+  0  as pinned  The explorer ran, and TLC's cached result (its pin) still applies
   0  not run    The row was not selected, or an interrupt came first; the last line names its layer
   0  skipped    The named tool or memory is missing; the code is 4 if every selected row is skipped
   3  undecided  Time, memory or CPU ran out, which is no evidence of a bug; 130 if interrupted
@@ -81,7 +81,8 @@ ${lessonList()}`
   },
 
   models: `
-The sizes are those of the pins. The large models of \`lockstep check --deep\` have no pin, and neither
+The sizes come from the pins, which are TLC's cached results.
+The large models of \`lockstep check --deep\` have no pin, and neither
 have the models zoo-*, which show the zoo's mutants. A model's details also give the commands that
 lead to its initial state, and its reachability goals. See docs/check/models.md.`,
 
@@ -112,9 +113,9 @@ ${modelCheck}`,
 of every obligation. Another solver confirms a saved obligation by printing unsat, for example
 \`cvc5 --full-saturate-quant FILE\`.
 
-Raft, sessions and shards each have a pin. Its digest covers the files that the part has read,
-without TLA+ comments, and check/models/proof and Z3's version. A test fails when a digest differs,
-so the whole proof has run for every commit that passes CI.
+Raft, sessions and shards each have a pin: a cached result. Its digest covers the files that the part
+has read, without TLA+ comments, and check/models/proof and Z3's version. A test fails when a digest
+differs, so the whole proof has run for every commit that passes CI.
 
 Exit codes:
   0  proved: Z3 proved every obligation. With --only, the result establishes no property
@@ -124,6 +125,7 @@ Exit codes:
   4  The optional dependency z3-solver is missing; the message has the line that installs it`,
 
   twin: `
+A twin is an executable model: the module's actions as TypeScript functions.
 The command needs Java. It writes the twin beside the module by default, and refuses an existing file.`,
 
   cover: `
@@ -140,7 +142,11 @@ The levels other than core are deterministic simulations on virtual time.
 
 A coverage gate is a minimum count of events in a batch, such as leader changes or unknown outcomes.
 PreVote makes elections rare, so each combination of PreVote and CheckQuorum has its own gates. A batch
-that misses one adds runs from the same seed, and fails with Richness if all together still miss it.
+that misses one adds runs from the same seed, and fails with "coverage not reached" if all together
+still miss it. In --json, that failure has the property Richness.
+
+The report ends with the event counters, sorted by name. For example, overtaken counts reordered
+messages, and done.DEL counts completed DEL commands. The fault profile standstills pauses servers.
 
 At level system:
   - Gates apply from two runs of every profile and three servers in a group.
@@ -218,8 +224,8 @@ CheckQuorum. \`lockstep check labs\` runs them on real replicas with one seed, a
 \`lockstep check --require-tlc\` spreads the other three combinations over them.`,
 
   zoo: `
-The bugs go into the code and the specification, one at a time. check/zoo/README.md describes them
-and the report.`,
+The bugs go into the code and the specification, one at a time. In the report, a pair is a mutant of
+both, and a watcher is a mutant of a checker. check/zoo/README.md describes the bugs and the report.`,
 
   validate: `
 The command needs Java. docs/reference/formats.md describes the files.`,
@@ -254,6 +260,8 @@ Verdicts and exit codes:
   130  interrupted: the adapter is ended, and a finding is printed and saved as far as it was shrunk`,
 
   verify: `${timeline}
+
+A core is a minimal counterexample: a few operations that have no valid order.
 
 Verdicts and exit codes:
   0  ok: a valid order was found, and replayed against the model
@@ -391,8 +399,8 @@ Several servers are removed in one change.${membership}`,
   "admin transfer": membership,
 
   "admin alone": `
-The command changes the log in the data directory, so stop the server first. Exit code 2 means that
-nothing changed. See docs/run/members.md.`,
+The command forces the group to a single voter. It changes the log in the data directory, so stop the
+server first. Exit code 2 means that nothing changed. See docs/run/members.md.`,
 
   "admin convert": `
 A conversion is final. Upgrade every server and client library first: see "Converting to two-phase

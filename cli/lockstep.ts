@@ -56,11 +56,11 @@ const subcommands = await Promise.all([
   ),
   group(
     "YOUR OWN PROTOCOL (explore, tlc and equal also take your files)",
-    command("twin", "Write the types and the skeleton of a TypeScript twin of a TLA+ module", async () =>
+    command("twin", "Write the skeleton of a TLA+ module's executable model in TypeScript, with its types", async () =>
       (await import("./commands/twin.ts")).twin),
-    command("cover", "Test an implementation along every edge of a TLA+ module's state graph", async () =>
+    command("cover", "Model-based testing: run your code along every edge of a TLA+ module's state graph", async () =>
       (await import("./commands/cover.ts")).cover),
-    command("follow", "Validate a log with partial states against a TLA+ module", async () =>
+    command("follow", "Trace validation: check a log with partial states against a TLA+ module", async () =>
       (await import("./commands/follow.ts")).follow)
   ),
   group(
@@ -78,9 +78,9 @@ const subcommands = await Promise.all([
     "TRACES AND HISTORIES",
     command("validate", "Validate traces against the TLA+ specification with TLC", async () =>
       (await import("./commands/validate.ts")).validate),
-    command("conform", "Check the state logs of any Raft implementation against the protocol", async () =>
+    command("conform", "Trace validation: check the state logs of any Raft implementation against the protocol", async () =>
       (await import("./commands/conform.ts")).conform),
-    command("drive", "Find bugs in any Raft implementation: play its network, clocks and crashes", async () =>
+    command("drive", "Test any Raft implementation deterministically: control its network, clocks and crashes", async () =>
       (await import("./commands/drive.ts")).drive),
     command("verify", "Check histories for linearizability or isolation, and explain violations", async () =>
       (await import("./commands/verify.ts")).verify),

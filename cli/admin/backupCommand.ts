@@ -36,7 +36,9 @@ const data = Flag.String("data").pipe(
   Flag.atLeast(0)
 )
 const allowShortened = Flag.Boolean("allow-shortened").pipe(
-  Flag.withDescription("accept a --data directory whose log has lost its end; acknowledged writes may be missing"),
+  Flag.withDescription(
+    "accept a --data directory whose log is truncated (has lost its end); acknowledged writes may be missing"
+  ),
   Flag.withDefault(false)
 )
 const without = Flag.String("without").pipe(

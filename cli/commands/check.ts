@@ -16,16 +16,18 @@ const toggle = (name: string, description: string): Flag.Flag<boolean> =>
 
 const parameters = {
   names: Argument.String("name").pipe(
-    Argument.withDescription("layers or rows to run, such as labs or election (default: quick, about two minutes)"),
+    Argument.withDescription(
+      "groups of checks (layers) or single checks (rows) to run, such as labs or election (default: quick, about two minutes)"
+    ),
     Argument.variadic()
   ),
-  all: toggle("all", "run every row"),
-  deep: toggle("deep", "run every row, or the named ones, at full size, which takes hours"),
+  all: toggle("all", "run every check"),
+  deep: toggle("deep", "run every check, or the named ones, at full size, which takes hours"),
   requireTlc: toggle(
     "require-tlc",
-    "run every row, or the named ones, with TLC on all models except those of --deep; fail without Java or TLC"
+    "run every check, or the named ones, with TLC on all models except those of --deep; fail without Java or TLC"
   ),
-  list: toggle("list", "list every row, or the named ones, and run nothing"),
+  list: toggle("list", "list every check, or the named ones, and run nothing"),
   seed: Flag.Int("seed").pipe(Flag.withDescription("seed of the random executions (default 1)"), Flag.withDefault(1)),
   json
 }

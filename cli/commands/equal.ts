@@ -34,12 +34,12 @@ const pin = Flag.Boolean("pin").pipe(
 )
 
 const stale = Flag.Boolean("stale").pipe(
-  Flag.withDescription("compare only where a pin is stale or missing, for safety and liveness; needs no model name"),
+  Flag.withDescription("compare only where a cached result (pin) is stale or missing, for safety and liveness; needs no model name"),
   Flag.withDefault(false)
 )
 
 const twin = Argument.String("twin").pipe(
-  Argument.withDescription("after a module: a .ts or .js file whose default export is the module's twin"),
+  Argument.withDescription("after a module: a .ts or .js file whose default export is the module's executable model (twin)"),
   Argument.optional
 )
 

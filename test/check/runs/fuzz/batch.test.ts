@@ -2,7 +2,7 @@
 // Method: the simulators' search loop, with runs that only count an event.
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { maxRounds, missedRates } from "../../../../check/runs/fuzz/batch.ts"
+import { failureText, maxRounds, missedRates } from "../../../../check/runs/fuzz/batch.ts"
 import { duration, fuzzKind } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
 import type { FuzzOptions, RuntimeFuzzResult } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
 import { plans } from "../../../../check/runs/simulation/replicas/Plan.ts"
@@ -46,6 +46,12 @@ it.each<readonly [string, Script["events"], string]>([
     interrupted: false,
     failure: { property: "Richness", detail: `rare: ${rate} per run, at least 1 expected` }
   })
+})
+
+it("a missed gate is reported as coverage not reached, and a violation by its property", async () => {
+  const { failure } = await batch({ events: () => 0 })
+  expect(failureText(failure!)).toBe("coverage not reached: rare: 0.00 per run, at least 1 expected")
+  expect(failureText({ property: "LogMatching", detail: "s1" })).toBe("LogMatching: s1")
 })
 
 it("a violation in a further run replays with the requested number of runs", async () => {
