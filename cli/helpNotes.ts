@@ -81,10 +81,10 @@ ${lessonList()}`
   },
 
   models: `
-The sizes come from the pins, which are TLC's cached results.
-The large models of \`lockstep check --deep\` have no pin, and neither
-have the models zoo-*, which show the zoo's mutants. A model's details also give the commands that
-lead to its initial state, and its reachability goals. See docs/check/models.md.`,
+The sizes come from the pins, which are TLC's cached results. The large models of
+\`lockstep check --deep\` have no pin, and neither have the models zoo-*, which show the zoo's mutants.
+A model's details also give the commands that lead to its initial state, and its reachability goals.
+See docs/check/models.md.`,
 
   explore: `
 Without a model, the command searches all of Lockstep's models, the smallest first, and stops at the
