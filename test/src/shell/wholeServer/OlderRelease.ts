@@ -1,5 +1,5 @@
 /**
- * Earlier releases: the server of 0.1.0 and, from the git history, the sources of the last release and of dcf1bf7, the
+ * Earlier releases: the server of 0.1.0 and, from the git history, the sources of `lastReleases` and of dcf1bf7, the
  * last one without intents.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
@@ -20,8 +20,13 @@ export const firstRelease = (): string => {
   return file
 }
 
-/** The commit from which lastRelease.slow.test.ts upgrades. Each release changes it (CONTRIBUTING.md). */
-export const lastRelease = "2e41d69a"
+/** The releases from which lastRelease.slow.test.ts upgrades, latest first. Each release adds itself (CONTRIBUTING.md). */
+export const lastReleases: ReadonlyArray<{ readonly version: string; readonly commit: string }> = [
+  { version: "0.4.0", commit: "6dcf3427" },
+  { version: "0.3.0", commit: "2e41d69a" }
+]
+
+export const isLatest = (commit: string): boolean => commit === lastReleases[0]!.commit
 
 const withoutIntents = "dcf1bf7"
 export const root = join(import.meta.dirname, "../../../..")
@@ -46,8 +51,8 @@ const extract = (commit: string, files: ReadonlyArray<string>, prepare?: (direct
   return directory
 }
 
-/** The path of a file of the last release. `joined/main.js` is its command line, bundled as in Program.ts. */
-export const lastReleaseFile = (path: string): string => {
+/** The path of a file of one of `lastReleases`. `joined/main.js` is its command line, bundled as in Program.ts. */
+export const lastReleaseFile = (commit: string, path: string): string => {
   const config = "test/support/joined.config.mjs"
   const files = [
     "package.json",
@@ -63,7 +68,7 @@ export const lastReleaseFile = (path: string): string => {
     const rolldown = join(root, "node_modules/rolldown/bin/cli.mjs")
     execFileSync(process.execPath, [rolldown, "-c", config, "-d", "joined"], { cwd, stdio: "pipe" })
   }
-  return join(extract(lastRelease, files, bundle), path)
+  return join(extract(commit, files, bundle), path)
 }
 
 /** The path of a file of dcf1bf7, which is "the release" below. */

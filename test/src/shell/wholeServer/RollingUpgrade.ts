@@ -1,4 +1,4 @@
-/** A rolling upgrade of three servers from the last release to this checkout, operated with the old commands. */
+/** A rolling upgrade of three servers from a release to this checkout and back, operated with the old commands. */
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { expect, onTestFinished } from "vitest"
@@ -8,7 +8,7 @@ import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
 import { build } from "../../../../src/wire/build.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
-import { lastReleaseFile } from "./OlderRelease.ts"
+import { isLatest, lastReleaseFile } from "./OlderRelease.ts"
 
 export type Release = "old" | "new"
 
@@ -23,7 +23,7 @@ interface Restart {
 }
 
 /** A restarted server becomes the leader, so each release leads the other, and two restarts in a row end a leader. */
-const restarts: ReadonlyArray<Restart> = [
+const partialRollback: ReadonlyArray<Restart> = [
   { id: "s1", to: "new", signal: "SIGKILL", lags: true },
   { id: "s2", to: "new", signal: "SIGTERM" },
   // The rollback, on a snapshot and a log that the new release has written.
@@ -33,6 +33,29 @@ const restarts: ReadonlyArray<Restart> = [
   { id: "s3", to: "new", signal: "SIGKILL" }
 ]
 
+/** The restarts for the latest release. They take longer, so the earlier releases get `partialRollback`. */
+const fullRollback: ReadonlyArray<Restart> = [
+  { id: "s1", to: "new", signal: "SIGKILL", lags: true },
+  { id: "s2", to: "new", signal: "SIGTERM" },
+  { id: "s3", to: "new", signal: "SIGTERM" },
+  // The rollback of all servers, on snapshots and logs that the new release has written.
+  { id: "s3", to: "old", signal: "SIGTERM", lags: true },
+  { id: "s2", to: "old", signal: "SIGKILL" },
+  { id: "s1", to: "old", signal: "SIGTERM" },
+  // The second upgrade, on directories that both releases have written.
+  { id: "s1", to: "new", signal: "SIGKILL" },
+  { id: "s2", to: "new", signal: "SIGTERM" },
+  { id: "s3", to: "new", signal: "SIGKILL" }
+]
+
+export interface Stop extends Restart {
+  /** The position of the restart, from 0. */
+  readonly number: number
+  /** Another server, which runs the other release if any does. */
+  readonly peer: string
+  readonly stop: () => Promise<void>
+}
+
 export interface Load {
   /** A count of acknowledged operations for each kind of client. Throws once a client has failed. */
   readonly counts: () => ReadonlyArray<number>
@@ -40,15 +63,24 @@ export interface Load {
   readonly write: (text: string) => Promise<unknown>
   /** Runs once for each mixture of releases, while all servers are up. */
   readonly inEachPhase: (phase: number) => Promise<void>
+  /** Chooses the moment of each restart, by its call of `stop`. The default is at once. */
+  readonly atEachStop?: ((stop: Stop) => Promise<void>) | undefined
 }
 
 export class RollingUpgrade {
+  readonly #commit: string
   readonly #cluster: ServedCluster
   readonly #commandOf: (release: Release, id: string) => ReadonlyArray<string>
   readonly #started: Array<ServerProcess> = []
+  readonly #releases = new Map<string, Release>()
 
-  /** Starts the old servers. */
-  constructor(cluster: ServedCluster, commandOf: (release: Release, id: string) => ReadonlyArray<string>) {
+  /** Starts the old servers. `commit` is that of the old release. */
+  constructor(
+    commit: string,
+    cluster: ServedCluster,
+    commandOf: (release: Release, id: string) => ReadonlyArray<string>
+  ) {
+    this.#commit = commit
     this.#cluster = cluster
     this.#commandOf = commandOf
     onTestFinished(async () => {
@@ -58,9 +90,10 @@ export class RollingUpgrade {
     for (const id of cluster.ids) this.#start("old", id)
   }
 
-  /** The stdout of a command of the last release. A failure is retried, because a busy machine may lack a leader. */
+  /** The stdout of a command of the old release. A failure is retried, because a busy machine may lack a leader. */
   async oldCommand(...args: ReadonlyArray<string>): Promise<string> {
-    const words = [lastReleaseFile("joined/main.js"), ...args, "--cluster", `${this.#cluster.folderOf("s1")}.json`]
+    const program = lastReleaseFile(this.#commit, "joined/main.js")
+    const words = [program, ...args, "--cluster", `${this.#cluster.folderOf("s1")}.json`]
     for (let attempt = 1;; attempt++) {
       try {
         return (await promisify(execFile)(process.execPath, words)).stdout
@@ -72,9 +105,10 @@ export class RollingUpgrade {
   }
 
   /** Performs all restarts, and waits for progress of every client before, during and after each. */
-  async run({ counts, inEachPhase, write }: Load): Promise<void> {
+  async run({ atEachStop = ({ stop }) => stop(), counts, inEachPhase, write }: Load): Promise<void> {
     const { ids, ports } = this.#cluster
-    const old: { readonly build: string } = await import(lastReleaseFile("src/wire/build.ts"))
+    const restarts = isLatest(this.#commit) ? fullRollback : partialRollback
+    const old: { readonly build: string } = await import(lastReleaseFile(this.#commit, "src/wire/build.ts"))
     // The checkout keeps the version of the last release until the next one, so only the build tells them apart.
     const builds = { old: old.build, new: build }
 
@@ -93,11 +127,13 @@ export class RollingUpgrade {
     }
 
     for (const id of ids) await this.#expectBuild(id, builds.old)
-    for (const [n, { id, lags, signal, to }] of restarts.entries()) {
-      await phase(n)
+    for (const [number, restart] of restarts.entries()) {
+      const { id, lags, signal, to } = restart
+      await phase(number)
       const others = ids.filter((other) => other !== id)
       const server = this.#started.findLast((one) => one.id === id)!
-      await (signal === "SIGTERM" ? server.end() : server.kill())
+      const peer = others.find((other) => this.#releases.get(other) !== this.#releases.get(id)) ?? others[0]!
+      await atEachStop({ ...restart, number, peer, stop: () => signal === "SIGTERM" ? server.end() : server.kill() })
       await progress()
       if (lags) {
         // The leader queues its latest 16 KiB for a disconnected peer, which would spare that peer the snapshot.
@@ -125,6 +161,7 @@ export class RollingUpgrade {
   #start(release: Release, id: string): void {
     const server = new ServerProcess(id, this.#commandOf(release, id), `${this.#cluster.folderOf(id)}.log`)
     this.#started.push(server)
+    this.#releases.set(id, release)
     server.start()
   }
 

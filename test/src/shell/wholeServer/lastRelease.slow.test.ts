@@ -1,5 +1,6 @@
-// Goal: clusters of the last release are upgraded under load without a lost write, and its programs keep working.
-// Method: its servers, client library, commands and ledger example come unchanged from the git history.
+// Goal: clusters of the last releases are upgraded and rolled back under load without a lost write, and their programs
+// keep working.
+// Method: a release's servers, client library, commands and ledger example come unchanged from the git history.
 import * as Effect from "effect/Effect"
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -24,7 +25,8 @@ import { main } from "../../../support/Program.ts"
 import { seed } from "../../../support/seed.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-import { hasRelease, lastRelease, lastReleaseFile, root } from "./OlderRelease.ts"
+import { InterruptedMigrations } from "./InterruptedMigrations.ts"
+import { hasRelease, isLatest, lastReleases, lastReleaseFile, root } from "./OlderRelease.ts"
 import { RollingUpgrade } from "./RollingUpgrade.ts"
 import type { Load } from "./RollingUpgrade.ts"
 import { joinGroups, layout, shards } from "./sharded.ts"
@@ -74,9 +76,9 @@ const nemesisLoad = (
 }
 
 /** A user's project with the old ledger. Its `lockstep/replica` is the source that a checkout's package.json exports. */
-const ledgerProject = (checkout: string): string => {
+const ledgerProject = (commit: string, checkout: string): string => {
   const project = temporaryDirectory()
-  cpSync(lastReleaseFile("examples/replica/ledger"), project, { recursive: true })
+  cpSync(lastReleaseFile(commit, "examples/replica/ledger"), project, { recursive: true })
   const { exports } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"))
   const source = join(checkout, exports["./replica"].default.replace(/^\.\/dist\/(.+)\.js$/, "$1.ts"))
   const manifest = { name: "lockstep", type: "module", exports: { "./replica": "./replica.js" } }
@@ -100,60 +102,71 @@ interface Ledger {
   readonly receipts: { readonly values: ReadonlyArray<readonly [number, Receipt]> }
 }
 
-describe.skipIf(!hasRelease(lastRelease))("an upgrade from the last release (needs the git history)", () => {
-  test.each([["one group", false], ["a sharded cluster", true]])("%s keeps every write", async (_, isSharded) => {
-    const cluster = await ServedCluster.make(isSharded ? layout : {})
-    const programs = { old: lastReleaseFile("joined/main.js"), new: main() }
-    const upgrade = new RollingUpgrade(cluster, (release, id) => {
-      const data = cluster.folderOf(id)
-      return [process.execPath, programs[release], "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
-    })
-    if (isSharded) await joinGroups(cluster)
+describe.for(lastReleases)("an upgrade from $version, and its rollback (needs the git history)", ({ commit }) => {
+  const withHistory = test.skipIf(!hasRelease(commit))
 
-    const library: { readonly connect: typeof connect } = await import(lastReleaseFile("src/client/index.ts"))
-    const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
-    const clients = [library.connect({ servers, patience: 900_000 }), cluster.client()]
-    const { counts, keys, transactions } = nemesisLoad(clients)
-    const loads = [keys, transactions]
-    const working = Promise.allSettled(loads.map(({ work }) => Effect.runPromise(work)))
-    onTestFinished(async () => {
+  withHistory.each([["one group", false], ["a sharded cluster", true]])(
+    "%s keeps every write",
+    async (_, isSharded) => {
+      const cluster = await ServedCluster.make(isSharded ? layout : {})
+      const programs = { old: lastReleaseFile(commit, "joined/main.js"), new: main() }
+      const upgrade = new RollingUpgrade(commit, cluster, (release, id) => {
+        const data = cluster.folderOf(id)
+        return [process.execPath, programs[release], "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
+      })
+      if (isSharded) await joinGroups(cluster)
+
+      const library: { readonly connect: typeof connect } = await import(lastReleaseFile(commit, "src/client/index.ts"))
+      const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
+      const clients = [library.connect({ servers, patience: 900_000 }), cluster.client()]
+      const { counts, keys, transactions } = nemesisLoad(clients)
+      const loads = [keys, transactions]
+      const working = Promise.allSettled(loads.map(({ work }) => Effect.runPromise(work)))
+      onTestFinished(async () => {
+        for (const load of loads) load.finish()
+        await Promise.all(clients.map((client) => client.close()))
+      })
+
+      const migrations = isSharded && isLatest(commit)
+        ? new InterruptedMigrations(cluster, upgrade, clients[0]!)
+        : undefined
+      await migrations?.fill()
+      const written: Array<string> = []
+      await upgrade.run({
+        atEachStop: migrations && ((stop) => migrations.interrupt(stop)),
+        counts,
+        write: (text) => Promise.all([1, 2, 3, 4].map((shard) => clients[0]!.put(keyInShard(shard, shards), text))),
+        inEachPhase: async (phase) => {
+          await upgrade.oldCommand("put", `phase${phase}`, `${phase}`)
+          written.push(`phase${phase}`)
+          if (isSharded) await upgrade.oldCommand("admin", "move", "1", phase % 2 === 0 ? "2" : "1")
+        }
+      })
       for (const load of loads) load.finish()
-      await Promise.all(clients.map((client) => client.close()))
-    })
+      expect(await working).toMatchObject([{ status: "fulfilled" }, { status: "fulfilled" }])
 
-    const written: Array<string> = []
-    await upgrade.run({
-      counts,
-      write: (text) => Promise.all([1, 2, 3, 4].map((shard) => clients[0]!.put(keyInShard(shard, shards), text))),
-      inEachPhase: async (phase) => {
-        await upgrade.oldCommand("put", `phase${phase}`, `${phase}`)
-        written.push(`phase${phase}`)
-        if (isSharded) await upgrade.oldCommand("admin", "move", "1", phase % 2 === 0 ? "2" : "1")
+      // The histories end with a read of every key, so they are not linearizable if a write is lost.
+      for (const load of loads) {
+        expect(await Effect.runPromise(Effect.all(load.lastReads()))).not.toContain(false)
+        expect(load.complaints).toEqual([])
+        expect(History.of(load.history)).toBeLinearizable(kv)
       }
-    })
-    for (const load of loads) load.finish()
-    expect(await working).toMatchObject([{ status: "fulfilled" }, { status: "fulfilled" }])
-
-    // The histories end with a read of every key, so they are not linearizable if a write is lost.
-    for (const load of loads) {
-      expect(await Effect.runPromise(Effect.all(load.lastReads()))).not.toContain(false)
-      expect(load.complaints).toEqual([])
-      expect(History.of(load.history)).toBeLinearizable(kv)
+      expect(transactions.judge(join(temporaryDirectory(), "transactions.json"))).toMatchObject({ verdict: "ok" })
+      for (const [phase, key] of written.entries()) expect(await upgrade.oldCommand("get", key)).toBe(`${phase}\n`)
+      await migrations?.expectComplete()
+      await upgrade.expectAgreement()
     }
-    expect(transactions.judge(join(temporaryDirectory(), "transactions.json"))).toMatchObject({ verdict: "ok" })
-    for (const [phase, key] of written.entries()) expect(await upgrade.oldCommand("get", key)).toBe(`${phase}\n`)
-    await upgrade.expectAgreement()
-  })
+  )
 
-  test("a user's machine keeps every command, with its server program unchanged", async () => {
+  withHistory("a user's machine keeps every command, with its server program unchanged", async () => {
     const cluster = await ServedCluster.make()
     const ports = await freePorts(cluster.ids.length)
-    const projects = { old: ledgerProject(lastReleaseFile(".")), new: ledgerProject(root) }
+    const projects = { old: ledgerProject(commit, lastReleaseFile(commit, ".")), new: ledgerProject(commit, root) }
     // The program finds `lockstep.json` and `data` in its working directory.
     const home = temporaryDirectory()
     cpSync(`${cluster.folderOf("s1")}.json`, join(home, "lockstep.json"))
     symlinkSync(dirname(cluster.folderOf("s1")), join(home, "data"))
-    const upgrade = new RollingUpgrade(cluster, (release, id) => {
+    const upgrade = new RollingUpgrade(commit, cluster, (release, id) => {
       const program = [join(projects[release], "server.ts"), "./v1.ts", id, `${ports[cluster.ids.indexOf(id)]!}`]
       return ["sh", "-c", 'cd "$0" && exec "$@"', home, process.execPath, ...program]
     })
