@@ -39,15 +39,14 @@ interface Result {
 
 const shards = 12
 
-/** Servers may need more memory than Node.js gives by itself: a shard that moves is there twice. */
-const program = [process.execPath, "--max-old-space-size=12000", lockstepProgram]
-
-const cluster = Effect.fnUntraced(function*(groups: SharedOptions["groups"]) {
+const cluster = Effect.fnUntraced(function*(groups: SharedOptions["groups"], main: string = lockstepProgram) {
   const folder = yield* Effect.acquireRelease(
     Effect.sync(() => mkdtempSync(join(tmpdir(), "bench-shards-"))),
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
   )
   removeWithUs(folder)
+  // Servers may need more memory than Node.js gives by itself: a shard that moves is there twice.
+  const program = [process.execPath, "--max-old-space-size=12000", main]
   return yield* startShardedProcesses({ shards, groups, folder, program, more: { storage: "file" } })
 })
 
@@ -61,8 +60,8 @@ const keysIn = (wanted: ReadonlyArray<Shard>, count: number): ReadonlyArray<stri
 const [moving, ...staying] = Array.from({ length: shards }, (_, n) => n + 1) as [Shard, ...Array<Shard>]
 
 /** Two groups, one of which has a shard with so many megabytes. */
-const clusterWith = Effect.fnUntraced(function*(megabytes: number, groups: SharedOptions["groups"]) {
-  const one = yield* cluster(groups)
+const clusterWith = Effect.fnUntraced(function*(megabytes: number, groups: SharedOptions["groups"], main?: string) {
+  const one = yield* cluster(groups, main)
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
   yield* one.administrator.settled
   progress(`a shard gets ${megabytes} MB`)
@@ -184,11 +183,11 @@ const longestMoves = 30_000
 
 /**
  * The shard moves on an idle cluster, and then while a client writes to it all the time.
- * Groups have one server each, so that the memory of one machine is enough.
+ * Groups have one server each, so that the memory of one machine is enough. `main` is the servers' program.
  */
-export const pauseOf = (megabytes: number): Effect.Effect<Pause, unknown> =>
+export const pauseOf = (megabytes: number, main?: string): Effect.Effect<Pause, unknown> =>
   Effect.gen(function*() {
-    const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] })
+    const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] }, main)
     progress(`${megabytes} MB move on an idle cluster`)
     const [idleFrom, idleTo] = yield* move(one)
     const idle = idleTo - idleFrom

@@ -45,7 +45,8 @@ const kinds: ReadonlyArray<
   { side: "Lockstep", written: "two keys of two shards", pairs: { second: "other", shards } }
 ]
 
-const ours = Effect.gen(function*() {
+/** Starts the sharded cluster with the program `main`, and returns its addresses for clients. */
+export const twoGroups = Effect.fnUntraced(function*(main: string) {
   const folder = yield* Effect.acquireRelease(
     Effect.sync(() => mkdtempSync(join(tmpdir(), "bench-transactions-"))),
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
@@ -55,7 +56,7 @@ const ours = Effect.gen(function*() {
     shards,
     groups: { 1: servers, 2: servers },
     folder,
-    program: [process.execPath, lockstepProgram],
+    program: [process.execPath, main],
     more: { storage: "file" }
   })
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
@@ -89,7 +90,7 @@ export const measureTransactions = (
 ): Effect.Effect<ReadonlyArray<Row>, unknown> =>
   Effect.gen(function*() {
     const program = yield* Effect.promise(buildLoad)
-    const places = { etcd: yield* theirs, Lockstep: yield* ours }
+    const places = { etcd: yield* theirs, Lockstep: yield* twoGroups(lockstepProgram) }
     const run = ({ pairs, side }: typeof kinds[number], clients: number, length: number) =>
       Effect.promise(() => {
         const isEtcd = side === "etcd"

@@ -1,10 +1,8 @@
 /** One pipelined connection, compared with as many connections as it has commands in flight. */
-import { execFile } from "node:child_process"
-import { promisify } from "node:util"
 import { median } from "../../../check/tools/support/statistics.ts"
 import { Cluster } from "../../cluster/Cluster.ts"
 import { lockstep } from "../../cluster/kinds.ts"
-import { endWithUs } from "../../cluster/leftovers.ts"
+import { redisBenchmark } from "../../cluster/redisBenchmark.ts"
 import { figure, times } from "./cells.ts"
 import { paceOf } from "./Section.ts"
 import type { Section } from "./Section.ts"
@@ -26,12 +24,8 @@ const measure = async (
   const { clients: port } = await cluster.leader()
   const fsyncs = async (): Promise<number> => median(await cluster.each("syncs"))
   const before = await fsyncs()
-  const load = `-t ${command} -d 256 -r 5000 -c ${connections} -P ${inFlight / connections} -n ${count} --csv`
-  const running = promisify(execFile)("redis-benchmark", `-h 127.0.0.1 -p ${port} ${load}`.split(" "), {
-    timeout: 120_000
-  })
-  endWithUs(running.child)
-  const perSecond = Number(/^"[GS]ET","([\d.]+)"/m.exec((await running).stdout)?.[1])
+  const load = `-t ${command} -d 256 -r 5000 -c ${connections} -P ${inFlight / connections} -n ${count}`
+  const perSecond = await redisBenchmark(port, load)
   return { perSecond, fsyncs: 1000 * (await fsyncs() - before) / count }
 }
 

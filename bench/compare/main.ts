@@ -1,0 +1,99 @@
+/**
+ * Ordinary work on this checkout and on another one, in alternating order:
+ * `just bench-compare --other CHECKOUT [--quick] [--only SECTION]... [--histories DIRECTORY]... [--rounds N]`.
+ * The exit code is 2 for bad usage, 3 if a row failed, and otherwise 4 if a row did not run.
+ */
+import { existsSync, mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, resolve } from "node:path"
+import { grouped } from "../../check/tools/support/figures.ts"
+import { median } from "../../check/tools/support/statistics.ts"
+import { Missing, positive, program, thisMachine } from "../cluster/commandLine.ts"
+import { removeWithUs } from "../cluster/leftovers.ts"
+import { examples, histories, protocols, starter } from "./commands.ts"
+import type { Job, Measurement, Options } from "./Job.ts"
+import { migration, redis, transactions } from "./servers.ts"
+
+const root = join(import.meta.dirname, "../..")
+const ownHistories = ["check/runs/histories/etcd", "check/runs/histories/bundles", "examples/transactions"]
+
+const sections = new Map<string, (options: Options) => ReadonlyArray<Job>>(
+  Object.entries({ redis, migration, transactions, protocols, histories, starter, examples })
+)
+
+/** A checkout's measurements of one job. The first error ends them. */
+interface Side {
+  readonly checkout: string
+  readonly measurements: Array<Measurement>
+  error?: Error
+}
+
+const measureOnce = async (job: Job, side: Side): Promise<void> => {
+  const directory = mkdtempSync(join(tmpdir(), "bench-compare-"))
+  removeWithUs(directory)
+  try {
+    const measurement = await job.measure(side.checkout, directory)
+    if (!measurement.figures.every((figure) => figure > 0 && figure < Infinity)) throw new Error("a figure is missing")
+    side.measurements.push(measurement)
+  } catch (error) {
+    side.error = error as Error
+  } finally {
+    rmSync(directory, { recursive: true })
+  }
+}
+
+const problemOf = (error: Error): string =>
+  `${error instanceof Missing ? "NOT RUN" : "FAILED"}: ${error.message.replaceAll(/[\s|]+/g, " ").slice(0, 200)}`
+
+const print = (...cells: ReadonlyArray<string>): void => console.log(`| ${cells.join(" | ")} |`)
+
+/** Prints the job's rows, and returns its errors. */
+const compare = async (section: string, job: Job, other: string, rounds: number): Promise<ReadonlyArray<Error>> => {
+  const sides = [other, root].map((checkout): Side => ({ checkout, measurements: [] }))
+  for (let round = 0; round < rounds; round++)
+    for (const side of round % 2 === 0 ? sides : sides.toReversed()) if (!side.error) await measureOnce(job, side)
+
+  const results = new Set(sides.flatMap(({ measurements }) => measurements.flatMap(({ result }) => result ?? [])))
+  const result = [...results].join(" versus ")
+  const difference = results.size > 1 ? new Error(`the results differ: ${result}`) : undefined
+  const errors = [...sides.map(({ error }) => error), difference].filter((error) => error !== undefined)
+  for (const [row, title] of job.rows.entries()) {
+    const medians = sides.map(({ measurements }) => median(measurements.map(({ figures }) => figures[row]!)))
+    const cells = sides.map(({ error }, n) => error ? problemOf(error) : grouped(medians[n]!))
+    const ratio = errors.length > 0 ? "" : `${(medians[1]! / medians[0]!).toFixed(2)}×`
+    print(section, title, ...cells, ratio, difference ? problemOf(difference) : result)
+  }
+  return errors
+}
+
+await program(
+  {
+    other: { type: "string" },
+    quick: { type: "boolean", default: false },
+    only: { type: "string", multiple: true },
+    histories: { type: "string", multiple: true },
+    rounds: { type: "string" }
+  },
+  ({ histories: paths, only = [...sections.keys()], other, quick, rounds = quick ? "1" : "3" }) => {
+    if (other === undefined || !existsSync(join(other, "cli/main.ts")))
+      throw new Error("--other: expected another checkout of Lockstep, with its dependencies")
+    const unknown = only.find((name) => !sections.has(name))
+    if (unknown !== undefined) throw new Error(`--only ${unknown}: expected one of ${[...sections.keys()].join(", ")}`)
+    const absent = paths?.find((path) => !existsSync(path))
+    if (absent !== undefined) throw new Error(`--histories ${absent}: no such directory`)
+    const options = { quick, histories: (paths ?? ownHistories).map((path) => resolve(paths ? "." : root, path)) }
+    return { only, options, other: resolve(other), rounds: positive("rounds", rounds) }
+  },
+  async ({ only, options, other, rounds }) => {
+    print("section", "work", "other", "this checkout", "this ÷ other", "result")
+    console.log(`|${"---|".repeat(6)}`)
+    const errors: Array<Error> = []
+    for (const section of only)
+      for (const job of sections.get(section)!(options)) errors.push(...await compare(section, job, other, rounds))
+    const kind = options.quick ? "tiny sizes, which compare nothing" : "medians"
+    console.log(`\nother: ${other}; rounds: ${rounds}; ${kind}; ${thisMachine()}`)
+    if (errors.some((error) => !(error instanceof Missing))) throw new Error("Some rows failed.")
+    if (errors.length > 0) throw new Missing("Some rows did not run.")
+    return true
+  }
+)
