@@ -9,13 +9,11 @@ import { modelsOf } from "../protocol/models.ts"
 import { byLockstep, writeTwin } from "../protocol/runs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
 
-/** The verdicts anywhere in a JSON document, with their counts. */
+/** The verdicts of the histories in the JSON of `verify`, with their counts. Each list there has one kind of history. */
 const verdictsIn = (json: string): string => {
   const counts = new Map<string, number>()
-  JSON.parse(json, (key: string, value: unknown): unknown => {
-    if (key === "verdict" && typeof value === "string") counts.set(value, (counts.get(value) ?? 0) + 1)
-    return value
-  })
+  const reports = Object.values(JSON.parse(json) as object).filter(Array.isArray).flat() as Array<{ verdict?: string }>
+  for (const { verdict } of reports) if (verdict !== undefined) counts.set(verdict, (counts.get(verdict) ?? 0) + 1)
   if (counts.size === 0) throw new Error("the output has no verdict")
   return [...counts.keys()].toSorted().map((verdict) => `${counts.get(verdict)} ${verdict}`).join(", ")
 }
