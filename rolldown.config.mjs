@@ -16,6 +16,8 @@ const platform = {
       .map((file) => [file.replace(/^dist.(.*)\.js$/, "$1"), file])
   ),
   platform: "node",
+  // Effect passes `__filename` to createRequire if it is a string. Under `node -e` it is "[eval]", which is no path.
+  transform: { define: { __filename: "undefined" } },
   external: (id, importer, isResolved) =>
     !isResolved && importer !== undefined
     && (/^effect\b/.test(id) || (!importer.includes("node_modules") && !inlined.some((name) => id.startsWith(name)))),
