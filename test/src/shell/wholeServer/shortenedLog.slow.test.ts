@@ -119,7 +119,8 @@ test.each(["deleted", "halved"])(
     await until("s2 to lose a group", async () => (await statusOf("s2"))?.lost !== undefined)
     expect(await statusOf("s2")).toMatchObject({ lost: ["1"] })
     expect(cluster.logOf("s2")).toContain("the log of group 1 on s2 has lost its end")
-    expect(await healthOf(cluster)).toBe("this server has a shortened log\n")
+    // A second line may say that s2 is still replaying the controller's log.
+    expect((await healthOf(cluster)).split("\n")[0]).toBe("this server has a shortened log")
     expect((await cluster.admin("status")).stdout).toContain("s2 has a shortened log of group 1")
     await s2.end()
     await expectRefused(cluster, "backup", `${cluster.folderOf("s2")}.backup`)
