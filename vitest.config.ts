@@ -22,11 +22,14 @@ const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|cl
 const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Array<TestProjectInlineConfiguration> => {
   const env = { LOCKSTEP_HANG_LIMIT_MS: String(timeoutMs) }
   const tier = { env, maxWorkers, testTimeout: timeoutMs, hookTimeout: timeoutMs, sequence: { groupOrder: n + 1 } }
+  // Otherwise a process runs many files, and imports Effect once. The slow files would fill its heap, and a search in a
+  // later file would end as undecided.
+  const isolate = name === "slow"
   const inVite = reloading[name] ?? []
   const server = { deps: { external: [sources] } }
   return [
-    { extends: true, test: { ...tier, name, include: [files], exclude: inVite, server } },
-    { extends: true, test: { ...tier, name: `${name}-vite`, include: inVite } }
+    { extends: true, test: { ...tier, isolate, name, include: [files], exclude: inVite, server } },
+    { extends: true, test: { ...tier, isolate, name: `${name}-vite`, include: inVite } }
   ]
 })
 
@@ -37,8 +40,6 @@ export default defineConfig({
     reporters: [...configDefaults.reporters, new Summary()],
     // A shared server would give one project the modules that it has prepared for another.
     sharedViteServer: false,
-    projects,
-    // A process runs many files, and imports Effect once. So a file leaves the process as it found it.
-    isolate: false
+    projects
   }
 })
