@@ -59,7 +59,7 @@ export const explanationText = (
     "",
     ...words.paragraph(
       [
-        "== core",
+        explanation.isMinimal ? "== core (minimal counterexample)" : "== core (counterexample)",
         ...(rows.some((row) => !core.has(row)) ? ["-- context"] : []),
         ...(rows.some((row) => isOpen(history, row)) ? ["> outcome unknown"] : []),
         ...(others > 0 ? [`${amount(others, "other operation")} ${others === 1 ? "is" : "are"} not shown`] : [])

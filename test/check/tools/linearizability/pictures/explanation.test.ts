@@ -23,7 +23,7 @@ again.
   client 1  |-- 1 put("a") --| |== 2 put("b") ==|
   client 3                                        |== 3 get() -> "a" ==|
 
-  == core, -- context, 6 other operations are not shown
+  == core (minimal counterexample), -- context, 6 other operations are not shown
 
   - 1 put("a") by client 1 @ 10..20
   = 2 put("b") by client 1 @ 30..40
@@ -66,7 +66,7 @@ before. After one of the longest orders: the state is "b", not "a".`)
   client 3                         |== 3 ===|
   client 4                                     |== 4 ===|
 
-  == core, -- context
+  == core (counterexample), -- context
 
   - 1 put("aaaaaaaaaaaaaaaaaaaaaaa … aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa") by client 1 @ 1..2
   = 2 put("b") by client 2 @ 3..4
