@@ -11,7 +11,7 @@ import * as Table from "../../../../src/kv/Table.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { MeasuredKV } from "../../../../src/kv/Machine.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
-import type { Reply, Request, Time } from "../../../../src/kv/Sessions.ts"
+import type { KV, Reply, Request, Time } from "../../../../src/kv/Sessions.ts"
 import type { Machine } from "../../../../src/raft/Machine.ts"
 import { Members } from "../../../../src/raft/Server.ts"
 import type { Configuration as Configured, Entry, ServerId } from "../../../../src/raft/Server.ts"
@@ -92,7 +92,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
       count,
       step: (change: Change) => {
         if (isNews(change)) this.tellStep(observed(), change, `${name.slice(0, 1)} `)
-        if (name === controllerName) this.#migrations.controllerHas(this.controller.machine(change.taken.server))
+        if (name === controllerName) this.#controllerHas(this.controller.machine(change.taken.server))
         onStep(change)
       },
       violation: ({ detail, property }: Violation) =>
@@ -127,17 +127,17 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
 
   /** The latest configuration that is decided. */
   get config(): Config {
-    const { data } = this.controller.machine(this.#mostApplied)
-    for (;;) {
-      const value = valueOf(data, String(this.#configs.length + 1))
-      if (value === null) return this.#configs.at(-1) ?? InitConfig(this.sharing.shards)
-      this.#configs.push(JSON.parse(value) as Config)
-    }
+    return this.#configs.at(-1) ?? InitConfig(this.sharing.shards)
   }
 
-  get #mostApplied(): ServerId {
-    const applied = (id: ServerId) => this.controller.servers.get(id)!.lastApplied
-    return this.controller.ids.reduce((most, id) => applied(id) > applied(most) ? id : most)
+  /** Sees each state of the controller's replicas. After restarts, all of them may be behind a decided configuration. */
+  #controllerHas(kv: KV): void {
+    this.#migrations.controllerHas(kv)
+    for (;;) {
+      const value = valueOf(kv.data, String(this.#configs.length + 1))
+      if (value === null) return
+      this.#configs.push(JSON.parse(value) as Config)
+    }
   }
 
   /** The first servers of a group, or of the controller. */
