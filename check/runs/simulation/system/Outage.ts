@@ -5,7 +5,7 @@
  * - a transaction that begins well after the outage, and whose home is dead, locks no key of the other group. With a
  *   healthy home and a dead participant, it may lock such a key, which its recovery frees for the next writer;
  * - a Redis connection with commands for both groups is served at once after five seconds of silence, and the commands
- *   for the dead group are not refused earlier. A shard that nobody asked at first may take a second longer;
+ *   for the dead group are not refused earlier. The server may need a second to notice that silence;
  * - the other group freezes no shard that the operator moves to the dead one.
  */
 import * as Effect from "effect/Effect"
@@ -33,8 +33,8 @@ const deadShards: ReadonlyArray<Shard> = [2, 4]
 
 /** The silence after which a server refuses commands for a group. The server's own constant is under test. */
 const silenceMs = 5000
-/** A server measures the silence of each shard. It begins to probe the others once its first request has timed out. */
-const otherShardsMs = 1000
+/** A server may begin to count only after one attempt, if that was for another shard or has ended in a redirect. */
+const detectionMs = 1000
 /** The time for both ways through the network, for an fsync, and for a slow clock. */
 const slackMs = 500
 /** The times from the start of the outage. Transactions begin before any server refuses them outright. */
@@ -192,10 +192,11 @@ const mixCommands = (outage: Outage): Effect.Effect<unknown> => {
         if (elapsedMs() < silenceMs - slackMs && tookMs < commandTimeoutMs - slackMs) {
           return violate(`${forDead.join(" ")} ends after only ${tookMs.toFixed(0)} ms`)
         }
-        if (sentAt < silenceMs + (key === deadKeys[0] ? 0 : otherShardsMs) + slackMs) continue
-        if (tookMs > slackMs) return violate(`${what} takes ${tookMs.toFixed(0)} ms`)
-        world.happens("outages.servedAtOnce")
-        yield* Effect.sleep(pauseMs)
+        if (sentAt >= detectionMs + silenceMs + slackMs) {
+          if (tookMs > slackMs) return violate(`${what} takes ${tookMs.toFixed(0)} ms`)
+          world.happens("outages.servedAtOnce")
+        }
+        if (sentAt >= silenceMs + slackMs) yield* Effect.sleep(pauseMs)
       }
     })
   )

@@ -27,8 +27,11 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
-  it("accepts that a server refuses the second shard of a paused group a second after the first", async () => {
-    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 1, path: "71:1" })
+  it.for([
+    ["was for another shard", "71:1"],
+    ["has ended in a redirect", "1403"]
+  ])("lets a server notice a dead group later if its first attempt %s", async ([, path]) => {
+    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 1, path })
     expect(failure).toBeUndefined()
   })
 
