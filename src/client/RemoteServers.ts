@@ -262,24 +262,20 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
   let isClosed = false
   yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
 
-  /** Makes a function that asks for the list of servers, at most once in `listInterval`. */
-  const makeListing = (): ((connection: RespConnection) => void) => {
-    let listed = -Infinity
-    return (connection) => {
-      if (now(clock) < listed + listInterval) return
-      listed = now(clock)
-      connection.send(["LOCKSTEP.SERVERS"], (said) => {
-        if (said instanceof ConnectionLost) {
-          listed = -Infinity
-          return
-        }
-        const found = serversIn(said)
-        if (found !== undefined) known.learn(...found)
-      })
-    }
+  const listedAt = new WeakMap<RespConnection, number>()
+
+  /**
+   * Asks for the list of servers, at most once in `listInterval` on each connection. A server recognizes a library's
+   * connection by this question. On any other, a read waits for a locked key, and delays all later replies.
+   */
+  const list = (connection: RespConnection): void => {
+    if (now(clock) < (listedAt.get(connection) ?? -Infinity) + listInterval) return
+    listedAt.set(connection, now(clock))
+    connection.send(["LOCKSTEP.SERVERS"], (said) => {
+      const found = said instanceof ConnectionLost ? undefined : serversIn(said)
+      if (found !== undefined) known.learn(...found)
+    })
   }
-  // A server recognizes a library's connection by this question, so watches and requests each have their own interval.
-  const [listWithRequest, listWithWatch] = [makeListing(), makeListing()]
 
   const put = <R>(connection: RespConnection, command: ReadonlyArray<Bytes>, heard: (said: RespValue) => Answer<R>, milliseconds: number, keeps?: Tell["keeps"]) =>
     Effect.callback<Answer<R>>((resume) => {
@@ -298,8 +294,8 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
           return false
         }
       }
+      list(connection)
       connection.send(command, tell)
-      listWithRequest(connection)
     })
 
   const putTo = <R>(
@@ -333,8 +329,8 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, cluster, maxBu
     if (present !== undefined) return Effect.succeed(present)
     const watches = new RemoteWatches(connection, watchTrouble)
     watchesOn.set(connection, watches)
-    listWithWatch(connection)
-    return Effect.as(startTaskIn(Effect.interruptible(watches.supervise(() => listWithWatch(connection))), "supervision of remote watches", scope), watches)
+    list(connection)
+    return Effect.as(startTaskIn(Effect.interruptible(watches.supervise(() => list(connection))), "supervision of remote watches", scope), watches)
   }
 
   const watch = Effect.fnUntraced(function*(

@@ -27,11 +27,13 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
   const received: Array<string> = []
   let reply: RespValue = nil
   let listings = 0
+  const firstCommands = new Map<net.Socket, string>()
   const server = net.createServer((socket) => {
     const parser = new CommandParser({ arguments: 32, bytes: 1024 })
     socket.on("error", () => {}).on("data", (chunk) => {
       parser.push(chunk as Buffer)
       for (let words = parser.next(); Array.isArray(words); words = parser.next()) {
+        if (!firstCommands.has(socket)) firstCommands.set(socket, words[0]!)
         const isListing = words[0] === "LOCKSTEP.SERVERS"
         if (isListing) listings++
         else received.push(words.join(" "))
@@ -55,6 +57,7 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
   return {
     servers,
     received,
+    firstCommands,
     listings: () => listings,
     ask: (request: Request, value: RespValue, shard?: number) =>
       replying(value, servers.ask("s1", request, timeoutMs, shard)),
@@ -158,4 +161,12 @@ test("the client learns only well-formed entries of the server list, and does no
     expect(servers.ids).toEqual(n === 0 ? ["s1", "s2"] : ["s1"])
     expect(listings()).toBeLessThanOrEqual(1 + (performance.now() - start) / 5_000)
   }
+})
+
+test("each connection begins with LOCKSTEP.SERVERS, so that no read of a locked key delays its other replies", async () => {
+  const { ask, firstCommands } = await setUp()
+  for (let request = 0; request < 2; request++) await ask(open, integer(1))
+  for (const socket of firstCommands.keys()) socket.destroy()
+  await expect.poll(() => ask(open, integer(1)), { timeout: timeoutMs }).toMatchObject({ type: "replied" })
+  expect([...firstCommands.values()]).toEqual(["LOCKSTEP.SERVERS", "LOCKSTEP.SERVERS"])
 })
