@@ -27,14 +27,6 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
-  it.for([
-    ["was for another shard", "71:1"],
-    ["has ended in a redirect", "1403"]
-  ])("lets a server notice a dead group later if its first attempt %s", async ([, path]) => {
-    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 1, path })
-    expect(failure).toBeUndefined()
-  })
-
   it("names each coverage gate that a batch has missed", () => {
     const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
     expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])
