@@ -37,4 +37,6 @@ export const uploadSlowly = Effect.fnUntraced(function*({ clients, health, workl
     if (outcome?.type === "refused") world.happens("refusedBehindUploads")
   })
   yield* health.during(Effect.all([...slow, quick], { concurrency: "unbounded", discard: true }), [id])
+  // The uploaders leave without a reply, and the final audit assumes that no write is in flight.
+  yield* Effect.sleep(commandTimeoutMs)
 })

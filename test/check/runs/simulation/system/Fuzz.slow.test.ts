@@ -27,6 +27,11 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
+  it("counts the keys only after the last slow upload has taken effect", async () => {
+    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 1, path: "466" })
+    expect(failure).toBeUndefined()
+  })
+
   it("names each coverage gate that a batch has missed", () => {
     const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
     expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])
