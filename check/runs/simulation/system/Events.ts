@@ -7,7 +7,7 @@ import { readFromAfar } from "./DistantServer.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
-import { convert, drain, evacuate, grow, leave, recreate, reconfigure, reload, retire } from "./Operator.ts"
+import { convert, drain, evacuate, grow, leaveOrJoin, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import { outage } from "./Outage.ts"
 import type { Event } from "./Plan.ts"
 import { applyPressure } from "./Pressure.ts"
@@ -82,10 +82,7 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
           groups.length === 2 ? { type: "move", shard: event.shard, group: 3 - holder[event.shard - 1]! } : undefined
       )
     case "turn":
-      return yield* reconfigure(
-        world,
-        (config) => leave(event.group)(config) ?? { type: "join", groups: [3 - config.groups[0]!] }
-      )
+      return yield* leaveOrJoin(world, event.group)
     case "drain":
       return yield* drain(stage)
     case "evacuate":

@@ -41,7 +41,7 @@ const askController = Effect.fnUntraced(function*(
 export const latestConfig = (world: SystemWorld, timeoutMs: number): Effect.Effect<Config | undefined> =>
   askController(world, ({ latest }) => latest, timeoutMs)
 
-/** Changes the configuration. `wishFor` gives the request by the latest one, or none. */
+/** Changes the configuration, and returns the new one. `wishFor` gives the request by the latest one, or none. */
 export const reconfigure = Effect.fnUntraced(function*(
   world: SystemWorld,
   wishFor: (config: Config) => Wish | undefined,
@@ -49,10 +49,11 @@ export const reconfigure = Effect.fnUntraced(function*(
 ) {
   const before = yield* latestConfig(world, timeoutMs)
   const wish = before && wishFor(before)
-  if (wish === undefined) return
+  if (wish === undefined) return undefined
   const after = yield* askController(world, ({ grant }) => grant(wish), timeoutMs)
   const outcome = after === undefined ? "no reply" : `holders ${after.holder.join(" ")}`
   world.tell("adm", `${JSON.stringify(wish)}: ${outcome}`)
+  return after
 })
 
 /** Waits until all groups have what the latest configuration gives them. */
@@ -124,6 +125,13 @@ export const restartInOrder = Effect.fnUntraced(function*(world: SystemWorld, id
 
 const join = (group: number) => ({ groups }: Config): Wish | undefined =>
   groups.includes(group) ? undefined : { type: "join", groups: [group] }
+
+/** The group leaves if both have joined. Otherwise, an absent group joins. */
+export const leaveOrJoin = Effect.fnUntraced(function*(world: SystemWorld, group: number) {
+  const after = yield* reconfigure(world, (config) => leave(group)(config) ?? join(1)(config) ?? join(2)(config))
+  // The other group may have left at the same time, and a cluster without groups serves no key.
+  if (after?.groups.length === 0) yield* reconfigure(world, join(group), migrationLimitMs)
+})
 
 export const evacuate = (stage: Stage): Effect.Effect<void> =>
   Effect.forEach(

@@ -32,6 +32,11 @@ describe("The whole system in a simulation", () => {
     expect(failure).toBeUndefined()
   })
 
+  it("lets a group join again after both have left at once", async () => {
+    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 20_270_101, path: "1" })
+    expect(failure).toBeUndefined()
+  })
+
   it("names each coverage gate that a batch has missed", () => {
     const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
     expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])
