@@ -76,11 +76,12 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       return delays.ofAll(from, world.now + recoveryMs)
     }
     case "move":
-      return yield* reconfigure(
+      yield* reconfigure(
         world,
         ({ groups, holder }) =>
           groups.length === 2 ? { type: "move", shard: event.shard, group: 3 - holder[event.shard - 1]! } : undefined
       )
+      return
     case "turn":
       return yield* leaveOrJoin(world, event.group)
     case "drain":
