@@ -25,7 +25,8 @@ const crashed = async (machine, data, commands) => {
   const image = temporaryDirectory()
   const crash = async (node) => {
     await node.read(() => {})
-    for (const name of filesIn(data)) copyFileSync(join(data, name), join(image, name))
+    // The running server may rename a temporary file at any moment, and a start deletes those that remain.
+    for (const name of filesIn(data)) if (!name.endsWith(".new")) copyFileSync(join(data, name), join(image, name))
   }
   await run(machine, data, commands, crash)
   return image
