@@ -26,7 +26,8 @@ const losses: Readonly<Record<string, (cluster: ServedCluster, folder: string) =
     renameSync(`${folder}.copy`, folder)
   },
   "a copy that was made while it ran": async (cluster, folder) => {
-    cpSync(folder, `${folder}.copy`, { recursive: true })
+    // The running server may rename a temporary file during the copy.
+    cpSync(folder, `${folder}.copy`, { recursive: true, filter: (file) => !file.endsWith(".new") })
     await cluster.client().put("paid", "100")
     await cluster.processes[1]!.kill()
     rmSync(folder, { recursive: true })
