@@ -6,6 +6,7 @@
  * measured in turns.
  */
 import * as Effect from "effect/Effect"
+import { execFileSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -61,6 +62,9 @@ export const twoGroups = Effect.fnUntraced(function*(main: string) {
   })
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
   yield* one.administrator.settled
+  // A process that leads both groups sends fewer messages, so random leaders would make runs incomparable.
+  for (const group of ["1", "2"])
+    execFileSync(process.execPath, [main, "admin", "transfer", `s${group}`, "--group", group, "--cluster", one.file])
   return one.clients
 })
 
