@@ -116,6 +116,8 @@ class Socket extends EventEmitter {
   writableNeedDrain = false
   peer: Socket | undefined
   isClosed = false
+  /** Whether the process has closed the socket and left it to the kernel, which retransmits even if the process dies. */
+  isOrphaned = false
   /** Whether this is a server's end of a connection to its client port. */
   isOfClientPort = false
   /** Present on a connection between peers. */
@@ -284,7 +286,7 @@ class Socket extends EventEmitter {
     this.#segments.push(segment)
     let retransmission: Due | undefined
     const transmit = (): void => {
-      if (peer.isClosed || !this.owner.isAlive()) return
+      if (peer.isClosed || !(this.isOrphaned || this.owner.isAlive())) return
       retransmission = simulator.clock.after(retransmitMs, transmit)
       network.carry(this.owner.address, peer.owner.address, () => {
         segment.hasArrived = retransmission!.cancelled = true
@@ -319,7 +321,8 @@ export class Sockets {
     for (const socket of this.#open) {
       if (socket.owner.isAlive() && !socket.isClosed) continue
       this.#open.delete(socket)
-      if (!socket.owner.isAlive()) socket.break()
+      if (socket.owner.isAlive()) socket.isOrphaned = true
+      else socket.break()
     }
   }
 
