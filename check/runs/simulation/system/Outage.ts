@@ -13,6 +13,7 @@ import * as Latch from "effect/Latch"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
+import { speeds } from "../replicas/SimulatedClocks.ts"
 import { recoveryLimitMs } from "./FinalAudit.ts"
 import type { LibraryClient } from "./LibraryClient.ts"
 import type { Words } from "./Model.ts"
@@ -35,8 +36,10 @@ const deadShards: ReadonlyArray<Shard> = [2, 4]
 const silenceMs = 5000
 /** A server may begin to count only after one attempt, if that was for another shard or has ended in a redirect. */
 const detectionMs = 1000
-/** The time for both ways through the network, for an fsync, and for a slow clock. */
+/** The time for both ways through the network, for an fsync, and between two probes. */
 const slackMs = 500
+/** The time from which every server must refuse. A server measures silence on its own clock, which may be slow. */
+const refusalMs = (detectionMs + silenceMs + slackMs) / Math.min(...speeds)
 /** The times from the start of the outage. Transactions begin before any server refuses them outright. */
 const times = { move: 1000, transactions: 2000, end: silenceMs + commandTimeoutMs + 3 * slackMs }
 const warmUpMs = 600
@@ -192,7 +195,7 @@ const mixCommands = (outage: Outage): Effect.Effect<unknown> => {
         if (elapsedMs() < silenceMs - slackMs && tookMs < commandTimeoutMs - slackMs) {
           return violate(`${forDead.join(" ")} ends after only ${tookMs.toFixed(0)} ms`)
         }
-        if (sentAt >= detectionMs + silenceMs + slackMs) {
+        if (sentAt >= refusalMs) {
           if (tookMs > slackMs) return violate(`${what} takes ${tookMs.toFixed(0)} ms`)
           world.happens("outages.servedAtOnce")
         }

@@ -27,13 +27,13 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
-  it("counts the keys only after the last slow upload has taken effect", async () => {
-    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 1, path: "466" })
-    expect(failure).toBeUndefined()
-  })
-
-  it("lets a group join again after both have left at once", async () => {
-    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed: 20_270_101, path: "1" })
+  it.each([
+    ["counts the keys only after the last slow upload has taken effect", 1, "466"],
+    ["lets a group join again after both have left at once", 20_270_101, "1"],
+    ["allows for a slow clock at a server that measures a dead group's silence", 1, "2519"],
+    ["delivers the reset of a closed connection although its sender has died", 1, "2665"]
+  ])("%s", async (_, seed, path) => {
+    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed, path })
     expect(failure).toBeUndefined()
   })
 
