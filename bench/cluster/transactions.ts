@@ -6,11 +6,11 @@
  * measured in turns.
  */
 import * as Effect from "effect/Effect"
-import { execFileSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { table } from "../../check/tools/pages/text.ts"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 import { median } from "../../check/tools/support/statistics.ts"
