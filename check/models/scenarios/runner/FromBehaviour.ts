@@ -108,6 +108,10 @@ const strangeSteps = (from: RaftWorld, to: RaftWorld): ReadonlyArray<LocalStep<S
   })
 }
 
+/** A model's configurations have no addresses, so a new address appears as a change to the same configuration. */
+const changesAddress = ({ after, before, label }: LocalStep<Server, Message>): boolean =>
+  label === "ChangeAction" && canonical(InForce(after)) === canonical(InForce(before))
+
 /** The lines that begin a scenario with the model's servers and settings. */
 export const setupOf = (spec: RaftSpec): ReadonlyArray<string> => [
   `servers ${spec.servers}`,
@@ -132,6 +136,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
   ]
   const steps: Array<LocalStep<Server, Message>> = []
   let missing: Told["missing"]
+  let hasEnded = false
   // Dead messages may have been dropped from the root, or not yet.
   const root = [model.root, settled(model, model.root)].find((w) => worlds[0] && textOf(w) === textOf(worlds[0]))
   if (root === undefined) {
@@ -152,7 +157,11 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
         continue
       }
       steps.push(found.step)
-      if (missing === undefined) {
+      if (missing === undefined && !hasEnded && changesAddress(found.step)) {
+        lines.push("", `# The scenario ends before step ${steps.length}, because no command changes a server's address.`)
+        hasEnded = true
+      }
+      if (missing === undefined && !hasEnded) {
         const event = eventOf(cluster, found.step)
         lines.push("", commandOf(cluster, event), "----")
         cluster.execute(event)

@@ -15,7 +15,9 @@ describe("Custom bounds", () => {
   it("keep a model's definition if they equal its current bounds", () => {
     for (const model of models) {
       const { pinned: _, ...rest } = model
-      expect(withBounds(model, boundsOf(model))).toEqual({ ...rest, edges: false })
+      // An absent lease is a lease of 0.
+      const lease = model.layer === "clocks" ? { settings: { lease: 0, ...model.settings } } : {}
+      expect(withBounds(model, boundsOf(model))).toEqual({ ...rest, ...lease, edges: false })
     }
   })
 
@@ -23,8 +25,9 @@ describe("Custom bounds", () => {
     for (const model of models.filter(({ root }) => root.length === 0)) {
       for (const [name, n] of Object.entries(boundsOf(model))) {
         expect(boundNames).toHaveProperty(name)
-        const changed = boundsOf(withBounds(model, { [name]: n + 1 }))
-        expect(changed).toEqual({ ...boundsOf(model), [name]: n + 1 })
+        const other = name === "pieces" && n === 2 ? 1 : n + 1
+        const changed = boundsOf(withBounds(model, { [name]: other }))
+        expect(changed).toEqual({ ...boundsOf(model), [name]: other })
       }
     }
   })

@@ -35,7 +35,7 @@ const calls = {
   ApplyAction: "Apply(s)",
   RestartAction: "Restart(s)",
   SnapshotAction: "TakeSnapshot(s, r.log.lastIncludedIndex, r.snapshot.data)",
-  ChangeAction: "ChangeMembers(s, voters, learners)",
+  ChangeAction: "ChangeMembers(s, voters, learners, {})",
   FinishChangeAction: "FinishChange(s)",
   TransferAction: "TransferLeadership(s, j)",
   LeaderContactLostAction: "LeaderContactLost(s)",

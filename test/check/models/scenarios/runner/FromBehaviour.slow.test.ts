@@ -54,7 +54,8 @@ describe.each(models)("Model $name", (spec) => {
         const replayed = runScenario(text, "walk.txt")
         expect(replayed.differences).toEqual([])
         expect(replayed.violations).toEqual([])
-        expect([...replayed.cluster.servers.values()]).toEqual(worlds.at(-1)!.actors)
+        const end = spec.name === "addresses" ? /^# The scenario ends before step (\d+)/m.exec(text) : null
+        expect([...replayed.cluster.servers.values()]).toEqual(worlds.at(end ? Number(end[1]) - 1 : -1)!.actors)
       }),
       { numRuns: 20, seed: 1 }
     )
