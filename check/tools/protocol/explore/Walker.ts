@@ -1,8 +1,10 @@
 /** Takes walks, and checks every property along them. */
 import { Stopped } from "../finding/Budget.ts"
-import type { Watch, Witness } from "../finding/index.ts"
+import type { Counts, Watch, Witness } from "../finding/index.ts"
 import { DependsOnPath } from "../twin/comparePaths.ts"
 import type { State } from "../twin/index.ts"
+import { set } from "../twin/Snapshot.ts"
+import type { Snapshot } from "../twin/Snapshot.ts"
 import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { Graph } from "./Graph.ts"
@@ -14,6 +16,13 @@ import type { Violation } from "./violations.ts"
 
 /** A walk reads the clock once for so many steps. */
 const stepsPerLook = 32
+
+/** A walk after a search ends at a Set with more than so many elements for each distinct one. */
+const mostDuplicates = 8
+
+/** Two nodes that keep merging copies of each other's records double their Sets, although the values stay the same. */
+const hasTooManyDuplicates = ({ hasLooseKeys, keys, kind, parts }: Snapshot): boolean =>
+  hasLooseKeys && (kind === set && parts.length > mostDuplicates * keys.length || parts.some(hasTooManyDuplicates))
 
 export interface Walk<S> extends Plan {
   /** The initial state, and the state after each move. */
@@ -28,8 +37,11 @@ export class Walker<S extends object> {
   readonly counts = { walks: 0, steps: 0 }
   private readonly checks: Checks<S>
   private readonly watch: Watch
+  /** The counts of the search that the walks follow, if any. */
+  private readonly searched: Counts | undefined
 
-  constructor(checks: Checks<S>, watch: Watch) {
+  constructor(checks: Checks<S>, watch: Watch, searched?: Counts) {
+    this.searched = searched
     this.checks = checks
     this.watch = watch
   }
@@ -43,6 +55,7 @@ export class Walker<S extends object> {
     const advance = (): boolean => {
       for (let k = 0; k < stepsPerLook; k++) {
         const choices = this.visit(path, graph)
+        if (this.searched !== undefined && path.at(-1)!.parts.some(hasTooManyDuplicates)) return false
         const move = choose(() => choices, moves.length)
         if (move === undefined) return false
         moves.push(move)
@@ -70,7 +83,7 @@ export class Walker<S extends object> {
 
   private readonly pause = async (): Promise<void> => {
     const { counts, watch } = this
-    const stopped = watch.isDue(counts.steps) && await watch.check({ ...counts })
+    const stopped = watch.isDue(counts.steps) && await watch.check({ ...this.searched, ...counts })
     if (stopped) throw new Stopped(stopped)
   }
 
