@@ -4,7 +4,6 @@ import {
   checkLinearizable,
   checkSequential,
   OnlineChecker,
-  Recorder,
   sequential
 } from "../../../../../check/tools/linearizability/index.ts"
 
@@ -60,11 +59,35 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
   })
 })
 
-test("the online checker gives an object up if its model first sees the order after the past is forgotten", () => {
-  const counts = Array.from({ length: 5000 }, () => ["count", null, 2])
-  expect(online(inTurn([["add", "a"], ["add", "b"], ...counts, ["list", null, ["a", "b"]]]), names).verdict).toBe(
-    "unknown"
-  )
+test.each([["ok", []], ["unknown", [["del", "a"], ["add", "a"]]]])(
+  "the online checker says %s if a model first sees the order after the past is forgotten, after %j",
+  (verdict, reordering) => {
+    const counts = Array.from({ length: 5000 }, () => ["count", null, 2])
+    const calls = [["add", "a"], ["add", "b"], ...reordering, ...counts, ["list", null, ["a", "b"]]]
+    expect(online(inTurn(calls), names).verdict).toBe(verdict)
+  }
+)
+
+test("failed calls do not pile up in the states of the online checker", () => {
+  let longest = 0
+  const model = sequential([], { push: (all, n) => (longest = Math.max(longest, all.length), [[...all, n], null]) })
+  const checker = new OnlineChecker(model)
+  for (let n = 0; n < 100; n++) checker.fail(checker.invoke(op(0, "push", n), n))
+  checker.complete(checker.invoke(op(0, "push", 0), 100), 101, null)
+  expect([checker.result().verdict, longest]).toEqual(["ok", 0])
+})
+
+test("a listing after the violation needs no exact search", () => {
+  const adds = [..."abcdefghij"].map((name, i) => op(i, "add", name, i, 50 + i))
+  const history = [...adds, op(0, "count", null, 99, 100, 11), op(0, "list", null, 101, 102, [..."abcdefghij"])]
+  const options = { memoryBytes: 2 ** 25, timeoutMs: 100_000, explanations: false }
+  expect(checkLinearizable(history, names, options).verdict).toBe("illegal")
+})
+
+test("the explanation blames the wrong call after a long search, and not the last one", () => {
+  const adds = [..."abcdefghij"].map((name, i) => op(i, "add", name, i, 50 + i))
+  const history = [...adds, op(0, "count", null, 99, 100, 11), op(0, "count", null, 101, 102, 10)]
+  expect(checkLinearizable(history, names, { timeoutMs: 100_000 }).keys[0].explanation.blocked).toBe(10)
 })
 
 test("the explanation of twenty inserts with one id runs the model a bounded number of times", () => {
@@ -73,39 +96,4 @@ test("the explanation of twenty inserts with one id runs the model a bounded num
   const history = Array.from({ length: 20 }, (_, i) => op(i, "create", `t${i}`, i, 100 + i, 1))
   expect(checkLinearizable(history, table, { timeoutMs: 100_000 }).keys[0].explanation.reason).toContain("create")
   expect(calls).toBeLessThan(400_000)
-})
-
-describe("an argument", () => {
-  const verdictOf = async (model, service, use) => {
-    const recorder = new Recorder()
-    await use(recorder.client(model, service))
-    return checkLinearizable(recorder.history(), model).verdict
-  }
-
-  test("that is a Buffer arrives as one", async () => {
-    const model = sequential(0, { send: (n, bytes) => [n, Buffer.isBuffer(bytes) && bytes.toString()] })
-    expect(await verdictOf(model, { send: async (bytes) => `${bytes}` }, (client) => client.send(Buffer.from("hi"))))
-      .toBe("ok")
-  })
-
-  test("that is a date is found in a state that the model changes in place", async () => {
-    const room = sequential([], { book: (days, day) => [days, !days.includes(day) && days.push(day) > 0] })
-    const twice = (client) => Promise.all([client.book(new Date(0)), client.book(new Date(0))])
-    expect(await verdictOf(room, { book: async () => true }, twice)).toBe("illegal")
-  })
-
-  test("that is a date may be changed by the model", async () => {
-    const model = sequential(0, { next: (n, day) => [n, day.setTime(day.getTime() + 1)] })
-    const twice = (client) => Promise.all([client.next(new Date(0)), client.next(new Date(0))])
-    expect(await verdictOf(model, { next: async () => 1 }, twice)).toBe("ok")
-  })
-
-  test("keeps its JSON parts beside a signal, and a model that looks at the signal is refused", async () => {
-    const call = (client) => client.add(1, { times: 2, signal: new AbortController().signal })
-    const modelOf = (result) => sequential(0, { add: (n, _, options) => [n, result(options)] })
-    expect(await verdictOf(modelOf(({ times }) => times), { add: async () => 2 }, call)).toBe("ok")
-    await expect(verdictOf(modelOf(({ signal }) => signal.aborted), { add: async () => false }, call)).rejects.toThrow(
-      "not JSON"
-    )
-  })
 })
