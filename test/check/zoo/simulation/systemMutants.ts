@@ -593,7 +593,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "snapshot-drifts": {
     title: "a loaded snapshot adds a millisecond to each session's last use, which no client notices",
-    profile: "contention",
+    profile: "unsharded",
     properties: ["NoFalseAlarm", "TrueStates"],
     edits: [edit("src/kv/Encoding.ts", "return { timeout, used, first,", "return { timeout, used: used + 1, first,")]
   },
