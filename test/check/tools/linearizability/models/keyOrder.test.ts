@@ -6,6 +6,7 @@ import {
   OnlineChecker,
   sequential
 } from "../../../../../check/tools/linearizability/index.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
 
 const op = (client, op, value, call, end, output = null) => ({ client, op, key: "k", value, call, return: end, output })
 const inTurn = (calls) => calls.map(([name, value, output], i) => op(0, name, value, 2 * i, 2 * i + 1, output))
@@ -13,6 +14,7 @@ const names = sequential({}, {
   add: (all, name) => [{ ...all, [name]: 1 }, null],
   del: ({ ...all }, name) => (delete all[name], [all, null]),
   list: (all) => [all, Object.keys(all)],
+  evict: (all) => [Object.fromEntries(Object.entries(all).slice(1)), null],
   count: (all) => [all, Object.keys(all).length]
 })
 
@@ -27,6 +29,18 @@ const online = (history, model) => {
   ]])
   for (const [, take] of events.sort(([a], [b]) => a - b)) take()
   return checker.result()
+}
+
+/** Overlapping calls with the outputs of one order. A listing may come reversed. */
+const randomHistory = (random) => {
+  let state = names.init
+  return Array.from({ length: 8 }, (_, i) => {
+    const [name, value] = [random.of(["add", "add", "add", "del", "evict", "list", "count"]), random.of([..."abc"])]
+    const [next, output] = names.program[name](state, value)
+    state = next
+    const shown = name === "list" && random.percent(70) ? output.toReversed() : output
+    return op(i % 2, name, value, 100 + 10 * i - 2 * random.below(5), 101 + 10 * i + 2 * random.below(5), shown)
+  })
 }
 
 describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", checkSequential], [
@@ -50,6 +64,17 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
       expect(check([op(2, "list", null, 0, 11, list), ...adds], names).verdict).toBe("ok")
     }
   )
+
+  test("agrees with a search that merges no orders, on random histories", () => {
+    const [random, exact] = [new Random(1), sequential({}, names.program, { hash: JSON.stringify })]
+    const verdicts = Array.from({ length: 300 }, () => {
+      const history = randomHistory(random)
+      const { verdict } = check(history, exact)
+      expect(check(history, names).verdict, JSON.stringify(history)).toBe(verdict)
+      return verdict
+    })
+    expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
+  })
 
   test("decides ten concurrent additions with a wrong count", () => {
     const adds = [..."abcdefghij"].map((name, i) => op(i, "add", name, i, 50 + i))
