@@ -79,3 +79,9 @@ If you have edited a rule, \`lockstep explore\` searches all models for a run th
 
 0 of 101 checks hold, 1 violated, 100 undecided, in 1.0 s.`)
 })
+
+test("the rows of conformance count neither as a model nor as a validation against the specification", () => {
+  const rows = ["models", "traces"].map((section) => model("conformance", "ran", { section }))
+  expect(summary(rows, 1)).toMatch(/bounds\n  conformance: found\.\n\nTESTED\n  traces: 1 check passed\.\n/)
+  expect(summary([byTlc, ...rows], 1)).toContain("1,000 states of 1 model.")
+})
