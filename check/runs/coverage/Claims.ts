@@ -140,7 +140,11 @@ const decisionsOfARun = 500
  * may come then and change nothing. They are the same executions each time: chance doesn't decide what is covered.
  */
 export const claimsOfExecutions = (settings: Settings): ReadonlyArray<Claim> => {
-  const claims: Array<Claim> = [claim("SnapshotAction", joining(settings), undefined, undefined)]
+  const claims: Array<Claim> = [
+    claim("SnapshotAction", joining(settings), undefined, undefined),
+    // These executions never deliver a transfer of the current term to a server without a vote.
+    received(joining(settings), { type: "TimeoutNowRequest", source: "s1", dest: "s2", term: 1 })
+  ]
   const decisions = fc.array(fc.nat(), { minLength: decisionsOfARun, maxLength: decisionsOfARun })
   for (const [n, decided] of fc.sample(decisions, { seed: 1, numRuns: runs }).entries()) {
     const schedule = { servers: sizes[n % sizes.length]!, settings, weather: n % weathers.length, decisions: decided }
