@@ -18,7 +18,7 @@ updates:
       - dependency-name: "node-*"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: npm
-    directory: /check/zoo/mutation/stryker
+    directory: /.ci/stryker
     schedule:
       interval: weekly
   - package-ecosystem: github-actions

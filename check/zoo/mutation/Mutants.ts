@@ -49,7 +49,9 @@ interface Stryker {
 
 /** `just mutate` installs the instrumenter in a package of its own. It is loaded on first use, which takes a second. */
 const instrumenter = (): string =>
-  pathToFileURL(createRequire(new URL("stryker/", import.meta.url)).resolve("@stryker-mutator/instrumenter")).href
+  pathToFileURL(
+    createRequire(new URL("../../../.ci/stryker/", import.meta.url)).resolve("@stryker-mutator/instrumenter")
+  ).href
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, isDebugEnabled: () => false }
 
 /** Nearly all mutants of these kinds change the wording of a message, or are rejected by the type checker. */

@@ -12,7 +12,7 @@ import { exitCodeOf } from "../../../../check/zoo/mutation/summary.ts"
 import { BaselineFailed } from "../../../../check/zoo/mutation/Tester.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
-const isInstalled = existsSync(new URL("../../../../check/zoo/mutation/stryker/node_modules", import.meta.url))
+const isInstalled = existsSync(new URL("../../../../.ci/stryker/node_modules", import.meta.url))
 
 const source = `export const isAdult = (age: number): boolean => age >= 18
 export const drain = (queue: Array<number>): void => {
