@@ -1,6 +1,6 @@
 /**
- * Bugs in the specification alone. None of them violates a property, so only the comparison with the code can detect
- * it, and only in a model that takes the changed branch.
+ * Bugs in the specification alone. The comparison with the code detects one only in a model that takes the changed
+ * branch. There, the graphs differ, or TLC stops early at a violation that the code does not have.
  */
 import type { Edit, Watcher } from "./mutants/Mutant.ts"
 
