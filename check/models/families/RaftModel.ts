@@ -6,6 +6,7 @@ import { boxes, contents, progressLines, stateLine } from "../scenarios/story/No
 import { runCommand } from "../scenarios/story/Script.ts"
 import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import { placesOf, withAddresses, withoutAddresses } from "../raft/Addresses.ts"
+import type { Addressing } from "../raft/Addresses.ts"
 import { remembered } from "../raft/Ghost.ts"
 import { sometimes } from "../raft/Sometimes.ts"
 import { Dead, Handle } from "../../../src/raft/Raft.ts"
@@ -51,12 +52,15 @@ export const worldBounds = (spec: WorldSpec): Bounds => ({
   rounds: leftOf(spec).reads > 0
 })
 
+export const addressingOf = (spec: RaftSpec): Addressing =>
+  spec.change?.some(({ places }) => places !== undefined) ? withAddresses : withoutAddresses
+
 export const raftModel = (spec: RaftSpec): RaftModel => {
   const bounds = worldBounds(spec)
   const ids = serverIds(spec.servers)
   const position = new Map(ids.map((id, n) => [id, n]))
   const { cluster, underWay } = rootOf(spec)
-  const addressed = spec.change?.some(({ places }) => places !== undefined) ? withAddresses : withoutAddresses
+  const addressed = addressingOf(spec)
   const outcome = (step: Step) => {
     const { sends, server } = addressed.result(step)
     return { actor: Settle(bounds, server), sends }

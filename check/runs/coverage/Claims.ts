@@ -5,7 +5,7 @@ import { explore } from "../../tools/explorer/index.ts"
 import { runSchedule } from "../fuzz/Execution.ts"
 import { realParts } from "../fuzz/Run.ts"
 import { weathers } from "../fuzz/Weather.ts"
-import { raftModel, worldBounds } from "../../models/families/RaftModel.ts"
+import { addressingOf, raftModel, worldBounds } from "../../models/families/RaftModel.ts"
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { linesOf } from "../trace/TraceWriter.ts"
 import type { Claim } from "../trace/TraceModule.ts"
@@ -59,7 +59,8 @@ export const claimsOfModel = async (spec: RaftSpec): Promise<ReadonlyArray<Claim
       ...action,
       outcomes: (s: Server) => {
         const { name, steps } = Actions[n]!
-        for (const step of steps(bounds, s)) claims.push(claim(name, s, undefined, step))
+        const given = addressingOf(spec).server(s)
+        for (const step of steps(bounds, given)) claims.push(claim(name, given, undefined, step))
         if (steps(unbounded, s).length === 0) claims.push(claim(name, s, undefined, undefined))
         return action.outcomes(s)
       }
