@@ -11,8 +11,11 @@ import { linesOf } from "../trace/TraceWriter.ts"
 import type { Claim } from "../trace/TraceModule.ts"
 import type { Message, Step } from "../../../src/raft/Message.ts"
 import { Apply } from "../../../src/raft/Commit.ts"
+import { Timeout } from "../../../src/raft/Election.ts"
+import { ChangeMembers } from "../../../src/raft/Membership.ts"
 import { Handle } from "../../../src/raft/Raft.ts"
 import {
+  Configuration,
   configurationAt,
   configurationIndex,
   InForce,
@@ -130,6 +133,16 @@ const joining = (settings: Settings): Server => {
   return Apply(Handle(InitServer("s2", NoConfiguration, settings), m)!.server)!.server
 }
 
+/** The events that the random executions lack: two at a server without a vote, and a change of address. */
+export const preparedClaims = (settings: Settings): ReadonlyArray<Claim> => {
+  const leader = Timeout(InitServer("s1", Configuration([["s1"]], []), settings))!.server
+  return [
+    claim("SnapshotAction", joining(settings), undefined, undefined),
+    received(joining(settings), { type: "TimeoutNowRequest", source: "s1", dest: "s2", term: 1 }),
+    claim("ChangeAction", leader, undefined, ChangeMembers(leader, ["s1"], [], { s1: "new" }))
+  ]
+}
+
 /** Servers, in turn. */
 const sizes = [3, 5, 3, 5, 1]
 /** What is rare, such as a snapshot that arrives late, comes once in some ten thousand steps. */
@@ -141,11 +154,7 @@ const decisionsOfARun = 500
  * may come then and change nothing. They are the same executions each time: chance doesn't decide what is covered.
  */
 export const claimsOfExecutions = (settings: Settings): ReadonlyArray<Claim> => {
-  const claims: Array<Claim> = [
-    claim("SnapshotAction", joining(settings), undefined, undefined),
-    // These executions never deliver a transfer of the current term to a server without a vote.
-    received(joining(settings), { type: "TimeoutNowRequest", source: "s1", dest: "s2", term: 1 })
-  ]
+  const claims: Array<Claim> = []
   const decisions = fc.array(fc.nat(), { minLength: decisionsOfARun, maxLength: decisionsOfARun })
   for (const [n, decided] of fc.sample(decisions, { seed: 1, numRuns: runs }).entries()) {
     const schedule = { servers: sizes[n % sizes.length]!, settings, weather: n % weathers.length, decisions: decided }

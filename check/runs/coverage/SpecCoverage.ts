@@ -16,7 +16,7 @@ import { runTlc, TlcCrashed } from "../../tools/tlc/Tlc.ts"
 import { configuration, tableModules, valueTables } from "../trace/TraceModule.ts"
 import type { Claim } from "../trace/TraceModule.ts"
 import type { Settings } from "../../../src/raft/Server.ts"
-import { claimsOfExecutions, claimsOfModel, varied } from "./Claims.ts"
+import { claimsOfExecutions, claimsOfModel, preparedClaims, varied } from "./Claims.ts"
 import { addTo, guardsOf, Source } from "./Guards.ts"
 import type { Guards, Outcomes } from "./Guards.ts"
 
@@ -149,7 +149,7 @@ export const specCoverage = Effect.fnUntraced(function*(
       const { settings } = group[0]!
       const reachable = (yield* Effect.promise(() => Promise.all(group.map(claimsOfModel)))).flat()
       const modelled = all ? reachable : varied(reachable, Infinity)
-      const executed = varied(claimsOfExecutions(settings), enough)
+      const executed = [...preparedClaims(settings), ...varied(claimsOfExecutions(settings), enough)]
       for (const action of actionsOf(modelled)) reachedActions.add(action)
       for (const action of actionsOf(executed)) takenActions.add(action)
       const evaluated = yield* evaluate(jar, library, settings, { modelled, executed })
