@@ -1,5 +1,5 @@
 // Goal: a model that lists an object gets right verdicts from each checker, and other models stay cheap.
-import { describe, expect, test } from "vitest"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import {
   checkLinearizable,
   checkSequential,
@@ -117,6 +117,9 @@ test("the explanation blames the wrong call after a long search, and not the las
 
 test("the explanation of twenty inserts with one id runs the model a bounded number of times", () => {
   let calls = 0
+  // A part of the explanation has a budget of time, so each call takes 5 µs on every machine.
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => calls / 200)
+  onTestFinished(() => clock.mockRestore())
   const table = sequential([], { create: (rows, title) => (calls++, [[...rows, { title }], rows.length + 1]) })
   const history = Array.from({ length: 20 }, (_, i) => op(i, "create", `t${i}`, i, 100 + i, 1))
   expect(checkLinearizable(history, table, { timeoutMs: 100_000 }).keys[0].explanation.reason).toContain("create")
