@@ -49,13 +49,35 @@ const queueOf = (...departures: ReadonlyArray<Departure>) => {
 }
 
 describe("The target's leader", () => {
-  test("is sought at the next server if it dies while only its readiness is missing", () => {
-    const { hear, tick } = queueOf(departure(1, 1, false))
-    const notReady = { readiness: { num: 1, copies: true } }
-    tick(0)
-    expect(hear(1, expects(0, notReady))).toEqual(["a 1.0"])
-    hear(2, expects(1, notReady))
-    expect([1000, 1502, 1503, 3003, 3004].flatMap(tick)).toEqual(["a", "a", "b", "b", "c"].map((id) => `${id} offer 1`))
+  const notReady = { readiness: { num: 1, copies: true } }
+  const allAsked = ["a offer 1", "b offer 1", "c offer 1"]
+
+  /** The shard is copied to `a` by the time 2, and only the target's readiness is missing. */
+  const afterCopy = () => {
+    const source = queueOf(departure(1, 1, false))
+    source.tick(0)
+    expect(source.hear(1, expects(0, notReady))).toEqual(["a 1.0"])
+    source.hear(2, expects(1, notReady))
+    return source
+  }
+
+  test("is sought at all servers if it dies after the copy", () => {
+    const { hear, tick } = afterCopy()
+    expect([tick(1502), tick(1503)]).toEqual([["a offer 1"], allAsked])
+    expect([hear(1504, notLeader("a"), "b"), tick(1600)]).toEqual([[], allAsked])
+    hear(1601, expects(1, notReady), "c")
+    expect(tick(1700)).toEqual(["c offer 1"])
+    // A late reply of the former leader.
+    hear(1701, expects(1, notReady), "a")
+    expect(tick(1800)).toEqual(["c offer 1"])
+  })
+
+  test("gets the frozen shard after a pause, because the next server may be dead", () => {
+    const { hear, queue, tick } = afterCopy()
+    expect(tick(2000)).toContain("a offer 1")
+    hear(2001, expects(1))
+    queue.follow([departure(1, 1)], term)
+    expect(tick(2002)).toEqual(["a 1.1"])
   })
 
   test("is probed at once where a server names it, for every shard", () => {
