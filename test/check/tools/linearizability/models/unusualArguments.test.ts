@@ -64,6 +64,15 @@ describe("an argument", () => {
     expect(await verdictOf(model, { put: async () => true }, (client) => client.put("a", limit))).toBe("ok")
   })
 
+  test.each([(cause) => cause instanceof RangeError, (cause) => Object.hasOwn(cause, "message")])(
+    "that is not JSON is refused, and gives no violation, if the model asks %s",
+    async (ask) => {
+      const model = sequential(0, { fail: (n, _, cause) => [n, ask(cause)] })
+      await expect(verdictOf(model, { fail: async () => true }, (client) => client.fail(1, new RangeError("late"))))
+        .rejects.toThrow("not JSON")
+    }
+  )
+
   test("keeps its JSON parts beside a signal, and a model that looks at the signal is refused", async () => {
     const call = (client) => client.add(1, { times: 2, signal: new AbortController().signal })
     const modelOf = (result) => sequential(0, { add: (n, _, options) => [n, result(options)] })
