@@ -65,6 +65,12 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
     }
   )
 
+  test.each([[["a", "b"]], [["b", "a"]]])("allows %j if one of these fields is undefined", (list) => {
+    const model = sequential({}, { ...names.program, reserve: (all, name) => [{ ...all, [name]: undefined }, null] })
+    const history = [op(0, "add", "a", 1, 9), op(1, "reserve", "b", 2, 8), op(2, "list", null, 10, 11, list)]
+    expect(check(history, model).verdict).toBe("ok")
+  })
+
   test("agrees with a search that merges no orders, on random histories", () => {
     const [random, exact] = [new Random(1), sequential({}, names.program, { hash: JSON.stringify })]
     const verdicts = Array.from({ length: 300 }, () => {
@@ -107,6 +113,37 @@ test("a listing after the violation needs no exact search", () => {
   const history = [...adds, op(0, "count", null, 99, 100, 11), op(0, "list", null, 101, 102, [..."abcdefghij"])]
   const options = { memoryBytes: 2 ** 25, timeoutMs: 100_000, explanations: false }
   expect(checkLinearizable(history, names, options).verdict).toBe("illegal")
+})
+
+test("a long history with a violation takes few calls for each operation, which leaves time to explain it", () => {
+  let calls = 0
+  const model = sequential({}, { ...names.program, add: (all, n) => (calls++, [{ ...all, [`n${n % 30}`]: n }, null]) })
+  const adds = Array.from({ length: 2000 }, (_, i) => op(i % 2, "add", i, 2 * i, 2 * i + 3))
+  const history = [...adds, op(0, "count", null, 9000, 9001, 31)]
+  expect(checkLinearizable(history, model, { timeoutMs: 100_000, explanations: false }).verdict).toBe("illegal")
+  expect(calls).toBeLessThan(60 * history.length)
+})
+
+test.each(Object.entries({ checkLinearizable, checkSequential }))(
+  "%s allows another key in the middle, which reversing keeps",
+  (_, check) => {
+    const model = sequential({}, { ...names.program, middle: (all) => [all, Object.keys(all)[3]] })
+    const adds = [..."abcdefg"].map((name, i) => op(i, "add", name, i, 50 + i))
+    for (const name of "ag") {
+      const reads = [op(0, "count", null, 90, 91, 7), op(0, "middle", null, 99, 100, name)]
+      expect(check([...adds, ...reads], model, { timeoutMs: 100_000 }).verdict).toBe("ok")
+    }
+  }
+)
+
+test("a dependence that neither reversing nor rotating shows is no violation, also in a long history", () => {
+  const model = sequential([{}, { b: 1, a: 1 }], {
+    add: ([all, wanted], name) => [[{ ...all, [name]: 1 }, wanted], null],
+    matches: (state) => [state, JSON.stringify(state[0]) === JSON.stringify(state[1])]
+  })
+  const adds = [op(0, "add", "a", 0, 5), op(1, "add", "b", 1, 6)]
+  const reads = Array.from({ length: 6000 }, (_, i) => op(0, "matches", null, 10 + 2 * i, 11 + 2 * i, true))
+  expect(checkLinearizable([...adds, ...reads], model, { timeoutMs: 100_000 }).verdict).toBe("ok")
 })
 
 test("the explanation blames the wrong call after a long search, and not the last one", () => {
