@@ -519,11 +519,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "dead-target": ofOutage(
     "a source freezes its shards for a target that does not reply",
-    edit(
-      queue,
-      "this.#readyFor >= num && now - this.#leaderRepliedAt <=",
-      "this.#readyFor >= num || now - this.#leaderRepliedAt >"
-    ),
+    edit(queue, "this.#readyFor >= num && !", "this.#readyFor >= num || "),
     edit(queue, "return this.#ahead.every(", "return this.#leaderRepliedAt < 0 || this.#ahead.every(")
   ),
   "dead-home": ofOutage(
