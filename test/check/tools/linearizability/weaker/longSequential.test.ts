@@ -1,6 +1,6 @@
 // Goal: the memory for each client's order grows only in proportion to the history.
-import { execFileSync } from "node:child_process"
 import { expect, test } from "vitest"
+import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 
 const library = new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url)
 
