@@ -116,10 +116,10 @@ export class History {
       value: this.texts.json(this.values[i]!),
       call: this.calls[i]!,
       return: isKnown ? returned : null,
-      output: isKnown ? this.texts.json(this.outputs[i]!) : null,
-      ...(this.stale.has(i) ? { stale: true } : {}),
-      ...(this.final.has(i) ? { final: true } : {})
+      output: isKnown ? this.texts.json(this.outputs[i]!) : null
     }
+    if (this.stale.size > 0 && this.stale.has(i)) Object.assign(x, { stale: true })
+    if (this.final.size > 0 && this.final.has(i)) Object.assign(x, { final: true })
     return returned === APPLIED ? { ...x, applied: true } : returned === FAILED ? { ...x, applied: false } : x
   }
 

@@ -12,7 +12,7 @@ export class Memory {
   /** Open addressing; where in `#keys` a key begins, with its length and its hash before it. 0: nothing. */
   #table = noPlaces
   #count = 0
-  readonly #bytes: number
+  #bytes: number
 
   constructor(bytes: number) {
     this.#bytes = bytes
@@ -24,7 +24,18 @@ export class Memory {
 
   /** Is the key of `length` integers in `key` among them? */
   has(key: Int32Array, length: number): boolean {
-    return this.#table[this.#find(key, length, hashOf(key, length))] !== 0
+    return this.numberOf(key, length) !== 0
+  }
+
+  /** A number that only this key has, and that never changes; 0 if the key is absent. */
+  numberOf(key: Int32Array, length: number): number {
+    return this.#table[this.#find(key, length, hashOf(key, length))]!
+  }
+
+  /** Takes bytes from the budget for what the caller keeps beside the keys; false when there is no room for them. */
+  reserve(bytes: number): boolean {
+    this.#bytes -= bytes
+    return 4 * (this.#keys.length + this.#table.length) <= this.#bytes
   }
 
   /** Adds a key; false when there is no room for it. */

@@ -61,15 +61,21 @@ export const breadthFirst = (history: History, part: Part, model: Model, bytes: 
 
 /** The procedure for models that have none of their own: both searches, asking `step`. */
 export const general = (history: History, model: Model): Procedure => {
-  let machine = new Machine(model)
+  let kept: { readonly machine: Machine; readonly key: number | undefined } | undefined
   return (part: Part, budget: Budget) => {
-    if (machine.bytes > budget.bytes / 4) machine = new Machine(model)
+    // Without `alike`, two keys have no kind in common, and small tables are faster.
+    const key = model.alike === undefined ? history.keys[part.rows[0]!] : undefined
+    const machine = kept !== undefined && kept.key === key ? kept.machine : new Machine(model)
     const kinds = machine.kindsOf(history, part)
     const bytes = bytesOfEach(budget)
     const { expansions = Infinity } = budget
     const depth = atMost(expansions, depthFirstSteps(part, kinds, machine, bytes))
     const breadth = () => atMost(expansions / EXPANSIONS_PER_STEP / BREADTH_COST, breadthFirstSteps(part, kinds, machine, bytes))
-    return race(part.rows.length, depth, [breadth], budget)
+    const found = race(part.rows.length, depth, [breadth], budget)
+    // The visited places take one share of the memory, and the machine with the breadth-first search takes the other.
+    // The machine stays only if it fits beside the shares of the check's next race.
+    kept = machine.bytes + 2 * bytes < budget.bytes ? { machine, key } : undefined
+    return found
   }
 }
 
