@@ -2,12 +2,10 @@
  * Runs Lockstep's checker on histories, as the other side of verify.ts: reads the same requests as porcupine/main.go
  * from the standard input, and answers each, one JSON document a line.
  */
-import { createInterface } from "node:readline"
 import { blocksOf } from "../check/tools/linearizability/files/blocks.ts"
 import { checkLinearizable, readHistories, Threads } from "../check/tools/linearizability/index.ts"
-import type { Answer, Request } from "./Checker.ts"
-
-type Check = (request: Request) => Promise<Pick<Answer, "verdict" | "bad" | "cores">>
+import { serve } from "./serve.ts"
+import type { Check } from "./serve.ts"
 
 let threads: Threads | undefined
 
@@ -29,25 +27,4 @@ const load = async (file: string): Promise<Check> => {
   }
 }
 
-const answer = async (check: Check, request: Request): Promise<Answer> => {
-  const cpu = process.cpuUsage()
-  const start = performance.now()
-  let found = await check(request)
-  let checks = 1
-  for (; performance.now() - start < request.batchMs; checks++) found = await check(request)
-  const { system, user } = process.cpuUsage(cpu)
-  return {
-    ...found,
-    checks,
-    cpuMs: (user + system) / 1000 / checks,
-    wallMs: (performance.now() - start) / checks,
-    rssMb: (process.resourceUsage().maxRSS * 1024) / 1e6
-  }
-}
-
-let loaded: { readonly file: string; readonly check: Check } | undefined
-for await (const line of createInterface({ input: process.stdin })) {
-  const request = JSON.parse(line) as Request
-  if (loaded?.file !== request.file) loaded = { file: request.file, check: await load(request.file) }
-  process.stdout.write(`${JSON.stringify(await answer(loaded.check, request))}\n`)
-}
+await serve(({ file }) => load(file))

@@ -25,8 +25,12 @@ export const positive = (name: string, text: string): number => {
  */
 export const program = async <const O extends NonNullable<ParseArgsConfig["options"]>, A>(
   options: O,
-  read: (values: ReturnType<typeof parseArgs<{ readonly options: O }>>["values"]) => A,
-  run: (asked: A) => Promise<boolean>
+  read: (
+    values: ReturnType<typeof parseArgs<{ readonly options: O }>>["values"],
+    positionals: ReadonlyArray<string>
+  ) => A,
+  run: (asked: A) => Promise<boolean>,
+  { allowPositionals = false } = {}
 ): Promise<void> => {
   const fail = (code: number) => (error: unknown) => {
     progress("")
@@ -35,7 +39,8 @@ export const program = async <const O extends NonNullable<ParseArgsConfig["optio
   }
   let asked: A
   try {
-    asked = read(parseArgs({ options }).values)
+    const { positionals, values } = parseArgs({ options, allowPositionals })
+    asked = read(values, positionals)
   } catch (error) {
     return fail(2)(error)
   }

@@ -1,4 +1,4 @@
-// Runs Porcupine on histories, as the other side of bench/verify.ts.
+// Runs Porcupine on histories, as the other side of bench/verify.ts and bench/ownModel.
 //
 //	porcupine FILE...    checks Jepsen's etcd logs and Porcupine's own kv logs, one after the other, and prints the verdicts
 //	porcupine            reads requests from the standard input and answers each, one JSON document a line (see request)
@@ -21,7 +21,7 @@ import (
 // request is one line of input. File is read once and kept for further requests.
 type request struct {
 	File  string `json:"file"`
-	Model string `json:"model"` // of a JSONL file; .log and .txt are logs
+	Model string `json:"model"` // of a JSONL or JSON file; .log and .txt are logs
 	// Go on checking for so long, at least once: many checks of a small history tell more than one.
 	BatchMs float64 `json:"batchMs"`
 	// The budget of one check. The time is of the CPU, so that other work of the machine takes none of it.
@@ -33,11 +33,12 @@ type request struct {
 
 // answer has the means of a batch.
 type answer struct {
-	Verdict string  `json:"verdict"` // "ok", "illegal", or what ran out: "time", "memory"
-	Checks  int     `json:"checks"`  // those that were completed
-	CpuMs   float64 `json:"cpuMs"`   // of the process: user and system time, garbage collection included
-	WallMs  float64 `json:"wallMs"`
-	RssMb   float64 `json:"rssMb"` // the most so far
+	Verdict string   `json:"verdict"` // "ok", "illegal", or what ran out: "time", "memory"
+	Checks  int      `json:"checks"`  // those that were completed
+	CpuMs   float64  `json:"cpuMs"`   // of the process: user and system time, garbage collection included
+	WallMs  float64  `json:"wallMs"`
+	RssMb   float64  `json:"rssMb"` // the most so far
+	Bad     []string `json:"bad,omitempty"`
 }
 
 var verdicts = map[porcupine.CheckResult]string{porcupine.Ok: "ok", porcupine.Illegal: "illegal"}
@@ -67,7 +68,7 @@ func (r request) run(h *history, answers *json.Encoder) (a answer) {
 	cpuBefore, start := cpu(), time.Now()
 	conclude := func(verdict string) answer {
 		n := float64(max(a.Checks, 1))
-		return answer{verdict, a.Checks, ms(cpu()-cpuBefore) / n, ms(time.Since(start)) / n, rss()}
+		return answer{verdict, a.Checks, ms(cpu()-cpuBefore) / n, ms(time.Since(start)) / n, rss(), nil}
 	}
 	done := make(chan bool)
 	defer close(done)
@@ -95,12 +96,29 @@ func (r request) run(h *history, answers *json.Encoder) (a answer) {
 		verdict = verdicts[h.check(r.All)]
 		a.Checks++
 	}
-	return conclude(verdict)
+	a = conclude(verdict)
+	a.Bad = h.bad
+	return a
+}
+
+// checkKeys decides every key, without the cost of the partial orders that a verbose check collects.
+func (h *history) checkKeys() porcupine.CheckResult {
+	verdict := porcupine.Ok
+	h.bad = nil
+	for _, operations := range h.keys {
+		if !porcupine.CheckOperations(h.model, operations) {
+			verdict = porcupine.Illegal
+			h.bad = append(h.bad, operations[0].Input.(*ownCall).Key)
+		}
+	}
+	return verdict
 }
 
 func (h *history) check(all bool) porcupine.CheckResult {
 	var verdict porcupine.CheckResult
 	switch {
+	case h.keys != nil:
+		verdict = h.checkKeys()
 	case h.events != nil && all:
 		verdict, _ = porcupine.CheckEventsVerbose(h.model, h.events, 0)
 	case h.events != nil:

@@ -19,6 +19,9 @@ type history struct {
 	model      porcupine.Model
 	events     []porcupine.Event
 	operations []porcupine.Operation
+	// A JSON file of bench/ownModel has keys instead. A check lists the illegal ones in `bad`.
+	keys [][]porcupine.Operation
+	bad  []string
 }
 
 func load(file, modelName string) *history {
@@ -27,6 +30,8 @@ func load(file, modelName string) *history {
 	switch filepath.Ext(file) {
 	case ".log":
 		return &history{model: etcd, events: etcdEvents(text)}
+	case ".json":
+		return &history{model: ownModels[modelName], keys: ownKeys(text)}
 	case ".txt":
 		return &history{model: models["kv"], events: kvEvents(text)}
 	}

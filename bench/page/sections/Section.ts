@@ -8,6 +8,8 @@ export interface Case {
   readonly ratio: number
   /** The peer gave no verdict, so the true ratio is higher. */
   readonly isLowerBound?: boolean
+  /** Lockstep gave no verdict, so the true ratio is lower. */
+  readonly isUpperBound?: boolean
 }
 
 export interface Table {

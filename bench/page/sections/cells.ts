@@ -12,8 +12,8 @@ export const figure = (value: number): string => {
 export const duration = (seconds: number): string =>
   seconds >= 1 ? `${figure(seconds)} s` : `${figure(1000 * seconds)} ms`
 
-export const times = ({ isLowerBound, ratio }: Omit<Case, "name">): string =>
-  `${isLowerBound ? "over " : ""}${figure(ratio)}×`
+export const times = ({ isLowerBound, isUpperBound, ratio }: Omit<Case, "name">): string =>
+  `${isLowerBound ? "over " : isUpperBound ? "under " : ""}${figure(ratio)}×`
 
 /** The results of each round, of the peer and of Lockstep. */
 export interface Sides<A> {

@@ -1,0 +1,79 @@
+/** The histories of the benchmark. */
+import { globSync } from "node:fs"
+import { join } from "node:path"
+import { fileOf, manyKeys } from "../../check/runs/histories/shapes.ts"
+import { blocksOf, readHistories } from "../../check/tools/linearizability/index.ts"
+import type { Operation } from "../../check/tools/linearizability/index.ts"
+import { grouped } from "../../check/tools/support/figures.ts"
+import type { ModelName } from "./models.ts"
+import { simulate } from "./simulate.ts"
+import type { Load } from "./simulate.ts"
+
+export interface OwnCase {
+  readonly name: string
+  readonly description: string
+  readonly model: ModelName
+  readonly verdict: "ok" | "illegal"
+  /** `testData` is the directory of Porcupine's own logs. */
+  readonly histories: (testData: string) => Promise<ReadonlyArray<ReadonlyArray<Operation>>>
+}
+
+const read = async (file: string): Promise<ReadonlyArray<Operation>> =>
+  (await readHistories(blocksOf(file), { file }).next()).value!.history.operations()
+
+const logs = (pattern: string): OwnCase["histories"] => (testData) =>
+  Promise.all(globSync(join(testData, pattern)).sort().map(read))
+
+/** The last completed call of the operation `wrong` returns -1, which no state explains. */
+export const simulated = (name: string, model: ModelName, load: Load, wrong?: string): OwnCase => ({
+  name,
+  description: `${grouped(load.calls)} calls, ${load.clients} clients${
+    load.timeouts ? `, ${100 * load.timeouts}% timeouts` : ""
+  }`,
+  model,
+  verdict: wrong === undefined ? "ok" : "illegal",
+  histories: async () => {
+    const history = simulate(model, load)
+    const last = history.findLast((x) => x.op === wrong && x.return !== null)
+    return [history.map((x) => x === last ? { ...x, output: -1 } : x)]
+  }
+})
+
+export const cases: ReadonlyArray<OwnCase> = [
+  {
+    name: "100-keys",
+    description: "100,000 calls on registers",
+    model: "register",
+    verdict: "ok",
+    histories: async () => [await read(await fileOf(manyKeys))]
+  },
+  {
+    name: "etcd",
+    description: "Jepsen's logs of a register, timeouts",
+    model: "register",
+    verdict: "illegal",
+    histories: logs("jepsen/*.log")
+  },
+  simulated("register-bad", "register", { calls: 1500, clients: 5, seed: 13, timeouts: 0.015 }, "read"),
+  {
+    name: "c50-ok",
+    description: "appends, 50 clients",
+    model: "appends",
+    verdict: "ok",
+    histories: logs("kv/c50-ok.txt")
+  },
+  {
+    name: "c10-bad",
+    description: "appends, 10 clients",
+    model: "appends",
+    verdict: "illegal",
+    histories: logs("kv/c10-bad.txt")
+  },
+  simulated("appends-timeouts", "appends", { calls: 2000, clients: 5, seed: 14, timeouts: 0.003 }),
+  simulated("bank", "bank", { calls: 10_000, clients: 8, seed: 11 }),
+  simulated("bank-bad", "bank", { calls: 2000, clients: 8, seed: 12, timeouts: 0.003 }, "balance"),
+  simulated("set-timeouts", "set", { calls: 5000, clients: 8, seed: 15, timeouts: 0.003 }),
+  simulated("set-bad", "set", { calls: 2000, clients: 8, seed: 16 }, "size"),
+  simulated("queue", "queue", { calls: 5000, clients: 4, seed: 17 }),
+  simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue")
+]

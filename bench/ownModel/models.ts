@@ -1,0 +1,105 @@
+/** Models as a user writes them, in both forms and without hints. bench/porcupine/own.go has the same models in Go. */
+import type { Model, Operation, Program } from "../../check/tools/linearizability/index.ts"
+
+export interface OwnModel<State> extends Pick<Model<State>, "init" | "step"> {
+  /** The same model for `sequential`. */
+  readonly program: Program<State>
+}
+
+type Accounts = Readonly<Record<string, number>>
+type Transfer = { readonly amount: number; readonly from: string; readonly to: string }
+type Numbers = ReadonlyArray<number>
+
+const mayReturn = (x: Operation, output: unknown): boolean => x.return === null || x.output === output
+
+const register: OwnModel<number | null> = {
+  init: null,
+  step: (state, x) => {
+    if (x.op === "read") return mayReturn(x, state) ? state : undefined
+    if (x.op === "write") return x.value as number
+    const [from, to] = x.value as Numbers
+    if (!mayReturn(x, state === from)) return undefined
+    return state === from ? to : state
+  },
+  program: {
+    read: (state) => [state, state],
+    write: (_, value: number) => [value, null],
+    cas: (state, [from, to]: readonly [number, number]) => state === from ? [to, true] : [state, false]
+  }
+}
+
+const appends: OwnModel<string> = {
+  init: "",
+  step: (state, x) => {
+    if (x.op === "get") return mayReturn(x, state) ? state : undefined
+    return x.op === "put" ? x.value as string : state + (x.value as string)
+  },
+  program: {
+    get: (state) => [state, state],
+    put: (_, value: string) => [value, null],
+    append: (state, value: string) => [state + value, null]
+  }
+}
+
+const covers = (state: Accounts, { amount, from }: Transfer): boolean => state[from]! >= amount
+const transferred = (state: Accounts, { amount, from, to }: Transfer): Accounts => ({
+  ...state,
+  [from]: state[from]! - amount,
+  [to]: state[to]! + amount
+})
+
+const bank: OwnModel<Accounts> = {
+  init: { a: 20, b: 20, c: 20, d: 20, e: 20 },
+  step: (state, x) => {
+    if (x.op === "balance") return mayReturn(x, state[x.value as string]) ? state : undefined
+    const isCovered = covers(state, x.value as Transfer)
+    if (!mayReturn(x, isCovered)) return undefined
+    return isCovered ? transferred(state, x.value as Transfer) : state
+  },
+  program: {
+    balance: (state, name: string) => [state, state[name]],
+    transfer: (state, order: Transfer) => covers(state, order) ? [transferred(state, order), true] : [state, false]
+  }
+}
+
+const added = (state: Numbers, n: number): Numbers => [...state, n].sort((a, b) => a - b)
+const removed = (state: Numbers, n: number): Numbers => state.filter((other) => other !== n)
+
+/** The state is sorted. An operation on an element returns whether the set had that element. */
+const set: OwnModel<Numbers> = {
+  init: [],
+  step: (state, x) => {
+    if (x.op === "size") return mayReturn(x, state.length) ? state : undefined
+    const n = x.value as number
+    const has = state.includes(n)
+    if (!mayReturn(x, has)) return undefined
+    if (x.op === "add" && !has) return added(state, n)
+    return x.op === "remove" && has ? removed(state, n) : state
+  },
+  program: {
+    size: (state) => [state, state.length],
+    has: (state, n: number) => [state, state.includes(n)],
+    add: (state, n: number) => state.includes(n) ? [state, true] : [added(state, n), false],
+    remove: (state, n: number) => state.includes(n) ? [removed(state, n), true] : [state, false]
+  }
+}
+
+const queue: OwnModel<Numbers> = {
+  init: [],
+  step: (state, x) => {
+    if (x.op === "enqueue") return [...state, x.value as number]
+    return mayReturn(x, state[0] ?? null) ? state.slice(1) : undefined
+  },
+  program: {
+    enqueue: (state, n: number) => [[...state, n], null],
+    dequeue: (state) => [state.slice(1), state[0] ?? null]
+  }
+}
+
+const models = { register, appends, bank, set, queue }
+
+export type ModelName = keyof typeof models
+
+export const modelOf = (name: ModelName): OwnModel<unknown> => models[name] as OwnModel<unknown>
+
+export const isRead = ({ op }: Operation): boolean => ["read", "get", "balance", "size", "has"].includes(op)

@@ -1,0 +1,31 @@
+/** `ours.ts CHECKOUT FORM` is a `Checker` with the library of that checkout, and with the models in that form. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import type * as Library from "../../check/tools/linearizability/index.ts"
+import { serve } from "../serve.ts"
+import { modelOf } from "./models.ts"
+import type { ModelName } from "./models.ts"
+
+const [checkout, form] = process.argv.slice(2)
+const library = pathToFileURL(join(checkout!, "check/tools/linearizability/index.ts"))
+const { checkLinearizable, History, sequential } = await import(library.href) as typeof Library
+
+await serve(async (request) => {
+  const { init, program, step } = modelOf(request.model as ModelName)
+  const model = form === "step" ? { name: "own", init, step } : sequential(init, program)
+  const parsed = JSON.parse(readFileSync(request.file, "utf8")) as Array<Array<Library.Operation>>
+  const histories = parsed.map((operations) => History.of(operations))
+  return async ({ bytes, timeoutMs }) => {
+    const bad: Array<string> = []
+    for (const history of histories) {
+      for (
+        const result of checkLinearizable(history, model, { timeoutMs, memoryBytes: bytes, explanations: false }).keys
+      ) {
+        if (result.verdict === "unknown") return { verdict: result.reason }
+        if (result.verdict === "illegal") bad.push(result.key)
+      }
+    }
+    return { verdict: bad.length === 0 ? "ok" : "illegal", bad }
+  }
+})
