@@ -34,9 +34,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 const pinnedFile = at("porcupine/pinned.json")
 
 /** The program that runs Porcupine, with the folder of Porcupine's own histories; or why there is none. */
-export const buildPorcupine = (): { readonly program: string; readonly histories: string } | {
-  readonly missing: string
-} => {
+export const buildPorcupine = (): { readonly program: string; readonly histories: string } | { readonly missing: string } => {
   const folder = at("../node_modules/.cache/lockstep")
   const program = join(folder, "porcupine")
   mkdirSync(folder, { recursive: true })
@@ -44,15 +42,10 @@ export const buildPorcupine = (): { readonly program: string; readonly histories
     const go = (...args: ReadonlyArray<string>) =>
       execFileSync("go", args, { cwd: at("porcupine"), encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim()
     go("build", "-o", program, ".")
-    return {
-      program,
-      histories: join(go("list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine"), "test_data")
-    }
+    return { program, histories: join(go("list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine"), "test_data") }
   } catch (error) {
     const { code, stderr } = error as { readonly code?: string; readonly stderr?: Buffer }
-    return {
-      missing: code === "ENOENT" ? "go is not installed" : `go build: ${String(stderr).trim().split("\n").at(-1)}`
-    }
+    return { missing: code === "ENOENT" ? "go is not installed" : `go build: ${String(stderr).trim().split("\n").at(-1)}` }
   }
 }
 
@@ -74,9 +67,7 @@ export class Contest {
     this.#onProgress = onProgress
     const { porcupine } = this
     const filesIn = (folder: string) =>
-      "missing" in porcupine
-        ? []
-        : readdirSync(join(porcupine.histories, folder)).sort().map((name) => join(porcupine.histories, folder, name))
+      "missing" in porcupine ? [] : readdirSync(join(porcupine.histories, folder)).sort().map((name) => join(porcupine.histories, folder, name))
     this.logs = { jepsen: filesIn("jepsen"), kv: filesIn("kv") }
     if ("missing" in this.porcupine) return
     // The shell's limit is for the machine's sake, should the program's own come too late.
@@ -118,12 +109,7 @@ export class Contest {
     const checker = this.#theirsFor(shape.name)
     if (checker === undefined) return undefined
     this.#onProgress(`${shape.name}, Porcupine`)
-    const theirs = await checker.ask({
-      file: await fileOf(shape),
-      model: shape.settings.model!,
-      batchMs: 0,
-      ...theirLimits
-    })
+    const theirs = await checker.ask({ file: await fileOf(shape), model: shape.settings.model!, batchMs: 0, ...theirLimits })
     this.asked.push({ name: shape.name, theirs })
     return theirs
   }

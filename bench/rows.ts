@@ -39,29 +39,18 @@ const verifyCommand = (...args: ReadonlyArray<string>) => wholeProcess(process.e
 const verifyTelling = (...args: ReadonlyArray<string>) => wholeProcess(process.execPath, verifying(args), true)
 
 const ms = (time: number): string =>
-  time >= 1000
-    ? `${(time / 1000).toPrecision(3)} s`
-    : time >= 100
-    ? `${time.toFixed(0)} ms`
-    : `${time.toPrecision(2)} ms`
+  time >= 1000 ? `${(time / 1000).toPrecision(3)} s` : time >= 100 ? `${time.toFixed(0)} ms` : `${time.toPrecision(2)} ms`
 const mb = (size: number): string => (size === Infinity ? "a process that was killed" : `${size.toFixed(0)} MB`)
 const times = (ratio: number): string => `${ratio.toPrecision(ratio < 10 ? 2 : 3)}×`
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((a, b) => a + b, 0)
 const most = <A>(all: ReadonlyArray<A>, of: (a: A) => number): A => all.reduce((a, b) => (of(b) > of(a) ? b : a))
 
 /** Porcupine's figure, or why there is none. */
-const porcupines = (
-  { porcupine }: Contest,
-  figure: () => string
-): string => ("missing" in porcupine ? porcupine.missing : figure())
+const porcupines = ({ porcupine }: Contest, figure: () => string): string => ("missing" in porcupine ? porcupine.missing : figure())
 
 /** How many histories Porcupine decided, and how many it did not. */
 const decidedByPorcupine = ({ full, pinned }: Contest, decided: number, all: number): string =>
-  decided === all
-    ? `${decided} decided`
-    : `${decided} decided, ${all - decided} without an answer in ${pinned.limits}${
-      full ? "" : ` (pinned ${pinned.date})`
-    }`
+  decided === all ? `${decided} decided` : `${decided} decided, ${all - decided} without an answer in ${pinned.limits}${full ? "" : ` (pinned ${pinned.date})`}`
 
 /** How many histories we decided, for which the verdict is missing, and for which it was wrong. */
 const decidedByUs = <A extends { readonly shape: Shape; readonly ours: Answer }>(answers: ReadonlyArray<A>) => {
@@ -69,29 +58,14 @@ const decidedByUs = <A extends { readonly shape: Shape; readonly ours: Answer }>
   const wrong = decided.filter(({ ours, shape }) => ours.verdict !== shape.verdict)
   const crashed = answers.filter(({ ours }) => ours.verdict === "crashed")
   const undecided = answers.filter(({ ours }) => ours.verdict === "time" || ours.verdict === "memory")
-  const named = (
-    word: string,
-    some: ReadonlyArray<A>
-  ) => (some.length === 0 ? "" : `, ${word}: ${some.map(({ shape }) => shape.name).join(", ")}`)
-  return {
-    decided,
-    wrong,
-    crashed,
-    words: `${decided.length} of ${answers.length} decided${named("not", undecided)}${named("WRONG", wrong)}${
-      named("CRASHED", crashed)
-    }`
-  }
+  const named = (word: string, some: ReadonlyArray<A>) => (some.length === 0 ? "" : `, ${word}: ${some.map(({ shape }) => shape.name).join(", ")}`)
+  return { decided, wrong, crashed, words: `${decided.length} of ${answers.length} decided${named("not", undecided)}${named("WRONG", wrong)}${named("CRASHED", crashed)}` }
 }
 
 /** A row whose goal is to take so many times less than Porcupine. */
 const ratioRow = (
   contest: Contest,
-  { row, what, goal, isRight }: {
-    readonly row: string
-    readonly what: string
-    readonly goal: number
-    readonly isRight: boolean
-  },
+  { row, what, goal, isRight }: { readonly row: string; readonly what: string; readonly goal: number; readonly isRight: boolean },
   ours: number,
   theirs: number | undefined
 ): Row => ({
@@ -105,19 +79,8 @@ const ratioRow = (
 })
 
 /** What rows on Porcupine's own histories say without them. */
-const withoutLogs = (
-  contest: Contest,
-  row: string,
-  what: string,
-  goal: string
-): ReadonlyArray<Row> => [{
-  row,
-  what,
-  porcupine: porcupines(contest, () => ""),
-  lockstep: "not measured: the histories come with Porcupine",
-  goal,
-  met: undefined
-}]
+const withoutLogs = (contest: Contest, row: string, what: string, goal: string): ReadonlyArray<Row> =>
+  [{ row, what, porcupine: porcupines(contest, () => ""), lockstep: "not measured: the histories come with Porcupine", goal, met: undefined }]
 
 /** etcd_095.log holds no operation. */
 const etcdLogs = ({ logs }: Contest) => logs.jepsen.filter((file) => !file.includes("095"))
@@ -141,9 +104,7 @@ const etcd: Measure = async (contest) => {
       row: "etcd-slower",
       what: "of these, logs slower than Porcupine",
       porcupine: porcupines(contest, () => ""),
-      lockstep: slowest === undefined
-        ? "none"
-        : `${slower.length} logs, at most ${ms(slowest.ours.cpuMs)} (${slowest.name})`,
+      lockstep: slowest === undefined ? "none" : `${slower.length} logs, at most ${ms(slowest.ours.cpuMs)} (${slowest.name})`,
       goal: "none above 1 ms",
       met: theirs.length === 0 ? undefined : (slowest?.ours.cpuMs ?? 0) <= 1
     }
@@ -186,8 +147,7 @@ const c50bad: Measure = async (contest) => {
 /** Whole processes, five times each, taking turns; the best counts. */
 const logs: Measure = async (contest) => {
   const files = [...contest.logs.jepsen, ...contest.logs.kv]
-  if (files.length === 0)
-    return withoutLogs(contest, "logs", "logs in one process, start-up included, wall", "≥ 3× less")
+  if (files.length === 0) return withoutLogs(contest, "logs", "logs in one process, start-up included, wall", "≥ 3× less")
   const ours: Array<number> = []
   const theirs: Array<number> = []
   let isRight = true
@@ -200,25 +160,14 @@ const logs: Measure = async (contest) => {
     if ("program" in contest.porcupine) theirs.push((await wholeProcess(contest.porcupine.program, files)).wallMs)
   }
   const what = `${files.length} logs in one process, start-up included, wall`
-  return [
-    ratioRow(
-      contest,
-      { row: "logs", what, goal: 3, isRight },
-      Math.min(...ours),
-      theirs.length === 0 ? undefined : Math.min(...theirs)
-    )
-  ]
+  return [ratioRow(contest, { row: "logs", what, goal: 3, isRight }, Math.min(...ours), theirs.length === 0 ? undefined : Math.min(...theirs))]
 }
 
 /** Whether all of `shapes` are decided, how fast, and how much memory a process takes that verifies one. */
 const generated = (
   row: string,
   shapes: ReadonlyArray<Shape>,
-  goals: {
-    readonly cpuMs: number
-    readonly mb: number
-    readonly ratios?: { readonly least: number; readonly mean: number }
-  }
+  goals: { readonly cpuMs: number; readonly mb: number; readonly ratios?: { readonly least: number; readonly mean: number } }
 ): Measure =>
 async (contest) => {
   const found: Array<Pair & { readonly shape: Shape }> = []
@@ -233,10 +182,7 @@ async (contest) => {
   const ratio = ratios.length === 0 ? "" : `least ${times(least)}, mean ${times(mean)}`
   const sizes: Array<{ readonly name: string; readonly mb: number }> = []
   for (const { name, shape } of decided) {
-    sizes.push({
-      name,
-      mb: (await verifyTelling("--timeout", String(ourLimits.timeoutMs / 1000), await fileOf(shape))).rssMb
-    })
+    sizes.push({ name, mb: (await verifyTelling("--timeout", String(ourLimits.timeoutMs / 1000), await fileOf(shape))).rssMb })
   }
   const largest = sizes.length === 0 ? undefined : most(sizes, (size) => size.mb)
   const rows: Array<Row> = [
@@ -252,9 +198,7 @@ async (contest) => {
     {
       row: `${row}-memory`,
       what: "of these, most memory of a process that verifies one",
-      lockstep: largest === undefined
-        ? "none was decided"
-        : `${mb(largest.mb)} (${largest.name}), of ${sizes.length} decided`,
+      lockstep: largest === undefined ? "none was decided" : `${mb(largest.mb)} (${largest.name}), of ${sizes.length} decided`,
       goal: `≤ ${goals.mb} MB`,
       met: isRight && largest!.mb <= goals.mb
     }
@@ -268,9 +212,7 @@ async (contest) => {
     lockstep: `${ratios.length} of these decided`,
     ratio,
     goal: `≥ ${goals.ratios.least}; ≥ ${goals.ratios.mean}`,
-    met: isMeasured
-      ? ratios.length === byPorcupine.length && least >= goals.ratios.least && mean >= goals.ratios.mean
-      : undefined
+    met: isMeasured ? ratios.length === byPorcupine.length && least >= goals.ratios.least && mean >= goals.ratios.mean : undefined
   }]
 }
 
@@ -280,12 +222,7 @@ const repeatedValues: Measure = async (contest) => {
   const isRight = ({ ours }: Pair) => ours.verdict === manyKeys.verdict
   const what = "100,000 operations, 100 keys, repeated values"
   return [
-    ratioRow(
-      contest,
-      { row: "many-keys", what: `${what}, CPU`, goal: 3, isRight: isRight(one) },
-      one.ours.cpuMs,
-      one.theirs?.cpuMs
-    ),
+    ratioRow(contest, { row: "many-keys", what: `${what}, CPU`, goal: 3, isRight: isRight(one) }, one.ours.cpuMs, one.theirs?.cpuMs),
     ratioRow(
       contest,
       { row: "many-keys-wall", what: `${what}, wall, 2 threads`, goal: 3, isRight: isRight(two) },
@@ -297,9 +234,7 @@ const repeatedValues: Measure = async (contest) => {
 
 /** Whole processes, the best of three; of Porcupine only the check, since what reads its files here is not part of it. */
 const million: Measure = async (contest) => {
-  const ours: Array<
-    { readonly name: string; readonly wallMs: number; readonly rssMb: number; readonly isRight: boolean }
-  > = []
+  const ours: Array<{ readonly name: string; readonly wallMs: number; readonly rssMb: number; readonly isRight: boolean }> = []
   const theirs: Array<number> = []
   for (const shape of huge) {
     const file = await fileOf(shape)
@@ -365,17 +300,13 @@ const hardCas: Measure = async (contest) => {
 
 const budgets: Measure = async (contest) => {
   const waits: Array<{ readonly timeoutMs: number; readonly ours: Answer }> = []
-  for (const timeoutMs of [500, 2000])
-    waits.push({ timeoutMs, ours: await contest.oursAlone(endless, { timeoutMs, bytes: 2 ** 32 }) })
+  for (const timeoutMs of [500, 2000]) waits.push({ timeoutMs, ours: await contest.oursAlone(endless, { timeoutMs, bytes: 2 ** 32 }) })
   const file = await fileOf(endless)
   const empty = await verifyTelling("--timeout", "0.001", file)
   const filled = await verifyTelling("--timeout", "60", "--memory", "256", file)
   const used = filled.rssMb - empty.rssMb
   const nothingToSee = "decided, so no budget was used up"
-  const [isTime, isMemory] = [
-    waits.every(({ ours }) => ours.verdict === "time"),
-    filled.status === 3 && empty.status === 3
-  ]
+  const [isTime, isMemory] = [waits.every(({ ours }) => ours.verdict === "time"), filled.status === 3 && empty.status === 3]
   return [
     {
       row: "timeout",
@@ -405,14 +336,12 @@ const cores: Measure = async (contest) => {
     sizes.push(...explained.cores!)
     costs.push(explained.cpuMs - plain.cpuMs)
   }
-  if (costs.length === 0)
-    return withoutLogs(contest, "core", "minimal core on illegal etcd logs", "≤ 5; ≤ 11 operations")
+  if (costs.length === 0) return withoutLogs(contest, "core", "minimal core on illegal etcd logs", "≤ 5; ≤ 11 operations")
   const [middle, largest] = [median(sizes), Math.max(...sizes)]
   return [
     {
       row: "core",
-      what:
-        `minimal core on ${costs.length} illegal etcd logs: median; largest; cost of an explanation, CPU, median and largest`,
+      what: `minimal core on ${costs.length} illegal etcd logs: median; largest; cost of an explanation, CPU, median and largest`,
       porcupine: porcupines(contest, () => "none given"),
       lockstep: `${middle}; ${largest} operations; ${ms(median(costs))}, ${ms(Math.max(...costs))}`,
       goal: "≤ 5; ≤ 11 operations",
@@ -441,9 +370,7 @@ const htmlPage: Measure = async () => {
       row: "page",
       what: "HTML page for 10,000 operations: size; until it is drawn, core first",
       porcupine: "2.2 MB",
-      lockstep: `${(size / 1e6).toFixed(2)} MB; ${
-        chromium === undefined ? "not opened: no Chromium on the PATH" : ms(opened)
-      }`,
+      lockstep: `${(size / 1e6).toFixed(2)} MB; ${chromium === undefined ? "not opened: no Chromium on the PATH" : ms(opened)}`,
       goal: "≤ 1 MB, opens in ≤ 3 s",
       met: size > 1e6 ? false : chromium === undefined ? undefined : opened <= 3000
     }

@@ -61,11 +61,7 @@ const run = async ({ full, json, only }: ReturnType<typeof usage>): Promise<numb
   if (full && "program" in porcupine) contest.pin()
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
   const opponent = "missing" in porcupine ? `no Porcupine: ${porcupine.missing}` : "Porcupine 1.3.1"
-  console.log(
-    json
-      ? JSON.stringify({ machine, opponent, pinned: pinned.date, rows, asked })
-      : `${table(rows)}\n\n${machine}; ${opponent}`
-  )
+  console.log(json ? JSON.stringify({ machine, opponent, pinned: pinned.date, rows, asked }) : `${table(rows)}\n\n${machine}; ${opponent}`)
   if (rows.some(({ met }) => met === false)) return 1
   if ("missing" in porcupine) return 4
   return rows.some(({ met }) => met === undefined) ? 3 : 0

@@ -30,11 +30,7 @@ const patienceMs = 120_000
  * Runs a program to its end, or kills it after two minutes. A Node.js program (the first of `args` is a script) can be made
  * to tell how much memory it had in use, for which it starts a little later.
  */
-export const wholeProcess = async (
-  program: string,
-  args: ReadonlyArray<string>,
-  tellsMemory = false
-): Promise<Whole> => {
+export const wholeProcess = async (program: string, args: ReadonlyArray<string>, tellsMemory = false): Promise<Whole> => {
   const start = performance.now()
   const child = spawn(program, [...(tellsMemory ? ["--import", telling] : []), ...args], {
     stdio: ["ignore", "pipe", "ignore", "pipe"],
@@ -46,10 +42,5 @@ export const wholeProcess = async (
     collected(child.stdio[3] as unknown as AsyncIterable<Buffer>),
     new Promise<number | null>((resolve) => child.once("exit", resolve))
   ])
-  return {
-    status,
-    stdout,
-    wallMs: performance.now() - start,
-    rssMb: told === "" ? Infinity : (Number(told) * 1024) / 1e6
-  }
+  return { status, stdout, wallMs: performance.now() - start, rssMb: told === "" ? Infinity : (Number(told) * 1024) / 1e6 }
 }

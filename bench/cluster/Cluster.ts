@@ -63,13 +63,10 @@ export class Cluster implements AsyncDisposable {
   /** So many servers, once they have a leader. */
   static async start(kind: Kind, size = 3): Promise<Cluster> {
     const ports = await freePorts(3 * size)
-    const cluster = new Cluster(
-      kind,
-      Array.from({ length: size }, (_, n) => {
-        const [peers, clients, http] = ports.slice(3 * n, 3 * n + 3) as [number, number, number]
-        return { id: `s${n + 1}`, peers, clients, http }
-      })
-    )
+    const cluster = new Cluster(kind, Array.from({ length: size }, (_, n) => {
+      const [peers, clients, http] = ports.slice(3 * n, 3 * n + 3) as [number, number, number]
+      return { id: `s${n + 1}`, peers, clients, http }
+    }))
     try {
       for (const member of cluster.members) cluster.start(member)
       await cluster.leader()

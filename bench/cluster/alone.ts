@@ -43,14 +43,7 @@ const millionReads = async (cluster: Cluster): Promise<Alone> => {
   const applied = async () => Math.max(...await cluster.each("applied"))
   await cluster.caughtUp()
   const before = await applied()
-  const load = {
-    protocol: "resp",
-    servers: [`127.0.0.1:${port}`],
-    clients: 256,
-    connections: 256,
-    seconds: 600,
-    reads: 100
-  } as const
+  const load = { protocol: "resp", servers: [`127.0.0.1:${port}`], clients: 256, connections: 256, seconds: 600, reads: 100 } as const
   const { all, errors } = await runLoad(await buildLoad(), { ...load, count: 1_000_000 })
   const entries = await applied() - before
   const missed = [...entries === 0 ? [] : ["entries"], ...all === 1_000_000 && errors === 0 ? [] : ["reads"]]
@@ -62,14 +55,7 @@ const bareRow = "bare messages, 1 client"
 /** What one client's linearizable reads are to be compared with. */
 const bare = async (): Promise<Alone> => {
   const { ops, p50Ms, p99Ms, seconds } = await relayBaseline(3)
-  return {
-    row: bareRow,
-    found: `${Math.round(ops / seconds).toLocaleString("en")} a second, p50 ${p50Ms.toFixed(2)} ms, p99 ${
-      p99Ms.toFixed(2)
-    } ms`,
-    goal: "-",
-    missed: undefined
-  }
+  return { row: bareRow, found: `${Math.round(ops / seconds).toLocaleString("en")} a second, p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms`, goal: "-", missed: undefined }
 }
 
 const starts: ReadonlyArray<readonly [row: string, args: (file: string) => ReadonlyArray<string>]> = [

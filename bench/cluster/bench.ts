@@ -86,8 +86,7 @@ const report = (contests: ReadonlyArray<Contest>, others: ReadonlyArray<Alone>):
 const rows = [...planned.map(({ row }) => row), ...aloneRows]
 
 /** The row with this name, or else all whose names begin so. */
-const rowsNamed = (name: string): ReadonlyArray<string> =>
-  rows.includes(name) ? [name] : rows.filter((row) => row.startsWith(name))
+const rowsNamed = (name: string): ReadonlyArray<string> => rows.includes(name) ? [name] : rows.filter((row) => row.startsWith(name))
 
 interface Asked {
   /** Sizes, if it is about shards. */
@@ -108,9 +107,7 @@ interface Asked {
   readonly json: boolean
 }
 
-const run = async (
-  { followers, json, members, only, rounds, seconds, shards, slowDisk, transactions, watch }: Asked
-): Promise<boolean> => {
+const run = async ({ followers, json, members, only, rounds, seconds, shards, slowDisk, transactions, watch }: Asked): Promise<boolean> => {
   if (members) return benchMembers({ seconds, json })
   if (followers) return benchFollowers({ rounds, seconds, json })
   if (shards !== undefined) return benchShards({ sizes: shards, seconds, json })
@@ -160,36 +157,11 @@ await program(
     watch: { type: "boolean", default: false },
     mb: { type: "string", default: "1,100,1000" }
   },
-  (
-    {
-      followers,
-      json,
-      mb,
-      members,
-      only,
-      shards,
-      "slow-disk": slowDisk,
-      transactions,
-      watch,
-      rounds = watch ? "3" : "5",
-      seconds = watch ? "2" : "3"
-    }
-  ): Asked => {
+  ({ followers, json, mb, members, only, shards, "slow-disk": slowDisk, transactions, watch, rounds = watch ? "3" : "5", seconds = watch ? "2" : "3" }): Asked => {
     const strange = only.find((name) => rowsNamed(name).length === 0)
     if (strange !== undefined) throw new Error(`--only ${strange}: expected one of: ${rows.join("; ")}`)
     const sizes = shards ? mb.split(",").map((one) => positive("mb", one)) : undefined
-    return {
-      followers,
-      json,
-      members,
-      slowDisk,
-      transactions,
-      watch,
-      only: only.flatMap(rowsNamed),
-      rounds: positive("rounds", rounds),
-      seconds: positive("seconds", seconds),
-      shards: sizes
-    }
+    return { followers, json, members, slowDisk, transactions, watch, only: only.flatMap(rowsNamed), rounds: positive("rounds", rounds), seconds: positive("seconds", seconds), shards: sizes }
   },
   run
 )

@@ -68,8 +68,7 @@ export const downtimes = Effect.fnUntraced(function*(range: Range, kills: number
       return latest
     }).pipe(Effect.timeoutOrElse({
       duration: patience,
-      orElse: () =>
-        new NoAnswer({ from: but === undefined ? "no server" : `neither of the servers other than ${but.id}` })
+      orElse: () => new NoAnswer({ from: but === undefined ? "no server" : `neither of the servers other than ${but.id}` })
     }))
 
   const times: Array<number> = []
@@ -106,9 +105,8 @@ const run = async ({ json, kills }: { readonly json: boolean; readonly kills: nu
   return all.every(({ met }) => met)
 }
 
-if (import.meta.main)
-  await program(
-    { kills: { type: "string", default: "100" }, json: { type: "boolean", default: false } },
-    ({ json, kills }) => ({ json, kills: positive("kills", kills) }),
-    run
-  )
+if (import.meta.main) await program(
+  { kills: { type: "string", default: "100" }, json: { type: "boolean", default: false } },
+  ({ json, kills }) => ({ json, kills: positive("kills", kills) }),
+  run
+)
