@@ -19,7 +19,7 @@ export interface Run {
   readonly machine: string
   /** The median time of an fsync when the run began. */
   readonly fsyncMs: number
-  /** Whether all sections were asked for. Only such a run is written into the pages. */
+  /** Whether all sections were asked for. Another run is written into the pages only with `--write`. */
   readonly isWhole: boolean
   readonly outcomes: Readonly<Record<string, Outcome>>
 }

@@ -25,10 +25,10 @@ const names = sections.map(({ name }) => name)
 const load = (): Run | undefined =>
   existsSync(savedFile) ? JSON.parse(readFileSync(savedFile, "utf8")) as Run : undefined
 
-const save = (run: Run): void => {
+const save = (run: Run, write: boolean): void => {
   mkdirSync(dirname(savedFile), { recursive: true })
   writeFileSync(savedFile, JSON.stringify(run, null, 2))
-  if (!run.isWhole) return
+  if (!run.isWhole && !write) return
   for (const [page, withRun] of pages) {
     const file = join(root, page)
     writeFileSync(file, withRun(readFileSync(file, "utf8"), sections, run))
@@ -96,18 +96,20 @@ const outcomeOf = async (section: Section, quick: boolean): Promise<Outcome> => 
   }
 }
 
-const bench = async ({ quick, ...request }: Request & { readonly quick: boolean }): Promise<boolean> => {
+const bench = async (
+  { quick, write, ...request }: Request & { readonly quick: boolean; readonly write: boolean }
+): Promise<boolean> => {
   let { run, todo } = plan(names, request, { machine: machine(), fsyncMs: fsyncMs() }, quick ? undefined : load())
   const chosen = sections.filter(({ name }) => todo.includes(name))
   for (const [n, section] of chosen.entries()) {
     const minutes = Math.ceil(chosen.slice(n).reduce((sum, { seconds }) => sum + seconds, 0) / 60)
     console.error(`[${n + 1}/${chosen.length}] ${section.name}${quick ? "" : `; about ${minutes} min remain`}`)
     run = { ...run, outcomes: { ...run.outcomes, [section.name]: await outcomeOf(section, quick) } }
-    if (!quick) save(run)
+    if (!quick) save(run, write)
   }
-  if (!quick && chosen.length === 0) save(run)
+  if (!quick && chosen.length === 0) save(run, write)
   console.error(
-    !quick && run.isWhole ? `Wrote ${pages.map(([page]) => page).join(" and ")}` : "The pages are unchanged"
+    !quick && (run.isWhole || write) ? `Wrote ${pages.map(([page]) => page).join(" and ")}` : "The pages are unchanged"
   )
   const unmeasured = todo.filter((name) => !isMeasured(run.outcomes[name]))
   if (unmeasured.length === 0) return true
@@ -123,12 +125,14 @@ await program(
   {
     only: { type: "string", multiple: true, default: [] },
     resume: { type: "boolean", default: false },
+    write: { type: "boolean", default: false },
     quick: { type: "boolean", default: false }
   },
   (flags) => {
     const unknown = flags.only.find((name) => !names.includes(name))
     if (unknown !== undefined) throw new Error(`--only ${unknown}: expected one of ${names.join(", ")}`)
     if (flags.quick && flags.resume) throw new Error("--quick saves nothing, so it cannot be combined with --resume")
+    if (flags.quick && flags.write) throw new Error("--quick writes nothing, so it cannot be combined with --write")
     return flags
   },
   bench

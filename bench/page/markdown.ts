@@ -6,10 +6,9 @@ import type { Case, Section, Table } from "./sections/Section.ts"
 
 type Sections = ReadonlyArray<Pick<Section, "name" | "headline">>
 
-const tableText = ({ head, rows }: Table): string => {
-  const line = (cells: ReadonlyArray<string>) => `| ${cells.join(" | ")} |`
-  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n")
-}
+const line = (cells: ReadonlyArray<string>): string => `| ${cells.join(" | ")} |`
+const headText = (head: Table["head"]): string => `${line(head)}\n|${"---|".repeat(head.length)}`
+const tableText = ({ head, rows }: Table): string => [headText(head), ...rows.map(line)].join("\n")
 
 const outcomeText = (outcome: Outcome | undefined): string => {
   if (outcome === undefined) return "Not measured yet."
@@ -29,8 +28,19 @@ const machineText = ({ fsyncMs, machine, outcomes }: Run): string => {
   ].join("\n")
 }
 
-/** Replaces the text between the markers of each name. Throws unless `text` has exactly these markers, in this order. */
-const fill = (text: string, blocks: ReadonlyMap<string, string>): string => {
+/** A section that is measured outside a whole run states its own machine, date and versions. */
+const separateText = (outcome: Outcome | undefined, { machine }: Run): string | undefined =>
+  isMeasured(outcome)
+    ? `${tableText(outcome.table)}\n\nThis table is from a separate run on ${outcome.date}: ${machine}; ${
+      outcome.versions.join(", ")
+    }.`
+    : undefined
+
+/**
+ * Replaces the text between the markers of each name, unless its block is undefined. Throws unless `text` has exactly
+ * these markers, in this order.
+ */
+const fill = (text: string, blocks: ReadonlyMap<string, string | undefined>): string => {
   const marked = /^(<!-- bench: (\S+) -->)$[^]*?^(<!-- end -->)$/gm
   const [found, expected] = [Array.from(text.matchAll(marked), ([, , name]) => name), [...blocks.keys()]]
   if (found.join() !== expected.join()) {
@@ -38,7 +48,8 @@ const fill = (text: string, blocks: ReadonlyMap<string, string>): string => {
   }
   return text.replaceAll(
     marked,
-    (_, open: string, name: string, close: string) => `${open}\n${blocks.get(name)}\n${close}`
+    (old, open: string, name: string, close: string) =>
+      blocks.get(name) === undefined ? old : `${open}\n${blocks.get(name)}\n${close}`
   )
 }
 
@@ -46,8 +57,10 @@ export const pageWith = (page: string, sections: Sections, run: Run): string =>
   fill(
     page,
     new Map([
-      ["machine", machineText(run)],
-      ...sections.map(({ name }) => [name, outcomeText(run.outcomes[name])] as const)
+      ["machine", run.isWhole ? machineText(run) : undefined],
+      ...sections.map(({ name }) =>
+        [name, run.isWhole ? outcomeText(run.outcomes[name]) : separateText(run.outcomes[name], run)] as const
+      )
     ])
   )
 
@@ -66,11 +79,14 @@ const extremes = (sections: Sections, run: Run): ReadonlyArray<string> => {
 
 export const readmeWith = (readme: string, sections: Sections, run: Run): string => {
   const byRow = Map.groupBy(sections, ({ headline }) => headline?.what)
-  const rows = [...byRow].flatMap(([what, shared]) =>
-    what === undefined ? [] : [[what, shared[0]!.headline!.peer, ...extremes(shared, run)]]
-  )
+  const rows = [...byRow].flatMap(([what, shared]) => {
+    if (what === undefined) return []
+    const old = readme.split("\n").find((row) => row.startsWith(`| ${what} |`))
+    const isKept = !run.isWhole && !shared.some(({ name }) => isMeasured(run.outcomes[name]))
+    return [isKept && old !== undefined ? old : line([what, shared[0]!.headline!.peer, ...extremes(shared, run)])]
+  })
   return fill(
     readme,
-    new Map([["headlines", tableText({ head: ["Measurement", "Peer", "Worst case", "Best case"], rows })]])
+    new Map([["headlines", [headText(["Measurement", "Peer", "Worst case", "Best case"]), ...rows].join("\n")]])
   )
 }

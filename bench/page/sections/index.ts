@@ -4,6 +4,7 @@ import { failover } from "./failover.ts"
 import { isolation } from "./isolation.ts"
 import { linearizability } from "./linearizability.ts"
 import { models } from "./models.ts"
+import { ownModel } from "./ownModel.ts"
 import { pipelines } from "./pipelines.ts"
 import { protocols } from "./protocols.ts"
 import { replica } from "./replica.ts"
@@ -25,6 +26,7 @@ export const sections: ReadonlyArray<Section> = [
   models,
   protocols,
   linearizability,
+  ownModel,
   isolation,
   checks
 ]

@@ -73,7 +73,7 @@ const checks = async (
 
 export const linearizability: Section = {
   name: "linearizability",
-  headline: { what: "Checking linearizability, by CPU time", peer: "Porcupine" },
+  headline: { what: "Linearizability, built-in models, by CPU time", peer: "Porcupine" },
   tools: ["Go"],
   seconds: 70,
   measure: async (quick) => {

@@ -1,4 +1,4 @@
-// Goal: the pages state what one run on one machine has measured, and nothing else.
+// Goal: the pages state what a run has measured and on which machine, and nothing else.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -61,6 +61,17 @@ describe("the writer", () => {
     const slow = { ...measured, table: tableOf([], [compareRates("slow", { theirs: [10], ours: [1] })]) }
     expect(rowWith(slow)).toMatch(/^[^*]+ \*\*0\.10×\*\* \(([a-z ]+: )?slow\) \| \*\*3\.00×[^|]+\|$/)
     expect(rowWith({ missing: [] })).toBe("| Durable writes a second | etcd | not measured | not measured |")
+  })
+
+  test("keeps the other sections' figures after a partial run, and names that run's machine", () => {
+    const partial = { ...run, isWhole: false }
+    const page = pageWith(marked("machine", ...names), four, partial)
+    expect(page.match(/an old figure/g)).toHaveLength(4)
+    expect(page).toContain("0.25× |\n\nThis table is from a separate run on 2030-01-02: 2 cores; Node 24, etcd 3.")
+    const before = readmeWith(marked("headlines"), four, { ...run, outcomes: { b: measured } })
+    expect(readmeWith(before, four, partial)).toBe(
+      readmeWith(before, four, { ...run, outcomes: { a: measured, b: measured } })
+    )
   })
 
   test("refuses a page that lacks a marker", () => {
