@@ -1,5 +1,5 @@
 /** Measures one section, and sends its table or its error to the parent: see main.ts. */
-import { sections } from "./sections/index.ts"
+import { sections } from "./allSections.ts"
 
 const [name, size] = process.argv.slice(2)
 const reply = await sections.find((section) => section.name === name)!.measure(size === "quick").then(

@@ -14,7 +14,7 @@ import { fsyncMs, machine, ownVersions } from "./machine.ts"
 import { pageWith, readmeWith } from "./markdown.ts"
 import { isMeasured, plan } from "./Run.ts"
 import type { Outcome, Request, Run } from "./Run.ts"
-import { sections } from "./sections/index.ts"
+import { sections } from "./allSections.ts"
 import type { Section, Table } from "./sections/Section.ts"
 
 const root = join(import.meta.dirname, "../..")

@@ -6,7 +6,7 @@ import { pageWith, readmeWith } from "../../../bench/page/markdown.ts"
 import { plan } from "../../../bench/page/Run.ts"
 import type { Measured, Outcome, Run } from "../../../bench/page/Run.ts"
 import { compareRates, compareTimes, figure, tableOf } from "../../../bench/page/sections/cells.ts"
-import { sections } from "../../../bench/page/sections/index.ts"
+import { sections } from "../../../bench/page/allSections.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 
 const root = join(import.meta.dirname, "../../..")
