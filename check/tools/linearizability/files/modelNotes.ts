@@ -2,6 +2,8 @@
 import { UNKNOWN } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
+import { programOf } from "../history/programs.ts"
+import { COPIES, hasObjectArgument } from "../models/arguments.ts"
 import { answersNumbers } from "../models/index.ts"
 import { neverAllowed } from "../models/validateModel.ts"
 import type { Format } from "./read.ts"
@@ -26,6 +28,7 @@ export const modelNotes = (
     notes.push("what an add answers is taken for the counter's new value")
   }
   if (bad.length > 0) notes.push(...mistypedRead(history, bad[0]!.key))
+  if (bad.length > 0 && getsCopies(history, model)) notes.push(COPIES)
   const unknown = history.returns.reduce((count, returned) => (returned === UNKNOWN ? count + 1 : count), 0)
   if (undecided.some(({ reason }) => reason === "time") && unknown > 0) {
     notes.push(
@@ -34,6 +37,9 @@ export const modelNotes = (
   }
   return notes
 }
+
+const getsCopies = ({ texts, values }: History, model: Model): boolean =>
+  programOf(model) !== undefined && values.some((value) => hasObjectArgument(texts.json(value)))
 
 /** Many clients return strings where numbers were written. The first value that was read from the key shows it. */
 const mistypedRead = (

@@ -35,6 +35,8 @@ export type KeyResult =
       readonly verdict: "unknown"
       /** Which budget was used up. */
       readonly reason: "time" | "memory"
+      /** The remedy, if the model depends on the order of keys. */
+      readonly note?: string
     }
 
 /** Why the operations on one object have no order. */

@@ -1,6 +1,7 @@
 // Goal: a model that lists an object gets right verdicts from each checker, and other models stay cheap.
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import {
+  assertLinearizable,
   checkLinearizable,
   checkSequential,
   OnlineChecker,
@@ -18,8 +19,8 @@ const names = sequential({}, {
   count: (all) => [all, Object.keys(all).length]
 })
 
-const online = (history, model) => {
-  const checker = new OnlineChecker(model)
+const online = (history, model, options) => {
+  const checker = new OnlineChecker(model, options)
   const tickets = new Map()
   const events = history.flatMap((
     x
@@ -32,11 +33,11 @@ const online = (history, model) => {
 }
 
 /** Overlapping calls with the outputs of one order. A listing may come reversed. */
-const randomHistory = (random) => {
-  let state = names.init
+const randomHistory = (random, model = names, ops = ["add", "add", "add", "del", "evict", "list", "count"]) => {
+  let state = model.init
   return Array.from({ length: 8 }, (_, i) => {
-    const [name, value] = [random.of(["add", "add", "add", "del", "evict", "list", "count"]), random.of([..."abc"])]
-    const [next, output] = names.program[name](state, value)
+    const [name, value] = [random.of(ops), random.of([..."abc"])]
+    const [next, output] = model.program[name](state, value)
     state = next
     const shown = name === "list" && random.percent(70) ? output.toReversed() : output
     return op(i % 2, name, value, 100 + 10 * i - 2 * random.below(5), 101 + 10 * i + 2 * random.below(5), shown)
@@ -82,6 +83,65 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
     expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
   })
 
+  test.each([["repeated", "ok"], ["paid", "illegal"]])(
+    "takes a retry that is %s, after 40 payments, for %s",
+    (last, verdict) => {
+      const model = sequential({ paid: {}, latest: null }, {
+        pay: ({ latest, paid }, [id, body]) =>
+          id in paid
+            ? [
+              { paid, latest },
+              [paid[id], latest].every((old) => JSON.stringify(old) === JSON.stringify(body))
+                ? "repeated"
+                : "conflict"
+            ]
+            : [{ paid: { ...paid, [id]: body }, latest: body }, "paid"]
+      })
+      const body = { to: "anna", amount: 1 }
+      const pays = Array.from({ length: 40 }, (_, i) => op(i % 2, "pay", [`p${i}`, body], 2 * i, 2 * i + 3, "paid"))
+      expect(check([...pays, op(0, "pay", ["p0", body], 99, 100, last)], model).verdict).toBe(verdict)
+    }
+  )
+
+  test.each([[["xa", "xb"]], [["xb", "xa"]]])(
+    "allows %j after the order has passed to renamed keys in another object",
+    (list) => {
+      const model = sequential({ from: {}, to: { p: 1, q: 1 } }, {
+        add: ({ from, to }, name) => [{ from: { ...from, [name]: 1 }, to }, null],
+        rename: (
+          { from }
+        ) => [{ from: {}, to: Object.fromEntries(Object.keys(from).map((key) => [`x${key}`, 1])) }, null],
+        list: (state) => [state, Object.keys(state.to)]
+      })
+      const adds = [op(2, "list", null, 0, 1, ["p", "q"]), op(0, "add", "a", 2, 9), op(1, "add", "b", 3, 8)]
+      expect(check([...adds, op(2, "rename", null, 10, 11), op(2, "list", null, 12, 13, list)], model).verdict).toBe(
+        "ok"
+      )
+    }
+  )
+
+  test("agrees with a search that merges no orders, if the order moves between objects", () => {
+    const inner = Object.entries(names.program).map(([name, callee]) => [name, (state, value) => {
+      const side = name === "list" ? "shown" : "draft"
+      const [next, output] = callee(state[side], value)
+      return [{ ...state, [side]: next }, output]
+    }])
+    const program = { ...Object.fromEntries(inner), publish: ({ draft }) => [{ shown: draft, draft }, null] }
+    const init = { draft: {}, shown: { b: 1, a: 1 } }
+    const [random, model, exact] = [
+      new Random(2),
+      sequential(init, program),
+      sequential(init, program, { hash: JSON.stringify })
+    ]
+    const verdicts = Array.from({ length: 300 }, () => {
+      const history = randomHistory(random, model, ["add", "add", "add", "del", "publish", "publish", "list", "list"])
+      const { verdict } = check(history, exact)
+      expect(check(history, model).verdict, JSON.stringify(history)).toBe(verdict)
+      return verdict
+    })
+    expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
+  })
+
   test("decides ten concurrent additions with a wrong count", () => {
     const adds = [..."abcdefghij"].map((name, i) => op(i, "add", name, i, 50 + i))
     const generous = (history, model) => check(history, model, { timeoutMs: 100_000 })
@@ -98,6 +158,35 @@ test.each([["ok", []], ["unknown", [["del", "a"], ["add", "a"]]]])(
     expect(online(inTurn(calls), names).verdict).toBe(verdict)
   }
 )
+
+test("a result that the order of keys leaves undecided names the remedy", () => {
+  const adds = Array.from({ length: 40 }, (_, i) => op(i % 2, "add", `n${i}`, 4 * (i >> 1), 4 * (i >> 1) + 1))
+  const history = [...adds, op(0, "list", null, 99, 100, [])]
+  const options = { memoryBytes: 2 ** 22, timeoutMs: 100_000 }
+  const undecided = { verdict: "unknown", note: expect.stringContaining("sort the keys") }
+  expect(checkLinearizable(history, names, options).keys).toMatchObject([undecided])
+  expect(checkSequential(history, names, options)).toMatchObject(undecided)
+  expect(online(history, names, options).keys).toMatchObject([undecided])
+  expect(() => assertLinearizable(history, names, options)).toThrow("sort the keys")
+})
+
+test("the online checker counts the arguments that it keeps, and discards them at its limit", () => {
+  const model = sequential({ version: 0 }, { save: ({ version }) => [{ version: version + 1 }, version + 1] })
+  const checker = new OnlineChecker(model, { memoryBytes: 2 ** 20, timeoutMs: 100_000, remembered: 2 })
+  const sizes = Array.from({ length: 300 }, (_, i) => {
+    checker.complete(checker.invoke(op(0, "save", `${i}`.padEnd(10_000)), 2 * i), 2 * i + 1, i + 1)
+    return checker.bytes
+  })
+  expect(sizes[29]).toBeGreaterThan(30 * 10_000)
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(2 ** 20)
+  expect(checker.result().verdict).toBe("ok")
+})
+
+test("the online checker remembers fewer events for explanations, rather than give up", () => {
+  const history = inTurn(Array.from({ length: 100 }, (_, i) => ["save", `${i}`.padEnd(10_000)]))
+  const model = sequential(0, { save: (n) => [n + 1, null] })
+  expect(online(history, model, { memoryBytes: 2 ** 20, timeoutMs: 100_000 }).verdict).toBe("ok")
+})
 
 test("failed calls do not pile up in the states of the online checker", () => {
   let longest = 0

@@ -1,0 +1,178 @@
+// A search takes two objects with the same keys in another order for one state. Without that, ten concurrent inserts
+// would make 3,628,800 states. A program from `sequential` can see the order, for example with `Object.values`.
+//
+// Merging is right if each step takes merged states to the same output and to merged states. The watch tests that on
+// reordered states. If a step fails the test, the search begins again, and keeps the order at the place that the step saw.
+// The new search is tested in the same way, so the choice of the place affects only the cost.
+import type { Operation } from "../history/History.ts"
+import { isJson, textOfState } from "../history/json.ts"
+import { haveSameOrder } from "../history/keyOrder.ts"
+import type { Model } from "../history/Model.ts"
+import { programOf, programs } from "../history/programs.ts"
+import type { Runner } from "../history/programs.ts"
+import type { Verdict } from "../history/Result.ts"
+import type { Json } from "../history/Texts.ts"
+import { Place } from "./Place.ts"
+import type { Order } from "./Place.ts"
+
+/** Whether a search merges states that the model might tell apart. A model with `hash` or `equal` has decided that itself. */
+export const maySeeKeyOrder = (model: Model): boolean =>
+  programOf(model) !== undefined && model.hash === undefined && model.equal === undefined
+  && typeof model.init === "object"
+
+/** The same model, whose states differ if the order of their keys does. */
+export const withKeyOrder = (model: Model): Model =>
+  Object.create(model, { hash: { value: (state: unknown) => textOfState(state) } }) as Model
+
+/** Exchanges each pair of keys, but leaves the middle one in its place. */
+export const reversed: Order = (keys) => keys.toReversed()
+const rotated: Order = (keys) => [...keys.slice(1), keys[0]!]
+const sorted: Order = (keys) => keys.toSorted()
+
+/** After so many new beginnings, the search keeps the order at all places. */
+const MAX_RESTARTS = 8
+
+const REMEDY = "the model depends on the order of keys in its state, so each order is a state of its own: "
+  + "sort the keys that it lists, and compare objects with isDeepStrictEqual instead of JSON.stringify"
+
+type Result = readonly [unknown, Json]
+
+/** Observes the searches of one history, with a model for which `maySeeKeyOrder` is true. */
+export class KeyOrderWatch {
+  readonly #model: Model
+  readonly #program: Runner
+  readonly #orders: ReadonlyArray<Order>
+  readonly #states: Place
+  readonly #outputs = new Place()
+  #restarts = 0
+  #hasMerged = false
+  #hasPassed = false
+  /** The places whose order a step has seen, although the search ignores it. */
+  #seen: ReadonlyArray<Place> = []
+  /** The latest state in each of the orders: a search tries several calls in one state. */
+  #latest: { readonly state: unknown; readonly others: ReadonlyArray<unknown> } | undefined
+
+  constructor(model: Model, orders: ReadonlyArray<Order> = [reversed, rotated]) {
+    this.#model = model
+    this.#program = programOf(model)!
+    this.#orders = orders
+    this.#states = new Place(model.init)
+  }
+
+  /** Whether a search has merged two states whose keys are in different orders. */
+  get hasMerged(): boolean {
+    return this.#hasMerged
+  }
+
+  /** Whether a step has failed the test. */
+  get isSeen(): boolean {
+    return this.#seen.length > 0
+  }
+
+  /** Whether the result of the search means nothing. */
+  get isInvalid(): boolean {
+    return this.#hasMerged && this.isSeen
+  }
+
+  /** Whether the search keeps the order at all places, and so needs no test. */
+  get isExact(): boolean {
+    return this.#states.keepsOrder
+  }
+
+  /** The fields that an undecided result gains. */
+  get remedy(): { readonly note?: string } {
+    return this.#restarts > 0 || this.isInvalid ? { note: REMEDY } : {}
+  }
+
+  /** The model for a search that sets `hasMerged`. */
+  merging(): Model {
+    if (this.isExact) return withKeyOrder(this.#model)
+    // Without `hash`, a search asks only about states that are equal as JSON.
+    const merge = (a: unknown, b: unknown): boolean => {
+      this.#hasMerged ||= !haveSameOrder(a, b)
+      return true
+    }
+    if (this.#restarts === 0) return Object.create(this.#model, { equal: { value: merge } }) as Model
+    return Object.create(this.#model, {
+      hash: { value: (state: unknown) => textOfState(this.#states.reordered(state, sorted)) },
+      equal: { value: (a: unknown, b: unknown) => a === b || isJson(a) && isJson(b) && merge(a, b) }
+    }) as Model
+  }
+
+  /** The model for a slower search that also sets `isSeen`. It allows no further step once the search is invalid. */
+  reordering(): Model {
+    if (this.isExact) return this.merging()
+    const step = (state: unknown, x: Operation): unknown => {
+      if (this.isInvalid) return undefined
+      const result = this.#program.run(state, x)
+      if (!this.isSeen) this.#test(state, x, result)
+      return this.#program.mayAnswer(x, result[1]) ? result[0] : undefined
+    }
+    programs.set(step, this.#program)
+    return Object.create(this.merging(), { step: { value: step } }) as Model
+  }
+
+  /** Prepares a search that keeps the order where it was seen, or else everywhere. Earlier models are void. */
+  restart(): void {
+    const places = ++this.#restarts <= MAX_RESTARTS && this.isSeen ? this.#seen : [this.#states]
+    for (const place of places) place.keepsOrder = true
+    this.#seen = []
+    this.#latest = undefined
+    this.#hasMerged = this.#hasPassed = false
+  }
+
+  /** Searches until the result does not rest on a wrong merge. `isWitness` replays an order that was found. */
+  decide<Found extends { readonly verdict: Verdict }>(
+    search: (model: Model) => Found,
+    isWitness: (found: Found) => boolean
+  ): Found {
+    for (;; this.restart()) {
+      const found = search(this.merging())
+      if (!this.#hasMerged || found.verdict === "unknown" || found.verdict === "ok" && isWitness(found)) return found
+      const tested = search(this.reordering())
+      if (this.isSeen) continue
+      if (tested.verdict === "unknown") return tested
+      this.#hasPassed = found.verdict === "illegal" && tested.verdict === "illegal"
+      if (this.#hasPassed) return found
+    }
+  }
+
+  /** The model that explains a violation. An explanation may merge states that the search did not, so it needs the test. */
+  explaining(search: (model: Model) => { readonly verdict: Verdict }): Model {
+    while (!this.#hasPassed && !this.isExact) {
+      this.#hasPassed = search(this.reordering()).verdict === "illegal" && !this.isSeen
+      if (!this.#hasPassed) this.restart()
+    }
+    return this.merging()
+  }
+
+  #test(state: unknown, x: Operation, result: Result): void {
+    if (this.#latest === undefined || this.#latest.state !== state)
+      this.#latest = { state, others: this.#orders.map((order) => this.#states.reordered(state, order)) }
+    const failed = this.#latest.others.findIndex((other) => this.#differs(state, other, x, result))
+    if (failed === -1) return
+    const order = this.#orders[failed]!
+    const places = new Set<Place>()
+    this.#states.reordered(state, (keys, place) => {
+      places.add(place)
+      return keys
+    })
+    const onlyAt = (place: Place): Order => (keys, at) => at === place ? order(keys, at) : keys
+    const seen = [...places].filter((place) =>
+      this.#differs(state, this.#states.reordered(state, onlyAt(place)), x, result)
+    )
+    this.#seen = seen.length > 0 ? seen : [this.#states]
+  }
+
+  /** Whether the call has another result in `other`. That state may be unreachable, so the model may throw. */
+  #differs(state: unknown, other: unknown, x: Operation, result: Result): boolean {
+    if (other === state) return false
+    try {
+      const [next, output] = this.#program.run(other, x)
+      return !this.#outputs.areEqual(output, result[1])
+        || !(next === other && result[0] === state || this.#states.areEqual(next, result[0]))
+    } catch {
+      return true
+    }
+  }
+}
