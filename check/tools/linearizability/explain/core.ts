@@ -4,6 +4,7 @@ import type { Operation } from "../history/History.ts"
 import type { Beginning, Model } from "../history/Model.ts"
 import { objectsIn, partMaker } from "../history/parts.ts"
 import type { Budget, Evidence, Found, Part } from "../history/Procedure.ts"
+import { historyFor } from "../history/programs.ts"
 import { general } from "../procedures/race.ts"
 
 export interface Core {
@@ -126,7 +127,7 @@ export const beginning = (state: Beginning): ReadonlyArray<Operation> =>
 
 /** Decides a history of one object. */
 const decideAll = (operations: ReadonlyArray<Operation>, model: Model, budget: Budget): Found => {
-  const history = History.of(operations)
+  const history = historyFor(History.of(operations), model)
   const procedure = model.procedure?.(history, model) ?? general(history, model)
   return procedure(partMaker(history, objectsIn(history, { ...model, partition: () => "" }))(0), budget)
 }

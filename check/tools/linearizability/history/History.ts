@@ -43,7 +43,8 @@ export const FAILED = -Infinity
 /** The file's name for each client that is not called by its number. */
 export type ClientNames = ReadonlyMap<number, string | number>
 
-type Columns = Omit<History, "length" | "operation" | "operations" | "onKey" | "share" | "clientName" | "clientNames"> & { readonly clientNames?: ClientNames }
+type Columns = Omit<History, "length" | "operation" | "operations" | "onKey" | "share" | "clientName" | "clientNames" | "reordered" | "inOwnOrders">
+  & Partial<Pick<History, "clientNames" | "reordered">>
 
 /** Operations in columns. Operation `i` is what the columns have in row `i`; rows are in the order of their coming. */
 export class History {
@@ -59,6 +60,8 @@ export class History {
   /** Numbers of values in `texts`. */
   readonly values: Int32Array
   readonly outputs: Int32Array
+  /** The rows whose value has its keys in another order than an earlier, equal one, each with a number for its own order. */
+  readonly reordered: ReadonlyMap<number, number>
   readonly texts: Texts
   readonly calls: Float64Array
   /** UNKNOWN, APPLIED and FAILED are no times. */
@@ -80,6 +83,7 @@ export class History {
     this.keyNames = columns.keyNames
     this.values = columns.values
     this.outputs = columns.outputs
+    this.reordered = columns.reordered ?? new Map()
     this.texts = columns.texts
     this.calls = columns.calls
     this.returns = columns.returns
@@ -137,6 +141,7 @@ export class History {
       calls: inSharedMemory(this.calls),
       returns: inSharedMemory(this.returns),
       lines: new Int32Array(0),
+      reordered: this.reordered,
       stale: this.stale,
       final: this.final,
       texts: this.texts.share()
@@ -165,13 +170,21 @@ export class History {
       calls: some(this.calls),
       returns: some(this.returns),
       lines: some(this.lines),
+      reordered: new Map(rows.flatMap((row, i) => (this.reordered.has(row) ? [[i, this.reordered.get(row)!] as const] : []))),
       stale: new Set(rows.flatMap((row, i) => (this.stale.has(row) ? [i] : []))),
       final: new Set(rows.flatMap((row, i) => (this.final.has(row) ? [i] : [])))
     })
   }
 
+  /** The history in which each value has its own order of keys. Equal values may have different numbers there. */
+  inOwnOrders(): History {
+    if (this.reordered.size === 0) return this
+    return new History({ ...this, values: this.values.map((id, row) => this.reordered.get(row) ?? id), reordered: new Map() })
+  }
+
   operations(): ReadonlyArray<Operation> {
-    return Array.from({ length: this.length }, (_, i) => this.operation(i))
+    const history = this.inOwnOrders()
+    return Array.from({ length: this.length }, (_, i) => history.operation(i))
   }
 }
 
@@ -194,6 +207,7 @@ export class HistoryWriter {
   #calls = new Float64Array(this.#room)
   #returns = new Float64Array(this.#room)
   #lines = new Int32Array(this.#room)
+  readonly #reordered = new Map<number, number>()
   readonly #stale = new Set<number>()
   readonly #final = new Set<number>()
   #length = 0
@@ -237,9 +251,16 @@ export class HistoryWriter {
     const { texts } = this
     const returned = x.applied === false ? FAILED : x.return ?? (x.applied === true ? APPLIED : UNKNOWN)
     const row = this.addRow(x.client, this.op(x.op), this.key(x.key), texts.of(x.value), x.call, returned, texts.of(x.output), line)
+    this.keepOrder(row, x.value)
     if (x.stale === true) this.markStale(row)
     if (x.final === true) this.markFinal(row)
     return row
+  }
+
+  /** Keeps the order of the keys in `value`, the value of row `i`. */
+  keepOrder(i: number, value: Json): void {
+    const id = this.texts.inOwnOrder(value, this.#values[i]!)
+    if (id !== this.#values[i]) this.#reordered.set(i, id)
   }
 
   /** The operation in row `i` is a read that may be stale. */
@@ -278,6 +299,7 @@ export class HistoryWriter {
       calls: this.#calls.slice(0, n),
       returns: this.#returns.slice(0, n),
       lines: this.#lines.slice(0, n),
+      reordered: this.#reordered,
       stale: this.#stale,
       final: this.#final
     })

@@ -2,6 +2,7 @@
 // values are kept as bytes in one buffer, so that reading a file makes no string that nobody looks at.
 import { longer } from "./arrays.ts"
 import { NOT_WRITTEN, writeIntegerText } from "./integerText.ts"
+import { haveSameOrder } from "./keyOrder.ts"
 import { viewOf } from "./viewOf.ts"
 import { inSharedMemory } from "./sharing.ts"
 
@@ -33,6 +34,8 @@ export interface SharedTexts {
   readonly hashes: Int32Array
   readonly table: Int32Array
   readonly hasHalves: boolean
+  /** The JSON text of each value that first came with unsorted keys. */
+  readonly unsorted?: ReadonlyArray<readonly [id: number, text: string]>
 }
 
 /** Canonical JSON texts, numbered from 0 in the order in which they came. Number 0 is null. */
@@ -47,6 +50,7 @@ export class Texts {
   readonly #scalars = new Map<string | number | boolean | null, number>()
   /** Values that were asked for, or came as such. */
   readonly #values: Array<Json | undefined> = []
+  readonly #unsorted: Array<number> = []
   #length = 0
   #hasHalves = false
 
@@ -62,6 +66,7 @@ export class Texts {
     this.#table = shared.table.slice()
     this.#length = shared.hashes.length
     this.#hasHalves = shared.hasHalves
+    for (const [id, text] of shared.unsorted ?? []) this.#values[id] = JSON.parse(text) as Json
   }
 
   /** The texts for other threads, with no room to add to them in place: who adds gets memory of his own. */
@@ -72,7 +77,8 @@ export class Texts {
       ends: inSharedMemory(this.#ends.subarray(0, length + 1)),
       hashes: inSharedMemory(this.#hashes.subarray(0, length)),
       table: inSharedMemory(this.#table),
-      hasHalves: this.#hasHalves
+      hasHalves: this.#hasHalves,
+      unsorted: this.#unsorted.map((id) => [id, JSON.stringify(this.#values[id])])
     }
   }
 
@@ -100,10 +106,23 @@ export class Texts {
       return id
     }
     const text = canonical(value)
+    const next = this.#length
     const id = this.#ofText(text)
     // Whoever asks for it gets its fields in the order in which they came first.
-    if (this.#values[id] === undefined && text.includes("{") && JSON.stringify(value) !== text) this.#values[id] = value
+    if (id === next && text.includes("{") && JSON.stringify(value) !== text) {
+      this.#values[id] = value
+      this.#unsorted.push(id)
+    }
     return id
+  }
+
+  /** A number for which `json` has the keys in this value's own order. That is `id`, the value's number, if possible. */
+  inOwnOrder(value: Json, id: number): number {
+    if (typeof value !== "object" || value === null || (Array.isArray(value) && value.every((v) => typeof v !== "object"))) return id
+    const first = this.#values[id]
+    if (first === undefined ? JSON.stringify(value) === this.text(id) : haveSameOrder(value, first)) return id
+    // No canonical text ends with a space.
+    return this.#ofText(`${JSON.stringify(value)} `)
   }
 
   #ofText(text: string): number {

@@ -87,7 +87,7 @@ export class PorcupineOperations {
     }
     const writer = this.#writer
     const key = writer.key(nameOf(input?.get("key") ?? ""))
-    writer.addRow(
+    const row = writer.addRow(
       client,
       writer.op(x.op),
       key,
@@ -97,6 +97,7 @@ export class PorcupineOperations {
       isOver ? writer.texts.of(x.output) : 0,
       line
     )
+    writer.keepOrder(row, x.value)
     return undefined
   }
 

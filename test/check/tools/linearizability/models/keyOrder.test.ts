@@ -4,6 +4,7 @@ import {
   assertLinearizable,
   checkLinearizable,
   checkSequential,
+  History,
   OnlineChecker,
   sequential
 } from "../../../../../check/tools/linearizability/index.ts"
@@ -142,6 +143,18 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
     expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
   })
 
+  test.each(["ab", "ba"])("gives each argument its own order, after an equal output in the order %s", (order) => {
+    const of = (keys) => Object.fromEntries([...keys].map((key) => [key, 1]))
+    const model = sequential("", {
+      get: (all) => [all, of("ab")],
+      add: (all, lines) => [all + Object.keys(lines)[0], null],
+      log: (all) => [all, all]
+    })
+    const calls = [["get", null, of(order)], ["add", of("ab")], ["add", of("ba")], ["add", of("ab")]]
+    const verdicts = ["aba", "aaa", "bbb"].map((log) => check(inTurn([...calls, ["log", null, log]]), model).verdict)
+    expect(verdicts).toEqual(["ok", "illegal", "illegal"])
+  })
+
   test("decides ten concurrent additions with a wrong count", () => {
     const adds = [..."abcdefghij"].map((name, i) => op(i, "add", name, i, 50 + i))
     const generous = (history, model) => check(history, model, { timeoutMs: 100_000 })
@@ -186,6 +199,16 @@ test("the online checker remembers fewer events for explanations, rather than gi
   const history = inTurn(Array.from({ length: 100 }, (_, i) => ["save", `${i}`.padEnd(10_000)]))
   const model = sequential(0, { save: (n) => [n + 1, null] })
   expect(online(history, model, { memoryBytes: 2 ** 20, timeoutMs: 100_000 }).verdict).toBe("ok")
+})
+
+test("each argument keeps its order in the history of one key, and in another thread", () => {
+  const values = [{ b: 1, a: 1 }, { a: 1, b: 1 }, { b: 1, a: 1 }]
+  const history = History.of([
+    { ...op(0, "add", 0, 0, 1), key: "other" },
+    ...inTurn(values.map((value) => ["add", value]))
+  ])
+  const copy = History.shared(structuredClone(history.share(true))).onKey("k")
+  expect(JSON.stringify(copy.operations().map(({ value }) => value))).toBe(JSON.stringify(values))
 })
 
 test("failed calls do not pile up in the states of the online checker", () => {
