@@ -177,5 +177,35 @@ export const linearizabilityWatchers: ReadonlyArray<Watcher> = [
   ]),
   mistake("W85", "appends: reads may disagree on the order", "random, kv", [
     ["procedures/appends", "if (!texts.startsWith(epoch.longest, value)) {", "if (!texts.startsWith(epoch.longest, value) && length < 2) {"]
+  ]),
+  mistake("W86", "depth-first search: an operation that keeps the state is treated as a read", "random, automaton", [
+    ["procedures/depth", "if (machine.reads(kind)) next = trail.place(i)", "if (kind >= 0) next = trail.place(i)"]
+  ]),
+  mistake("W87", "depth-first search: the cache key omits which operations are free", "random, automaton", [
+    ["procedures/Visited", "2 * rank + isFree[events[rank]!]!", "2 * rank"]
+  ]),
+  mistake("W88", "depth-first search: a visit covers later ones, whichever operations of unknown outcome it had spent", "random, automaton", [
+    ["procedures/Visited", "if (spent.group.spent < spent.count) return false", "if (spent.count < 0) return false"]
+  ]),
+  mistake("W89", "depth-first search: an operation that must be placed is skipped where it keeps the state", "random, automaton", [
+    ["procedures/depth", "(isOptional && to === state)", "to === state"]
+  ]),
+  mistake("W90", "depth-first search: an operation of unknown outcome is useless if the next one was allowed without it", "random, automaton", [
+    ["procedures/depth", "to === this.#machine.next(without, kind)", "NOT_ALLOWED !== this.#machine.next(without, kind)"]
+  ]),
+  mistake("W91", "depth-first search: an operation of unknown outcome that frees another counts as unused", "random, automaton", [
+    ["procedures/depth", "trail.length === length ? before : NONE", "before"]
+  ]),
+  mistake("W92", "depth-first search: of equal operations, the one that returns last is tried", "random, automaton", [
+    ["procedures/depth", "returns[j]! < returns[i]!", "returns[j]! > returns[i]!"]
+  ]),
+  mistake("W93", "depth-first search: any two consecutive operations of unknown outcome count as a cycle", "random, automaton", [
+    ["procedures/depth", "if (on.without === to) return false", "if (on.without !== NONE) return false"]
+  ]),
+  mistake("W94", "depth-first search: a place counts as refuted although a limited pass left out choices after it", "random, automaton", [
+    ["procedures/depth", "      else frame.earlier.isIncomplete = true\n", ""]
+  ]),
+  mistake("W95", "depth-first search: a full pass does not try what a limited pass left out", "random, automaton", [
+    ["procedures/depth", "return this.#beginAgain(frame)", "continue"]
   ])
 ]

@@ -6,6 +6,7 @@
  * Prints what was compared, or the first history about which they disagree, made small, as JSONL (exit code 1).
  */
 import { parseArgs } from "node:util"
+import { automaton } from "./automaton.ts"
 import { BruteForce } from "./bruteForce.ts"
 import { APPLIED, FAILED, History, UNKNOWN } from "../../../tools/linearizability/history/History.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
@@ -13,7 +14,7 @@ import type { Model } from "../../../tools/linearizability/history/Model.ts"
 import { objectsIn, partMaker } from "../../../tools/linearizability/history/parts.ts"
 import type { Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
 import type { Json } from "../../../tools/linearizability/history/Texts.ts"
-import { modelOf, proceduresOf } from "./procedures.ts"
+import { modelOf, ofModel, proceduresOf } from "./procedures.ts"
 import type { Attempt } from "./procedures.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { randomHistories } from "./randomHistories.ts"
@@ -23,6 +24,8 @@ import { vocabularies } from "./vocabularies.ts"
 export interface CampaignOptions {
   /** A name in `vocabularies`. */
   readonly model: string
+  /** For a model that is not built in. It gets the general searches. */
+  readonly vocabulary?: Vocabulary | undefined
   readonly histories: number
   readonly seed: number
   /** The initial value of every key, as with `--init`. */
@@ -68,9 +71,10 @@ const unlimited = { deadline: Infinity, bytes: 2 ** 30 }
 
 /** Compares procedures for a model with brute force, until all histories are done or one shows that they disagree. */
 export const campaign = (options: CampaignOptions): CampaignReport => {
-  const { histories, init, model: name, procedures = proceduresOf(name, undefined, init), seed, signal } = options
-  const model = modelOf(name, init)
-  const vocabulary = { ...vocabularies[name]!, model }
+  const { histories, init, model: name, seed, signal } = options
+  const vocabulary = options.vocabulary ?? { ...vocabularies[name]!, model: modelOf(name, init) }
+  const { model } = vocabulary
+  const { procedures = options.vocabulary === undefined ? proceduresOf(name, undefined, init) : ofModel(model) } = options
   const bruteForce = new BruteForce(model)
   const random = new Random(seed)
   const verdicts = Object.fromEntries(Object.keys(procedures).map((p) => [p, { ok: 0, illegal: 0, none: 0, evidence: 0 }]))
@@ -178,7 +182,7 @@ if (import.meta.main) {
       procedure: { type: "string", multiple: true }
     }
   })
-  const models = values.model === undefined ? Object.keys(vocabularies) : [values.model]
+  const models = values.model === undefined ? [...Object.keys(vocabularies), "automaton"] : [values.model]
   const init = values.init === undefined ? undefined : (JSON.parse(values.init) as Json)
   for (const model of models) {
     const start = performance.now()
@@ -187,7 +191,9 @@ if (import.meta.main) {
       histories: Number(values.histories),
       seed: Number(values.seed),
       init,
-      procedures: proceduresOf(model, (name) => values.procedure?.includes(name) !== false, init)
+      ...(model === "automaton"
+        ? { vocabulary: automaton }
+        : { procedures: proceduresOf(model, (name) => values.procedure?.includes(name) !== false, init) })
     })
     console.log(JSON.stringify({ ...report, seconds: Math.round((performance.now() - start) / 1000) }))
     if (disagreement === undefined) continue

@@ -61,14 +61,22 @@ const toTheEnd = (steps: Steps): Found => {
   }
 }
 
-/** The searches that ask `step`. */
-const ofModel = (model: Model): Readonly<Record<string, Attempt>> => ({
-  depth: (history) => {
-    const machine = new Machine(model)
-    return (part, { bytes }) => toTheEnd(depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes))
-  },
-  breadth: (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, model, bytes))
-})
+const depthFirst = (model: Model, passLength?: number): Attempt => (history) => {
+  const machine = new Machine(model)
+  return (part, { bytes }) => toTheEnd(depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes, passLength))
+}
+
+/** The searches that ask `step`, with the model's hints and as they run for a model that has only `init` and `step`. */
+export const ofModel = (model: Model): Readonly<Record<string, Attempt>> => {
+  const bare: Model = { name: model.name, init: model.init, step: (state, x) => model.step(state, x) }
+  return {
+    depth: depthFirst(model),
+    breadth: (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, model, bytes)),
+    "depth without hints": depthFirst(bare),
+    "depth in short passes": depthFirst({ ...model, reads: () => false }, 0.25),
+    "breadth without hints": (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, bare, bytes))
+  }
+}
 
 const own = (init: Json | undefined): Readonly<Record<string, Readonly<Record<string, Attempt>>>> => ({
   register: ofCells((history) => registerCells(history, init)),
@@ -85,7 +93,7 @@ const own = (init: Json | undefined): Readonly<Record<string, Readonly<Record<st
 })
 
 /** Those that take many times longer than the others, even for small histories. */
-const slow = ["depth", "breadth", "locally"]
+const slow = ["depth", "breadth", "locally", "depth without hints", "depth in short passes", "breadth without hints"]
 export const isSlow = (procedure: string): boolean => slow.includes(procedure)
 export const isQuick = (procedure: string): boolean => !isSlow(procedure)
 

@@ -59,7 +59,11 @@ export class Trail {
     }
     following[last] = end
     preceding[end] = last
-    this.unknown = [...Map.groupBy(unknown, (i) => kinds[i]!)].map(([kind, operations]) => ({ kind, operations, spent: 0 }))
+    this.unknown = [...Map.groupBy(unknown, (i) => kinds[i]!)].map(([kind, operations]) => ({
+      kind,
+      operations,
+      spent: 0
+    }))
   }
 
   /** The rank of the first event that is left. */

@@ -45,7 +45,7 @@ describe("decided as by brute force, orders and evidence included:", () => {
     expect(tooRare()).toEqual([])
     const slow = campaign({ model, histories: 500, seed: 2, procedures: proceduresOf(model, isSlow) })
     expect(slow.disagreement).toBeUndefined()
-    for (const name of ["depth", "breadth"]) expect(slow.procedures[name]!.none).toBe(0)
+    for (const name of ["depth", "breadth", "depth without hints", "depth in short passes", "breadth without hints"]) expect(slow.procedures[name]!.none).toBe(0)
   })
 })
 

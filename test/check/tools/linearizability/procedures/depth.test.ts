@@ -1,0 +1,97 @@
+// Goal: the depth-first search is right for any model, and its work stays small where plain backtracking explodes.
+// Method: a comparison with brute force, and counts of the search's steps.
+import { expect, test } from "vitest"
+import { automaton } from "../../../../../check/runs/histories/linearizability/automaton.ts"
+import { campaign } from "../../../../../check/runs/histories/linearizability/campaign.ts"
+import { objectsIn, partMaker } from "../../../../../check/tools/linearizability/history/parts.ts"
+import { checkLinearizable, History } from "../../../../../check/tools/linearizability/index.ts"
+import { depthFirstSteps } from "../../../../../check/tools/linearizability/procedures/depth.ts"
+import { Machine } from "../../../../../check/tools/linearizability/procedures/machine.ts"
+import { States } from "../../../../../check/tools/linearizability/procedures/States.ts"
+
+const modelOf = (init, write) => ({
+  name: "own",
+  init,
+  step: (state, x) => x.op === "write" ? write(state, x.value) : x.output === state ? state : undefined
+})
+const register = modelOf(0, (_, value) => value)
+const sum = (init) => modelOf(init, (state, value) => state + value)
+const write = (call, end, value) => ({ op: "write", call, return: end, value, output: null })
+const read = (call, end, output) => ({ op: "read", call, return: end, value: null, output })
+const times = (length, make) => Array.from({ length }, (_, i) => make(i)).flat()
+const historyOf = (calls) => History.of(calls.map((x, client) => ({ ...x, client, key: "k" })))
+
+const verdictWithin = (limit, model, calls, bytes = 2 ** 30) => {
+  const history = historyOf(calls)
+  const part = partMaker(history, objectsIn(history, model))(0)
+  const machine = new Machine(model)
+  const steps = depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes)
+  for (let count = 0; count < limit; count++) {
+    const { done, value } = steps.next()
+    if (done) return value.reason ?? value.verdict
+  }
+  return "too many steps"
+}
+
+test("the general searches agree with brute force on a random automaton", () => {
+  const report = campaign({ model: "automaton", vocabulary: automaton, histories: 1500, seed: 2 })
+  expect(report.disagreement).toBeUndefined()
+  expect(Math.min(report.ok, report.illegal)).toBeGreaterThan(300)
+})
+
+test("no subsets of undeclared reads are tried", () => {
+  expect(verdictWithin(200, register, [...times(100, () => read(0, 1, 0)), read(2, 3, 1)])).toBe("illegal")
+})
+
+test("no subsets of unread writes that timed out are tried", () => {
+  expect(verdictWithin(200, register, [...times(40, (i) => write(0, null, i + 1)), read(2, 3, -1)])).toBe("illegal")
+})
+
+test("one swapped pair is found without trying the orders of all later pairs", () => {
+  const pairs = times(25, (i) => [write(10 * i, 10 * i + 1, "a"), write(10 * i, 10 * i + 2, "b")])
+  expect(verdictWithin(100_000, sum(""), [...pairs, read(500, 501, `ba${"ab".repeat(24)}`)])).toBe("ok")
+})
+
+const increments = [...times(12, () => write(0, null, 1)), read(2, 3, 6), read(4, 5, 13)]
+
+test("a place with hundreds of incomparable visits is not searched in every order", () => {
+  expect(verdictWithin(100_000, sum(0), increments)).toBe("illegal")
+})
+
+test("visits count against the limit of memory", () => {
+  expect(verdictWithin(100_000, sum(0), increments, 40_000)).toBe("memory")
+})
+
+test("200 concurrent calls get their only order", () => {
+  const tickets = { name: "tickets", init: 0, step: (n, x) => x.return === null || x.output === n ? n + 1 : undefined }
+  const calls = times(200, (i) => read(0, 1 + i * 37 % 200, i * 73 % 200))
+  const { keys } = checkLinearizable(historyOf(calls), tickets, { timeoutMs: Infinity })
+  expect([...keys[0].witness].map((row) => calls[row].output)).toEqual(times(200, (i) => i))
+})
+
+test("states have one number exactly if they are the same JSON, in any order of keys", () => {
+  const groups = [
+    [0, -0],
+    [0.5],
+    ["0"],
+    [""],
+    [null],
+    [-1001],
+    [false],
+    [[]],
+    [{}],
+    [[0]],
+    [{ 0: 0 }],
+    [{ a: null }],
+    [{ a: undefined }],
+    [{ a: 1, b: [2] }, { b: [2], a: 1 }],
+    [{ a: [2], b: 1 }],
+    [[new Date(0)], [new Date(0)]],
+    [[new Date(1)]]
+  ]
+  const states = new States(register)
+  expect(groups.map((group) => group.map((state) => states.number(state))))
+    .toEqual(groups.map((group, number) => group.map(() => number)))
+  for (const state of [NaN, [undefined], { a: new Map() }, 1n])
+    expect(() => states.number(state)).toThrow("not plain JSON")
+})
