@@ -205,7 +205,7 @@ export const linearizabilityWatchers: ReadonlyArray<Watcher> = [
   mistake("W94", "depth-first search: a place counts as refuted although a limited pass left out choices after it", "random, automaton", [
     ["procedures/depth", "      else frame.earlier.isIncomplete = true\n", ""]
   ]),
-  mistake("W95", "depth-first search: a full pass does not try what a limited pass left out", "random, automaton", [
-    ["procedures/depth", "return this.#beginAgain(frame)", "continue"]
+  mistake("W95", "depth-first search: a limited pass that finds no order refutes the history", "random, automaton", [
+    ["procedures/depth", "return this.#nextPass()", "break"]
   ])
 ]

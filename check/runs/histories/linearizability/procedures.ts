@@ -73,7 +73,7 @@ export const ofModel = (model: Model): Readonly<Record<string, Attempt>> => {
     depth: depthFirst(model),
     breadth: (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, model, bytes)),
     "depth without hints": depthFirst(bare),
-    "depth in short passes": depthFirst({ ...model, reads: () => false }, 0.25),
+    "depth in short passes": depthFirst(bare, 0.25),
     "breadth without hints": (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, bare, bytes))
   }
 }
