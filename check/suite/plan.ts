@@ -87,6 +87,7 @@ export const planOf = (
     [
       quick(inThread("recorded")),
       ...executions,
+      quick(inThread("calls")),
       ...simulations,
       inThread({ row: "system", runs: scaled(options, leastSystemRuns, 60, 3_000) }),
       ...(["replicas", "rules", "statistic", "recovery", "refinement", "crash"] as const).map(inThread),

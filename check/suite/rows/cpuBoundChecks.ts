@@ -1,6 +1,7 @@
 /** CPU-bound checks without shared state, which can run in any thread. */
 import type { LargeSpec, ModelSpec, RaftSpec } from "../../models/table/Table.ts"
 import type { Trace } from "../../runs/trace/Format.ts"
+import { callsRow } from "./calls.ts"
 import { watchRow } from "./conformance.ts"
 import { crashRow, refinementRow } from "./durability.ts"
 import { fuzzRow, runtimeRow, shardsRow, systemRow } from "./executions.ts"
@@ -17,6 +18,7 @@ const computed = {
   replicas: (options) => labsRow("replicas", options),
   rules: (options) => labsRow("rules", options),
   statistic: (options) => labsRow("statistic", options),
+  calls: callsRow,
   recovery: recoveryRow,
   refinement: refinementRow,
   crash: crashRow,

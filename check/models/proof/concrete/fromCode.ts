@@ -10,7 +10,7 @@ import { EvaluationError, FunctionValue, setOfDistinct, SetValue, tableOf } from
 import type { RecordValue } from "./values.ts"
 
 /** The code changes no value in place, so each is converted once. */
-const cached = <A extends object, B>(convert: (a: A) => B): (a: A) => B => {
+export const cached = <A extends object, B>(convert: (a: A) => B): (a: A) => B => {
   const known = new WeakMap<A, B>()
   return (a) => {
     let b = known.get(a)

@@ -57,6 +57,21 @@ const subSequence = (sequence: ReadonlyArray<Value>, from: number, to: number): 
   return sequence.slice(from - 1, to)
 }
 
+const divisor = (v: Value): number => asNumber(v) > 0 ? asNumber(v) : wrongType(v, "a positive divisor")
+
+const quotient = (a: Value, b: Value): number => Math.floor(asNumber(a) / divisor(b))
+
+/** `a @@ b`. A function of strings becomes a record, so that its fields can be selected. */
+const merged = (a: Value, b: Value): Value => {
+  const [f, g] = [asFunction(a), asFunction(b)]
+  const domain = union([...f.domains, ...g.domains])
+  const at = (x: Value): Value => (f.domains[0]!.has(x) ? f : g).at([x])
+  const keys = domain.elements()
+  return keys.length > 0 && keys.every((key) => typeof key === "string")
+    ? Object.fromEntries(keys.map((key) => [key, at(key)]))
+    : functionOf([domain], at)
+}
+
 export const builtIns: Readonly<Record<string, Operator>> = {
   "TRUE": () => true,
   "FALSE": () => false,
@@ -73,6 +88,9 @@ export const builtIns: Readonly<Record<string, Operator>> = {
   "-": (a, b) => asNumber(a) - asNumber(b),
   "-.": (a) => 0 - asNumber(a),
   "*": (a, b) => asNumber(a) * asNumber(b),
+  "\\div": quotient,
+  "%": (a, b) => asNumber(a) - asNumber(b) * quotient(a, b),
+  "ToString": (n) => String(asNumber(n)),
   "..": (a, b) => range(asNumber(a), asNumber(b)),
   "\\in": (x, set) => asSet(set).has(x),
   "\\notin": (x, set) => !asSet(set).has(x),
@@ -80,6 +98,7 @@ export const builtIns: Readonly<Record<string, Operator>> = {
   "\\cup": (a, b) => union([a, b]),
   "\\cap": (a, b) => filter(a, asSet(b).has),
   "\\": (a, b) => filter(a, (x) => !asSet(b).has(x)),
+  "\\X": (a, b) => setOfDistinct(asSet(a).elements().flatMap((x) => asSet(b).elements().map((y) => [x, y]))),
   "UNION": (sets) => union(asSet(sets).elements()),
   "SUBSET": (set) => subsets(asSet(set)),
   "Cardinality": (set) => asSet(set).elements().length,
@@ -87,10 +106,16 @@ export const builtIns: Readonly<Record<string, Operator>> = {
     const { domains } = asFunction(f)
     return domains.length === 1 ? domains[0]! : setOfDistinct(asFunction(f).points())
   },
+  ":>": (x, value) => functionOf([setOfDistinct([x])], () => value),
+  "@@": merged,
+  "Head": (sequence) => element(asSequence(sequence), 1),
+  "Tail": (sequence) =>
+    asSequence(sequence).length > 0 ? asSequence(sequence).slice(1) : wrongType(sequence, "a nonempty sequence"),
+  "SelectSeq": (sequence, test) => asSequence(sequence).filter((x) => asBoolean((test as unknown as Operator)(x))),
   "Len": (sequence) => asSequence(sequence).length,
   "SubSeq": (sequence, from, to) => subSequence(asSequence(sequence), asNumber(from), asNumber(to)),
   "Append": (sequence, x) => [...asSequence(sequence), x],
-  "\\o": (a, b) => [...asSequence(a), ...asSequence(b)],
+  "\\o": (a, b) => typeof a === "string" && typeof b === "string" ? a + b : [...asSequence(a), ...asSequence(b)],
   "no case applies": () => {
     throw new EvaluationError("no arm of a CASE applies")
   }

@@ -1,4 +1,4 @@
-/** Parses the subset of TLA+ in which the Raft core and its proof are written. All other syntax is refused. */
+/** Parses the subset of TLA+ in which the rules and their proof are written. All other syntax is refused. */
 import type { Binder, Change, Definition, Expression, Node } from "./Node.ts"
 import { conflicts, infix, isName, prefix } from "./operators.ts"
 import { tokensOf } from "./tokens.ts"
@@ -122,9 +122,31 @@ class Parser {
   #inBraces(): Expression {
     if (this.#peek() === "}") return { t: "set", items: [] }
     if (this.#beginsBinder()) return { t: "filter", bound: this.#closed(this.#binders(), ":"), body: this.expression() }
+    if (this.#beginsPairBinder()) return this.#pairFilter()
     const items = this.#list(() => this.expression())
     if (items.length === 1 && this.#eat(":")) return { t: "map", bound: this.#binders(), body: items[0]! }
     return { t: "set", items }
+  }
+
+  #beginsPairBinder(): boolean {
+    return this.#peek() === "<<" && isName(this.#peek(1)) && this.#peek(2) === "," && isName(this.#peek(3))
+      && this.#peek(4) === ">>" && this.#peek(5) === "\\in"
+  }
+
+  /** `{<<a, b>> \in S : P}` is read as `{pair \in S : LET a == pair[1] b == pair[2] IN P}`. */
+  #pairFilter(): Expression {
+    const place = this.#place()
+    this.#need("<<")
+    const names = this.#closed(this.#distinct(this.#names()), ">>")
+    this.#need("\\in")
+    const pair = { name: `<<${names.join(", ")}>>`, set: this.#closed(this.expression(), ":") }
+    const of: Node = { ...place, t: "call", name: pair.name, args: [] }
+    const definitions = names.map((name, n): Definition => ({
+      name,
+      params: [],
+      body: { ...place, t: "apply", of, args: [{ ...place, t: "number", value: n + 1 }] }
+    }))
+    return { t: "filter", bound: [pair], body: { ...place, t: "let", definitions, body: this.expression() } }
   }
 
   #inBrackets(): Expression {

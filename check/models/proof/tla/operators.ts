@@ -14,7 +14,10 @@ export const infix: ReadonlyMap<string, number> = new Map([
   ["\\", 8],
   ["..", 9],
   ["+", 10],
+  ["\\X", 10],
   ["-", 11],
+  ["%", 11],
+  ["\\div", 13],
   ["*", 13],
   ["\\o", 13]
 ])

@@ -50,7 +50,7 @@ describe("The TLA+ parser", () => {
     ["a \\cup b \\ c", "1: \\cup and \\ need parentheses"],
     ["a -- b", '1: unexpected "--"'],
     ["a <-1", '1: unexpected "<-"'],
-    ["a\n  \\div b", '2: unexpected "\\\\div"'],
+    ["a\n  \\oplus b", '2: unexpected "\\\\oplus"'],
     ["1.5", '1: unexpected "5"'],
     ["9007199254740993", '1: unexpected "9007199254740993"'],
     ["[S -> T]", '1: unexpected "->"'],

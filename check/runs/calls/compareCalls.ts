@@ -1,0 +1,121 @@
+/** Compares each call of a rule in random executions with the value of its TLA+ operator. */
+import { basename } from "node:path"
+import { show } from "../../models/proof/concrete/index.ts"
+import { filesIn, projectSources } from "../../models/proof/projectSources.ts"
+import type { OperatorId } from "../coverage/operators.ts"
+import { twinsOf } from "../coverage/twins.ts"
+import { firstFailure } from "../fuzz/firstFailure.ts"
+import type { Violation } from "../fuzz/Run.ts"
+import { differenceOf } from "./difference.ts"
+import { exceptions } from "./exceptions.ts"
+import { plans, runPlan } from "./Plan.ts"
+import type { Plan } from "./Plan.ts"
+import type { Call } from "./Rules.ts"
+import { Specification } from "./Specification.ts"
+
+/** The number of runs in plain `check`. */
+export const defaultRuns = 60
+
+export interface CallsOptions {
+  readonly seed: number
+  readonly runs: number
+  readonly signal?: AbortSignal
+  readonly onProgress?: (calls: number) => void
+  /** The text of a file of the project. */
+  readonly read?: (path: string) => string
+}
+
+export interface ComparedCalls {
+  readonly runs: number
+  readonly calls: number
+  readonly twins: number
+  /** The twins whose operators were evaluated in those calls. */
+  readonly compared: number
+  readonly interrupted: boolean
+  /** `property` names the rule and the field, and `detail` has the call's arguments. */
+  readonly difference: Violation | undefined
+  /** One line for each uncompared twin without an exception, and for each exception without such a twin. */
+  readonly gaps: ReadonlyArray<string>
+}
+
+/** Ends an execution at its first difference. */
+class Difference extends Error {
+  readonly violation: Violation
+
+  constructor({ args, name, scope }: Pick<Call<unknown>, "args" | "name" | "scope">, what: string) {
+    super(`${name} differs from its operator: ${what}`)
+    const detail = `With spec/${scope.module}.tla: ${name}(${args().map(show).join(", ")})`
+    this.violation = { property: this.message, detail }
+  }
+}
+
+const compare = <Result>(specification: Specification, call: Call<Result>): Result => {
+  const attempt = <A>(failure: string, work: () => A): A => {
+    try {
+      return work()
+    } catch (error) {
+      throw new Difference(call, `${failure} (${(error as Error).message})`)
+    }
+  }
+  const result = attempt("the code throws", call.run)
+  const value = attempt("the code's result is malformed", () => call.value(result))
+  const difference = attempt(
+    "the results cannot be compared",
+    () => differenceOf(value, specification.call(call.scope, call.name, call.args()))
+  )
+  if (difference !== undefined) throw new Difference(call, difference)
+  return result
+}
+
+const gapsOf = (uncompared: ReadonlyArray<OperatorId>): ReadonlyArray<string> => [
+  ...uncompared.filter((id) => !(id in exceptions)).map((id) => `${id} was never compared`),
+  ...Object.keys(exceptions).filter((id) => !uncompared.includes(id)).map((id) => `${id} no longer needs its exception`)
+]
+
+/** The text of each module of `spec`, by its name. */
+export const moduleTexts = (read: (path: string) => string): ReadonlyMap<string, string> =>
+  new Map(
+    filesIn("spec").filter((path) => /^spec\/\w+\.tla$/.test(path)).map((path) => [basename(path, ".tla"), read(path)])
+  )
+
+export const compareCalls = async (options: CallsOptions): Promise<ComparedCalls> => {
+  const { onProgress, read = projectSources.read, seed, signal } = options
+  const texts = moduleTexts(read)
+  const specification = new Specification(texts)
+  const twins = new Set(twinsOf(texts, read).branches.flatMap(({ operators }) => operators))
+  const uncompared = (): ReadonlyArray<OperatorId> => {
+    const evaluated = specification.evaluated()
+    return [...twins].filter((id) => !evaluated.has(id))
+  }
+  const run = (plan: Plan): { readonly count: number; readonly violation: Violation | undefined } => {
+    let count = 0
+    try {
+      runPlan(plan, (call) => {
+        count++
+        return compare(specification, call)
+      })
+      return { count, violation: undefined }
+    } catch (error) {
+      if (error instanceof Difference) return { count, violation: error.violation }
+      throw error
+    }
+  }
+  let calls = 0
+  const { failure, interrupted, runs } = await firstFailure({
+    plans,
+    run,
+    runs: options.runs,
+    seed,
+    signal,
+    // The rules are pure, so the call that differs is already the whole counterexample.
+    shrink: false,
+    isCovered: () => uncompared().every((id) => id in exceptions),
+    onRun: ({ count }) => {
+      calls += count
+      onProgress?.(calls)
+    }
+  })
+  const left = uncompared()
+  const compared = twins.size - left.length
+  return { runs, calls, twins: twins.size, compared, interrupted, difference: failure?.violation, gaps: gapsOf(left) }
+}
