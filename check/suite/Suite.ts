@@ -70,5 +70,5 @@ export const suiteOf = Effect.fnUntraced(function*(
       .map(({ check, section }): Row => ({ section, check, status: "omitted", found: "", seconds: 0 }))
     return [...rows, ...omitted]
   })
-  return { checks, run }
+  return { checks, noTlc, run }
 })

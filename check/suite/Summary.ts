@@ -1,6 +1,7 @@
-/** The text of `lockstep check`: a line for each layer, then what holds, the failures and the limits of the run. */
+/** The text of `lockstep check`: a line for each layer, then the violations, what holds, and the limits of the run. */
 import { amount, grouped, seconds, wrap } from "../tools/pages/text.ts"
 import { claimsOf, width } from "./Claims.ts"
+import { layerName } from "./layerNames.ts"
 import { verdicts } from "./rows/Row.ts"
 import type { Row, Status } from "./rows/Row.ts"
 
@@ -57,20 +58,11 @@ const afterAnEdit = (rows: ReadonlyArray<Row>): ReadonlyArray<string> =>
     ? ["If you have edited a rule, `lockstep explore` searches all models for a run that goes wrong.", ""]
     : []
 
-/** The names of some layers in plain words. */
-const layerNames: Readonly<Record<string, string>> = {
-  "real replicas": "simulated servers",
-  "labs": "lab tests",
-  "progress": "liveness",
-  "nemesis": "real servers under faults",
-  "zoo": "planted bugs"
-}
-
 /** The lines that name the layers whose rows were not all selected, if there are any. */
 const notRun = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
   const layers = [...new Set(withStatus(rows, "omitted").map(({ section }) => section))]
   const partly = layers.filter((layer) => rows.some(({ section, status }) => section === layer && status !== "omitted"))
-  const names = (some: ReadonlyArray<string>): string => some.map((layer) => layerNames[layer] ?? layer).join(", ")
+  const names = (some: ReadonlyArray<string>): string => some.map(layerName).join(", ")
   const parts = [
     names(layers.filter((layer) => !partly.includes(layer))),
     partly.length === 0 ? "" : `parts of ${names(partly)}`
@@ -80,12 +72,21 @@ const notRun = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
 
 const next = "Next: run bin/lockstep playground, or edit src/raft/Election.ts and run bin/lockstep explore."
 
-/** The text that ends a run. `total` is the wall time in seconds. `isPlain`: the run is that of plain `check`. */
-export const summary = (rows: ReadonlyArray<Row>, total: number, isPlain: boolean = false): string =>
+/** A skipped row has the reason already. */
+const missingTlc = (rows: ReadonlyArray<Row>, reason: string | undefined): ReadonlyArray<string> =>
+  reason === undefined || rows.some(({ found }) => found === reason) ? [] : [`TLC is not available: ${reason}`, ""]
+
+/**
+ * The text that ends a run. `total` is the wall time in seconds. `isPlain`: the run is that of plain `check`. `noTlc` is
+ * the reason why TLC could not run, if there is one.
+ */
+export const summary = (rows: ReadonlyArray<Row>, total: number, isPlain: boolean = false, noTlc?: string): string =>
   [
     "",
+    ...findings(withStatus(rows, "failed")),
     ...claimsOf(rows).flatMap((block) => [...block, ""]),
-    ...(["failed", "undecided", "skipped"] as const).flatMap((status) => findings(withStatus(rows, status))),
+    ...(["undecided", "skipped"] as const).flatMap((status) => findings(withStatus(rows, status))),
+    ...missingTlc(rows, noTlc),
     ...afterAnEdit(rows),
     `${tally(rows.filter(({ status }) => status !== "omitted"), " checks")}, in ${seconds(total)}.`,
     ...notRun(rows),

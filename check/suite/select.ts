@@ -3,6 +3,7 @@ import type { NodeServices } from "@effect/platform-node/NodeServices"
 import * as Data from "effect/Data"
 import * as Result from "effect/Result"
 import * as Runtime from "effect/Runtime"
+import { layerName, slugOf } from "./layerNames.ts"
 import type { Planned } from "./plan.ts"
 import { nameOf } from "./rows/Row.ts"
 import type { Check } from "./rows/Row.ts"
@@ -11,11 +12,13 @@ export class UnknownRow extends Data.TaggedError("UnknownRow")<{ readonly messag
   override readonly [Runtime.errorExitCode] = 2
 }
 
-/** The form of a name that needs no quotes in a shell: `real-replicas-3-servers`. */
-const slugOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]+/gu, "-")
-
 const namesOf = ({ check, formerName = check, section }: Planned): ReadonlyArray<string> =>
-  ["all", section, ...[check, formerName].flatMap((name) => [name, nameOf({ section, check: name })])].map(slugOf)
+  [
+    "all",
+    section,
+    layerName(section),
+    ...[check, formerName].flatMap((name) => [name, nameOf({ section, check: name })])
+  ].map(slugOf)
 
 const quickNamesOf = ({ quick }: Planned): ReadonlyArray<string> =>
   quick === undefined ? [] : ["quick", ...namesOf(quick)]

@@ -56,13 +56,13 @@ export const check = Command.make(
         return yield* result(json, { rows }, rows.map(nameOf).sort().join("\n"))
       }
       if (isPlain) output.write("Checking Raft, the key-value store and the sharded store. This takes a few minutes.\n")
-      const { value: rows, wasInterrupted } = yield* honouringInterrupts((signal) =>
-        Effect.flatMap(suite(signal), ({ run }) => run)
+      const { value: { noTlc, rows }, wasInterrupted } = yield* honouringInterrupts((signal) =>
+        Effect.flatMap(suite(signal), ({ noTlc, run }) => Effect.map(run, (rows) => ({ noTlc, rows })))
       )
       progress("")
       const seconds = (performance.now() - started) / 1000
       const withVerdicts = rows.map((row) => ({ ...row, shown: undefined, verdict: verdicts[row.status] }))
-      yield* result(json, { rows: withVerdicts, seconds }, summary(rows, seconds, isPlain))
+      yield* result(json, { rows: withVerdicts, seconds }, summary(rows, seconds, isPlain, noTlc))
       if (rows.some(({ status }) => status === "failed")) return yield* violated
       if (wasInterrupted) return yield* interrupted
       if (rows.some(({ status }) => status === "undecided")) return yield* undecided

@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import { exploreModel } from "../../models/compare/checkModel.ts"
 import type { ModelResult } from "../../models/compare/checkModel.ts"
+import { modelOf } from "../../models/compare/Layer.ts"
 import type { LargeSpec } from "../../models/table/Table.ts"
 import { grouped, numbers } from "../../tools/support/figures.ts"
 import { thisMachine } from "../../tools/support/lanes.ts"
@@ -11,7 +12,8 @@ import type { Check, Outcome } from "./Row.ts"
 
 const mib = 2 ** 20
 
-const outcomeOf = ({ large, name }: LargeSpec, found: ModelResult): Outcome => {
+const outcomeOf = (spec: LargeSpec, found: ModelResult): Outcome => {
+  const { large, name } = spec
   const { distinct, generated, levels, stopped, violations } = found
   if (violations.length > 0) {
     const names = violations.map((violation) => violation.name).join(", ")
@@ -24,7 +26,8 @@ const outcomeOf = ({ large, name }: LargeSpec, found: ModelResult): Outcome => {
   const extent = `after ${grouped(distinct)} states, with no violation within ${levels} steps`
   if (stopped === "aborted") return { status: "stopped", found: `interrupted ${extent}` }
   if (stopped === "memory") return { status: "undecided", found: `memory ran out ${extent}` }
-  return { status: "ran", found: numbers(found), totals: { states: distinct, transitions: generated } }
+  const shown = modelOf(spec).properties.map((property) => property.name)
+  return { status: "ran", found: numbers(found), shown, totals: { states: distinct, transitions: generated } }
 }
 
 /** The row is skipped if the model needs more than `memoryBytes`, the memory of the machine. */

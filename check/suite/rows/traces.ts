@@ -58,6 +58,6 @@ export const traceRow = (
     const { distinctSteps, lines, verdicts } = found
     const rejected = verdicts.filter((v) => v.status === "rejected")
     return rejected.length === 0 && lines >= sizes.length * traceLines(scale)
-      ? { status: "ran", found: `${grouped(lines)} events of ${all.length} runs, ${grouped(distinctSteps)} distinct steps`, totals: { "events validated by TLC": lines } }
+      ? { status: "ran", found: `${grouped(lines)} events of ${all.length} runs, ${grouped(distinctSteps)} distinct steps`, totals: { "events validated by TLC": lines, traces: all.length } }
       : { status: "failed", found: rejected[0]?.message ?? `only ${grouped(lines)} events` }
   }))

@@ -41,7 +41,7 @@ MODEL-CHECKED within bounds
 SKIPPED traces: by TLC did not run: no Java
 
 2 of 3 checks hold, 1 skipped, in 3.0 s.
-Not run: lab tests; parts of models (see --all).`)
+Not run: lab-tests; parts of models (see --all).`)
   expect(summary([byTlc], 1)).not.toMatch(/recorded|numbers|Not run|Next/)
 })
 
@@ -84,4 +84,40 @@ test("the rows of conformance count neither as a model nor as a validation again
   const rows = ["models", "traces"].map((section) => model("conformance", "ran", { section }))
   expect(summary(rows, 1)).toMatch(/bounds\n  conformance: found\.\n\nTESTED\n  traces: 1 check passed\.\n/)
   expect(summary([byTlc, ...rows], 1)).toContain("1,000 states of 1 model.")
+})
+
+test.each(["models", "large models", "progress"])(
+  "a violation in %s comes first, and no model makes a claim",
+  (section) => {
+    const text = summary([proof("ran", ["rule"]), byTlc, model("x", "failed", { section })], 1)
+    expect(text).toMatch(/^\nVIOLATED[^]*PROVED/)
+    expect(text).not.toMatch(/MODEL-CHECKED|No property/)
+  }
+)
+
+test("random runs state their replies unless one is violated, and traces are called a sample", () => {
+  const runs = model("3", "ran", {
+    section: "random executions",
+    totals: { "linearizable histories": 9, "replies": 4 }
+  })
+  const traces = model("t", "ran", { section: "traces", totals: { "events validated by TLC": 70, "traces": 2 } })
+  expect(summary([runs, traces], 1)).toMatch(
+    /In 9 random runs with faults, all 4 replies[^]*70 steps in a sample of 2 /
+  )
+  expect(summary([runs, { ...runs, status: "failed" }], 1)).not.toMatch(/TESTED/)
+})
+
+test("a large model counts as model-checked, and only once if TLC has checked it too", () => {
+  const large = (name) => model(name, "ran", { section: "large models", totals: { states: 1000 } })
+  const text = summary([byTlc, large("a"), large("huge")], 1)
+  expect(text).toContain("2,000 states of 2 models")
+  expect(text).toContain("same steps in 1 model.")
+  expect(text).not.toContain("TESTED")
+  expect(summary([large("huge")], 1)).toMatch(/properties\.\n {2}Only the code was explored in huge\.\n/)
+})
+
+test("a run without TLC says why, once", () => {
+  expect(summary([counted], 1, false, "no Java")).toContain("TLC is not available: no Java")
+  const skipped = model("by TLC", "skipped", { section: "traces", found: "no Java" })
+  expect(summary([counted, skipped], 1, false, "no Java").match(/no Java/g)).toHaveLength(1)
 })

@@ -6,6 +6,7 @@ import { planOf } from "../../../check/suite/plan.ts"
 import { alwaysByTlc } from "../../../check/suite/rows/models.ts"
 import { nameOf } from "../../../check/suite/rows/Row.ts"
 import { select } from "../../../check/suite/select.ts"
+import { summary } from "../../../check/suite/Summary.ts"
 import { Threads } from "../../../check/suite/Thread.ts"
 
 const options = { deep: false, requireTlc: false, seed: 1, signal: AbortSignal.abort(), onProgress: () => {} }
@@ -43,6 +44,13 @@ test("a name is a layer or a row, with spaces or hyphens", () => {
 
 test("selecting the row of traces also selects the executions that record them", () => {
   expect(named("validated by TLC")).toEqual([...executions, "traces: validated by TLC"])
+})
+
+test('each name under "Not run" selects the rows of its layer', () => {
+  for (const [layer, some] of Map.groupBy(rows, ({ section }) => section)) {
+    const [, name] = /Not run: (\S+) \(/.exec(summary(some.map((row) => ({ ...row, status: "omitted" })), 1))
+    expect(named(name)).toEqual(named(layer))
+  }
 })
 
 test.each(["elektion", ""])("the name %j is refused", (name) => {
