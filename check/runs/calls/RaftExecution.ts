@@ -36,7 +36,10 @@ export class RaftExecution {
       if (draw.percent(2)) this.#isolated = draw.of([...this.#ids, undefined])
       const pending = this.#inFlight.length
       draw.weighted(
-        [Math.min(6 * pending, 30), () => this.#deliver(this.#inFlight.splice(draw.of([0, draw.below(pending)]), 1)[0]!)],
+        [
+          Math.min(6 * pending, 30),
+          () => this.#deliver(this.#inFlight.splice(draw.of([0, draw.below(pending)]), 1)[0]!)
+        ],
         [Math.min(this.#sent.length, 1), () => this.#deliver(draw.of(this.#sent.slice(-draw.of([10, 100]))))],
         [10, () => this.#act(this.#anyServer())]
       )

@@ -45,7 +45,10 @@ export class Specification {
     }
     const modules = new Modules(Object.fromEntries([...names].map((name) => [name, this.#texts.get(name)!])))
     const current = (name: string): Operator => (...args) => this.#constants[name]!(...args)
-    const given = { Nil: () => null, ...Object.fromEntries(Object.keys(constants).map((name) => [name, current(name)])) }
+    const given = {
+      Nil: () => null,
+      ...Object.fromEntries(Object.keys(constants).map((name) => [name, current(name)]))
+    }
     const evaluated = new Set<string>()
     const loaded = { modules, evaluated, evaluator: new Evaluator(modules, given, (name) => evaluated.add(name)) }
     this.#loaded.set(module, loaded)

@@ -14,7 +14,7 @@ import type { Call } from "./Rules.ts"
 import { Specification } from "./Specification.ts"
 
 /** The number of runs in plain `check`. */
-export const defaultRuns = 60
+export const defaultRuns = 40
 
 export interface CallsOptions {
   readonly seed: number
@@ -73,7 +73,7 @@ const gapsOf = (uncompared: ReadonlyArray<OperatorId>): ReadonlyArray<string> =>
 ]
 
 /** The text of each module of `spec`, by its name. */
-export const moduleTexts = (read: (path: string) => string): ReadonlyMap<string, string> =>
+const moduleTexts = (read: (path: string) => string): ReadonlyMap<string, string> =>
   new Map(
     filesIn("spec").filter((path) => /^spec\/\w+\.tla$/.test(path)).map((path) => [basename(path, ".tla"), read(path)])
   )

@@ -16,15 +16,18 @@ const fieldsOf = (v: Value): ReadonlyMap<string, Value> => {
 
 /** Describes the first difference, if there is one. In two sets, it looks at elements that the other set lacks. */
 export const differenceOf = (code: Part, spec: Part, path: string = "result"): string | undefined => {
-  if (code !== undefined && spec !== undefined && equal(code, spec)) return undefined
   if (code instanceof SetValue && spec instanceof SetValue) {
-    const extra = code.elements().find((x) => !spec.has(x))
-    const missing = spec.elements().find((x) => !code.has(x))
+    const [inCode, inSpec] = [code.elements(), spec.elements()]
+    if (inCode.length === 1 && inSpec.length === 1) return differenceOf(inCode[0], inSpec[0], path)
+    const extra = inCode.find((x) => !spec.has(x))
+    const missing = inSpec.find((x) => !code.has(x))
+    if (extra === undefined && missing === undefined) return undefined
     if (extra !== undefined && missing !== undefined) return differenceOf(extra, missing, path)
     return `${path} has an element only in the ${
       extra === undefined ? `specification: ${text(missing)}` : `code: ${text(extra)}`
     }`
   }
+  if (code !== undefined && spec !== undefined && equal(code, spec)) return undefined
   if (isFunction(code) && isFunction(spec)) {
     const [inCode, inSpec] = [fieldsOf(code), fieldsOf(spec)]
     for (const field of new Set([...inCode.keys(), ...inSpec.keys()])) {

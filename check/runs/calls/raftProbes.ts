@@ -63,6 +63,8 @@ export const probeLog = (rules: RaftRules, draw: Draw, s: Raft.Server): void => 
   if (index === s.log.lastIncludedIndex) return
   rules.firstOfTerm(s.log, index)
   rules.batchEnd(s, index, last)
+  const match = Math.max(0, draw.between(s.log.lastIncludedIndex - 1, index - 1))
+  rules.ExceedsWindow({ ...s, matchIndex: { [s.id]: match } }, s.id, index, last)
 }
 
 export const probeMembers = (rules: RaftRules, draw: Draw, s: Raft.Server, ids: ReadonlyArray<Raft.ServerId>): void => {

@@ -48,6 +48,7 @@ export const raftRules = (caller: Caller, settings: Raft.Settings) => {
       firstNew: [[log, plain, entries], plain],
       configurationIndex: [[log, plain], plain],
       batchEnd: [[server, plain, plain], plain],
+      ExceedsWindow: [[server, plain, plain, plain], plain],
       BackUp: [[server, message], plain]
     }),
     ...rulesOf(caller, { module: "ReadRound", constants }, Raft, {

@@ -1,4 +1,6 @@
 /** The rules of a replica group that an execution calls, with their signatures. */
+import { Advance } from "../../../src/kv/Sessions.ts"
+import type { KV } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import * as Access from "../../../src/shards/Access.ts"
 import { change } from "../../../src/shards/Configs.ts"
@@ -9,7 +11,7 @@ import * as Intents from "../../../src/shards/Intents.ts"
 import { bucketOf, EmptyLedger } from "../../../src/shards/Ledger.ts"
 import type { Ledger, LedgerChange } from "../../../src/shards/Ledger.ts"
 import { withLedgers } from "../../../src/shards/Machine.ts"
-import { setOf } from "../../models/proof/concrete/index.ts"
+import { equal, setOf } from "../../models/proof/concrete/index.ts"
 import type { Value } from "../../models/proof/concrete/index.ts"
 import { omitted, optional, plain, rulesOf } from "./Rules.ts"
 import type { Caller } from "./Rules.ts"
@@ -36,8 +38,11 @@ export interface Chunk extends Group.Piece {
 }
 
 const ledgerChange = ({ barrier, intents, records, versions }: LedgerChange, before: Ledger): Value => {
-  const rows = <V>(ids: ReadonlyArray<string>, table: Table.Table<string, V | null>, row: (id: string, v: V) => Value) =>
-    setOf(Table.entries(table).flatMap(([id, v]) => v !== null && ids.includes(id) ? [row(id, v)] : []))
+  const rows = <V>(
+    ids: ReadonlyArray<string>,
+    table: Table.Table<string, V | null>,
+    row: (id: string, v: V) => Value
+  ) => setOf(Table.entries(table).flatMap(([id, v]) => v !== null && ids.includes(id) ? [row(id, v)] : []))
   return {
     intents: rows(Table.keys(intents), intents, intentValue),
     goneIntents: rows(Table.keys(intents), before.intents, intentValue),
@@ -65,6 +70,22 @@ const voted = (v: Intents.Voted): Value => ({
 const done = (d: Group.Done<Group.ShardReply>): Value => ({ group: group(d.group), says: setOf(d.says.map(reply)) })
 const request = (r: Intents.TransactionRequest): Value => plain("id" in r ? { ...r, id: idValue(r.id) } : r)
 
+/**
+ * spec/Group.tla declares one difference: the code may raise versions for a swap that writes a key twice and changes
+ * nothing. The result of such a swap is compared with the shard's earlier versions in it.
+ */
+const served = (result: Group.Done<Group.ShardReply>, [g, , entry]: Parameters<typeof Group.Serve>): Value => {
+  const { request: r, shard, time } = entry
+  const writes = r.type === "command" && r.operation.op === "swap" ? r.operation.to : []
+  const [before, after] = [Table.get(g.shards, shard), Table.get(result.group.shards, shard)]
+  if (new Map(writes).size === writes.length || !before?.ledger || !after?.ledger) return done(result)
+  const stored = ({ data, ends }: KV): Value => [tableValue(data), tableValue(ends)]
+  if (!equal(stored(Advance(before.kv, time)), stored(after.kv))) return done(result)
+  const ledger = { ...after.ledger, versions: before.ledger.versions }
+  const shards = Table.set(result.group.shards, shard, { ...after, ledger })
+  return done({ ...result, group: { ...result.group, shards } })
+}
+
 const seen = (result: Access.Seen, [, , keys, kind]: Parameters<typeof Access.Read>): Value => {
   if (result === "overdue") return { status: "OVERDUE" }
   if ("status" in result) return reply(result)
@@ -87,7 +108,7 @@ export const shardRules = (caller: Caller, shards: number) => {
       InitGroup: [[omitted], group],
       change: [[config, changeValue], optional(config)],
       Reconfigure: [[group, plain, config], done],
-      Serve: [[group, plain, plain], done],
+      Serve: [[group, plain, plain], served],
       Look: [[group, plain, plain], optional(kvValue)],
       Read: [[content, plain, setOf, plain], seen],
       Transact: [[content, plain, request], voted],

@@ -58,9 +58,17 @@ export const idValue = (id: TransactionId): Value => {
 }
 
 /** The specification lacks an intent's timeout. */
-export const intentValue = (id: TransactionId, { held, lives, to }: Intent): Value => ({ id: idValue(id), held: setOf(held), lives, to })
+export const intentValue = (id: TransactionId, { held, lives, to }: Intent): Value => ({
+  id: idValue(id),
+  held: setOf(held),
+  lives,
+  to
+})
 
-export const recordValue = (id: TransactionId, participants: ReadonlyArray<number>): Value => ({ id: idValue(id), participants })
+export const recordValue = (id: TransactionId, participants: ReadonlyArray<number>): Value => ({
+  id: idValue(id),
+  participants
+})
 
 /** The specification lacks `owners`, which is an index of the intents. */
 const ledgerValue = cached(({ barrier, intents, records, versions }: Ledger): Value => ({

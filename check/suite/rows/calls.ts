@@ -1,0 +1,39 @@
+/** Random calls of the rules, compared with their TLA+ operators. */
+import * as Effect from "effect/Effect"
+import { compareCalls, defaultRuns } from "../../runs/calls/compareCalls.ts"
+import type { ComparedCalls } from "../../runs/calls/compareCalls.ts"
+import { grouped } from "../../tools/support/figures.ts"
+import { scaled } from "./Options.ts"
+import type { SuiteOptions } from "./Options.ts"
+import { row } from "./Row.ts"
+import type { Check, Outcome } from "./Row.ts"
+
+export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, "signal" | "onProgress">): Outcome => {
+  const { calls, compared, difference, gaps, interrupted, runs, twins } = result
+  if (difference !== undefined) {
+    const command = `lockstep check random-calls --seed ${options.seed}${scaled(options, "", "", " --deep")}`
+    return {
+      status: "failed",
+      found: `${difference.property} (seed ${options.seed})`,
+      detail: `${difference.detail}\nTo repeat it: ${command}`
+    }
+  }
+  const figures = `${grouped(calls)} calls in ${grouped(runs)} runs reach ${compared} of ${twins} operators`
+  if (interrupted) return { status: "stopped", found: figures }
+  if (gaps.length > 0) return { status: "failed", found: `${gaps[0]!} (seed ${options.seed})`, detail: gaps.join("\n") }
+  return {
+    status: "ran",
+    found: `${figures}; the other ${twins - compared} are listed exceptions`,
+    totals: { calls },
+    shown: [`In ${grouped(calls)} random calls, the rules agreed with their TLA+, apart from declared differences.`]
+  }
+}
+
+export const callsRow = (options: SuiteOptions): Check<never> => {
+  const { seed, signal } = options
+  const runs = defaultRuns * scaled(options, 1, 1, 50)
+  const onProgress = (calls: number): void => options.onProgress(`random calls: ${grouped(calls)} compared`)
+  const compare = async (): Promise<Outcome> =>
+    callsOutcome(await compareCalls({ runs, seed, signal, onProgress }), options)
+  return row("random calls", "rules and operators", Effect.promise(compare))
+}
