@@ -5,7 +5,8 @@
 import { silent } from "../../tools/explorer/Model.ts"
 import type { Model, World } from "../../tools/explorer/Model.ts"
 import { properties } from "../shards/Properties.ts"
-import { Actions, InitWorld } from "../shards/ShardedKV.ts"
+import { specificationFor } from "../shards/ChunkReplies.ts"
+import { InitWorld } from "../shards/ShardedKV.ts"
 import type { Bounds, Left, ShardedWorld } from "../shards/ShardedKV.ts"
 import { sometimes } from "../shards/Reachability.ts"
 import { edgeLabel } from "../table/Module.ts"
@@ -22,12 +23,12 @@ export const boundsOf = ({ plan, ...spec }: ShardsSpec): Bounds => ({
 })
 
 /** Every action of every client and group, by its label. */
-const labelled = (bounds: Bounds): ReadonlyArray<{
+const labelled = (bounds: Bounds, left: Left): ReadonlyArray<{
   readonly label: string
   readonly spends?: keyof Left
   readonly outcomes: (world: ShardedWorld) => ReadonlyArray<ShardedWorld>
 }> =>
-  Actions.flatMap((action) => {
+  specificationFor(left).actions.flatMap((action) => {
     const spends = action.spends === undefined ? {} : { spends: action.spends }
     return action.of === "client"
       ? Object.keys(bounds.operations).map((c) => ({
@@ -44,7 +45,7 @@ const labelled = (bounds: Bounds): ReadonlyArray<{
 
 export const shardsModel = (spec: ShardsSpec): ShardsModel => {
   const bounds = boundsOf(spec)
-  const actions = labelled(bounds).filter(({ spends }) => spends === undefined || spends in spec.left)
+  const actions = labelled(bounds, spec.left).filter(({ spends }) => spends === undefined || spends in spec.left)
   return {
     name: spec.name,
     actors: ["shards"],

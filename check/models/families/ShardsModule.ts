@@ -1,6 +1,6 @@
 /** The TLC module for a model of the sharded store: the constants of spec/ShardedKV.tla and the properties to check. */
 import { properties } from "../shards/Properties.ts"
-import { Actions } from "../shards/ShardedKV.ts"
+import { specificationFor } from "../shards/ChunkReplies.ts"
 import { epochKey } from "../../../src/kv/Epochs.ts"
 import { lockOf } from "../../../src/shards/Transactions.ts"
 import { toTla } from "../table/Encode.ts"
@@ -47,12 +47,13 @@ export const shardsModule = (spec: ShardsSpec, root: ShardsModelWorld): Module =
   const { clock, down, groups, operations, pieces, plan, shardOf, shards, timeout } = bounds
   const clients = Object.keys(operations)
   const ids = Array.from({ length: groups }, (_, n) => n + 1)
-  const named = (of: "client" | "group") => Actions.filter((action) => action.of === of).map(({ name }) => name)
+  const { actions, module } = specificationFor(spec.left)
+  const named = (of: "client" | "group") => actions.filter((action) => action.of === of).map(({ name }) => name)
   return {
     name: "MC",
     tla: withNames(`---- MODULE MC ----
 \\* Model ${spec.name}: ${spec.about}
-EXTENDS ShardedKV, TLC
+EXTENDS ${module}, TLC
 
 MCOperation == [${clients.map((c) => `${c} |-> {${operations[c]!.map(toTla).join(", ")}}`).join(", ")}]
 MCShardOf == ${toTla(shardOf)}

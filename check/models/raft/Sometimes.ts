@@ -44,6 +44,13 @@ const step = (
   holds: (s: { label: string; before: Server; message: Message | undefined; after: Server }) => boolean
 ): Sometimes => ({ name, reads: "step", holds })
 
+/** A message is in flight to a server in such a state. A message that the server ignores makes no step. */
+const inFlight = (name: string, holds: (m: Message, dest: Server) => boolean): Sometimes => ({
+  name,
+  reads: "world",
+  holds: ({ actors: servers, messages }) => messages.some((m) => servers.some((s) => s.id === m.dest && holds(m, s)))
+})
+
 /** Whether entries that `before` had are gone or replaced in `after`. Entries that a snapshot covers do not count. */
 const truncates = (before: Server, after: Server): boolean => {
   const first = Math.max(before.log.lastIncludedIndex + 1, after.log.lastIncludedIndex)
@@ -193,6 +200,21 @@ const all: ReadonlyArray<Sometimes> = [
   step("SnapshotOfJoint", ({ label, after }) => label === "SnapshotAction" && configurationOf(after.snapshot).voters.length === 2),
   step("LearnerFollows", ({ after, message }) => message?.type === "AppendEntriesRequest" && InForce(after).learners.includes(after.id)),
   step("HandedOver", ({ after, message }) => message?.type === "TimeoutNowRequest" && after.role === "candidate"),
+  inFlight("LatePreVote", (m, s) =>
+    m.type === "PreVoteResponse" && m.voteGranted && m.term <= s.currentTerm && s.role === "preCandidate"),
+  inFlight("LateVote", (m, s) =>
+    m.type === "RequestVoteResponse" && m.voteGranted && m.term < s.currentTerm && s.role === "candidate"),
+  inFlight("RepeatedVote", (m, s) =>
+    m.type === "RequestVoteResponse" && m.voteGranted && m.term === s.currentTerm && s.role === "candidate"
+    && s.votesGranted.includes(m.source)),
+  inFlight("LateTimeoutNow", (m, s) => m.type === "TimeoutNowRequest" && m.term < s.currentTerm),
+  inFlight("LateAppendReply", (m, s) =>
+    m.type === "AppendEntriesResponse" && m.success && m.term < s.currentTerm && s.role === "leader"),
+  inFlight("LateSnapshotReply", (m, s) =>
+    m.type === "InstallSnapshotResponse" && m.term < s.currentTerm && s.role === "leader"),
+  inFlight("ChunkReplyAfterSnapshot", (m, s) =>
+    m.type === "InstallSnapshotResponse" && !m.done && m.term === s.currentTerm && s.role === "leader"
+    && m.lastIncludedIndex <= s.matchIndex[m.source]!),
   step("ReadBegins", ({ label }) => label === "ReadAction"),
   actors("ReadTooLate", (_, ghost) => ghost.reads.length > 0),
   actors("RoundConfirmed", (servers) =>

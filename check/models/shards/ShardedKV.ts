@@ -26,7 +26,7 @@ import {
   replyTo,
   Serve
 } from "../../../src/shards/Group.ts"
-import type { Arrival, Change, Content, Departure, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
+import type { Arrival, Change, Content, Departure, Group, Inquiry, InstallReply, Leaving, Piece } from "../../../src/shards/Group.ts"
 import { answersFor, Claim, isNamed, joins, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
 import type { Identity } from "../../../src/shards/GroupIdentity.ts"
 import { withLedgers } from "../../../src/shards/Machine.ts"
@@ -42,6 +42,7 @@ export type Mail =
   | { readonly type: "Reply"; readonly dest: ClientId; readonly shard: Shard; readonly reply: Reply }
   | { readonly type: "Offer"; readonly dest: GroupId } & Piece
   | { readonly type: "Arrived"; readonly shard: Shard; readonly num: number }
+  | { readonly type: "ChunkReply"; readonly reply: InstallReply } & Inquiry
   | {
     readonly type: "Seen"
     readonly shard: Shard
@@ -105,6 +106,8 @@ export interface Left {
   readonly recreations: number
   /** Absent: no read bypasses the log. */
   readonly reads?: number
+  /** Steps of spec/ChunkReplies.tla. Absent: the model does not use that module. */
+  readonly inquiries?: number
 }
 
 /** What bounds a model; the constants of the same names in the specification. */
@@ -225,7 +228,7 @@ const Handing = (bounds: Bounds, group: Group, i: GroupId, leaders: ReadonlyArra
 const textOf = remembered(canonical)
 
 /** The set with these, too; itself, when it has them. */
-const union = (messages: ReadonlyArray<Mail>, more: ReadonlyArray<Mail>): ReadonlyArray<Mail> => {
+export const union = (messages: ReadonlyArray<Mail>, more: ReadonlyArray<Mail>): ReadonlyArray<Mail> => {
   const all = new Map(messages.map((m) => [textOf(m), m]))
   for (const m of more) if (!all.has(textOf(m))) all.set(textOf(m), m)
   return all.size === messages.length ? messages : [...all].sort(([a], [b]) => a < b ? -1 : 1).map(([, m]) => m)

@@ -220,7 +220,7 @@ export const ShardsSpec = Schema.Struct({
   down: Schema.Array(Count),
   /** The shards begin with this epoch and with a ledger, as `init` creates them. Absent: they are those of an older cluster. */
   epoch: Schema.optionalKey(Count),
-  left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count, recreations: Count, reads: Schema.optionalKey(Count) })
+  left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count, recreations: Count, reads: Schema.optionalKey(Count), inquiries: Schema.optionalKey(Count) })
 })
 export type ShardsSpec = typeof ShardsSpec.Type
 

@@ -47,9 +47,9 @@ for (const spec of compared.toSorted((a, b) => (a.pinned?.generated ?? 0) - (b.p
   const comparable = [...open].filter((n) => branches[n]!.operators.some((operator) => used.has(operator)))
   if (comparable.length === 0) continue
   post(spec.name)
-  // TLC gets the first state as text, and compares no property's value. So only the steps count.
+  // TLC gets the first state as text, compares no property's value, and handles no pruned message. So only the steps count.
   taken.fill(0)
-  await explore({ ...model, isKnownPure: true, properties: [], mustReach: [] })
+  await explore({ ...model, isKnownPure: true, trustsDead: true, properties: [], mustReach: [] })
   for (const n of comparable) if (taken[n] === 1) open.delete(n)
 }
 post(branches.map((branch, n) => ({ ...branch, isCompared: !open.has(n) })))

@@ -1,7 +1,7 @@
 /**
  * The twins in src/raft, src/kv and src/shards, with their branches. A function is the twin of an operator if it has
- * the operator's name, and the first comment of the operator's module names its file. A helper in such a file counts as
- * a part of each twin that uses it.
+ * the operator's name, and the first comment of the operator's module names a file that defines or imports it. A helper
+ * in such a file, or in the twin's own, counts as a part of each twin that uses it.
  */
 import { parse } from "acorn"
 import type { AnyNode } from "acorn"
@@ -30,6 +30,8 @@ export interface Twins {
 }
 
 interface SourceFile {
+  /** Whether the first comment of a module names the file. */
+  readonly isNamed: boolean
   readonly source: string
   /** The source without its types, at the same offsets. */
   readonly script: string
@@ -49,7 +51,7 @@ const functionsIn = (statement: AnyNode | null | undefined): ReadonlyArray<reado
   )
 }
 
-const parseFile = (file: string, source: string): SourceFile => {
+const parseFile = (file: string, source: string, isNamed: boolean): SourceFile => {
   const script = withoutTypes(source)
   const { body } = parse(script, { ecmaVersion: "latest", sourceType: "module" })
   const imports = body.filter((statement) => statement.type === "ImportDeclaration").flatMap((statement) => {
@@ -57,6 +59,7 @@ const parseFile = (file: string, source: string): SourceFile => {
     return statement.specifiers.map(({ local }) => [local.name, from] as const)
   })
   return {
+    isNamed,
     source,
     script,
     functions: new Map(body.flatMap(functionsIn)),
@@ -65,15 +68,23 @@ const parseFile = (file: string, source: string): SourceFile => {
   }
 }
 
-/** The files that the first comments of the modules name. */
+/** The files that the first comments of the modules name, and those from which they import a twin. */
 const filesOf = (modules: ReadonlyMap<string, string>, read: (file: string) => string): Map<string, SourceFile> => {
   const files = new Map<string, SourceFile>()
   for (const [module, text] of modules) {
     for (const [file] of text.split(/^EXTENDS /m)[0]!.matchAll(/\bsrc\/(?:raft|kv|shards)\/\w+\.ts/g)) {
-      if (!files.has(file)) files.set(file, parseFile(file, read(file)))
+      if (!files.has(file)) files.set(file, parseFile(file, read(file), true))
       const { operators } = files.get(file)!
       for (const name of readModule(module, text).definitions.keys()) operators.set(name, `${module}!${name}`)
     }
+  }
+  const imported = [...files.values()].flatMap(({ imports, operators }) =>
+    [...imports].flatMap(([name, file]) => operators.has(name) ? [{ file, name, operator: operators.get(name)! }] : [])
+  )
+  for (const { file, name, operator } of imported) {
+    if (!files.has(file)) files.set(file, parseFile(file, read(file), false))
+    const { operators } = files.get(file)!
+    if (!operators.has(name)) operators.set(name, operator)
   }
   return files
 }
@@ -90,7 +101,7 @@ const ownersOf = (files: ReadonlyMap<string, SourceFile>): ReadonlyMap<AnyNode, 
     owners.set(node, [...owners.get(node) ?? [], operator])
     for (const used of namesIn(node)) {
       const from = file.imports.has(used) ? files.get(file.imports.get(used)!) : file
-      if (from !== undefined && !from.operators.has(used)) own(operator, from, used)
+      if (from !== undefined && (from.isNamed || from === file) && !from.operators.has(used)) own(operator, from, used)
     }
   }
   for (const file of files.values()) for (const [name, operator] of file.operators) own(operator, file, name)

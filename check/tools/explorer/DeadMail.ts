@@ -11,7 +11,7 @@ export const checkDead = <A, M, G>(
   messages: Iterable<number>
 ): Violation<A, M, G> | undefined => {
   const { model } = locals
-  if (model.dead === undefined) return undefined
+  if (!locals.checksDead) return undefined
   const mail = model.actors.map((): Array<number> => [])
   for (const message of messages) mail[locals.destinations.items[message]!]!.push(message)
   const stepsFrom = Map.groupBy(locals.steps.keys().filter((step) => locals.steps[step]!.crash === undefined), (step) =>

@@ -68,6 +68,8 @@ export class Locals<A, M, G> {
   readonly model: Model<A, M, G>
   /** Whether the functions of the model get frozen values. */
   readonly freezes: boolean
+  /** Whether the search checks the promise of `model.dead`. */
+  readonly checksDead: boolean
   /** Names of the budgets. A world's budgets are one integer: their digits, the radix of each being root's value + 1. */
   readonly budgets: ReadonlyArray<string>
   private readonly radix: ReadonlyArray<number>
@@ -123,6 +125,7 @@ export class Locals<A, M, G> {
     this.model = model
     this.ledger = ledger
     this.freezes = model.isKnownPure !== true
+    this.checksDead = model.dead !== undefined && model.trustsDead !== true
     this.actors = new Interner(this.freezes)
     this.messages = new Interner(this.freezes)
     this.ghosts = new Interner(this.freezes)
@@ -218,7 +221,7 @@ export class Locals<A, M, G> {
   expand(cell: number, open: number): void {
     const actor = this.cellActor.items[cell]!
     // `dead` promises something of every step, so `checkDead` needs the steps of spent budgets too.
-    const budgets = this.cellBudgets.items[cell]! |= this.model.dead === undefined ? open : ~0
+    const budgets = this.cellBudgets.items[cell]! |= this.checksDead ? ~0 : open
     const steps = [...this.actions(actor, budgets)]
     for (const message of this.mailboxes.list(this.cellMailbox.items[cell]!)) {
       const step = this.receive(actor, message)

@@ -88,6 +88,11 @@ export interface Model<Actor, Message, Ghost> {
   readonly dead?: (actor: Actor, message: Message) => boolean
   /** True skips the freezing of values, which saves a tenth of the time. A change in place then goes unnoticed. */
   readonly isKnownPure?: boolean
+  /**
+   * Skips the check of `dead`. The search then handles no pruned message, and runs no action whose budget is spent.
+   * @internal
+   */
+  readonly trustsDead?: boolean
   /** Must hold always. */
   readonly properties: ReadonlyArray<Predicate<Actor, Message, Ghost>>
   /** Must hold somewhere ("sometimes"): a model that never gets there shows nothing. */

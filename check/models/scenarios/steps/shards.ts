@@ -32,6 +32,7 @@ const deliveriesOf = (world: ShardedWorld, m: Mail): ReadonlyArray<Delivery<Shar
       return world.groups.flatMap(({ leaving }, n) =>
         leaving.length === 0 ? [] : [to("Forget", n + 1, "forget", `config ${m.num}`)]
       )
+    case "ChunkReply":
     case "Seen":
       return []
   }
@@ -83,6 +84,7 @@ const delivered = (step: Step, m: Mail): string => {
     return step.before === step.after ? `${who} receives ${what}, and changes nothing` : `${who} applies ${what}`
   }
   if (m.type === "Seen") return `${who} replies to a read`
+  if (m.type === "ChunkReply") return `${who} replies to a chunk`
   const chunk = `chunk ${m.offset + 1} of shard ${m.shard}`
   if (had === undefined && has !== undefined) return `${who} installs ${chunk}, the last, and serves the shard`
   if (had !== has) return `${who} installs ${chunk} over the shard that it serves`
@@ -116,6 +118,7 @@ export const shardsWording: Wording<ShardedWorld> = {
     if (step.action === "Skip")
       return `${actor(step.of)} skips the configurations that belong to an earlier log with its number`
     if (step.action === "Read") return `${actor(step.of)} serves reads that bypass the log`
+    if (step.action === "Inquire") return `${actor(step.of)} replies to the chunks that were sent to it`
     if (step.action === "Copy") return `${actor(step.of)} copies a shard ahead of its migration, and still serves it`
     const m = requestIn(step)
     return m === undefined ? `${step.of} sends a request` : `${step.of} sends ${requestName(m)} for shard ${m.shard}`

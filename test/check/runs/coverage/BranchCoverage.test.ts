@@ -1,11 +1,12 @@
 // Goal: a branch counts as compared only if a step takes it, in a model whose steps use the operator. Method: a small
 // rule and a small specification, whose branches can be counted by hand.
-import { readdirSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { exceptions, judgeBranches } from "../../../../check/runs/coverage/BranchCoverage.ts"
 import { recorderFor, recorderName } from "../../../../check/runs/coverage/branches.ts"
 import { operatorsOfSteps, readModule } from "../../../../check/runs/coverage/operators.ts"
 import { twinsOf } from "../../../../check/runs/coverage/twins.ts"
+import { files, withBranchCounts } from "../../../docs/branches.ts"
 
 const module = (name, body) => `---- MODULE ${name} ----\n${body}\n====\n`
 
@@ -49,6 +50,17 @@ describe("a branch", () => {
     const source = "const Rule = (x) => helper(x)\nconst helper = (x) => x ? 1 : 0\nconst other = (y) => y ? 1 : 0"
     expect(untaken(source, [true]).texts).toEqual(["x is false"])
   })
+})
+
+test("a twin that a named file imports is counted with its helpers, and without the rest of its file", () => {
+  const toy = module("Toy", "(* Twin of src/kv/Toy.ts. *)\nEXTENDS Naturals\nPart(x) == x\nRule(x) == Part(x)")
+  const sources = {
+    "src/kv/Toy.ts": `import { other, Part } from "./Parts.ts"\nconst Rule = (x) => other(Part(x))`,
+    "src/kv/Parts.ts": "export const Part = (x) => helper(x)\nconst helper = (x) => x\nexport const other = (x) => x"
+  }
+  const { branches } = twinsOf(new Map([["Toy", toy]]), (file) => sources[file])
+  expect(branches.map((branch) => [branch.function, ...branch.operators]))
+    .toEqual([["Part", "Toy!Part"], ["helper", "Toy!Part"], ["Rule", "Toy!Rule"]])
 })
 
 test("the steps use the operators that the specification reaches, also through an instance, and no others", () => {
@@ -105,12 +117,9 @@ test("each exception names a test that exists", () => {
   expect(exceptions.filter(({ test: [file, title] }) => !read(file).includes(`("${title}"`))).toEqual([])
 })
 
-test("the manual states the number of branches, less the exceptions", () => {
-  const files = readdirSync(new URL("../../../../spec", import.meta.url)).filter((file) => file.endsWith(".tla"))
-  const { branches } = twinsOf(new Map(files.map((file) => [file.slice(0, -4), read(`spec/${file}`)])), read)
-  const excepted = exceptions.flatMap((exception) => exception.branches).length
-  const [compared, all] = [branches.length - excepted, branches.length].map((n) => n.toLocaleString("en-US"))
-  expect(read("README.md")).toContain(`${compared} of the rules' ${all} branches`)
-  expect(read("docs/check/what-is-checked.md")).toContain(`${compared} of the ${all} branches`)
-  expect(read("docs/check/what-is-checked.md")).toContain(`each of the other ${excepted}.`)
+test.for(files)("%s states the number of branches, which `just renew` writes", (file) => {
+  const page = read(file)
+  const stale = page.replace(/[\d,]+( of the (?:rules' )?)[\d,]+ branches/, (_, words) => `7${words}9 branches`)
+  expect(stale).not.toBe(page)
+  expect(withBranchCounts(stale)).toBe(page)
 })
