@@ -29,7 +29,7 @@ type Signature<F> = F extends (...args: infer Args) => infer Result
   ? readonly [args: Conversions<Args>, result: (result: Result, args: Args) => Value]
   : never
 
-type AnyFunction = (...args: ReadonlyArray<unknown>) => unknown
+type AnyFunction = (...args: Array<unknown>) => unknown
 
 /** The functions of `code` that have a signature. Their calls go through `caller`. */
 export const rulesOf = <Code, Name extends keyof Code & string>(

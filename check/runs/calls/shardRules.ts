@@ -100,9 +100,13 @@ const seen = (result: Access.Seen, [, , keys, kind]: Parameters<typeof Access.Re
   }
 }
 
+const Read: (shard: Group.Content, time: number, keys: ReadonlyArray<string>, kind: Access.ReadKind) => Access.Seen =
+  Access.Read
+const Restored: (shard: Group.Content) => Group.Content = Intents.Restored
+const code = { ...Epochs, ...Group, ...Intents, Read, Restored, change, withLedgers }
+
 export const shardRules = (caller: Caller, shards: number) => {
   const constants = { ...storeConstants, Shards: () => shards }
-  const code = { ...Access, ...Epochs, ...Group, ...Intents, change, withLedgers }
   return {
     ...rulesOf(caller, { module: "ShardEpochs", constants }, code, {
       InitGroup: [[omitted], group],

@@ -11,7 +11,9 @@ import type { Check, Outcome } from "./Row.ts"
 export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, "signal" | "onProgress">): Outcome => {
   const { calls, compared, difference, gaps, interrupted, runs, twins } = result
   if (difference !== undefined) {
-    const command = `lockstep check random-calls --seed ${options.seed}${scaled(options, "", "", " --deep")}`
+    const command = `lockstep check random-calls --seed ${options.seed}${
+      scaled(options, "", " --require-tlc", " --deep")
+    }`
     return {
       status: "failed",
       found: `${difference.property} (seed ${options.seed})`,
@@ -31,7 +33,7 @@ export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, 
 
 export const callsRow = (options: SuiteOptions): Check<never> => {
   const { seed, signal } = options
-  const runs = defaultRuns * scaled(options, 1, 1, 50)
+  const runs = defaultRuns * scaled(options, 1, 2, 50)
   const onProgress = (calls: number): void => options.onProgress(`random calls: ${grouped(calls)} compared`)
   const compare = async (): Promise<Outcome> =>
     callsOutcome(await compareCalls({ runs, seed, signal, onProgress }), options)

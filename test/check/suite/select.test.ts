@@ -18,6 +18,7 @@ test("plain check has every model that is not deep, the proof, executions, their
   expect(named("quick")).toEqual([
     ...loadModels().filter(({ scope }) => scope !== "deep").map(({ name }) => `models: ${name}`),
     ...executions,
+    "random calls: rules and operators",
     "histories: recorded from etcd, and generated",
     "proof: safety of the code without bounds",
     "scenarios: expected output",
