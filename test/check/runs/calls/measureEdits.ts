@@ -103,6 +103,7 @@ fc.assert(fc.property(plans, (plan) => runPlan(plan, tryEdits)), { seed: 1, numR
 console.log(`The calls notice ${sample.length - unnoticed.size} of ${sample.length} edits, drawn from ${edits.length}.`)
 if (flag !== "--no-graphs") {
   const models = loadModels().filter(({ pinned, scope }) => scope === "check" && pinned?.graph !== undefined)
+  console.log(`The other edits are tried on the pinned graphs of ${models.length} models.`)
   for (const spec of models.toSorted((a, b) => a.pinned!.generated - b.pinned!.generated))
     await tryGraph(spec, [...unnoticed])
 }
