@@ -100,7 +100,11 @@ export const equalStale = Effect.fnUntraced(function*(models: ReadonlyArray<Mode
 
   const total = (performance.now() - started) / 1000
   const isFresh = rows.length === 0 && !wasInterrupted
-  yield* result(flags.json, { rows, seconds: total }, isFresh ? "the checked models have no stale pin" : summary(rows, total))
+  yield* result(
+    flags.json,
+    { rows, seconds: total },
+    isFresh ? "the checked models have no stale pin" : summary(rows, total)
+  )
   if (rows.some(({ status }) => status === "failed")) return yield* violated
   if (wasInterrupted) return yield* interrupted
   if (rows.some(({ status }) => status !== "ran")) return yield* undecided

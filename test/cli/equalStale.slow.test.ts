@@ -57,6 +57,12 @@ describe.skipIf(!hasJava)("equal --stale (needs Java)", () => {
     expect(read("models.json")).toBe(before)
   }, 300_000)
 
+  test("without a stale pin, the result speaks only of the models", () => {
+    write("models.json", table.filter(({ name }) => name === "one-server"))
+    write("pins.json", { "one-server": oneServer })
+    expect(equal(copy, "--stale")).toMatchObject({ status: 0, stdout: "the checked models have no stale pin\n" })
+  })
+
   test("without --pin, nothing is written", () => {
     write("models.json", table.filter(({ name }) => name === "one-server"))
     write("pins.json", { "one-server": { liveness: oneServer!.liveness } })

@@ -25,4 +25,4 @@ export const withBranchCounts = (page: string): string => {
   return page.replace(figures, (_, words: string) => `${grouped(all - excepted)}${words}${grouped(all)} branches`)
 }
 
-if (import.meta.main) for (const file of files) writeFileSync(join(root, file), withBranchCounts(read(file)))
+if (import.meta.main) { for (const file of files) writeFileSync(join(root, file), withBranchCounts(read(file))) }

@@ -215,6 +215,8 @@ const all: ReadonlyArray<Sometimes> = [
   inFlight("ChunkReplyAfterSnapshot", (m, s) =>
     m.type === "InstallSnapshotResponse" && !m.done && m.term === s.currentTerm && s.role === "leader"
     && m.lastIncludedIndex <= s.matchIndex[m.source]!),
+  inFlight("SnapshotReplyOfRemoved", (m, s) =>
+    m.type === "InstallSnapshotResponse" && m.term === s.currentTerm && s.role === "leader" && !s.members.includes(m.source)),
   step("ReadBegins", ({ label }) => label === "ReadAction"),
   actors("ReadTooLate", (_, ghost) => ghost.reads.length > 0),
   actors("RoundConfirmed", (servers) =>

@@ -71,7 +71,10 @@ const all: ReadonlyArray<Sometimes> = [
   world("FarBehind", ({ groups }) => groups.some((a) => groups.some((b) => a.config.num > b.config.num + 1))),
   world("NobodyServes", ({ configs }) => configs.some(({ groups }) => groups.length === 0)),
   world("ChunkTooEarly", (w) => w.messages.some((m) => m.type === "ChunkReply" && m.reply.status === "NOT_YET")),
-  world("ExpectsLaterCopy", (w) => w.messages.some((m) => m.type === "ChunkReply" && m.reply.status === "EXPECTS" && m.reply.copy > m.copy)),
+  world(
+    "ExpectsLaterCopy",
+    (w) => w.messages.some((m) => m.type === "ChunkReply" && m.reply.status === "EXPECTS" && m.reply.copy > m.copy)
+  ),
   world("LogIsLost", IsLost),
   // A log that has skipped its predecessor's tenure serves a shard in its own.
   step("SuccessorServes", (s) => is(s, "ServeAction") && s.before.logs[actor(s) - 1]!.since > 0),

@@ -26,7 +26,17 @@ import {
   replyTo,
   Serve
 } from "../../../src/shards/Group.ts"
-import type { Arrival, Change, Content, Departure, Group, Inquiry, InstallReply, Leaving, Piece } from "../../../src/shards/Group.ts"
+import type {
+  Arrival,
+  Change,
+  Content,
+  Departure,
+  Group,
+  Inquiry,
+  InstallReply,
+  Leaving,
+  Piece
+} from "../../../src/shards/Group.ts"
 import { answersFor, Claim, isNamed, joins, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
 import type { Identity } from "../../../src/shards/GroupIdentity.ts"
 import { withLedgers } from "../../../src/shards/Machine.ts"

@@ -52,8 +52,12 @@ const mailLine = (m: Mail): string => {
     case "Arrived":
       return `shard ${m.shard} has arrived in config ${m.num}`
     case "ChunkReply":
-      return `reply to leader ${m.copy} about ${m.done ? "the last" : "a"} chunk of shard ${m.shard} for config ${m.num}: `
-        + (m.reply.status === "EXPECTS" ? `EXPECTS chunk ${m.reply.offset + 1} from leader ${m.reply.copy}` : m.reply.status)
+      return `reply to leader ${m.copy} about ${
+        m.done ? "the last" : "a"
+      } chunk of shard ${m.shard} for config ${m.num}: `
+        + (m.reply.status === "EXPECTS"
+          ? `EXPECTS chunk ${m.reply.offset + 1} from leader ${m.reply.copy}`
+          : m.reply.status)
     case "Seen":
       return `read of ${m.key} (${m.kind}) in shard ${m.shard} @${m.time}: ${resultText(m.result)}`
   }

@@ -20,6 +20,7 @@ import {
   serves
 } from "../../../src/shards/Group.ts"
 import type { Change, Content, Group, Piece } from "../../../src/shards/Group.ts"
+import { withLedgers } from "../../../src/shards/Machine.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { lockOf } from "../../../src/shards/Transactions.ts"
 
@@ -199,4 +200,13 @@ describe("hasArrived", () => {
     // The group still waits for its own shard.
     expect(hasArrived(target, 2, 2, second.num)).toBe(false)
   })
+})
+
+it("a swap that writes a key twice and leaves its value raises its version, unlike in the specification", () => {
+  const versionsAfter = (...values: ReadonlyArray<string>) => {
+    const operation: Operation = { op: "swap", from: [], to: values.map((value) => ["k", value]) }
+    const { ledger } = Table.get(served(withLedgers(before), 1, { ...append, seq: 2, operation }).shards, 2)!
+    return Table.entries(ledger!.versions).map(([, version]) => version)
+  }
+  expect([versionsAfter("x"), versionsAfter("y", "x")]).toEqual([[], [1]])
 })

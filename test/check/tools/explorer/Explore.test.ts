@@ -266,6 +266,27 @@ describe("dead mail", () => {
     }])
   })
 
+  test.for([false, true])("only the check of the promise makes calls that are no edges (trustsDead: %s)", async (trustsDead) => {
+    const { actions: [count], handle } = lossyCounter(2)
+    const extra = new Set<string>()
+    const result = await resultOf(lossyCounter(2, {
+      trustsDead,
+      dead: (actor, told) => told <= actor.count,
+      handle: (actor, told) => {
+        if (told <= actor.count) extra.add("dead message")
+        return handle(actor, told)
+      },
+      actions: [{
+        ...count!,
+        outcomes: (actor) => {
+          if (actor.count === 2) extra.add("spent budget")
+          return count!.outcomes(actor)
+        }
+      }]
+    }))
+    expect([result.distinct, [...extra].sort()]).toEqual([6, trustsDead ? [] : ["dead message", "spent budget"]])
+  })
+
   test("the promise is checked also when a property is violated", async () => {
     const { violations } = await resultOf(lossyCounter(3, {
       dead: ({ count }, told) => told <= count + 1,
