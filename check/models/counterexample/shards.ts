@@ -42,7 +42,7 @@ const holdings = (group: Group, i: number): ReadonlyArray<string> => [
 ]
 
 const sending = (m: Mail): string | false => {
-  if (m.type === "Request" || m.type === "Seen") return false
+  if (m.type === "Request" || m.type === "Seen" || m.type === "ChunkReply") return false
   if (m.type === "Reply") return `The ${replyName(m)} goes to ${m.dest}`
   if (m.type === "Arrived") return `The arrival of shard ${m.shard} in configuration ${m.num} is acknowledged`
   const { ends = Table.empty, sessions, values } = m.change

@@ -216,7 +216,7 @@ const all: ReadonlyArray<Sometimes> = [
     m.type === "InstallSnapshotResponse" && !m.done && m.term === s.currentTerm && s.role === "leader"
     && m.lastIncludedIndex <= s.matchIndex[m.source]!),
   inFlight("SnapshotReplyOfRemoved", (m, s) =>
-    m.type === "InstallSnapshotResponse" && m.term === s.currentTerm && s.role === "leader" && !s.members.includes(m.source)),
+    m.type === "InstallSnapshotResponse" && m.term === s.currentTerm && s.role === "leader" && !(m.source in s.matchIndex)),
   step("ReadBegins", ({ label }) => label === "ReadAction"),
   actors("ReadTooLate", (_, ghost) => ghost.reads.length > 0),
   actors("RoundConfirmed", (servers) =>
