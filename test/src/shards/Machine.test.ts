@@ -1,7 +1,9 @@
 // Goal: log entries alone migrate a shard between two groups. Method: encoded entries, applied in order.
 import { describe, expect, it } from "vitest"
 import type { Command } from "../../../src/kv/Sessions.ts"
+import * as Table from "../../../src/kv/Table.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
+import type { TransactionRequest } from "../../../src/shards/Intents.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
 import { departuresOf } from "../../../src/shards/Group.ts"
@@ -68,5 +70,40 @@ describe("a group's machine", () => {
 
     expect(source.take({ type: "forget", arrival: { shard: 2, num: 2 } })).toEqual({ status: "FORGOTTEN" })
     expect([source.state.bytes, target.state.bytes]).toEqual([0, 2])
+  })
+
+  const swap = { op: "swap", from: [], to: [["k", "v"]], lives: [["k", 100]] } as const
+  const requests: Record<string, ReadonlyArray<TransactionRequest>> = {
+    "primary shard": [{ type: "decide", id: "2:1:1", swap, participants: [1] }],
+    participant: [
+      { type: "prepare", id: "3:1:1", slot: { session: 1, seq: 1 }, swap, timeoutMs: 200 },
+      { type: "commit", id: "3:1:1" }
+    ]
+  }
+
+  it.each([
+    ["primary shard", 5_000, 0],
+    ["primary shard", 0, 5_000],
+    ["participant", 5_000, 0],
+    ["participant", 0, 5_000]
+  ])("keeps a transaction's TTL in a %s that has moved from log time %i to %i", (role, sourceTime, targetTime) => {
+    const [source, target] = [new Log(1), new Log(2)]
+    const open: GroupRequest = { type: "serve", shard: 2, request: { type: "open", timeout: 60_000 } }
+    source.take({ type: "reconfigure", config: first, converted: true }, sourceTime)
+    target.take({ type: "reconfigure", config: first, converted: true }, targetTime)
+    source.take(open)
+    for (const log of [source, target]) log.take({ type: "reconfigure", config: second })
+    const piece = new Copy(1).next(departuresOf(source.state, 1, second)[0]!)!
+    expect(target.take({ type: "install", piece })).toMatchObject({ status: "ARRIVED" })
+
+    for (const request of requests[role]!) {
+      expect(target.take({ type: "transact", shard: 2, request }, 30)).toEqual({ status: "VOTED", vote: "yes" })
+    }
+    const valueAfter = (elapsed: number): string | undefined => {
+      target.take(open, elapsed)
+      return Table.get(Table.get(target.state.shards, 2)!.kv.data, "k")
+    }
+    expect(valueAfter(100)).toBe("v")
+    expect(valueAfter(1)).toBeUndefined()
   })
 })
