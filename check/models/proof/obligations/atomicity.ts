@@ -13,6 +13,7 @@ import { withFields } from "./Forms.ts"
 import type { Forms } from "./Forms.ts"
 import { inductiveObligations } from "./inductive.ts"
 import type { Obligation } from "./Obligation.ts"
+import { firstOutcome, inField, nextOutcome, repliesOfServe, votes, wordIn } from "./results.ts"
 import { anyObject, anySet, total } from "./stores.ts"
 import type { Request } from "./Theory.ts"
 import { anyTables, constant, everything } from "./unknowns.ts"
@@ -117,6 +118,14 @@ export const atomicityObligations = (request: Request): Iterable<Obligation> => 
       IsPooled: uninterpreted("IsPooled", "Bool"),
       ...given(request, evaluator)
     }),
+    results: {
+      Serve: repliesOfServe(request.source),
+      Transact: inField("reply", wordIn([...votes, "locked"])),
+      Begin: firstOutcome,
+      RecoverIntent: firstOutcome,
+      RecoverRecord: firstOutcome,
+      Step: nextOutcome
+    },
     cached: ["Applied", "Served"],
     checkActions: (evaluator) => checkRequestTypes(evaluator, state, file, request.sources.read(file))
   })

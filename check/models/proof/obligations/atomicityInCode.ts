@@ -31,6 +31,7 @@ import {
   isSet,
   setOf,
   setWhere,
+  shapeOf,
   tuple,
   union
 } from "../symbolic/index.ts"
@@ -38,6 +39,7 @@ import type { Evaluator, Operator, Scope, Value } from "../symbolic/index.ts"
 import { cellFacts, executedAt, writesOf } from "./cells.ts"
 import { byShape, checked, inLedger, resultWith, withFields } from "./Forms.ts"
 import type { Forms } from "./Forms.ts"
+import { obstacles, statusIn, votes, wordIn } from "./results.ts"
 import { anyObject, anySet, anyStore, anyTable } from "./stores.ts"
 import type { Request } from "./Theory.ts"
 
@@ -76,6 +78,21 @@ const transparentSwaps = (evaluator: Evaluator): Record<string, Datum> => ({
     executedAt(evaluator, resultOf)(toValue(time), contentsOf(ends), contentsOf(data), toValue(op))
 })
 
+/** A read returns a list, or is refused with an obstacle or with "overdue". */
+const resultOfRead = (seen: Value): Value => {
+  if (isSet(seen)) return resultWith(seen)
+  const check = isRecord(seen) ? statusIn(obstacles) : wordIn(["overdue"])
+  check("Read", seen)
+  return resultWith()
+}
+
+/** A reply is a vote or a `Blocker`, for which the specification has the word "locked". */
+const replyInSpec = (reply: Value): Value => {
+  if (isRecord(reply) && shapeOf(reply.fields) === "id,timeoutMs") return word("locked")
+  wordIn(votes)("Transact", reply)
+  return reply
+}
+
 const rulesIn = ({ read, sources }: Request, evaluator: Evaluator): Scope => {
   const rule = shardRulesOf(sources, { ...transparentSwaps(evaluator), ...mergedStoreSteps(sources, read) }, read)
   const Transact = rule("Intents.Transact")
@@ -90,14 +107,12 @@ const rulesIn = ({ read, sources }: Request, evaluator: Evaluator): Scope => {
     EmptyLedger: rule("Ledger.EmptyLedger"),
     Serve: rule("Group.Serve"),
     // A list of values and a word cannot be merged, so each path converts its own result.
-    Read: rule("Access.Read", { convert: (seen) => resultWith(isSet(seen) ? seen : undefined) }),
+    Read: rule("Access.Read", { convert: resultOfRead }),
     Results: (seen) => seen!(),
     Checked: checked(absent),
     Transact: (...args) => {
       const voted = Transact(...args)
-      // The specification has this word in place of a `Blocker`.
-      const reply = byShape(field(voted, "reply"), (x) => isRecord(x) ? word("locked") : x)
-      return objectOf({ store: field(voted, "store"), reply })
+      return objectOf({ store: field(voted, "store"), reply: byShape(field(voted, "reply"), replyInSpec) })
     }
   }
 }

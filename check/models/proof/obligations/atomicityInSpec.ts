@@ -1,6 +1,21 @@
 /** The state of spec/proof/Atomicity.tla in the forms of the specification, and what the proof trusts of its rules. */
 import { asOpaque, homeOf, isOverdue, lasting, noRow, objectOf, Opaque, shown, slotIn } from "../code/kv/index.ts"
-import { and, eq, FALSE, forall, ite, le, not, number, some, symbol, triggered, TRUE, word } from "../logic/index.ts"
+import {
+  and,
+  eq,
+  FALSE,
+  forall,
+  ite,
+  le,
+  not,
+  number,
+  or,
+  some,
+  symbol,
+  triggered,
+  TRUE,
+  word
+} from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import {
   apply,
@@ -28,6 +43,7 @@ import { uninterpreted } from "./constants.ts"
 import { byShape, checked, inLedger, resultWith, withFields } from "./Forms.ts"
 import type { Forms } from "./Forms.ts"
 import { definitionIn } from "./modules.ts"
+import { obstacles } from "./results.ts"
 import { anyList, anyNumbers, anyObject, anySet, anyStore, anyTable, sessionsInSpec, total } from "./stores.ts"
 
 const orNil = (name: string, args: readonly Term[], sort: string): Value =>
@@ -105,15 +121,16 @@ const hasElementIn = (set: string): Operator => (store, x) =>
 const withValues = (seen: Value): Value =>
   "values" in asRecord(seen).fields ? seen : withFields(seen, { values: anyTable("noValues", [], "Word", Opaque) })
 
+/** Only the solver knows a status that comes from CHOOSE. Any result but a known refusal must show the map's values. */
 const resultOfRead = (seen: Value): Value => {
-  const { status, values, version } = asRecord(seen).fields
-  if (values === undefined && version === undefined) return resultWith()
+  const { values, version } = asRecord(seen).fields
+  const isRefused = or(...[...obstacles, "OVERDUE"].map((status) => equal(field(seen, "status"), word(status))))
   const list = values && asFunction(values())
   const all = union(
     setOf(version ? [version()] : []),
     list ? image(list.domain[0]!, (key) => list.at(asTerm(key))) : setOf([])
   )
-  return merge(equal(status!(), word("OK")), resultWith(all), resultWith())
+  return merge(isRefused, resultWith(), resultWith(all))
 }
 
 export const inSpec: Forms = {

@@ -5,6 +5,7 @@ import { field, record } from "../symbolic/index.ts"
 import type { Operator, Rec, Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
+import { checkResults, inField, sessionStatuses, statusIn } from "./results.ts"
 import { anyStore, executeAt, Nullable, sessionsInSpec, symbols } from "./stores.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
@@ -67,6 +68,12 @@ export function* sessionObligations(request: Request): Generator<Obligation> {
     Key: () => everything("Word"),
     Responses: () => everything(Nullable),
     ...source === "spec" ? { AnyMachine, ...sessionsInSpec } : sessionRulesOf(sources)
+  })
+  const [reply, noReply] = [inField("reply", statusIn(sessionStatuses)), inField("reply", statusIn(["NONE"]))]
+  checkResults(theory.evaluator, {
+    applyOn: reply,
+    apply: reply,
+    ...source === "code" && { ServedRequest: reply, ServedEpoch: noReply, ServedOther: noReply }
   })
   const claim = { facts: new Map(), source }
   yield* theory.claim("sessions start", { ...claim, goal: "OnceInvariant(NoneApplied)" })

@@ -24,8 +24,10 @@ export {
   isSequence,
   isSet,
   isTerm,
+  kindOf,
   nil,
   once,
-  provided
+  provided,
+  shapeOf
 } from "./Value.ts"
 export type { Either, Fun, Operator, Rec, Scope, Sequence, Sets, Value } from "./Value.ts"

@@ -127,6 +127,18 @@ describe.skipIf(!solver).each(sources)(`Atomic commit, of the %s${withoutSolver}
   })
 })
 
+describe.skipIf(!solver)(`Atomic commit, of an edited specification${withoutSolver}`, () => {
+  test.each([`[status |-> "OK"]`, `[status |-> "ABSENT"]`])(
+    "is not proved if a read of a locked key returns %s",
+    (result) =>
+      expectFailure("spec", "Read / TrueOfRead", [[
+        "spec/Access.tla",
+        "CHOOSE obstacle \\in obstacleTo(shard, keys) : TRUE",
+        result
+      ]])
+  )
+})
+
 describe.skipIf(!solver)(`Atomic commit, of edited code${withoutSolver}`, () => {
   test.each<[string, string, Edit]>([
     ["`prepare` ignores locks", "Prepare / OneIntentPerKey", [intents, " ?? blockerOf(store.ledger, keys)", ""]],
