@@ -83,13 +83,16 @@ const theorems: Readonly<Record<string, string>> = {
     + "is fresh, if clocks and timers behave as spec/proof/Leases.tla assumes.",
   sessions: "The rule of sessions executes each command at most once, for any log.",
   migration: "Shard migration is safe for any number of groups, shards, configurations and chunks: at most one log "
-    + "serves a shard, with the content and the replies of a store that never moves it, and no shard is lost, if the "
-    + "server keeps the assumptions of spec/proof/Migration.tla.",
+    + "serves a shard, with the content and the replies of a store that never moves it, and deleting the source's "
+    + "copy loses nothing, if the chunks add up to their shard and the server keeps the other assumptions of "
+    + "spec/proof/Migration.tla.",
   once: "A command takes effect at most once, however often its shard migrates.",
   atomicity:
-    "The shards behave as one map: a committed transaction is one step, at which all its comparisons hold, and "
-    + "commands and reads, also of several shards, see that map. A transaction that aborts changes nothing, and its "
-    + "caller is told the truth, if the server and the client keep the assumptions of spec/proof/Atomicity.tla."
+    "A committed transaction is one step of an ideal map, at which all its comparisons hold. Each operation on one "
+    + "shard is one step too, and a read of several shards whose versions have not changed sees that map at one moment. "
+    + "A transaction that aborts changes nothing, and its caller is told the truth. All this holds if the server and "
+    + "the client keep the assumptions of spec/proof/Atomicity.tla. Listings are not covered, and a Redis command of "
+    + "several operations, such as DEL a b, is not atomic outside a transaction."
 }
 
 /** One item for each file, with the names in it. */
