@@ -13,6 +13,7 @@ import * as fs from "node:fs"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { Observer } from "../../../src/shell/replica/Observer.ts"
 import type { TakenStep } from "../../../src/shell/replica/Observer.ts"
+import { fileMode } from "../../../src/shell/storage/filePermissions.ts"
 import { Header, Line, withCurrentVersion } from "./Format.ts"
 import { lineOf } from "./TraceWriter.ts"
 
@@ -38,7 +39,7 @@ export const layerTraceFile = (file: string, header: Header): Layer.Layer<never,
           cause instanceof TraceFileError ? cause : new TraceFileError({ file, reason: String((cause as Error).message) })
       })
     const descriptor = yield* Effect.acquireRelease(
-      attempt(() => fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT)),
+      attempt(() => fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT, fileMode)),
       (descriptor) => Effect.sync(() => fs.closeSync(descriptor))
     )
     const found = yield* attempt(() => open(descriptor, file, header))

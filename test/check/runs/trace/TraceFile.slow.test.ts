@@ -60,6 +60,12 @@ const live = (file: string, durable: number, steps: ReadonlyArray<TakenStep> = [
     )
   )
 
+test("only the owner can read a new trace file, which contains stored values", async () => {
+  const file = path.join(newFolder(), "s1.ndjson")
+  expect(await live(file, 0)).toBe(0)
+  expect(fs.statSync(file).mode & 0o777).toBe(0o600)
+})
+
 describe("a trace file goes on after a crash from the last step that happened", () => {
   const run = ["elect s1 by s2", "replicate s1 to s2", "apply s1", "propose s1 x", "heartbeat s1"]
   const steps = stepsOf("s1", run)
