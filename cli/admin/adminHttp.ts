@@ -15,7 +15,7 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { tlsOptions } from "../../src/shell/transport/Tls.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
-import { namesServer } from "../../src/wire/Certificates.ts"
+import { namesServer, refusalByExpiry } from "../../src/wire/Certificates.ts"
 import { clusterHeader, encodeName } from "../../src/wire/clusterName.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 import { refusalReply } from "./adminReplies.ts"
@@ -93,11 +93,19 @@ export const reasonIn = (code: number, said: string): string =>
   (code === 403 ? Result.getOrUndefined(decodeBody(said, refusalReply))?.reason : undefined)
     ?? `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
 
+/** The text of a reply. An expired certificate has no role, so the reason of a denial gets that cause. */
+export const bodyOf = async (file: ClusterFile | undefined, response: IncomingMessage): Promise<string> => {
+  const said = await text(response)
+  if (response.statusCode !== 403 || file?.roles !== true || file.certificates === undefined) return said
+  const reason = refusalByExpiry(file.certificates, reasonIn(403, said))
+  return reason === undefined ? said : JSON.stringify({ type: "refused", reason })
+}
+
 const exchange = async (file: ClusterFile | undefined, http: Address, question: Question, timeoutMs: number) => {
   const signal = AbortSignal.timeout(timeoutMs)
   try {
     const response = await send(file, http, question, signal)
-    return { code: response.statusCode!, said: await text(response) }
+    return { code: response.statusCode!, said: await bodyOf(file, response) }
   } catch (error) {
     throw signal.aborted ? new Error(`timeout: no reply within ${timeoutMs / 1000} s`) : error
   }

@@ -1,13 +1,12 @@
 /** Streams a large response from a server's HTTP endpoint. */
 import * as Effect from "effect/Effect"
 import { open, rm } from "node:fs/promises"
-import { text } from "node:stream/consumers"
 import { isDeepStrictEqual } from "node:util"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
-import { reasonIn, send, Unanswered } from "./adminHttp.ts"
+import { bodyOf, reasonIn, send, Unanswered } from "./adminHttp.ts"
 
 /** A server that sends nothing for so many milliseconds is gone. */
 const patience = 30_000
@@ -36,7 +35,7 @@ export const download = (
           const signal = AbortSignal.any([interrupted, silence.signal])
           const response = await send(cluster, http, { method: "GET", path }, signal)
           if (response.statusCode !== 200) {
-            const said = await text(response)
+            const said = await bodyOf(cluster, response)
             // A route that exists explains its 404.
             throw new Error(
               response.statusCode === 404 && said === ""

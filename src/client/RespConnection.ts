@@ -10,7 +10,7 @@ import { Buffer } from "node:buffer"
 import * as net from "node:net"
 import * as tls from "node:tls"
 import { textOf } from "../wire/Address.ts"
-import { otherThan } from "../wire/Certificates.ts"
+import { otherThan, refusalByExpiry } from "../wire/Certificates.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { type Bytes, encodeCommand, ProtocolError, ReplyParser, type RespValue } from "../wire/Resp.ts"
 
@@ -176,8 +176,13 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       if (socket.writableLength > unsentLimit) lose("takes nothing that is sent")
       else socket.setTimeout(0)
     })
+    // A server refuses a certificate by closing the connection after the handshake, before any reply.
+    const explained = (reason: string): string =>
+      secure !== undefined && (socket as tls.TLSSocket).authorized && received === 0
+        ? refusalByExpiry(secure, reason) ?? reason
+        : reason
     socket.on("error", ({ code, message }: NodeJS.ErrnoException) =>
-      lose(code === "ECONNREFUSED" ? "connection refused" : message))
-    socket.on("close", () => lose("connection closed"))
+      lose(code === "ECONNREFUSED" ? "connection refused" : explained(message)))
+    socket.on("close", () => lose(explained("connection closed")))
     return Effect.sync(() => lose("closed"))
   })

@@ -1,6 +1,6 @@
 /** TLS certificates, which identify a process to others that trust the same certificate authority. */
 import { X509Certificate } from "node:crypto"
-import type { PeerCertificate } from "node:tls"
+import type { PeerCertificate, TLSSocket } from "node:tls"
 import { isServerId } from "./ServerAddresses.ts"
 
 /** PEM texts, all from the same certificate authority. */
@@ -12,21 +12,63 @@ export interface Certificates {
   readonly key: string
 }
 
+/** Despite its type, an empty subject is `undefined`. */
+const namesIn = ({ subject, subjectAltName }: Partial<X509Certificate>): string =>
+  subject?.replaceAll("\n", ", ") ?? subjectAltName ?? "no name"
+
+/**
+ * The certificate of a connection's other side, in which any field may be absent. An error closes the connection.
+ * @internal The package's declarations must not need Node's types.
+ */
+export const peerCertificateOf = (socket: TLSSocket): Partial<PeerCertificate> => {
+  try {
+    // Despite its type, the result is `null` after a close.
+    return socket.getPeerCertificate() ?? {}
+  } catch {
+    socket.destroy()
+    return {}
+  }
+}
+
 /**
  * Why this certificate (DER) is not the server's; `undefined` if it is. The subject counts even if there are
- * alternative names, which may name the server's host for clients that verify it.
+ * alternative names, which may name the server's host for clients that verify it. This function never throws, because
+ * an exception in a socket's listener would end the process.
  */
-export const otherThan = (id: string, certificate: Uint8Array): string | undefined => {
-  const found = new X509Certificate(certificate)
-  if (found.checkHost(id, { subject: "always" }) !== undefined) return undefined
-  return `the certificate does not name ${id}: ${found.subject.replaceAll("\n", ", ")}`
+export const otherThan = (id: string, certificate: Uint8Array | undefined): string | undefined => {
+  try {
+    const found = new X509Certificate(certificate ?? "")
+    if (found.checkHost(id, { subject: "always" }) !== undefined) return undefined
+    return `the certificate does not name ${id}: ${namesIn(found)}`
+  } catch (error) {
+    return `the certificate does not name ${id}: it cannot be read (${(error as Error).message})`
+  }
+}
+
+/** A time in a certificate, which has whole seconds. */
+export const dateOf = (time: number): string => new Date(time).toISOString().replace(".000", "")
+
+/** Adds the expiry of a client's own certificate to a refusal, which gives no cause; `undefined`: it has not expired. */
+export const refusalByExpiry = ({ cert }: Certificates, refusal: string): string | undefined => {
+  try {
+    const own = new X509Certificate(cert)
+    const expiry = Date.parse(own.validTo)
+    return Date.now() >= expiry
+      ? `${refusal}: the client's certificate (${namesIn(own)}) expired at ${dateOf(expiry)}`
+      : undefined
+  } catch {
+    // TLS accepts an empty text as no certificate.
+    return undefined
+  }
 }
 
 /**
  * Whether the certificate has the id of some server as its common name or as an alternative name.
  * @internal The package's declarations must not need Node's types.
  */
-export const namesServer = ({ subject, subjectaltname = "" }: PeerCertificate): boolean => {
-  const alternatives = subjectaltname.split(", ").flatMap((name) => name.startsWith("DNS:") ? [name.slice(4)] : [])
+export const namesServer = ({ subject, subjectaltname }: Partial<PeerCertificate>): boolean => {
+  const alternatives = (subjectaltname ?? "").split(", ").flatMap((name) =>
+    name.startsWith("DNS:") ? [name.slice(4)] : []
+  )
   return [subject?.CN ?? [], alternatives].flat().some((name) => isServerId(name.toLowerCase()))
 }

@@ -1,9 +1,10 @@
 /** The checks of a server's own certificates: when they expire, and why a peer would refuse them. */
 import { X509Certificate } from "node:crypto"
 import type { ServerId } from "../../raft/Server.ts"
-import { otherThan } from "../../wire/Certificates.ts"
+import { dateOf, otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
+import { certificatesIn } from "../transport/Tls.ts"
 import { error, warning } from "./Health.ts"
 import type { Finding } from "./Health.ts"
 
@@ -20,12 +21,6 @@ export interface CertificateReport {
   /** The reasons for which peers refuse the certificate at any time. */
   readonly defects: ReadonlyArray<string>
 }
-
-const certificatesIn = (pem: string): ReadonlyArray<X509Certificate> =>
-  Array.from(
-    pem.matchAll(/-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]*-----END \1-----/g),
-    ([one]) => new X509Certificate(one)
-  )
 
 const byExpiry = (a: X509Certificate, b: X509Certificate): number => Date.parse(a.validTo) - Date.parse(b.validTo)
 
@@ -46,11 +41,11 @@ const usages = [
   ["clientAuth", "1.3.6.1.5.5.7.3.2", "peers refuse the connections of this server"]
 ] as const
 
-const validityOf = (certificate: Validity["certificate"], { validFrom, validTo }: X509Certificate): Validity => ({
-  certificate,
-  from: Date.parse(validFrom),
-  to: Date.parse(validTo)
-})
+const validityOf = (certificate: Validity["certificate"], { validFrom, validTo }: X509Certificate): Validity => {
+  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)]
+  if (Number.isNaN(from) || Number.isNaN(to)) throw new Error(`the ${certificate}'s certificate has a malformed date`)
+  return { certificate, from, to }
+}
 
 /** Throws if a certificate cannot be parsed. */
 export const inspectCertificates = ({ ca, cert }: Certificates, id: ServerId): CertificateReport => {
@@ -74,7 +69,6 @@ export const inspectCertificates = ({ ca, cert }: Certificates, id: ServerId): C
 }
 
 const dayMs = 24 * 60 * 60 * 1000
-const dateOf = (time: number): string => new Date(time).toISOString().replace(".000", "")
 
 /** The warning starts 30 days before the expiry, or in the last fifth of a shorter life. Its text changes daily. */
 export const expiryProblems = (validities: ReadonlyArray<Validity>, now: number): ReadonlyArray<Finding> =>

@@ -42,7 +42,7 @@ import { Beginning, votersLifetimeMs } from "./Peers.ts"
 import type { PeerDirectory, Refusal } from "./Peers.ts"
 import { followRenewals } from "./RenewableCertificates.ts"
 import { makeReports } from "./Reports.ts"
-import { otherThan } from "../../wire/Certificates.ts"
+import { otherThan, peerCertificateOf } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { startTask, taskRunner } from "../../wire/Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
@@ -265,7 +265,7 @@ export const accept = Effect.fnUntraced(function*(
 const notCertified = (socket: net.Socket, id: ServerId): Refusal | undefined => {
   if (!(socket instanceof tls.TLSSocket)) return undefined
   if (!isServerId(id)) return { reason: `${quote(id)} is not a server id: a peer cannot use a user's certificate` }
-  const reason = otherThan(serverNameOf(id), socket.getPeerCertificate().raw)
+  const reason = otherThan(serverNameOf(id), peerCertificateOf(socket).raw)
   return reason === undefined ? undefined : { reason }
 }
 

@@ -5,7 +5,7 @@
 import type { Buffer } from "node:buffer"
 import type { Socket } from "node:net"
 import { TLSSocket } from "node:tls"
-import { namesServer } from "../../wire/Certificates.ts"
+import { namesServer, peerCertificateOf } from "../../wire/Certificates.ts"
 
 /** A server sends its first command as soon as it is connected. */
 const firstCommandTimeoutMs = 500
@@ -29,7 +29,7 @@ export class ReservedSlots {
 
   /** Calls either `admit`, with the bytes that were read, or `refuse`. */
   request(socket: Socket, admit: (first: Buffer) => void, refuse: () => void): void {
-    const isClient = socket instanceof TLSSocket && !namesServer(socket.getPeerCertificate())
+    const isClient = socket instanceof TLSSocket && !namesServer(peerCertificateOf(socket))
     if (isClient || this.#used >= this.#capacity) return refuse()
     const decide = (first?: Buffer): void => {
       clearTimeout(timer)

@@ -12,6 +12,13 @@ import { TransportError } from "./TransportError.ts"
 export const tlsOptions = ({ ca, cert, key }: Certificates) =>
   ({ ca, cert, key, minVersion: "TLSv1.3", rejectUnauthorized: true }) as const
 
+/** The certificates of a PEM text. Throws if one cannot be parsed. */
+export const certificatesIn = (pem: string): ReadonlyArray<X509Certificate> =>
+  Array.from(
+    pem.matchAll(/-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]*-----END \1-----/g),
+    ([one]) => new X509Certificate(one)
+  )
+
 /** Fails with `certificate` if no connection could be made with these files. */
 export const checkFiles = (files: Certificates): Effect.Effect<void, TransportError> =>
   Effect.try({

@@ -5,6 +5,7 @@ import * as tls from "node:tls"
 import { afterEach, describe, expect, test } from "vitest"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
+import { Authority } from "./Authority.ts"
 import { certificates, hasOpenssl } from "./certificates.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -74,6 +75,13 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
     const once = [expect.stringContaining("the certificate does not name s2")]
     expect(warnings(s1, "s1 has no connection to s2")).toEqual(once)
     expect(warnings(s1, `s1 refused a connection from "s2"`)).toEqual(once)
+  })
+
+  test("a peer without a subject and with a wrong name is refused in both directions", async () => {
+    const root = new Authority("root")
+    const [s1] = await two(root.issue("", { alternative: "s1" }), root.issue("", { alternative: "two.example" }))
+    await until("both refusals", () => warnings(s1, "does not name s2: DNS:two.example").length === 2)
+    expect(s1.received).toEqual([])
   })
 
   test("a user's certificate is refused on the peers' port under the user's own name, too", async () => {
