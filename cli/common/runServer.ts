@@ -102,7 +102,7 @@ const reloadOnHangUp = Effect.fnUntraced(function*(
   const certificates = file.certificates && new RenewableCertificates(file.certificates)
   const reload = certificates === undefined || file.certificatePaths === undefined
     ? Effect.logInfo("SIGHUP is ignored: the server has no certificates to reload")
-    : reloadCertificates(certificates, file.certificatePaths, id)
+    : reloadCertificates(certificates, file.certificatePaths, id, file.addresses.size > 1)
   const run = Effect.runForkWith(yield* Effect.context())
   const listener = (): void => void run(Effect.annotateLogs(reload, { server: id }))
   process.on("SIGHUP", listener)

@@ -31,7 +31,7 @@ export const withRenewal = Effect.fnUntraced(function*(
     )
     if (found === tried) return
     tried = found
-    yield* reloadCertificates(certificates, paths, id)
+    yield* reloadCertificates(certificates, paths, id, file.addresses.size > 1)
   }).pipe(Effect.forever, startTask("certificate renewal"), Effect.annotateLogs({ server: id }))
   return { ...file, certificates }
 })

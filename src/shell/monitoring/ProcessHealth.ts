@@ -9,6 +9,8 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import type { RespServer } from "../resp/RespServer.ts"
 import { RenewableCertificates } from "../transport/RenewableCertificates.ts"
+import { trialHandshake } from "../transport/trialHandshake.ts"
+import type { HandshakeFailure } from "../transport/trialHandshake.ts"
 import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
 import type { CertificateReport } from "./CertificateChecks.ts"
 import { descriptorLimit } from "./Descriptors.ts"
@@ -18,6 +20,7 @@ import { warning } from "./Health.ts"
 import type { Finding, Problem } from "./Health.ts"
 
 export interface ProcessFigures extends CertificateReport {
+  readonly handshakeFailure?: HandshakeFailure | undefined
   /** Milliseconds since 1970. */
   readonly now: number
   /** The three figures of the client port are absent if the server has none. */
@@ -44,6 +47,12 @@ export const processProblems = (figures: ProcessFigures): ReadonlyArray<Finding>
     ...expiryProblems(validities, now),
     ...defects.map((defect) => warning("the server's certificate has a defect", defect))
   ]
+  if (figures.handshakeFailure !== undefined) {
+    const { reason } = figures.handshakeFailure
+    problems.push(
+      warning("the certificates fail a trial handshake", `the certificates fail a trial handshake: ${reason}`)
+    )
+  }
   const connections = `${maxClients} client connections are in use (the process has ${maxDescriptors} file descriptors)`
   if (clients >= maxClients)
     problems.push(warning("new clients are refused", `new clients are refused: all ${connections}`))
@@ -99,15 +108,26 @@ export const layerProcessHealth = (
     ProcessHealth,
     Effect.gen(function*() {
       let report = reportOn(certificates, id)
+      let trial: Promise<HandshakeFailure | undefined> | undefined
       if (certificates instanceof RenewableCertificates) {
-        const stop = certificates.onRenewal(() => report = reportOn(certificates, id))
+        const stop = certificates.onRenewal(() => {
+          report = reportOn(certificates, id)
+          trial = undefined
+        })
         yield* Effect.addFinalizer(() => Effect.sync(stop))
       }
       const figures = Effect.gen(function*(): Effect.fn.Return<ProcessFigures> {
+        const now = yield* Clock.currentTimeMillis
+        // The result is kept until the next renewal, so the trial waits until the certificates are valid.
+        const isValid = certificates !== undefined && report.validities.every(({ from, to }) => from <= now && now < to)
+        const handshakeFailure = isValid
+          ? yield* Effect.promise(() => trial ??= trialHandshake(certificates))
+          : undefined
         const heap = getHeapStatistics()
         return {
           ...report,
-          now: yield* Clock.currentTimeMillis,
+          handshakeFailure,
+          now,
           ...port && { clients: yield* port.clients, maxClients: port.maxClients, refusedClients: yield* port.refused },
           maxDescriptors: descriptorLimit(),
           heapBytes: heap.used_heap_size,
