@@ -5,7 +5,6 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import * as Semaphore from "effect/Semaphore"
 import type { Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../shards/Coordinator.ts"
@@ -23,6 +22,7 @@ import { perShard } from "./perShard.ts"
 import { probeKey } from "./ShardReplies.ts"
 import { TransactionSessions } from "./TransactionSessions.ts"
 import type { Reserved } from "./TransactionSessions.ts"
+import { Turns } from "./Turns.ts"
 
 export interface TwoPhaseCommit<E> {
   /** Executes the swap atomically, across any shards. */
@@ -60,7 +60,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   leaderOf: (shard: Shard) => Leader
 ): Effect.fn.Return<TwoPhaseCommit<E>> {
   const clock = yield* Clock.Clock
-  const inFlight = Semaphore.makeUnsafe(maxInFlight)
+  const inFlight = new Turns(maxInFlight)
   const forgetting = Latch.makeUnsafe(true)
   const sessionsOf = perShard((shard) => new TransactionSessions(leaderOf(shard!), clock, sessionTimeoutMs))
 
@@ -186,7 +186,14 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   })
 
   return {
-    swap: (operation, deadline) => inFlight.withPermit(swap(operation, deadline)),
+    swap: (operation, deadline) =>
+      Effect.suspend(() =>
+        inFlight.runWithin(
+          deadline - now(clock),
+          () => swap(operation, deadline),
+          () => notDone(operation, `${maxInFlight} transactions are in flight`)
+        )
+      ),
     finish,
     convert: (shard, deadline) => Effect.asVoid(send(shard, { type: "convert" }, deadline))
   }
