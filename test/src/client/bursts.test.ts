@@ -79,6 +79,24 @@ test.for(["open", "not yet open"])("waiting writes leave together in a session t
   expect(await turnsFor(250)).toBeLessThan(15)
 })
 
+test("writes that get their turns together are sent in one task, so that they share a write to the socket", async () => {
+  const batches: Array<number> = []
+  const unsent: Array<() => void> = []
+  const flush = async (): Promise<void> => {
+    const replies = unsent.splice(0)
+    batches.push(replies.length)
+    await setImmediate()
+    for (const reply of replies) reply()
+  }
+  const delay = Effect.callback<void>((resume) => {
+    if (unsent.push(() => resume(Effect.void)) === 1) queueMicrotask(flush)
+  })
+  const clerk = Effect.runSync(clerkWith(delay, { ask: (_, request) => Effect.as(delay, success(request)) }))
+  await Promise.all(Array.from({ length: 250 }, () => Effect.runPromise(clerk.put("k", "v"))))
+  expect(batches.length).toBeGreaterThan(250 / 64)
+  expect(batches.length).toBeLessThan(15)
+})
+
 test("200 equal loops make about the same number of writes", () => {
   const counts = simulate(function*() {
     const clerk = yield* clerkWith(Effect.sleep(5))
