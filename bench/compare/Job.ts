@@ -10,6 +10,8 @@ export interface Measurement {
 export interface Job {
   /** The titles of the rows, each with its unit. */
   readonly rows: ReadonlyArray<string>
+  /** Whether 0 is a valid figure, as for a count of successes. */
+  readonly allowsZero?: boolean
   /** `directory` is empty, and is removed afterwards. Throws `Missing` if a tool or a feature is absent. */
   readonly measure: (checkout: string, directory: string) => Promise<Measurement>
 }

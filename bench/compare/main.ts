@@ -12,13 +12,13 @@ import { Missing, positive, program, thisMachine } from "../cluster/commandLine.
 import { removeWithUs } from "../cluster/leftovers.ts"
 import { examples, histories, protocols, starter } from "./commands.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
-import { migration, redis, transactions } from "./servers.ts"
+import { library, migration, redis, transactions } from "./servers.ts"
 
 const root = join(import.meta.dirname, "../..")
 const ownHistories = ["check/runs/histories/etcd", "check/runs/histories/bundles", "examples/transactions"]
 
 const sections = new Map<string, (options: Options) => ReadonlyArray<Job>>(
-  Object.entries({ redis, migration, transactions, protocols, histories, starter, examples })
+  Object.entries({ redis, library, migration, transactions, protocols, histories, starter, examples })
 )
 
 /** A checkout's measurements of one job. The first error ends them. */
@@ -33,7 +33,9 @@ const measureOnce = async (job: Job, side: Side): Promise<void> => {
   removeWithUs(directory)
   try {
     const measurement = await job.measure(side.checkout, directory)
-    if (!measurement.figures.every((figure) => figure > 0 && figure < Infinity)) throw new Error("a figure is missing")
+    const isValid = (figure: number): boolean =>
+      figure === 0 ? job.allowsZero === true : figure > 0 && figure < Infinity
+    if (!measurement.figures.every(isValid)) throw new Error("a figure is missing")
     side.measurements.push(measurement)
   } catch (error) {
     side.error = error as Error
@@ -60,7 +62,7 @@ const compare = async (section: string, job: Job, other: string, rounds: number)
   for (const [row, title] of job.rows.entries()) {
     const medians = sides.map(({ measurements }) => median(measurements.map(({ figures }) => figures[row]!)))
     const cells = sides.map(({ error }, n) => error ? problemOf(error) : grouped(medians[n]!))
-    const ratio = errors.length > 0 ? "" : `${(medians[1]! / medians[0]!).toFixed(2)}×`
+    const ratio = errors.length > 0 || medians[0] === 0 ? "" : `${(medians[1]! / medians[0]!).toFixed(2)}×`
     print(section, title, ...cells, ratio, difference ? problemOf(difference) : result)
   }
   return errors

@@ -1,6 +1,8 @@
 /** The jobs that load a cluster. Each measurement starts its own servers, from the checkout's sources. */
 import * as Effect from "effect/Effect"
+import { execFile } from "node:child_process"
 import { join } from "node:path"
+import { promisify } from "node:util"
 import { Cluster } from "../cluster/Cluster.ts"
 import { lockstep } from "../cluster/kinds.ts"
 import { redisBenchmark } from "../cluster/redisBenchmark.ts"
@@ -8,6 +10,7 @@ import { pauseOf } from "../cluster/shards.ts"
 import { versionOf } from "../cluster/tools.ts"
 import { twoGroups } from "../cluster/transactions.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
+import type { Calls, Outcome } from "./libraryCalls.ts"
 
 /** A load's title, its number of commands, and its arguments for `redis-benchmark`. */
 type Load = readonly [title: string, count: number, args: string]
@@ -59,12 +62,54 @@ const pairs: ReadonlyArray<Load> = [
   ["MSET of 2 keys, 50 connections", 10_000, `-c 50 ${mset}`]
 ]
 
+const onTwoGroups = (checkout: string, measure: (address: string) => Promise<Measurement>): Promise<Measurement> =>
+  twoGroups(mainOf(checkout)).pipe(
+    Effect.flatMap(([address]) => Effect.promise(() => measure(address!))),
+    Effect.scoped,
+    Effect.runPromise
+  )
+
 export const transactions = ({ quick }: Options): ReadonlyArray<Job> => [{
   rows: pairs.map(rowOf),
-  measure: (checkout) =>
-    twoGroups(mainOf(checkout)).pipe(
-      Effect.flatMap(([address]) => Effect.promise(() => ratesAt(Number(address!.split(":")[1]), pairs, quick))),
-      Effect.scoped,
-      Effect.runPromise
-    )
+  measure: (checkout) => onTwoGroups(checkout, (address) => ratesAt(Number(address.split(":")[1]), pairs, quick))
 }]
+
+/** Each load runs in a new process, which imports the checkout's client library. */
+const callsAt = async (checkout: string, address: string, loads: ReadonlyArray<Calls>): Promise<Measurement> => {
+  const figures: Array<number> = []
+  for (const calls of loads) {
+    const args = [join(import.meta.dirname, "libraryCalls.ts"), checkout, address, JSON.stringify(calls)]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
+    const { cpuMs, successes, wallMs }: Outcome = JSON.parse(stdout)
+    figures.push(successes, cpuMs, wallMs)
+  }
+  return { figures }
+}
+
+export const library = ({ quick }: Options): ReadonlyArray<Job> => {
+  const scale = quick ? 10 : 1000
+  const ordinary: ReadonlyArray<Calls> = [
+    { method: "put", count: 2 * scale, loops: 1 },
+    { method: "put", count: 20 * scale, loops: 50 }
+  ]
+  const bursts = (["put", "get"] as const).flatMap((method): ReadonlyArray<Calls> =>
+    [scale, 10 * scale].map((count) => ({ method, count }))
+  )
+  const rowsOf = (cluster: string, loads: ReadonlyArray<Calls>): ReadonlyArray<string> =>
+    loads.flatMap(({ count, loops = "all", method }) =>
+      ["successes", "client's CPU ms", "ms"].map((unit) => `${cluster}, ${count} ${method}s, ${loops} at once, ${unit}`)
+    )
+  const onOneGroup = (loads: ReadonlyArray<Calls>): Job => ({
+    rows: rowsOf("one group", loads),
+    allowsZero: true,
+    measure: async (checkout) => {
+      await using cluster = await Cluster.start(lockstep({}, [], mainOf(checkout)))
+      return await callsAt(checkout, `127.0.0.1:${(await cluster.leader()).clients}`, loads)
+    }
+  })
+  return [onOneGroup(ordinary), onOneGroup(bursts), {
+    rows: rowsOf("shards", bursts),
+    allowsZero: true,
+    measure: (checkout) => onTwoGroups(checkout, (address) => callsAt(checkout, address, bursts))
+  }]
+}
