@@ -92,7 +92,7 @@ export const typeErrors = async (blocks: ReadonlyArray<Block>): Promise<string> 
       noUnusedLocals: false,
       allowImportingTsExtensions: true,
       rewriteRelativeImportExtensions: false,
-      // The examples of docs/check/history-library.md import "./servers.ts".
+      // The examples of docs/check/history-library.md import "./bankServer.ts".
       rootDirs: [".", join(root, "examples/linearizability")],
       paths: Object.fromEntries(Array.from(sources, ([path, file]) => [path, [file]]))
     }

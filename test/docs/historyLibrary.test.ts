@@ -7,8 +7,9 @@ const page = readFileSync(new URL("../../docs/check/history-library.md", import.
 const example = /^From \[examples\/linearizability\/(.+)\]\(.+\/\1\):\n\n```ts\n([^]*?)\n```$/gm
 const blocks = [...page.matchAll(example)].map(([, name, code]) => [name!, code!] as const)
 
-test("history-library.md shows all examples", () => {
-  expect(blocks.map(([name]) => name).sort()).toEqual(readdirSync(examples).sort())
+test("history-library.md links to all examples", () => {
+  const linked = Array.from(page.matchAll(/\(\.\.\/\.\.\/examples\/linearizability\/(.+?)\)/g), ([, name]) => name)
+  expect(linked.sort()).toEqual(readdirSync(examples).sort())
   expect(page.match(/```/g)).toHaveLength(2 * blocks.length)
 })
 

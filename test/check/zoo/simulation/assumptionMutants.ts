@@ -122,6 +122,14 @@ export const assumptionMistakes: Readonly<Record<string, Mistake>> = {
     "withWrites(after.ledger, keys)",
     "withWrites({ ...after.ledger, records: Table.empty }, keys)"
   ),
+  "one-round": breaking(
+    "Linearizability",
+    "contention",
+    "a read of several shards ignores that a version has changed between its two rounds",
+    "src/client/Transactions.ts",
+    "version === first[p]![0]",
+    "true"
+  ),
   "failing-commit": breaking(
     "Unconditional",
     "contention",
