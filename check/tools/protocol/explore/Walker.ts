@@ -3,8 +3,7 @@ import { Stopped } from "../finding/Budget.ts"
 import type { Counts, Watch, Witness } from "../finding/index.ts"
 import { DependsOnPath } from "../twin/comparePaths.ts"
 import type { State } from "../twin/index.ts"
-import { set } from "../twin/Snapshot.ts"
-import type { Snapshot } from "../twin/Snapshot.ts"
+import { duplicatesIn } from "../twin/Snapshot.ts"
 import { Violated } from "./Checks.ts"
 import type { Checks } from "./Checks.ts"
 import { Graph } from "./Graph.ts"
@@ -17,12 +16,15 @@ import type { Violation } from "./violations.ts"
 /** A walk reads the clock once for so many steps. */
 const stepsPerLook = 32
 
-/** A walk after a search ends at a Set with more than so many elements for each distinct one. */
-const mostDuplicates = 8
-
-/** Two nodes that keep merging copies of each other's records double their Sets, although the values stay the same. */
-const hasTooManyDuplicates = ({ hasLooseKeys, keys, kind, parts }: Snapshot): boolean =>
-  hasLooseKeys && (kind === set && parts.length > mostDuplicates * keys.length || parts.some(hasTooManyDuplicates))
+/** The settings of the walks that follow a search. */
+export interface AfterSearch {
+  /** The counts of that search. */
+  readonly counts: Counts
+  /** No walk begins after so many steps. */
+  readonly steps: number
+  /** No walk enters a state that has more duplicates in a Set. */
+  readonly duplicates: number
+}
 
 export interface Walk<S> extends Plan {
   /** The initial state, and the state after each move. */
@@ -37,11 +39,10 @@ export class Walker<S extends object> {
   readonly counts = { walks: 0, steps: 0 }
   private readonly checks: Checks<S>
   private readonly watch: Watch
-  /** The counts of the search that the walks follow, if any. */
-  private readonly searched: Counts | undefined
+  private readonly afterSearch: AfterSearch | undefined
 
-  constructor(checks: Checks<S>, watch: Watch, searched?: Counts) {
-    this.searched = searched
+  constructor(checks: Checks<S>, watch: Watch, afterSearch?: AfterSearch) {
+    this.afterSearch = afterSearch
     this.checks = checks
     this.watch = watch
   }
@@ -55,7 +56,6 @@ export class Walker<S extends object> {
     const advance = (): boolean => {
       for (let k = 0; k < stepsPerLook; k++) {
         const choices = this.visit(path, graph)
-        if (this.searched !== undefined && path.at(-1)!.parts.some(hasTooManyDuplicates)) return false
         const move = choose(() => choices, moves.length)
         if (move === undefined) return false
         moves.push(move)
@@ -83,7 +83,7 @@ export class Walker<S extends object> {
 
   private readonly pause = async (): Promise<void> => {
     const { counts, watch } = this
-    const stopped = watch.isDue(counts.steps) && await watch.check({ ...this.searched, ...counts })
+    const stopped = watch.isDue(counts.steps) && await watch.check({ ...this.afterSearch?.counts, ...counts })
     if (stopped) throw new Stopped(stopped)
   }
 
@@ -97,9 +97,9 @@ export class Walker<S extends object> {
     }
   }
 
-  /** Checks the path's last step and state. The result is the steps that change that state. */
+  /** Checks the path's last step and state. The result is the steps that the walk may take next. */
   private visit(path: ReadonlyArray<State<S>>, graph: Graph<S> | undefined): Choices<S> {
-    const { checks } = this
+    const { afterSearch, checks } = this
     const state = path.at(-1)!
     checks.state(state, (property) => this.witnesses.push({ property, behaviour: path.map(({ step }) => step) }))
     if (path.length > 1) checks.step(path.at(-2)!, state)
@@ -107,6 +107,7 @@ export class Walker<S extends object> {
     const steps = isWithin ? checks.steps(state).flat() : []
     if (isWithin) graph?.add(state, steps)
     checks.twin.refuseChanges(state)
-    return choicesOf(state, steps)
+    const allowed = afterSearch ? steps.filter(({ parts }) => duplicatesIn(parts) <= afterSearch.duplicates) : steps
+    return choicesOf(state, allowed)
   }
 }

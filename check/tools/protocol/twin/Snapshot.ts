@@ -115,6 +115,14 @@ const ofSet = (value: object, parts: Parts): Snapshot => {
   return snapshot
 }
 
+/** The largest number of duplicates in one Set of these values. Three equal records count as two duplicates. */
+export const duplicatesIn = (values: Parts): number =>
+  values.reduce(
+    (most, { hasLooseKeys, keys, kind, parts }) =>
+      hasLooseKeys ? Math.max(most, kind === set ? parts.length - keys.length : 0, duplicatesIn(parts)) : most,
+    0
+  )
+
 /** The key of a part of an array, record or Map. */
 export const keyAt = ({ keys, kind }: Snapshot, k: number): Snapshot => kind === array ? ofAtom(k) : keys[k]!
 
