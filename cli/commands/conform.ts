@@ -10,7 +10,7 @@ import { judge } from "../../check/tools/conformance/judge.ts"
 import type { Verdict } from "../../check/tools/conformance/judge.ts"
 import { nameOfAll, verdictData, verdictPicture, verdictText } from "../../check/tools/conformance/report.ts"
 import { HistoryError } from "../../check/tools/linearizability/history/History.ts"
-import { amount } from "../../check/tools/pages/text.ts"
+import { amount, printable, printableText } from "../../check/tools/pages/text.ts"
 import { badInput, Ending, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"
 import { progress } from "../common/progress.ts"
@@ -40,7 +40,7 @@ const judged = (paths: ReadonlyArray<string>, signal: AbortSignal): Effect.Effec
   }).pipe(Effect.catch((error) => {
     if (signal.aborted) return Effect.succeed(undefined)
     return error instanceof BadFile || error instanceof HistoryError
-      ? Effect.fail(badInput(error.message))
+      ? Effect.fail(badInput(printable(error.message)))
       : Effect.die(error)
   }))
 
@@ -75,7 +75,7 @@ export const conform = Command.make("conform", { files, history, html, json }, (
         conformance: verdictData(verdict),
         ...beside?.text === undefined ? {} : { history: JSON.parse(beside.text) as unknown }
       }
-      yield* Console.log(JSON.stringify(answers, null, 2))
+      yield* Console.log(printableText(JSON.stringify(answers, null, 2)))
     } else {
       yield* Console.log(
         [verdictText(flags.files, verdict), ...beside?.text === undefined ? [] : [beside.text]].join("\n")

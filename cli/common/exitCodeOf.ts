@@ -2,6 +2,7 @@
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import * as Runtime from "effect/Runtime"
+import { printableText } from "../../check/tools/pages/text.ts"
 import { ourMistake } from "./exitCodes.ts"
 
 /** Every failure ends as one line on stderr and a documented exit code; only our own mistakes show a stack. */
@@ -16,6 +17,6 @@ export const exitCodeOf = (exit: Exit.Exit<unknown, unknown>): number => {
     : undefined
   const message = error instanceof Error ? error.message : String(error)
   if (code === undefined) console.error(Cause.pretty(exit.cause))
-  else if (message !== "") console.error(message)
+  else if (message !== "") console.error(printableText(message))
   return code ?? ourMistake
 }

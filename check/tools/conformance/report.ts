@@ -3,7 +3,7 @@ import { basename } from "node:path"
 import { nameOf } from "../linearizability/files/blocks.ts"
 import { noOperations } from "../pages/noOperations.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
-import { amount } from "../pages/text.ts"
+import { amount, printable } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
 import { lessonLine, lessons } from "./lessons.ts"
 import type { Observation } from "./Observation.ts"
@@ -51,7 +51,7 @@ export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): str
   if (broken === undefined) {
     const words = status === "accepted" ? "accepted " : "undecided"
     const why = status === "accepted" ? counts(verdict) : "nobody has come to lead: there is nothing to judge"
-    return [`${words} ${name}: ${why}`, ...more].join("\n")
+    return [`${words} ${name}: ${why}`, ...more].map(printable).join("\n")
   }
   const { against } = broken
   return [
@@ -61,7 +61,7 @@ export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): str
     ...others.map((other) => `          or the mistake is ${wrongWords(other)}`),
     ...more,
     `          ${lessonLine(lessonOf(broken))}`
-  ].join("\n")
+  ].map(printable).join("\n")
 }
 
 const lookData = (look: Observation | undefined) =>

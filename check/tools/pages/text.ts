@@ -45,3 +45,6 @@ export const wrap = (words: ReadonlyArray<string>, width: number): Array<string>
 export const printable = (line: string): string =>
   line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) =>
     `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
+
+/** Like `printable`, but line breaks and tabs stay. A JSON document keeps its values, because the escapes are JSON's. */
+export const printableText = (text: string): string => text.replaceAll(/[^\t\n -~]+/g, printable)

@@ -3,7 +3,7 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Explanation } from "../history/Result.ts"
 import { columnsOf } from "../../pages/Columns.ts"
-import { amount, wrap } from "../../pages/text.ts"
+import { amount, printable, wrap } from "../../pages/text.ts"
 import { operationWords, outcomeOf, shortened } from "./Words.ts"
 
 export interface TimelineOptions {
@@ -45,9 +45,9 @@ export const explanationText = (
   const others = operations - rows.length
   const why = explanation.prefixes[0]?.next.find(({ row }) => row === explanation.blocked)?.why
   const words: Words = {
-    of: (row) => shortened(operationWords(history, row, model), labelLength),
-    byClient: (row) => `${words.of(row)} by client ${history.clientName(history.clients[row]!)}`,
-    paragraph: (text, indent) => wrap(text.split(" "), width - indent.length).map((line) => indent + line),
+    of: (row) => shortened(printable(operationWords(history, row, model)), labelLength),
+    byClient: (row) => `${words.of(row)} by ${clientWords(history, history.clients[row]!)}`,
+    paragraph: (text, indent) => wrap(printable(text).split(" "), width - indent.length).map((line) => indent + line),
     width
   }
   const numberWidth = String(rows.length).length
@@ -87,6 +87,8 @@ interface Words {
   readonly width: number
 }
 
+const clientWords = (history: History, client: number): string => printable(`client ${history.clientName(client)}`)
+
 const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "returned"
 
 /** What the timeline shows, in the order of the calls: of a core that is large, the end. */
@@ -109,7 +111,7 @@ const bars = (
   colour: boolean
 ): ReadonlyArray<string> => {
   const clients = [...new Set(rows.map((row) => history.clients[row]!))]
-  const gutter = Math.max(...clients.map((client) => `client ${history.clientName(client)}`.length)) + 2
+  const gutter = Math.max(...clients.map((client) => clientWords(history, client).length)) + 2
   const { ends, starts, times } = columnsOf(
     rows.map((row) => history.calls[row]!),
     rows.map((row) => isOpen(history, row) ? Infinity : history.returns[row]!)
@@ -122,7 +124,7 @@ const bars = (
     words.width - gutter - 3
   )
   return clients.map((client) => {
-    let line = `client ${history.clientName(client)}`.padEnd(gutter)
+    let line = clientWords(history, client).padEnd(gutter)
     let length = gutter
     rows.forEach((row, n) => {
       if (history.clients[row] !== client) return
