@@ -1,5 +1,5 @@
 // Why TLC cannot run a module: one line with the user's file, the line, the cause, and what to do about it.
-import { readdirSync, statSync } from "node:fs"
+import { readdirSync, readFileSync, statSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { NewerKeyword, sectionsOf } from "./config.ts"
@@ -9,6 +9,7 @@ import { tokensOf, tokensOfModule } from "./tokens.ts"
 import { originalLine, withOriginalLines } from "./Translation.ts"
 
 const newerTlc = "needs a newer TLC: set TLA2TOOLS_JAR to a current tla2tools.jar"
+const onlyLatin1 = "this TLC accepts only Latin-1 characters in a string: write the string in ASCII"
 const withCommunityJar = `${newerTlc} with CommunityModules-deps.jar beside it`
 
 /** Modules of tlaplus/CommunityModules that are written in TLA+. */
@@ -167,6 +168,7 @@ function adviceFor(reason: string, { edited = [], unresolved }: Readable): strin
   const unknown = /(?:Unknown operator: `|definition of symbol '|resolve \w+ operator symbol `)(.+?)'/.exec(reason)?.[1]
   const standard = standardOperators.find(([, operators]) => operators.test(unknown ?? ""))?.[0]
   if (standard !== undefined) return ` (add ${standard} to EXTENDS)`
+  if (/Lexical error.*Encountered: "\\u(?!00).*?, after : "\\"/.test(reason)) return ` (${onlyLatin1})`
   if (/Lexical error.*Encountered: "\\u/.test(reason)) return ` (Unicode outside comments and strings ${newerTlc})`
   if (/TLCGet\(\W?(?:config|spec|stats|action|revision|generated|all|-D[\w.]+)\W?\) was undefined/.test(reason)) {
     return ` (this argument ${newerTlc})`
@@ -221,6 +223,11 @@ export function explained(message: string, readable: Readable, config: string): 
   if (placeholder !== undefined) return placeholder.cause
   if (/No next state actions defined/.test(message)) {
     return `${config}: there is no next-state action: add NEXT, or a SPECIFICATION of the form Init /\\ [][Next]_vars`
+  }
+  // TLC's parser of configurations crashes after a lexical error, and names no place.
+  if (/\.image" is null|NullPointerException/.test(message)) {
+    const string = tokensOf(readFileSync(config, "utf8")).find(({ text }) => /^".*[\u0100-\uffff]/.test(text))
+    if (string !== undefined) return `${config}:${string.line}: ${onlyLatin1}`
   }
   const absent = /there is no (\w+)\.tla/.exec(message)?.[1]
   const missing = readable.unresolved.find(({ name }) => name === absent)

@@ -1,0 +1,58 @@
+// Goal: an accented letter hides no violation. Method: a search whose queue is so long that TLC writes it to disk.
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { tlc } from "../../../../../check/tools/protocol/index.ts"
+import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
+import { readerClasses } from "../../../../../check/tools/tlc/accents/readerClass.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
+import { pinnedJar } from "../../protocol/spec/jars.ts"
+import { moduleWriter } from "../../protocol/spec/modules.ts"
+
+const { directory, write } = moduleWriter()
+const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
+
+test.skipIf(!javac.startsWith("javac 17"))("the shipped classes are those of the sources (needs javac 17)", () => {
+  const cwd = join(import.meta.dirname, "../../../../../check/tools/tlc/accents")
+  const names = ["BufferedDataInputStream", "IDataInputStream"]
+  execFileSync("javac", ["--release", "11", "-g:none", "-d", directory, ...names.map((name) => `${name}.java`)], {
+    cwd
+  })
+  const compiled = names.map((name) => [name, readFileSync(join(directory, "util", `${name}.class`), "base64")])
+  expect(readerClasses).toEqual(Object.fromEntries(compiled))
+})
+
+/** Every word of up to ten letters is reachable. `declaration` and `constants` define the letter E. */
+const words = (declaration: string, constants = ""): string =>
+  write(
+    "Words",
+    String.raw`
+EXTENDS Integers, Sequences
+${declaration}
+VARIABLES word, other
+Others == <<-70000, 300, TRUE, {1, 2}, [a |-> ""], 1 .. 3>>
+Init == word = "" /\ other = Others
+Next == Len(word) < 10 /\ UNCHANGED other /\ \E letter \in {"t", E, "s"} : word' = word \o letter
+Intact == other = Others
+NotTyped == word # E \o "tssstsss" \o E`,
+    `INIT Init NEXT Next INVARIANTS Intact NotTyped CHECK_DEADLOCK FALSE ${constants}`
+  )
+
+describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
+  test.each([
+    ["the module", `E == "é"`, "", { brief: true }],
+    ["the configuration", "CONSTANT E", `CONSTANT E = "é"`, { workers: 2 }]
+  ])("finds a violation with an accented letter in %s", async (_, declaration, constants, options) => {
+    const finding = await tlc(words(declaration, constants), { jar: await pinnedJar(), ...options })
+    expect(finding).toMatchObject({ verdict: "violated", property: "NotTyped" })
+    expect(JSON.stringify(finding.behaviour!.at(-1))).toContain("étssstsssé")
+  })
+
+  test.each([
+    [`E == "a中"`, "", /Words.tla:3: .*only Latin-1 characters in a string/],
+    ["CONSTANT E", `CONSTANT E = "a中"`, /Words.cfg:1: .*only Latin-1 characters in a string/],
+    ["E == 1 ∈ {1}", "", /Unicode outside comments and strings/]
+  ])("names the cause when it refuses %s %s", async (declaration, constants, cause) => {
+    await expect(tlc(words(declaration, constants), { jar: await pinnedJar() })).rejects.toThrow(cause)
+  })
+})
