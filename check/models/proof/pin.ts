@@ -49,24 +49,33 @@ const translator = (): ReadonlyArray<string> => [
   "check/models/raft/MessageFields.ts"
 ]
 
-/**
- * A short digest of the files without TLA+ comments, of the translator and of Z3's version. Raft's part also checks
- * each export of src/raft, and the names that the server imports from there.
- */
-export const inputsDigest = (
+/** A short digest of the files without TLA+ comments, of the translator and of Z3's version. Raft's has all of src/raft. */
+export const filesDigest = (
   part: Part,
   files: ReadonlyArray<string>,
   sources: Sources = projectSources,
   solver: string = solverVersion()
 ): string => {
   const hash = createHash("sha256").update(solver)
-  if (part === "raft") hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
   const rules = part === "raft" ? filesIn("src/raft").filter((path) => path.endsWith(".ts")) : []
   for (const path of [...new Set([...files, ...rules, ...translator()])].sort()) {
     const text = sources.read(path).replaceAll("\r\n", "\n")
     hash.update(`\0${path}\0${path.endsWith(".tla") ? withoutComments(text) : text}`)
   }
   return hash.digest("hex").slice(0, 16)
+}
+
+/** The digest of the files. Raft's part appends one of the names that the server imports, which takes seconds to compute. */
+export const inputsDigest = (
+  part: Part,
+  files: ReadonlyArray<string>,
+  sources: Sources = projectSources,
+  solver?: string
+): string => {
+  const digest = filesDigest(part, files, sources, solver)
+  if (part !== "raft") return digest
+  const imports = [...new Set(servedIn(sources).map(({ id }) => id))].sort().join()
+  return digest + createHash("sha256").update(imports).digest("hex").slice(0, 16)
 }
 
 /** The parts without a pin for these sources. A file that cannot be read any more makes its pin stale. */
