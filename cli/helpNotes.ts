@@ -89,9 +89,9 @@ See docs/check/models.md.`,
 
   explore: `
 Without a model, the command searches all of Lockstep's models, the smallest first, and stops at the
-first counterexample. It prefers a violation of Figure 3 or RefinesKV to one of a helper invariant.
-With correct rules it takes minutes, and visits only the first states of the large models. It takes
---timeout, --memory, --json and --html.
+first counterexample. It prefers a stale read, or a violation of Figure 3 or RefinesKV, to a
+violation of a helper invariant. With correct rules it takes minutes, and visits only the first
+states of the large models. It takes --timeout, --memory, --json and --html.
 
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
 Java. The search knows a state by a 96-bit hash; docs/check/protocol-rules.md has its assumptions.

@@ -10,17 +10,31 @@ import { modelOf } from "./Layer.ts"
 
 type AnyModel = Model<unknown, unknown, unknown>
 
-/** The properties that clients rely on. The others are helper invariants, which often fail some steps earlier. */
-const guarantees: ReadonlyArray<string> = [...figure3Invariants, "RefinesKV"]
+/**
+ * The properties that clients rely on. Their models also have helper invariants, which often fail some steps earlier.
+ * In a model with none of these, the first violation is final.
+ */
+const guarantees: ReadonlyArray<string> = [
+  ...figure3Invariants,
+  "RefinesKV",
+  "ReadsAreFresh",
+  "LeasesAreFresh",
+  "VouchedReadsAreFresh",
+  "ServedReadsAreFresh",
+  "LooksAreFresh"
+]
 
 /** The bytes of the explorer's tables in the first pass, which a model fills in about a second. */
-const smallBudget = 4 * 2 ** 20
+export const smallBudget: number = 4 * 2 ** 20
 
 /** Raft's models cache the steps of each server, so a state of another layer takes about so many times as long. */
 const slowerThanRaft = 20
 
 /** The greatest cost of a model that is searched again for a violated guarantee. */
 const smallCost = 30_000
+
+/** The greatest cost of the smallest models, which together take a second or two. */
+const smallestCost = 2_500
 
 const costOf = (spec: ModelSpec): number =>
   (knownStates(spec) ?? Number.MAX_SAFE_INTEGER) * (spec.layer === "raft" ? 1 : slowerThanRaft)
@@ -50,6 +64,8 @@ export interface SearchOptions {
   readonly processMemory: number
   /** The models of these layers are searched first. */
   readonly firstLayers?: ReadonlyArray<string>
+  /** Awaited before the first model that is not among the smallest, unless there is a counterexample by then. */
+  readonly afterSmallest?: () => Promise<void>
   /** Called before each model of a pass, and about once a second. */
   readonly onProgress: (at: Progress) => void
 }
@@ -64,8 +80,6 @@ export interface Counterexample {
   readonly violation: Extract<ModelResult["violations"][number], { trace: unknown }>
   /** Whether the search ignored the helper invariants, which may fail earlier in this model. */
   readonly ignoresHelpers: boolean
-  /** Whether only a helper invariant is violated: the small models of the layer have no run that violates a guarantee. */
-  readonly keepsGuarantees?: boolean
 }
 
 export interface Search {
@@ -91,7 +105,9 @@ const opened = (spec: ModelSpec): AnyModel | string => {
 async function* visitsOf(specs: ReadonlyArray<ModelSpec>, pass: Pass, options: SearchOptions): AsyncGenerator<Visit> {
   const { processMemory, signal } = options
   const memory = pass === "full" ? Infinity : smallBudget
+  const firstLarger = pass === "small" ? specs.find((spec) => costOf(spec) > smallestCost) : undefined
   for (const [n, spec] of specs.entries()) {
+    if (spec === firstLarger) await options.afterSmallest?.()
     // A small model ends before the explorer lets a timer or a signal handler run.
     await nextTask()
     if (signal.aborted) return
@@ -130,7 +146,6 @@ const preferred = async (
       const violation = violatedGuarantee(next)
       if (violation !== undefined) return { spec: next.spec, violation, ignoresHelpers: true }
     }
-    return { ...found, keepsGuarantees: !options.signal.aborted && found.violation.kind === "property" }
   }
   return found
 }

@@ -47,10 +47,18 @@ export interface LivenessOptions {
   readonly signal?: AbortSignal
   /** Of `livenessNames`; all unless told. */
   readonly names?: ReadonlyArray<string>
+  /** A search that exceeds the budget is incomplete. */
+  readonly budget?: LivenessBudget | undefined
 }
 
-/** Worlds of the calm that are found before it is let go, undecided. */
-const limit = 2_000_000
+export interface LivenessBudget {
+  /** The bytes of the explorer's tables for the chaos. */
+  readonly memory: number
+  /** The states of the calm. */
+  readonly states: number
+}
+
+const fullBudget: LivenessBudget = { memory: 2 ** 32, states: 2_000_000 }
 
 interface Explored {
   readonly chaos: Graph<Server, Message, Ghost>
@@ -60,9 +68,13 @@ interface Explored {
   readonly complete: boolean
 }
 
-export const exploreCalm = async (spec: RaftSpec, signal?: AbortSignal): Promise<Explored> => {
+export const exploreCalm = async (
+  spec: RaftSpec,
+  signal?: AbortSignal,
+  { memory, states }: LivenessBudget = fullBudget
+): Promise<Explored> => {
   const model = { ...raftModel(spec), properties: [], mustReach: [] }
-  const { graph: chaos, result } = await explore(model, { ...(signal && { signal }), memory: 2 ** 32 })
+  const { graph: chaos, result } = await explore(model, { ...(signal && { signal }), memory })
   const { applyAlone, maxTerm, together, values } = spec
   const calm = new Calm({ maxTerm, values, together, applyAlone }, model.actors)
   // The model has no property. A violation means that the search has dropped a message that was not dead.
@@ -74,7 +86,7 @@ export const exploreCalm = async (spec: RaftSpec, signal?: AbortSignal): Promise
     while (origins.length < calm.size) origins.push(n)
   }
   let open = isWhole
-  while (open && calm.size < limit && signal?.aborted !== true) {
+  while (open && calm.size < states && signal?.aborted !== true) {
     open = calm.explore(5_000)
     await nextTask()
   }
@@ -84,8 +96,8 @@ export const exploreCalm = async (spec: RaftSpec, signal?: AbortSignal): Promise
 /** What the explorer finds. */
 export const exploreLiveness = async (spec: RaftSpec, options: LivenessOptions = {}): Promise<LivenessResult> => {
   const began = performance.now()
-  const { names = livenessNames, signal } = options
-  const explored = await exploreCalm(spec, signal)
+  const { budget, names = livenessNames, signal } = options
+  const explored = await exploreCalm(spec, signal, budget)
   const { calm, chaos } = explored
   const violations = (explored.complete ? names : []).flatMap((name) => {
     const lasso = calm.violation(name)

@@ -22,3 +22,10 @@ test("a search that has dropped live messages is incomplete", async ({ onTestFin
   onTestFinished(() => isDead.mockRestore())
   expect(livenessViolations(await exploreLiveness({ ...named("split-vote"), prune: true }))).toEqual(["incomplete"])
 })
+
+test.for([{ memory: 1, states: Infinity }, { memory: Infinity, states: 1_000 }])(
+  "a search beyond a budget of $memory bytes and $states states is incomplete",
+  async (budget) => {
+    expect(livenessViolations(await exploreLiveness(named("first-term"), { budget }))).toEqual(["incomplete"])
+  }
+)

@@ -1,0 +1,80 @@
+// Goal: `lockstep explore` without a model concludes the right thing after each edit of a rule that the manual shows.
+// Method: edit a copy of the project, because the command reads the files on disk to find the edited layer.
+import { spawn } from "node:child_process"
+import { cpSync, symlinkSync, writeFileSync } from "node:fs"
+import { basename, join } from "node:path"
+import { createInterface } from "node:readline"
+import { beforeAll, expect, onTestFinished, test } from "vitest"
+import { spawnSync } from "../../check/tools/support/childProcess.ts"
+import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
+import { source } from "../../check/zoo/mutants/Workshop.ts"
+import { breakagesOf } from "../docs/chapters.ts"
+import { guides, root } from "../docs/Page.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
+
+const copy = temporaryDirectory()
+
+beforeAll(() => {
+  for (const path of ["check", "cli", "spec", "src", "package.json"]) {
+    cpSync(join(root, path), join(copy, path), { recursive: true })
+  }
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))
+})
+
+/** Makes the edit for the current test, and returns Node's arguments. */
+const exploreAfter = ({ file, from, to }: Edit): Array<string> => {
+  expect(source(file)).toContain(from)
+  writeFileSync(join(copy, file), source(file).replace(from, () => to))
+  onTestFinished(() => writeFileSync(join(copy, file), source(file)))
+  return [join(copy, "cli/main.ts"), "explore"]
+}
+
+interface Conclusion {
+  readonly violated: string
+  /** The helper invariant that fails first, and starts the search for a violated guarantee. */
+  readonly helper?: string
+  /** Whether the smallest models of Raft hold, so that liveness is checked before the counterexample is found. */
+  readonly checksLiveness?: boolean
+}
+
+const conclusions: Readonly<Record<string, Conclusion>> = {
+  "README": { violated: "LeaderCompleteness", checksLiveness: true },
+  "1-elections": { violated: "ElectionSafety", helper: "VoteOnce" },
+  "2-replication": { violated: "LeaderCompleteness", checksLiveness: true },
+  "3-crashes": { violated: "ElectionSafety", helper: "VoteOnce" },
+  "4-snapshots": { violated: "InstallKeepsSuffix", helper: "InstallKeepsSuffix" },
+  "5-membership": { violated: "LeaderCompleteness", helper: "CommittedIsDurable" },
+  "6-clients": { violated: "RefinesKV" },
+  "7-reads": { violated: "ReadsAreFresh" },
+  "8-sharding": { violated: "LooksAreFresh", helper: "OneServes" },
+  "9-transactions": { violated: "Atomic" },
+  "10-locks": { violated: "OldTokensAreRefused" }
+}
+
+const edits = [...new Map(guides.flatMap(breakagesOf).map(({ edit, page }) => [edit, basename(page, ".md")]))]
+  .map(([edit, page]) => ({ edit, page }))
+
+test("each edit has its expected conclusion", () => {
+  expect(edits.map(({ page }) => page).sort()).toEqual(Object.keys(conclusions).sort())
+})
+
+test.for(edits)("the edit of $page gets its counterexample, and no other conclusion", ({ edit, page }) => {
+  const { checksLiveness = false, helper, violated } = conclusions[page]!
+  const { status, stderr, stdout } = spawnSync(process.execPath, exploreAfter(edit), { encoding: "utf8" })
+  expect({
+    status,
+    violated: /^\S+ violates (\w+) after/m.exec(stdout)?.[1],
+    helper: /^A run of the model \S+ violates (\w+)/m.exec(stderr)?.[1],
+    checksLiveness: stderr.includes("Checking the liveness")
+  }).toEqual({ status: 1, violated, helper, checksLiveness })
+  expect(stdout + stderr).not.toMatch(/harmless|helper invariant|--liveness/)
+})
+
+test("rules that elect no leader are reported before the full search", async () => {
+  const edit = { file: "src/raft/Election.ts", from: "termOk && voteFree &&", to: "false &&" }
+  const child = spawn(process.execPath, exploreAfter(edit), { stdio: ["ignore", "ignore", "pipe"] })
+  onTestFinished(() => void child.kill("SIGKILL"))
+  let last = ""
+  for await (last of createInterface(child.stderr)) if (/^(The model|No counterexample)/.test(last)) break
+  expect(last).toContain("no leader can be elected")
+})
