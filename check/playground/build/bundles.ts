@@ -64,14 +64,17 @@ export const engineModules = (): Promise<Texts> => {
   )
 }
 
-/** The page marks the operations of a violation, and never shows the checker's sentence about them. */
-const withoutWording: Plugin = {
-  name: "without-wording",
-  load: (path) =>
-    fileOf(path) === "check/tools/linearizability/explain/reason.ts" ? `export const reasonFor = () => ""` : null
+/** The modules of the history checker of which the page needs only a part. */
+const smallerModules: Texts = {
+  // The page marks the operations of a violation, and never shows the checker's sentence about them.
+  "check/tools/linearizability/explain/reason.ts": `export const reasonFor = () => ""`,
+  // The page's clients use only the key-value store.
+  "check/tools/linearizability/models/index.ts": `import { kv } from "./kv.ts"; export const models = { kv }`
 }
+
+const smallerChecker: Plugin = { name: "smaller-checker", load: (path) => smallerModules[fileOf(path)] ?? null }
 
 export const pageScript = async (): Promise<string> =>
   Object.values(
-    await bundle({ input: join(page, "main.tsx"), plugins: [withoutWording] }, { format: "es", codeSplitting: false })
+    await bundle({ input: join(page, "main.tsx"), plugins: [smallerChecker] }, { format: "es", codeSplitting: false })
   ).join("")
