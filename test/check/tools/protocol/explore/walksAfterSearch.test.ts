@@ -85,6 +85,12 @@ test("a walk finds a vote that counts twice", async () => {
     .toMatchObject({ property: "NoLeader", method: { kind: "walks" } })
 })
 
+test.each([3, 4, 6])("a walk finds a bug that needs %i copies of one vote", async (copies) => {
+  const protocol = voting([..."abc"], (votes) => votes.filter((voter) => voter === "c").length >= copies)
+  expect(await explore({ ...protocol, leadsTo, always: { NoLeader: (s) => !s.isElected } }))
+    .toMatchObject({ property: "NoLeader", method: { kind: "walks" } })
+})
+
 test("a walk finds a bug of order although every path to it has duplicates", async () => {
   const { actions: { Copy }, always, init: [start] } = copying(([first]) => first)
   const Reply = each(
