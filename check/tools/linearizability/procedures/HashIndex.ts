@@ -1,5 +1,5 @@
 // A hash table whose entries the caller keeps and compares. Unlike a Map, it needs no string or object as a key.
-import { int32s } from "../history/scratch.ts"
+// The online checker keeps one for each key, so a piece from scratch.ts would keep a whole buffer alive for each.
 
 export const NO_ENTRY = -1
 
@@ -12,7 +12,7 @@ export const mix = (hash: number, value: number): number => {
 /** Numbers the entries from 0, and lists those with one hash. */
 export class HashIndex {
   /** Open addressing. Each slot has a hash, and then the latest entry with that hash plus one. */
-  #slots = int32s(16)
+  #slots = new Int32Array(16)
   readonly #earlier: Array<number> = []
 
   latest(hash: number): number {
@@ -48,7 +48,7 @@ export class HashIndex {
 
   #grow(): void {
     const old = this.#slots
-    this.#slots = int32s(4 * old.length)
+    this.#slots = new Int32Array(4 * old.length)
     for (let slot = 0; slot < old.length; slot += 2) if (old[slot + 1] !== 0) this.#put(old[slot]!, old[slot + 1]!)
   }
 }
