@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { automaton } from "../../../../../check/runs/histories/linearizability/automaton.ts"
 import { campaign } from "../../../../../check/runs/histories/linearizability/campaign.ts"
 import { objectsIn, partMaker } from "../../../../../check/tools/linearizability/history/parts.ts"
-import { checkLinearizable, History } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, History, sequential } from "../../../../../check/tools/linearizability/index.ts"
 import { depthFirstSteps } from "../../../../../check/tools/linearizability/procedures/depth.ts"
 import { Machine } from "../../../../../check/tools/linearizability/procedures/machine.ts"
 import { States } from "../../../../../check/tools/linearizability/procedures/States.ts"
@@ -45,6 +45,12 @@ test("no subsets of undeclared reads are tried", () => {
 
 test("no subsets of unread writes that timed out are tried", () => {
   expect(verdictWithin(200, register, [...times(40, (i) => write(0, null, i + 1)), read(2, 3, -1)])).toBe("illegal")
+})
+
+test("no subsets are tried of the calls that a program's own `alike` takes for one", () => {
+  const counter = sequential(0, { write: (n, _requestId) => [n + 1, null], read: (n) => [n, n] })
+  const model = { ...counter, alike: (x) => JSON.stringify([x.op, x.return === null, x.output]) }
+  expect(verdictWithin(200, model, [...times(24, (i) => write(0, 1, i)), read(2, 3, 23)])).toBe("illegal")
 })
 
 test("one swapped pair is found without trying the orders of all later pairs", () => {
