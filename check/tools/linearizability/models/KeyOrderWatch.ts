@@ -44,6 +44,7 @@ export class KeyOrderWatch {
   readonly #orders: ReadonlyArray<Order>
   readonly #states: Place
   readonly #outputs = new Place()
+  #first: Model | undefined
   #restarts = 0
   #hasMerged = false
   #hasPassed = false
@@ -84,7 +85,7 @@ export class KeyOrderWatch {
     return this.#restarts > 0 || this.isInvalid ? { note: REMEDY } : {}
   }
 
-  /** The model for a search that sets `hasMerged`. */
+  /** The model for a search that sets `hasMerged`. It is one object until the first restart. */
   merging(): Model {
     if (this.isExact) return withKeyOrder(this.#model)
     // Without `hash`, a search asks only about states that are equal as JSON.
@@ -92,7 +93,7 @@ export class KeyOrderWatch {
       this.#hasMerged ||= !haveSameOrder(a, b)
       return true
     }
-    if (this.#restarts === 0) return Object.create(this.#model, { equal: { value: merge } }) as Model
+    if (this.#restarts === 0) return this.#first ??= Object.create(this.#model, { equal: { value: merge } }) as Model
     return Object.create(this.#model, {
       hash: { value: (state: unknown) => textOfState(this.#states.reordered(state, sorted)) },
       equal: { value: (a: unknown, b: unknown) => a === b || isJson(a) && isJson(b) && merge(a, b) }
