@@ -1,5 +1,5 @@
 /** The remedy that an undecided key may have. */
-import type { KeyResult } from "lockstep/linearizability"
+import type { KeyResult, OnlineKeyResult } from "lockstep/linearizability"
 
-export const remedyFor = (key: KeyResult): string | undefined =>
+export const remedyFor = (key: KeyResult | OnlineKeyResult): string | undefined =>
   key.verdict === "unknown" ? key.note ?? `allow more ${key.reason}` : undefined

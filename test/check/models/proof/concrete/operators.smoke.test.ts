@@ -47,7 +47,7 @@ const assume = async (claims: ReadonlyArray<string>): Promise<string> => {
 
 const withJava = test.skipIf(findProgram(["java"]) === undefined)
 
-withJava("TLC gives each expression the evaluator's value", async () => {
+withJava("TLC gives each expression the evaluator's value (needs Java)", async () => {
   const claims = expressions.map((text) => `(${text}) = ${valueOf(text)}`)
   // TLC stops at the first false assumption, which must be the added one.
   expect(await assume([...claims, "1 = 2"])).toMatch(new RegExp(`Assumption line ${claims.length + 3},.* is false`))
