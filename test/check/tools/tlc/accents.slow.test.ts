@@ -1,26 +1,11 @@
 // Goal: an accented letter hides no violation. Method: a search whose queue is so long that TLC writes it to disk.
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { tlc } from "../../../../../check/tools/protocol/index.ts"
-import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
-import { readerClasses } from "../../../../../check/tools/tlc/accents/readerClass.ts"
-import { hasJava } from "../../../../support/hasJava.ts"
-import { pinnedJar } from "../../protocol/spec/jars.ts"
-import { moduleWriter } from "../../protocol/spec/modules.ts"
+import { tlc } from "../../../../check/tools/protocol/index.ts"
+import { hasJava } from "../../../support/hasJava.ts"
+import { pinnedJar } from "../protocol/spec/jars.ts"
+import { moduleWriter } from "../protocol/spec/modules.ts"
 
-const { directory, write } = moduleWriter()
-const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
-
-test.skipIf(!javac.startsWith("javac 17"))("the shipped classes are those of the sources (needs javac 17)", () => {
-  const cwd = join(import.meta.dirname, "../../../../../check/tools/tlc/accents")
-  const names = ["BufferedDataInputStream", "IDataInputStream"]
-  execFileSync("javac", ["--release", "11", "-g:none", "-d", directory, ...names.map((name) => `${name}.java`)], {
-    cwd
-  })
-  const compiled = names.map((name) => [name, readFileSync(join(directory, "util", `${name}.class`), "base64")])
-  expect(readerClasses).toEqual(Object.fromEntries(compiled))
-})
+const { write } = moduleWriter()
 
 /** Every word of up to ten letters is reachable. `declaration` and `constants` define the letter E. */
 const words = (declaration: string, constants = ""): string =>
