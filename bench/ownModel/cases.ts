@@ -75,5 +75,7 @@ export const cases: ReadonlyArray<OwnCase> = [
   simulated("set-timeouts", "set", { calls: 5000, clients: 8, seed: 15, timeouts: 0.003 }),
   simulated("set-bad", "set", { calls: 2000, clients: 8, seed: 16 }, "size"),
   simulated("queue", "queue", { calls: 5000, clients: 4, seed: 17 }),
-  simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue")
+  simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue"),
+  simulated("orders", "orders", { calls: 10_000, clients: 8, seed: 19 }),
+  simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get")
 ]

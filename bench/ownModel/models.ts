@@ -8,6 +8,7 @@ export interface OwnModel<State> extends Pick<Model<State>, "init" | "step"> {
 
 type Accounts = Readonly<Record<string, number>>
 type Transfer = { readonly amount: number; readonly from: string; readonly to: string }
+type Article = { readonly stock: number; readonly version: number }
 type Numbers = ReadonlyArray<number>
 
 const mayReturn = (x: Operation, output: unknown): boolean => x.return === null || x.output === output
@@ -96,7 +97,26 @@ const queue: OwnModel<Numbers> = {
   }
 }
 
-const models = { register, appends, bank, set, queue }
+const twice = (state: Article): readonly [Article, Article] => [state, state]
+const sold = (state: Article, count: number): Article =>
+  state.stock < count ? state : { stock: state.stock - count, version: state.version + 1 }
+
+/** Every operation returns the article as an object. */
+const orders: OwnModel<Article> = {
+  init: { stock: 0, version: 0 },
+  step: (state, x) => {
+    const next = x.op === "get" ? state : sold(state, x.op === "order" ? x.value as number : -(x.value as number))
+    const output = x.output as Article
+    return x.return === null || (output.stock === next.stock && output.version === next.version) ? next : undefined
+  },
+  program: {
+    get: (state) => [state, state],
+    order: (state, count: number) => twice(sold(state, count)),
+    restock: (state, count: number) => twice(sold(state, -count))
+  }
+}
+
+const models = { register, appends, bank, set, queue, orders }
 
 export type ModelName = keyof typeof models
 

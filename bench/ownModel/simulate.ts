@@ -25,6 +25,7 @@ const draws: Readonly<Record<ModelName, Draw>> = {
     return ["transfer", { amount: 1 + below(9), from, to: "abcde"[(account + 1 + below(4)) % 5]! }]
   },
   set: (below) => below(10) === 0 ? ["size", null] : [["add", "remove", "has"][below(3)]!, below(16)],
+  orders: (below) => below(2) === 0 ? ["get", null] : [below(3) === 0 ? "restock" : "order", 1 + below(5)],
   // More dequeues keep the queue short. The orders of a long queue are too many for any general search.
   queue: (below, index) => below(5) < 2 ? ["enqueue", index] : ["dequeue", null]
 }

@@ -17,17 +17,21 @@ var ownModels = map[string]porcupine.Model{
 	"bank":     typed(accounts{"a": 20, "b": 20, "c": 20, "d": 20, "e": 20}, stepBank, maps.Equal[accounts, accounts], hashAccounts),
 	"set":      typed([]int{}, stepSet, slices.Equal[[]int], hashNumbers),
 	"queue":    typed([]int{}, stepQueue, slices.Equal[[]int], hashNumbers),
+	"orders":   typed(article{}, stepOrders, same[article], func(a article) uint64 { return mix(mix(0, a.Stock), a.Version) }),
 }
+
+type article struct{ Stock, Version int }
 
 type accounts map[string]int
 
 // datum is an argument or an output. Its JSON type selects the field, and null is the number `absent`.
 type datum struct {
-	number   int
-	text     string
-	yes      bool
-	pair     [2]int
-	transfer struct {
+	number int
+	text   string
+	yes    bool
+	pair   [2]int
+	object struct {
+		article
 		From, To string
 		Amount   int
 	}
@@ -42,7 +46,7 @@ func (d *datum) UnmarshalJSON(text []byte) error {
 	case '[':
 		return json.Unmarshal(text, &d.pair)
 	case '{':
-		return json.Unmarshal(text, &d.transfer)
+		return json.Unmarshal(text, &d.object)
 	}
 	d.number = absent
 	return json.Unmarshal(text, &d.number)
@@ -121,7 +125,7 @@ func stepBank(state accounts, c *ownCall) (bool, any) {
 	if c.Op == "balance" {
 		return c.mayReturn(state[c.Value.text]), nil
 	}
-	t := c.Value.transfer
+	t := c.Value.object
 	covered := state[t.From] >= t.Amount
 	if ok := c.mayReport(covered); !ok || !covered {
 		return ok, nil
@@ -158,6 +162,21 @@ func stepQueue(state []int, c *ownCall) (bool, any) {
 		return false, nil
 	}
 	return true, state[1:]
+}
+
+func stepOrders(state article, c *ownCall) (bool, any) {
+	count := c.Value.number
+	if c.Op == "restock" {
+		count = -count
+	}
+	if c.Op == "get" || state.Stock < count {
+		return c.Return == nil || c.Output.object.article == state, nil
+	}
+	next := article{state.Stock - count, state.Version + 1}
+	if c.Return != nil && c.Output.object.article != next {
+		return false, nil
+	}
+	return true, next
 }
 
 func same[S comparable](a, b S) bool { return a == b }
