@@ -24,7 +24,7 @@ const adds = (count: number, sizes: number): Array<Operation> =>
 
 const pending = (value: number): Operation => ({ ...at(0, "add", value), client: 1 + value, return: null })
 
-/** Without a deadline or much memory to fill, only the limit on expansions ends the search for a core. */
+/** Without a deadline or much memory to fill, only the limit on work ends the search for a core. */
 const explain = (operations: ReadonlyArray<Operation>, model: Model = counter): Explanation => {
   const [key] = checkLinearizable(operations, model, { timeoutMs: Infinity, memoryBytes: 2 ** 28 }).keys
   if (key?.verdict !== "illegal") throw new Error("expected a violation")
@@ -77,3 +77,12 @@ test("the timeline shows only the end of a large core that was not shrunk", () =
   const explainable = { key: "hits", operations: doubled.length, explanation: explain(doubled) }
   expect(explanationText(History.of(doubled), counter, explainable)).toContain("75 other operations are not shown")
 })
+
+test.each([[1n, "1n"], [{ sum: 1n }, "{ sum: 1n }"], [new Map([["a", 1]]), "Map(1) { 'a' => 1 }"]])(
+  "a state that is not JSON is named: case %#",
+  (init, text) => {
+    const step = (state, x) => x.return === null || x.output === 1 ? state : undefined
+    expect(explain([at(0, "read", null, 2)], { name: "one", init, step, equal: () => true, hash: () => 0 }).reason)
+      .toBe(`client 1's read() returned 2, but the state was ${text}`)
+  }
+)
