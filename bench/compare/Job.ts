@@ -5,6 +5,8 @@ export interface Measurement {
   readonly figures: ReadonlyArray<number>
   /** What both checkouts must agree on, such as the number of states. */
   readonly result?: string
+  /** The names of the cases that got a verdict. The report lists those that only the other checkout decides. */
+  readonly decided?: ReadonlyArray<string>
 }
 
 export interface Job {
@@ -18,6 +20,8 @@ export interface Job {
 
 export interface Options {
   readonly quick: boolean
+  /** The seed of the generated histories. */
+  readonly seed: number
   /** Directories of histories. */
   readonly histories: ReadonlyArray<string>
 }

@@ -1,6 +1,6 @@
 /**
  * Ordinary work on this checkout and on another one, in alternating order:
- * `just bench-compare --other CHECKOUT [--quick] [--only SECTION]... [--histories DIRECTORY]... [--rounds N]`.
+ * `just bench-compare --other CHECKOUT [--quick] [--only SECTION]... [--histories DIRECTORY]... [--rounds N] [--seed N]`.
  * The exit code is 2 for bad usage, 3 if a row failed, and otherwise 4 if a row did not run.
  */
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
@@ -11,6 +11,7 @@ import { median } from "../../check/tools/support/statistics.ts"
 import { Missing, positive, program, thisMachine } from "../cluster/commandLine.ts"
 import { removeWithUs } from "../cluster/leftovers.ts"
 import { examples, histories, protocols, starter } from "./commands.ts"
+import { failing, handwritten } from "./corpora/jobs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
 import { library, migration, redis, transactions } from "./servers.ts"
 
@@ -18,7 +19,18 @@ const root = join(import.meta.dirname, "../..")
 const ownHistories = ["check/runs/histories/etcd", "check/runs/histories/bundles", "examples/transactions"]
 
 const sections = new Map<string, (options: Options) => ReadonlyArray<Job>>(
-  Object.entries({ redis, library, migration, transactions, protocols, histories, starter, examples })
+  Object.entries({
+    redis,
+    library,
+    migration,
+    transactions,
+    protocols,
+    histories,
+    handwritten,
+    failing,
+    starter,
+    examples
+  })
 )
 
 /** A checkout's measurements of one job. The first error ends them. */
@@ -65,6 +77,10 @@ const compare = async (section: string, job: Job, other: string, rounds: number)
     const ratio = errors.length > 0 || medians[0] === 0 ? "" : `${(medians[1]! / medians[0]!).toFixed(2)}×`
     print(section, title, ...cells, ratio, difference ? problemOf(difference) : result)
   }
+  const [theirs, ours] = sides.map(({ measurements }) => new Set(measurements.flatMap(({ decided = [] }) => decided)))
+  if (errors.length === 0) {
+    for (const name of theirs!.difference(ours!)) print(section, name, "decided", "UNDECIDED", "", "")
+  }
   return errors
 }
 
@@ -74,16 +90,21 @@ await program(
     quick: { type: "boolean", default: false },
     only: { type: "string", multiple: true },
     histories: { type: "string", multiple: true },
-    rounds: { type: "string" }
+    rounds: { type: "string" },
+    seed: { type: "string", default: "1" }
   },
-  ({ histories: paths, only = [...sections.keys()], other, quick, rounds = quick ? "1" : "3" }) => {
+  ({ histories: paths, only = [...sections.keys()], other, quick, rounds = quick ? "1" : "3", seed }) => {
     if (other === undefined || !existsSync(join(other, "cli/main.ts")))
       throw new Error("--other: expected another checkout of Lockstep, with its dependencies")
     const unknown = only.find((name) => !sections.has(name))
     if (unknown !== undefined) throw new Error(`--only ${unknown}: expected one of ${[...sections.keys()].join(", ")}`)
     const absent = paths?.find((path) => !existsSync(path))
     if (absent !== undefined) throw new Error(`--histories ${absent}: no such directory`)
-    const options = { quick, histories: (paths ?? ownHistories).map((path) => resolve(paths ? "." : root, path)) }
+    const options = {
+      quick,
+      seed: positive("seed", seed),
+      histories: (paths ?? ownHistories).map((path) => resolve(paths ? "." : root, path))
+    }
     return { only, options, other: resolve(other), rounds: positive("rounds", rounds) }
   },
   async ({ only, options, other, rounds }) => {
@@ -93,7 +114,7 @@ await program(
     for (const section of only)
       for (const job of sections.get(section)!(options)) errors.push(...await compare(section, job, other, rounds))
     const kind = options.quick ? "tiny sizes, which compare nothing" : "medians"
-    console.log(`\nother: ${other}; rounds: ${rounds}; ${kind}; ${thisMachine()}`)
+    console.log(`\nother: ${other}; rounds: ${rounds}; seed: ${options.seed}; ${kind}; ${thisMachine()}`)
     if (errors.some((error) => !(error instanceof Missing))) throw new Error("Some rows failed.")
     if (errors.length > 0) throw new Missing("Some rows did not run.")
     return true
