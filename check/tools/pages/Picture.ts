@@ -78,6 +78,8 @@ export interface ObjectSheet {
   readonly context: ReadonlyArray<number>
   /** The operation with whose return there was no order any more. */
   readonly blocked: number | null
+  /** True if `blocked` is only where the search for that operation reached its limit. */
+  readonly isUndetermined?: boolean
   /** How many operations had returned before. */
   readonly before: number
   /** The longest orders that work; of a linearizable object, the one that shows it. */

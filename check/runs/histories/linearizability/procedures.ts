@@ -10,6 +10,8 @@ import { elementwise } from "../../../tools/linearizability/procedures/elementwi
 import { fencing } from "../../../tools/linearizability/procedures/fencing.ts"
 import { fifo } from "../../../tools/linearizability/procedures/fifo.ts"
 import { growOnly } from "../../../tools/linearizability/procedures/growOnly.ts"
+import { atCalls, atReturns } from "../../../tools/linearizability/procedures/guesses.ts"
+import type { Guess } from "../../../tools/linearizability/procedures/guesses.ts"
 import type { History } from "../../../tools/linearizability/history/History.ts"
 import { holders } from "../../../tools/linearizability/procedures/holders.ts"
 import { Machine } from "../../../tools/linearizability/procedures/machine.ts"
@@ -23,7 +25,6 @@ import { mutexCells, ownedLockCells } from "../../../tools/linearizability/model
 import { registerCells } from "../../../tools/linearizability/models/register.ts"
 import { numbered } from "../../../tools/linearizability/procedures/numbered.ts"
 import type { Budget, Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
-import type { Steps } from "../../../tools/linearizability/procedures/race.ts"
 import { search } from "../../../tools/linearizability/procedures/search.ts"
 import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 
@@ -54,7 +55,7 @@ const ofCells = (compile: (history: History) => Cells): Readonly<Record<string, 
   }
 }
 
-const toTheEnd = (steps: Steps): Found => {
+const toTheEnd = <A>(steps: Generator<unknown, A>): A => {
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
@@ -63,7 +64,15 @@ const toTheEnd = (steps: Steps): Found => {
 
 const depthFirst = (model: Model, passLength?: number): Attempt => (history) => {
   const machine = new Machine(model)
-  return (part, { bytes }) => toTheEnd(depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes, passLength))
+  return (part, { bytes }) => toTheEnd(depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes, { passLength }))
+}
+
+const guessing = (model: Model, guess: Guess): Attempt => (history) => {
+  const machine = new Machine(model)
+  return (part, { bytes }) => {
+    const order = toTheEnd(guess(part, machine.kindsOf(history, part), machine, bytes))
+    return order && { verdict: "ok", order }
+  }
 }
 
 /** The searches that ask `step`, with the model's hints and as they run for a model that has only `init` and `step`. */
@@ -74,6 +83,8 @@ export const ofModel = (model: Model): Readonly<Record<string, Attempt>> => {
     breadth: (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, model, bytes)),
     "depth without hints": depthFirst(bare),
     "depth in short passes": depthFirst(bare, 0.25),
+    "guess at calls": guessing(bare, atCalls),
+    "guess at returns": guessing(bare, atReturns),
     "breadth without hints": (history) => (part, { bytes }) => toTheEnd(breadthFirst(history, part, bare, bytes))
   }
 }
@@ -93,7 +104,7 @@ const own = (init: Json | undefined): Readonly<Record<string, Readonly<Record<st
 })
 
 /** Those that take many times longer than the others, even for small histories. */
-const slow = ["depth", "breadth", "locally", "depth without hints", "depth in short passes", "breadth without hints"]
+const slow = ["depth", "breadth", "locally", "depth without hints", "depth in short passes", "breadth without hints", "guess at calls", "guess at returns"]
 export const isSlow = (procedure: string): boolean => slow.includes(procedure)
 export const isQuick = (procedure: string): boolean => !isSlow(procedure)
 

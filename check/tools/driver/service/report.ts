@@ -53,7 +53,8 @@ const endOf = ({ timeline, world: { calls, stuck } }: Run<unknown>, failure: Fai
     return ["No client has noticed it in this search, but the method breaks the rule in its comment.", 0]
   const key = calls.check(true).keys.find((it) => it.verdict === "illegal")
   const call = calls.all[key?.explanation?.blocked ?? -1]
-  if (call?.end === undefined) return ["The history is not linearizable.", timeline.now]
+  if (call?.end === undefined || key?.explanation?.isUndetermined)
+    return ["The history is not linearizable.", timeline.now]
   const result = `c${call.client}'s ${operationText(call.operation)} return ${quote(call.end.value)}`
   return [`The history is not linearizable: no order of the calls lets ${result}.`, call.end.at]
 }

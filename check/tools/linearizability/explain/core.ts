@@ -3,9 +3,12 @@ import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import type { Beginning, Model } from "../history/Model.ts"
 import { objectsIn, partMaker } from "../history/parts.ts"
+import { OUT_OF_TIME } from "../history/Procedure.ts"
 import type { Budget, Evidence, Found, Part } from "../history/Procedure.ts"
 import { historyFor } from "../history/programs.ts"
+import { KIND_WORK } from "../procedures/machine.ts"
 import { general } from "../procedures/race.ts"
+import { isExhausted, spend } from "../procedures/work.ts"
 
 export interface Core {
   /** Operations of the part. */
@@ -81,22 +84,25 @@ export const recentCore = (
   operations: ReadonlyArray<Operation>,
   isRead: ReadonlyArray<boolean>,
   model: Model,
-  budget: Budget
+  attempt: () => Budget
 ): Core | undefined => {
   const { begins } = model
   if (begins === undefined) return undefined
   const called = Array.from(part.rows.keys()).filter((i) => part.calls[i]! <= now)
   /** Decides with only some as they are, from the call of the first operation on that is not forgotten. */
   const decideFrom = (first: number, some: ReadonlySet<number>): Found => {
+    const budget = attempt()
     const since = part.calls[called[first]!]!
-    const weaker = called.flatMap((i): ReadonlyArray<Operation> => {
+    const weaker = called.filter((i) => part.returns[i]! >= since).flatMap((i): ReadonlyArray<Operation> => {
       const { applied, ...x } = { ...operations[i]!, key: "", call: part.calls[i]! }
       if (some.has(i)) return [part.answered[i] === 1 ? { ...x, return: part.returns[i]! } : { ...x, applied: true }]
-      return part.returns[i]! < since || isRead[i]! ? [] : [{ ...x, return: null, output: null }]
+      return isRead[i]! ? [] : [{ ...x, return: null, output: null }]
     })
     const states = begins(weaker)
-    if (states === undefined) return { verdict: "unknown", reason: "time" }
+    if (states === undefined) return OUT_OF_TIME
     for (const state of states) {
+      if (isExhausted(budget)) return OUT_OF_TIME
+      spend(KIND_WORK * weaker.length)
       const found = decideAll([...beginning(state), ...weaker], model, budget)
       if (found.verdict !== "illegal") return found
     }

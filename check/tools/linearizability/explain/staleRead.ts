@@ -7,6 +7,7 @@ import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Part, Procedure } from "../history/Procedure.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
+import { isExhausted } from "../procedures/work.ts"
 import type { Violation } from "./Violation.ts"
 import { weakened } from "./weakening.ts"
 
@@ -25,19 +26,16 @@ export const missedByStaleRead = (
   procedure: Procedure,
   budget: Budget
 ): ReadonlyArray<number> | undefined => {
-  const now = performance.now()
-  if (!isPlainRead(model, operations[blocked]!) || now > budget.deadline) return undefined
+  if (!isPlainRead(model, operations[blocked]!) || isExhausted(budget)) return undefined
   // A pending compare-and-set that fails later is dropped: it cannot have written the old value.
   const { kept, weaker } = weakened(part, part.returns[blocked]!, () => true, (i) => isRead[i]!)
   const read = kept.indexOf(blocked)
-  // The core needs the other half of the time.
-  const half = { ...budget, deadline: (now + budget.deadline) / 2 }
   // A counter's value does not say which additions it has. If later reads are wrong too, an addition may be lost instead.
   if (model.name === "counter") {
     const others = weakened(part, OPEN, (i) => i !== blocked, (i) => i === blocked).weaker
-    if (procedure(others, half).verdict !== "ok") return undefined
+    if (procedure(others, budget).verdict !== "ok") return undefined
   }
-  const found = procedure(calledFirst(weaker, read), half)
+  const found = procedure(calledFirst(weaker, read), budget)
   const whole = inWhole(found, movedToFront(kept, read))
   return whole.verdict === "ok" ? Array.from(whole.order.subarray(whole.order.indexOf(blocked) + 1)) : undefined
 }

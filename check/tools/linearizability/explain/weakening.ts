@@ -1,7 +1,9 @@
 // Weaker histories: what had an order still has one. So if a weaker history has none, neither has the history itself, and
 // what is left as it was explains why.
-import { OPEN } from "../history/Procedure.ts"
-import type { Evidence, Found, Part } from "../history/Procedure.ts"
+import { inWhole } from "../history/parts.ts"
+import { OPEN, OUT_OF_TIME } from "../history/Procedure.ts"
+import type { Budget, Evidence, Found, Part, Procedure } from "../history/Procedure.ts"
+import { isExhausted, spend } from "../procedures/work.ts"
 
 /**
  * A part at time `now`: what was called later is not there, and of what had not returned, or does not count, the outcome
@@ -32,6 +34,21 @@ export const weakened = (
     kept: kept.subarray(0, n),
     weaker: { rows: rows.subarray(0, n), calls: calls.subarray(0, n), returns: returns.subarray(0, n), answered: answered.subarray(0, n) }
   }
+}
+
+/** Decides a weakened part, which by default is only cut at `now`. */
+export const decideWeakened = (
+  procedure: Procedure,
+  part: Part,
+  budget: Budget,
+  now: number,
+  counts: (i: number) => boolean = () => true,
+  isDropped: (i: number) => boolean = () => false
+): Found => {
+  if (isExhausted(budget)) return OUT_OF_TIME
+  spend(part.rows.length)
+  const { kept, weaker } = weakened(part, now, counts, isDropped)
+  return inWhole(procedure(weaker, budget), kept)
 }
 
 export const evidenceOf = (found: Found): Evidence | undefined => (found.verdict === "illegal" ? found.evidence : undefined)

@@ -10,6 +10,9 @@ import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
 import { finalReadNotes } from "../workloads/finalReads.ts"
 
+const READ_EACH_ROUND =
+  "a read of the whole state after each round of concurrent calls leaves far fewer orders to search"
+
 export const modelNotes = (
   history: History,
   format: Format,
@@ -35,6 +38,7 @@ export const modelNotes = (
       `${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/check/history-formats.md)`
     )
   }
+  if (undecided.length > 0 && promise === "linearizability") notes.push(READ_EACH_ROUND)
   return notes
 }
 

@@ -57,6 +57,8 @@ export interface Explanation {
   readonly context: ReadonlyArray<number>
   /** The row with whose return the history stopped being linearizable. */
   readonly blocked: number
+  /** True if the search for that row reached its limit. `blocked` is then only where it ended, and may be correct. */
+  readonly isUndetermined?: boolean
   /** How many operations on this object had returned before. */
   readonly before: number
   /**

@@ -75,6 +75,7 @@ export const historyPicture = (history: History, model: Model, result: CheckResu
       isMinimal: explanation?.isMinimal ?? true,
       context: explanation?.context.map(at) ?? [],
       blocked: explanation === undefined ? null : at(explanation.blocked),
+      ...(explanation?.isUndetermined === true ? { isUndetermined: true } : {}),
       before: explanation?.before ?? 0,
       orders: rows.length === 0 ? [] : ordersOf(history, model, key).map(({ next, order, shared, states }) => ({
         shared,

@@ -71,7 +71,9 @@ export const explanationText = (
     "",
     ...(explanation.isMinimal ? [] : words.paragraph("The search for a smaller core reached its limit.", "")),
     ...words.paragraph(
-      `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `
+      (explanation.isUndetermined === true
+        ? `The search for the faulty call reached its limit at the return of ${words.byClient(explanation.blocked)}; `
+        : `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `)
         + `${amount(explanation.before, "operation")} had returned before.`
         + (why === undefined ? "" : ` After one of the longest orders: ${why}.`),
       ""
@@ -91,9 +93,10 @@ const clientWords = (history: History, client: number): string => printable(`cli
 
 const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "returned"
 
-/** What the timeline shows, in the order of the calls: of a core that is large, the end. */
+/** What the timeline shows, in the order of the calls: of a core that is large, the end before the blocked return. */
 const rowsOf = (history: History, { blocked, context, core, isMinimal }: Explanation): ReadonlyArray<number> =>
   [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b)
+    .filter((row) => core.length <= mostRows || history.calls[row]! <= history.returns[blocked]!)
     .filter((row, n, all) => row === blocked || n >= all.length - (isMinimal || core.length <= mostRows ? mostRows : fewRows))
 
 const timesOf = (history: History, row: number): string => {

@@ -2,6 +2,7 @@
 // that matters for what may come: the state, and what has become of every operation that is open.
 import { longer } from "../history/arrays.ts"
 import { MISSING, Pairs } from "./Pairs.ts"
+import { spend } from "./work.ts"
 
 /**
  * One configuration is a row of `2 + 2 * words` integers: the state; the operations of unknown outcome that took effect
@@ -71,6 +72,7 @@ export class Configurations {
   /** Adds the configuration in `row`. Answers its number, or -1 when it is there already, or not needed. */
   add(row: Int32Array, link: number): number {
     const { width } = this
+    spend(width)
     const rows = this.rows
     const mask = this.#table.length - 1
     let place = hashOf(row, 0, width) & mask
@@ -102,6 +104,7 @@ export class Configurations {
     let last = 0
     let c = this.#first[list]!
     for (let compared = 0; c !== 0 && compared < COMPARED; compared++) {
+      if ((compared & 7) === 7) spend(4)
       const after = next[c - 1]!
       const order = this.#compare((c - 1) * this.width, row)
       if (order === NEITHER) last = c
@@ -220,6 +223,7 @@ export class Multisets {
   plus(id: number, x: number): number {
     let more = this.#plus.get(id, x)
     if (more === MISSING) {
+      spend(16 + 2 * this.#members[id]!.length)
       more = this.of([...this.#members[id]!, x].sort((a, b) => a - b))
       this.#plus.set(id, x, more)
     }

@@ -14,6 +14,8 @@ const floatBits = new Int32Array(float.buffer)
 
 export class States<S> {
   readonly all: Array<S> = []
+  /** The bytes of each state, and of all. */
+  readonly sizes: Array<number> = []
   bytes = 0
   readonly #model: Model<S>
   readonly #index = new HashIndex()
@@ -33,6 +35,7 @@ export class States<S> {
     for (let known = index.latest(hash); known !== NO_ENTRY; known = index.earlier(known))
       if (this.#areEqual(this.all[known]!, state)) return known
     this.all.push(state)
+    this.sizes.push(this.#size)
     this.bytes += this.#size
     return index.add(hash)
   }

@@ -1,37 +1,37 @@
 // Several searches for one object: what is hard for one is often easy for the other (Lowe 2017 found no single winner).
-import { breadthFirstSteps, EXPANSIONS_PER_STEP } from "./breadth.ts"
-import { depthFirstSteps } from "./depth.ts"
+import { breadthFirstSteps } from "./breadth.ts"
+import { depthFirstWithGuesses } from "./guesses.ts"
 import type { History } from "../history/History.ts"
 import { Machine } from "./machine.ts"
 import type { Model } from "../history/Model.ts"
+import { OUT_OF_TIME } from "../history/Procedure.ts"
 import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
+import { limited, spend, turnClock } from "./work.ts"
 
 /** A search in small steps. */
-export type Steps = Generator<void, Found>
+export type Steps = Generator<unknown, Found>
 
 /** How long the first one runs alone, in milliseconds: at least, and for each operation. */
 const HEAD_START = 20
 const HEAD_START_EACH = 0.01
 /** How long each then goes on at a time. */
 const TURN = 10
-/** With many unknown outcomes, a breadth-first expansion costs at least so many depth-first ones. */
-const BREADTH_COST = 32
 
 /**
  * The answer of whichever ends first, of searches for an order of so many operations. The others are not even begun while
  * the first has a head start.
  */
-export const race = (operations: number, first: Steps, others: ReadonlyArray<() => Steps>, { deadline }: Budget): Found => {
-  if (performance.now() > deadline) return { verdict: "unknown", reason: "time" }
-  let answer = runFor(first, Math.min(HEAD_START + HEAD_START_EACH * operations, deadline - performance.now()))
+export const race = (operations: number, first: Steps, others: ReadonlyArray<() => Steps>, budget: Budget): Found =>
+  limited(budget, () => inTurns(operations, first, others), OUT_OF_TIME)
+
+const inTurns = (operations: number, first: Steps, others: ReadonlyArray<() => Steps>): Found => {
+  let answer = runFor(first, HEAD_START + HEAD_START_EACH * operations)
   if (answer !== undefined && answer.verdict !== "unknown") return answer
-  let last: Found = answer ?? { verdict: "unknown", reason: "time" }
+  let last: Found = answer ?? OUT_OF_TIME
   const running = [...(answer === undefined ? [first] : []), ...others.map((begin) => begin())]
   while (running.length > 0) {
     for (const steps of [...running]) {
-      const time = Math.min(TURN, deadline - performance.now())
-      if (time <= 0) return { verdict: "unknown", reason: "time" }
-      answer = runFor(steps, time)
+      answer = runFor(steps, TURN)
       if (answer === undefined) continue
       if (answer.verdict !== "unknown") return answer
       if (answer.reason === "memory") last = answer
@@ -45,12 +45,11 @@ export const race = (operations: number, first: Steps, others: ReadonlyArray<() 
 export const bytesOfEach = ({ bytes }: Budget): number => 0.45 * bytes
 
 const runFor = (steps: Steps, milliseconds: number): Found | undefined => {
-  const end = performance.now() + milliseconds
-  for (let k = 1; ; k++) {
+  for (const end = turnClock() + milliseconds; turnClock() <= end; spend(1)) {
     const { done, value } = steps.next()
     if (done === true) return value
-    if ((k & 15) === 0 && performance.now() > end) return undefined
   }
+  return undefined
 }
 
 /** The breadth-first search of a part, asking `step`. */
@@ -68,27 +67,13 @@ export const general = (history: History, model: Model): Procedure => {
     const machine = kept !== undefined && kept.key === key ? kept.machine : new Machine(model)
     const kinds = machine.kindsOf(history, part)
     const bytes = bytesOfEach(budget)
-    const { expansions = Infinity } = budget
-    const depth = atMost(expansions, depthFirstSteps(part, kinds, machine, bytes))
-    const breadth = () => atMost(expansions / EXPANSIONS_PER_STEP / BREADTH_COST, breadthFirstSteps(part, kinds, machine, bytes))
-    const found = race(part.rows.length, depth, [breadth], budget)
+    const depth = depthFirstWithGuesses(part, kinds, machine, bytes)
+    const found = race(part.rows.length, depth, [() => breadthFirstSteps(part, kinds, machine, bytes)], budget)
     // The visited places take one share of the memory, and the machine with the breadth-first search takes the other.
     // The machine stays only if it fits beside the shares of the check's next race.
     kept = machine.bytes + 2 * bytes < budget.bytes ? { machine, key } : undefined
     return found
   }
-}
-
-/** A search that gives up after so many steps. */
-const atMost = (count: number, steps: Steps): Steps => (count === Infinity ? steps : counted(count, steps))
-
-function* counted(count: number, steps: Steps): Steps {
-  for (let k = 0; k <= count; k++) {
-    const { done, value } = steps.next()
-    if (done === true) return value
-    yield
-  }
-  return { verdict: "unknown", reason: "time" }
 }
 
 /** The procedure for models where `attempt` decides what it can; orders are replayed by `replay`. */

@@ -27,6 +27,7 @@ import { OPEN } from "../history/Procedure.ts"
 import type { Found } from "../history/Procedure.ts"
 import { DEAD, simplifier } from "./simplify.ts"
 import { float64s, int32s, uint8s } from "../history/scratch.ts"
+import { spend } from "./work.ts"
 
 const NONE = -1
 /** Of a choice point: the lengths of the trail before and after its reads went, value, whether it needs use, where its
@@ -39,6 +40,7 @@ const MORE_PATIENCE = 1.4
 const BACK = 96
 /** The search yields after so many steps. */
 const STEPS = 256
+const STEP_WORK = 8
 /** How much preferences may change. */
 const NOISE = 8
 
@@ -555,6 +557,7 @@ export const search = (cells: Cells) => {
 
   const start = (cell: Cell, bytes: number): Found | undefined => {
     ;({ a, b, calls, kind, returns } = cell)
+    spend(STEP_WORK * cell.n)
     const simplified = simplify(cell)
     const { init } = simplified
     ;({ avoids, classCount, classes, grown, n, valueCount } = simplified)
@@ -578,6 +581,7 @@ export const search = (cells: Cells) => {
     for (const pause = steps + STEPS; choice !== GOAL;) {
       if (steps === pause) return undefined
       steps++
+      spend(STEP_WORK)
       while (choice === NOWHERE) {
         if (frameCount === 0) return { verdict: "illegal" }
         const frame = FRAME * (frameCount - 1)

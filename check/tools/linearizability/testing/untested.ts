@@ -9,11 +9,17 @@ import { isAnswered } from "../workloads/Workload.ts"
  * The names of the operations that never returned, and that no other result needs. `history` must be linearizable. An
  * operation is needed if the history is not linearizable without it.
  */
-export const untestedIn = (history: History, model: Model, options: CheckOptions): ReadonlyArray<string> => {
+export const untestedIn = (
+  history: History,
+  model: Model,
+  options: CheckOptions,
+  deadline: number
+): ReadonlyArray<string> => {
   const returned = new Set(history.ops.filter((_, row) => isAnswered(history, row)))
   const isNeeded = (name: string): boolean => {
     const others = history.operations().filter(({ op }) => op !== name)
-    return checkLinearizable(others, model, { ...options, explanations: false }).verdict === "illegal"
+    const timeoutMs = deadline - performance.now()
+    return checkLinearizable(others, model, { ...options, explanations: false, timeoutMs }).verdict === "illegal"
   }
   const silent = [...new Set(history.ops).difference(returned)].map((op) => history.opNames[op]!)
   return silent.filter((name) => !isNeeded(name))

@@ -25,7 +25,9 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
   const mark = (items: ReadonlyArray<number>, how: Mark) => items.forEach((item) => item >= 0 && marks.set(item, how))
   mark(sheet.context, "context")
   mark(sheet.core, "core")
-  if (sheet.blocked !== null && !sheet.core.includes(sheet.blocked)) mark([sheet.blocked], "blocked")
+  const { isUndetermined = false } = sheet
+  if (sheet.blocked !== null && (isUndetermined || !sheet.core.includes(sheet.blocked))) mark([sheet.blocked], "blocked")
+  const words = isUndetermined ? { ...markWords, blocked: "the search ended here; the call may be correct" } : markWords
   const byCall = (items: Iterable<number>) => [...items].sort((a, b) => a - b)
   const all = Array.from({ length: sheet.count }, (_, n) => sheet.first + n)
   const orders = wholeOrders(sheet.orders)
@@ -42,7 +44,7 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
       ["call", exact(operations.calls[item]!)],
       ["return", outcome === RETURNED ? exact(operations.returns[item]!) : outcomeWords[outcome]!],
       ...(operations.lines[item] === 0 ? [] : [["line", String(operations.lines[item]!)] as const]),
-      ...(marks.has(item) ? [["part", markWords[marks.get(item)!]] as const] : []),
+      ...(marks.has(item) ? [["part", words[marks.get(item)!]] as const] : []),
       ...(places.length === 0 ? [] : [["place", places.slice(0, 3).join(", ")] as const])
     ]
   }
@@ -71,7 +73,7 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
           title: sheet.verdict === "illegal" ? "Core" : "Operation",
           note: sheet.verdict === "illegal" ? coreNote(sheet) : "Select an operation to see all about it.",
           facts: [],
-          entries: [...marked("core"), ...marked("blocked"), ...marked("context")].map((item) => entry(item, markSigns[marks.get(item)!], markWords[marks.get(item)!]))
+          entries: [...marked("blocked"), ...marked("core"), ...marked("context")].map((item) => entry(item, markSigns[marks.get(item)!], words[marks.get(item)!]))
         }
         : { title: titleOf(selected), note: "", facts: factsOf(selected), entries: [] },
       ...orderSections(sheet, orders[n], n, texts, selected, entry)
@@ -94,8 +96,9 @@ const markWords: Readonly<Record<Mark, string>> = {
 
 const markSigns: Readonly<Record<Mark, string>> = { core: "◆", context: "◇", blocked: "■", none: "" }
 
-const coreNote = ({ before, core, isMinimal }: ObjectSheet) => {
+const coreNote = ({ before, core, isMinimal, isUndetermined }: ObjectSheet) => {
   if (core.length === 0) return "Nothing is known of why."
+  if (isUndetermined === true) return "The faulty call could not be determined. The marked operations (◆, ■) have no order, and the search ended at ■."
   const who = core.length === 1 ? "This operation (◆) has" : `These ${core.length.toLocaleString("en")} operations (◆) have`
   const fewer = isMinimal ? "" : " Perhaps fewer of them would do: the search reached its limit."
   return `${who} no order, whatever became of all others.${fewer} ${before.toLocaleString("en")} had returned before.`

@@ -266,7 +266,7 @@ test("the explanation blames the wrong call after a long search, and not the las
 
 test("the explanation of twenty inserts with one id runs the model a bounded number of times", () => {
   let calls = 0
-  // A part of the explanation has a budget of time, so each call takes 5 µs on every machine.
+  // The searches take turns by the clock, so each call takes 5 µs on every machine.
   const clock = vi.spyOn(performance, "now").mockImplementation(() => calls / 200)
   onTestFinished(() => clock.mockRestore())
   const table = sequential([], { create: (rows, title) => (calls++, [[...rows, { title }], rows.length + 1]) })

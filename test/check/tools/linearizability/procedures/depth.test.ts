@@ -21,11 +21,11 @@ const read = (call, end, output) => ({ op: "read", call, return: end, value: nul
 const times = (length, make) => Array.from({ length }, (_, i) => make(i)).flat()
 const historyOf = (calls) => History.of(calls.map((x, client) => ({ ...x, client, key: "k" })))
 
-const verdictWithin = (limit, model, calls, bytes = 2 ** 30) => {
+const verdictWithin = (limit, model, calls, bytes = 2 ** 30, options = {}) => {
   const history = historyOf(calls)
   const part = partMaker(history, objectsIn(history, model))(0)
   const machine = new Machine(model)
-  const steps = depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes)
+  const steps = depthFirstSteps(part, machine.kindsOf(history, part), machine, bytes, options)
   for (let count = 0; count < limit; count++) {
     const { done, value } = steps.next()
     if (done) return value.reason ?? value.verdict
@@ -37,6 +37,27 @@ test("the general searches agree with brute force on a random automaton", () => 
   const report = campaign({ model: "automaton", vocabulary: automaton, histories: 1500, seed: 2 })
   expect(report.disagreement).toBeUndefined()
   expect(Math.min(report.ok, report.illegal)).toBeGreaterThan(300)
+  expect(report.procedures["guess at calls"].ok).toBeGreaterThan(100)
+  expect(report.procedures["guess at returns"]).toMatchObject({ ok: report.ok, illegal: 0 })
+})
+
+test("a full pass tries the choices that a limited pass has left out", () => {
+  const next = {
+    a: [0, 1, 7, 7, 7, 5, 7, 7, 8, 9, 10],
+    b: [0, 1, 2, 3, 4, 5, 6, 3, 8, 3, 10],
+    c: [0, 9, 2, 9, 4, 9, 6, 7, 8, 9, 10],
+    d: [10, 8, 6, 5, 8, 9, 5, 5, 0, 8, 8],
+    e: [7, 0, 1, 0, 0, 5, 5, 5, 7, 2, 2],
+    f: [10, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
+  }
+  const model = sequential(0, { write: (n, name) => [next[name][n], name === "f" && [0, 2, 10].includes(n)] })
+  const starts = [12, 8, 14, 28, 13, 25, 56, 73, 80, 121, 120, 130, 117]
+  const ends = [48, null, 101, null, 64, 118, 145, 78, 114, 210, null, 223, 209]
+  const calls = Array.from(
+    "ebacdaccccdff",
+    (name, i) => ({ ...write(starts[i], ends[i], name), output: ends[i] && name === "f" })
+  )
+  expect(verdictWithin(100_000, model, calls, 2 ** 28, { passLength: 0.25 })).toBe("ok")
 })
 
 test("no subsets of undeclared reads are tried", () => {

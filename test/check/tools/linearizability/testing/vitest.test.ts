@@ -31,7 +31,7 @@ test("undecided is neither", () => {
     ...Array.from({ length: 60 }, (_, i) => ({ ...op("enq", i % 7, 0), client: i, return: 100 })),
     ...Array.from({ length: 60 }, (_, i) => op("deq", null, 200 + 2 * i, (i * i) % 7))
   ]
-  const undecided = '"x" is undecided: out of time'
+  const undecided = '"x" is undecided: out of time\n\nNote: a read of the whole state after each round of concurrent calls leaves far fewer orders to search'
   expect(message(() => expect(puzzle).toBeLinearizable(queue, { timeoutMs: 1 }))).toBe(undecided)
   expect(message(() => expect(puzzle).not.toBeLinearizable(queue, { timeoutMs: 1 }))).toBe(undecided)
 })

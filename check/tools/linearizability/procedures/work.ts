@@ -1,0 +1,56 @@
+// Counts the work of this thread's searches, and stops a search at the end of its budget. A search only calls `spend`,
+// so no loop, however deep, can miss the deadline. One unit is about the look-up of a step that is already known.
+import type { Budget } from "../history/Procedure.ts"
+
+/** The budget is checked after this much work, which is at most 64 steps of a model. */
+const PERIOD = 1024
+/** About the work of a millisecond. */
+const WORK_PER_MS = 20_000
+
+const exhausted = new Error("the budget of the search is exhausted")
+
+let budget: Budget | undefined
+let checkedWork = 0
+let uncheckedWork = 0
+let checkedMs = 0
+
+/** The work so far. It only grows, like a clock. */
+export const workDone = (): number => checkedWork + uncheckedWork
+
+/** The time by which searches take turns. Under a limit of work, it follows the work and not the machine's speed. */
+export const turnClock = (): number => checkedMs
+
+const check = (): void => {
+  checkedWork += uncheckedWork
+  uncheckedWork = 0
+  if (budget === undefined) return
+  const now = performance.now()
+  if (isExhausted(budget, now)) throw exhausted
+  checkedMs = budget.workLimit === undefined ? now : checkedWork / WORK_PER_MS
+}
+
+/** Inside `limited`, this call may end the search. So call it only where data that outlives the search is consistent. */
+export const spend = (work: number): void => {
+  if ((uncheckedWork += work) >= PERIOD) check()
+}
+
+export const isExhausted = ({ deadline, workLimit = Infinity }: Budget, now: number = performance.now()): boolean =>
+  now > deadline || workDone() > workLimit
+
+/** The result of the search, or `otherwise` if its time or its work runs out. */
+export const limited = <A, const B>(limits: Budget, search: () => A, otherwise: B): A | B => {
+  const outer = budget
+  budget = limits
+  try {
+    check()
+    return search()
+  } catch (error) {
+    if (error !== exhausted) throw error
+    return otherwise
+  } finally {
+    budget = outer
+  }
+}
+
+/** A budget that also ends after so much more work. */
+export const withWork = (limits: Budget, work: number): Budget => ({ ...limits, workLimit: workDone() + work })
