@@ -173,7 +173,7 @@ class Reader {
     const start = this.at
     for (; this.at < this.text.length; this.at++) {
       const c = this.text.charCodeAt(this.at)
-      const inWord = (c >= 0x30 && c <= 0x39) || (c >= 0x41 && c <= 0x5a) || (c >= 0x61 && c <= 0x7a) || c === 0x5f
+      const inWord = (c >= 0x30 && c <= 0x39) || (c >= 0x41 && c <= 0x5a) || (c >= 0x61 && c <= 0x7a) || c === 0x5f || c > 0x7f
       if (!inWord) break
     }
     return this.text.slice(start, this.at)

@@ -40,6 +40,10 @@ describe("TLA+ values", () => {
       .toEqual({ $fcn: [["a b", "q\"\\\n"], [0, { $set: [] }]] })
   })
 
+  test.each(["Zürich", "Évian", "1º", "北京"])("the field %s is read as the string that it stands for", (key) => {
+    expect(parseValue(`[${key} |-> 1, Basel |-> 2]`)).toEqual(tlaFunction([[key, 1], ["Basel", 2]]))
+  })
+
   test("a text that is no value is refused with the place and what was expected", () => {
     const refusal = (text: string) => {
       try {

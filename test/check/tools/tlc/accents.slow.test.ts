@@ -33,6 +33,24 @@ describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
     expect(JSON.stringify(finding.behaviour!.at(-1))).toContain("étssstsssé")
   })
 
+  test("reports a counterexample that has an accented key", async () => {
+    const file = write(
+      "Cities",
+      String.raw`
+CONSTANT Sites
+VARIABLE role
+Init == role = [s \in Sites |-> "backup"]
+Promote(s) == role' = [role EXCEPT ![s] = "primary"]
+Next == \E s \in Sites : Promote(s)
+OnePrimary == \A s, t \in Sites : role[s] = "primary" /\ role[t] = "primary" => s = t`,
+      `CONSTANT Sites = {"Zürich", "Basel"} INIT Init NEXT Next INVARIANT OnePrimary`
+    )
+    const finding = await tlc(file, { jar: await pinnedJar() })
+    expect(finding).toMatchObject({ verdict: "violated", property: "OnePrimary" })
+    expect(finding.behaviour!.flatMap(({ args }) => args).sort()).toEqual(["Basel", "Zürich"])
+    expect(finding.behaviour!.at(-1)!.state).toEqual({ role: { Basel: "primary", Zürich: "primary" } })
+  })
+
   test.each([
     [`E == "a中"`, "", /Words.tla:3: .*only Latin-1 characters in a string/],
     ["CONSTANT E", `CONSTANT E = "a中"`, /Words.cfg:1: .*only Latin-1 characters in a string/],
