@@ -111,6 +111,19 @@ describe("lockstep/client and lockstep/clerk", () => {
     await closed
   })
 
+  test("close releases all locks together during an outage", async () => {
+    const client = connect({ servers: addresses() })
+    const names = ["mail", "report", "billing"]
+    for (const name of names) await client.lock(name, { lease: 6_000_000 })
+    cluster.leader = undefined
+    cluster.asked.length = 0
+    const closed = client.close()
+    await expect.poll(() => names.filter((name) => JSON.stringify(cluster.asked).includes(name)), { timeout: 60_000 }).toEqual(names)
+    cluster.leader = "s1"
+    await closed
+    expect(Array.from(walk(cluster.kv.data), ([key]) => key).filter((key) => names.includes(key))).toEqual([])
+  })
+
   test("LockLost has the name of its class, and the lock's name in lock", () => {
     const error = new LockLost({ name: "report", token: 7 })
     expect([error.name, error.lock, error.token]).toEqual(["LockLost", "report", 7])
