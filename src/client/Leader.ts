@@ -14,8 +14,9 @@ import type { Operation } from "../kv/Map.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
+import { perShard } from "./perShard.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
-import { Servers } from "./Servers.ts"
+import { Servers, silenceText } from "./Servers.ts"
 import type { Answer, Values, WakeUp } from "./Servers.ts"
 import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
@@ -29,7 +30,18 @@ export interface Asked<R = Reply> {
   readonly trouble: string
 }
 
+/** The requests of a shard share this record. */
+interface Failures {
+  /** Why the latest attempt failed; `undefined`: a server has replied to a request or refused one since. */
+  latest: string | undefined
+}
+
+/** Adds a shard's latest failure to the reason of a timeout that does not name a cause itself. */
+export const withFailure = (reason: string, failure: string | undefined): string =>
+  failure === undefined || failure === reason ? reason : `${reason} (earlier failure: ${failure})`
+
 export interface Leader<Op = Operation> {
+  readonly failures: Readonly<Failures>
   /**
    * Puts a request to one server after the other until one replies or refuses it, or until `deadline` (of the clock in Timer.ts).
    * `request` is called for each anew: what a client says with it may have changed.
@@ -94,7 +106,8 @@ export const leaders: Effect.Effect<MakeLeader, never, Servers> = Effect.gen(fun
   const servers = yield* Servers
   const clock = yield* Clock.Clock
   const random = yield* Random.Random
-  return (first = null, shard) => leaderOf(servers, clock, random, first, shard)
+  const failuresOf = perShard((): Failures => ({ latest: undefined }))
+  return (first = null, shard) => leaderOf(servers, clock, random, first, shard, failuresOf(shard))
 })
 
 /** Servers that take the requests of any machine: the store's operations, or another machine's commands as text. */
@@ -107,7 +120,8 @@ export const leaderOf = <Op extends Operation | string>(
   clock: Clock.Clock,
   random: (typeof Random.Random)["Service"],
   first: ServerId | null,
-  shard?: Shard
+  shard?: Shard,
+  failures: Failures = { latest: undefined }
 ): Leader<Op> => {
   /** Who leads, as far as is known. */
   let guess = first
@@ -132,6 +146,8 @@ export const leaderOf = <Op extends Operation | string>(
     /** How often no answer came in time. */
     let silences = 0
     let trouble = untried
+    /** The trouble that says only that this request's own time ran out. */
+    let outOfTime = untried
     /** Whether that is what a server said that knows no leader, or nobody who has the shard. */
     let told = false
     /** Of those asked, who hasn't got the shard. */
@@ -145,7 +161,7 @@ export const leaderOf = <Op extends Operation | string>(
     const attempt = (): Effect.Effect<Asked<R>> => {
       // Whole milliseconds: a wait for less may be one for nothing on a clock that doesn't tell so little.
       const left = Math.ceil(deadline - now(clock))
-      if (left <= 0) return Effect.succeed({ reply: undefined, puts, trouble })
+      if (left <= 0) return Effect.succeed({ reply: undefined, puts, trouble: trouble === outOfTime ? withFailure(trouble, failures.latest) : trouble })
       const server = choose(asked)
       if (server === undefined) {
         const rest = Effect.sleep(Math.min(left, Math.ceil(pause * (1 + random.nextDoubleUnsafe()) / 2)))
@@ -162,13 +178,14 @@ export const leaderOf = <Op extends Operation | string>(
     const heed = (server: ServerId, answer: Answer<R>, left: number): Effect.Effect<Asked<R>> => {
       switch (answer.type) {
         case "replied":
+          failures.latest = undefined
           guess = server
           return Effect.succeed({ reply: answer.reply, puts, trouble })
         case "notLeader":
           if (answer.leader !== null || guess === server) guess = answer.leader
           told = answer.leader === null
           if (answer.reason !== undefined) puts--
-          trouble = answer.reason ?? (answer.leader === null ? `${server} knows no leader` : `${server} says that ${answer.leader} leads`)
+          failures.latest = trouble = answer.reason ?? (answer.leader === null ? `${server} knows no leader` : `${server} says that ${answer.leader} leads`)
           return attempt()
         case "elsewhere":
           puts--
@@ -176,7 +193,7 @@ export const leaderOf = <Op extends Operation | string>(
           if (answer.server === null || !told) {
             const what = shard === undefined ? "the key" : `shard ${shard}`
             told = answer.server === null
-            trouble = told ? `${server} knows no group that has ${what}` : `${server} says that the group of ${answer.server} has ${what}`
+            failures.latest = trouble = told ? `${server} knows no group that has ${what}` : `${server} says that the group of ${answer.server} has ${what}`
           }
           without = [...without ?? [], server]
           if (answer.server !== null && without.includes(answer.server)) {
@@ -192,7 +209,7 @@ export const leaderOf = <Op extends Operation | string>(
           puts--
           guess = server
           asked.push(...servers.ids)
-          trouble = answer.locked === true ? isLocked : `${server} is busy`
+          failures.latest = trouble = answer.locked === true ? isLocked : `${server} is busy`
           if (answer.locked === true) {
             const waited = now(clock) - (lockedSince ??= now(clock))
             if (waited >= lockedMs) return Effect.succeed({ reply: undefined, puts, trouble })
@@ -209,10 +226,13 @@ export const leaderOf = <Op extends Operation | string>(
           if (answer.type === "unsent") puts--
           else silences++
           if (guess === server) guess = null
+          if (answer.reason !== silenceText(left)) failures.latest = `${server}: ${answer.reason}`
+          else if (trouble === untried) outOfTime = `${server}: ${answer.reason}`
           // That others can't be reached may be why, and says less; so does a last attempt that had no time.
           if (!told && (left >= attemptTimeout || trouble === untried)) trouble = `${server}: ${answer.reason}`
           return attempt()
         case "refused":
+          failures.latest = undefined
           return Effect.succeed({ reply: undefined, puts: puts - 1, trouble: `${server}: ${answer.reason}` })
       }
     }
@@ -234,6 +254,7 @@ export const leaderOf = <Op extends Operation | string>(
     )
 
   return {
+    failures,
     find: put,
     ask: (request, deadline) =>
       put((server, left, silences) => {

@@ -114,8 +114,10 @@ export class Servers extends Context.Service<Servers, {
   readonly sharding?: () => { readonly shards: number; readonly hashTags: boolean } | undefined
 }>()("lockstep/shell/Servers") {}
 
+export const silenceText = (patience: number): string => `no answer within ${patience} ms`
+
 /** There was no answer in time. */
-export const silent = (patience: number): Answer<never> => ({ type: "unreachable", reason: `no answer within ${patience} ms` })
+export const silent = (patience: number): Answer<never> => ({ type: "unreachable", reason: silenceText(patience) })
 
 /** The answer, if it comes in time. */
 export const patiently = <R>(answer: Effect.Effect<Answer<R>>, patience: number): Effect.Effect<Answer<R>> =>

@@ -5,6 +5,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
+import { keysOf } from "../kv/Map.ts"
 import type { Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../shards/Coordinator.ts"
@@ -16,7 +17,7 @@ import { now } from "../wire/Timer.ts"
 import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
-import { transferTime } from "./Leader.ts"
+import { transferTime, withFailure } from "./Leader.ts"
 import type { Leader } from "./Leader.ts"
 import { perShard } from "./perShard.ts"
 import { probeKey } from "./ShardReplies.ts"
@@ -174,6 +175,11 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     return { outcome: m.outcome, trouble }
   })
 
+  const timedOut = (operation: Swap, reason: string): E => {
+    const failures = keysOf(operation).map((key) => leaderOf(shardOf(key)).failures.latest)
+    return notDone(operation, withFailure(reason, failures.find((failure) => failure !== undefined)))
+  }
+
   const swap = Effect.fnUntraced(function*(operation: Swap, deadline: number): Effect.fn.Return<boolean, E> {
     const parts = partsOf(operation, shardOf)
     for (let retries = 0; now(clock) < deadline; retries++) {
@@ -182,7 +188,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       if (outcome === "unknown") return yield* Effect.fail(unknown(operation, trouble ?? "the session expired"))
       if (trouble !== undefined) return yield* Effect.fail(notDone(operation, trouble))
     }
-    return yield* Effect.fail(notDone(operation, contended))
+    return yield* Effect.fail(timedOut(operation, contended))
   })
 
   return {
@@ -191,7 +197,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
         inFlight.runWithin(
           deadline - now(clock),
           () => swap(operation, deadline),
-          () => notDone(operation, `${maxInFlight} transactions are in flight`)
+          () => timedOut(operation, `${maxInFlight} transactions are in flight`)
         )
       ),
     finish,

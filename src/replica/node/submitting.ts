@@ -39,7 +39,7 @@ export const submitting = Effect.fnUntraced(function*<State, Command, Output>(
   { ask, timeoutMs, view }: SubmittingOptions
 ): Effect.fn.Return<(command: Command) => Effect.Effect<Output, SubmitError>> {
   const clock = yield* Clock.Clock
-  const reasonIn = (trouble: string): string => view.leader === null ? noLeader : trouble.replace(`${here}: `, "")
+  const reasonIn = (trouble: string): string => view.leader === null ? noLeader : trouble.replaceAll(`${here}: `, "")
   const errors: Operations<string, SubmitError> = {
     isRead: () => false,
     notDone: (_, trouble) => view.stopped ?? new Unavailable({ reason: reasonIn(trouble) }),

@@ -29,6 +29,7 @@ const run = <A>(script: Script, work: (transact: Effect.Effect<unknown>) => Effe
     const sent: Array<string> = []
     let sessions = 0
     const leaderOf = (shard: number): Leader => ({
+      failures: { latest: undefined },
       read: () => Effect.die("no read is expected"),
       ask: () =>
         Effect.sync(() => ({
