@@ -18,6 +18,28 @@ const outcomeOf = (finding: Promise<{ verdict: string }>): Promise<string> =>
   })
 const explored = (protocol: any): Promise<string> => outcomeOf(explore(protocol))
 
+test("the note on a protocol that clones its state claims no dependence on an order", async () => {
+  const ids = ["a", "b", "c"]
+  const added = (state: any, id: string, items: Iterable<string>): any => {
+    const next = structuredClone(state)
+    for (const item of items) next.replicas[id].items.add(item)
+    return next
+  }
+  const { notes, verdict } = await explore({
+    init: [{ replicas: Object.fromEntries(ids.map((id) => [id, { items: new Set() }])) }],
+    actions: {
+      Add: each(ids, (s, id) => added(s, id, [id])),
+      Merge: each(ids, ids, (s, from, to) => added(s, to, s.replicas[from].items))
+    },
+    always: {
+      HasAuthor: ({ replicas }) => ids.every((id) => [...replicas[id].items].every((x) => replicas[x].items.has(x)))
+    }
+  })
+  expect(verdict).toBe("holds")
+  expect(notes).toContainEqual(expect.stringMatching(/^action Add had another result on a copy .* may be unreachable/))
+  expect(notes!.join()).not.toContain("sort")
+})
+
 /** A deep copy that keeps aliases, as lodash's `cloneDeep` does. */
 const cloneDeep = (value: any, copies = new Map()): any => {
   if (typeof value !== "object" || value === null) return value
@@ -338,7 +360,7 @@ describe("in a graph that is too large for a comparison of all paths", () => {
   test("a note says why the comparison was a full one", async () => {
     const { notes } = await explore({ ...grid(idle, () => false), always: { Idle: (s) => s.x === idle } })
     expect(notes).toEqual([
-      expect.stringMatching(/^equal states were compared on all paths, .* Idle can tell a state from a copy of it/)
+      expect.stringMatching(/^equal states were compared on all paths, .* Idle had another result on a copy of a state/)
     ])
   })
 
