@@ -4,6 +4,7 @@ import type { Tool } from "../../cluster/tools.ts"
 
 /** One row of a comparison. A ratio above 1 favours Lockstep. */
 export interface Case {
+  /** The README shows this name, so it describes the case in a few plain words. */
   readonly name: string
   readonly ratio: number
   /** The peer gave no verdict, so the true ratio is higher. */

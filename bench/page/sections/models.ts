@@ -12,6 +12,13 @@ import { compareTimes, duration, tableOf } from "./cells.ts"
 import type { Comparison } from "./cells.ts"
 import type { Section } from "./Section.ts"
 
+/** Each model, and its subject for the README. */
+const subjects: Readonly<Record<string, string>> = {
+  "kv-expiry": "expiring keys",
+  "shards-two-clients": "sharding",
+  "bench": "Raft"
+}
+
 const compare = async (name: string): Promise<Comparison> => {
   progress(`the model ${name}`)
   const spec = loadModels().find((model) => model.name === name)!
@@ -22,7 +29,8 @@ const compare = async (name: string): Promise<Comparison> => {
   if (distinct !== tlc.distinct)
     throw new Error(`${name}: the explorer finds ${distinct} states, and TLC ${tlc.distinct}`)
   const walls = { theirs: [tlc.seconds], ours: [ours.wallMs / 1000] }
-  return compareTimes(`\`${name}\`, ${grouped(distinct)} states`, walls, duration(seconds))
+  const states = `${grouped(distinct)} states`
+  return { ...compareTimes(`\`${name}\`, ${states}`, walls, duration(seconds)), name: `${subjects[name]}, ${states}` }
 }
 
 export const models: Section = {
@@ -32,7 +40,7 @@ export const models: Section = {
   seconds: 80,
   measure: async (quick) => {
     const rows: Array<Comparison> = []
-    for (const name of quick ? ["kv-expiry"] : ["kv-expiry", "shards-two-clients", "bench"])
+    for (const name of quick ? ["kv-expiry"] : Object.keys(subjects))
       rows.push(await compare(name))
     const jar = await Effect.runPromise(Effect.provide(projectJar, NodeServices.layer))
     return {

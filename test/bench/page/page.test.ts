@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
+import { cases } from "../../../bench/ownModel/cases.ts"
+import { inWords } from "../../../bench/ownModel/section.ts"
 import { pageWith, readmeWith } from "../../../bench/page/markdown.ts"
 import { plan } from "../../../bench/page/Run.ts"
 import type { Measured, Outcome, Run } from "../../../bench/page/Run.ts"
@@ -85,6 +87,26 @@ describe("the writer", () => {
     expect(sections.filter(({ name }) => !page.includes(`Section \`${name}\``))).toEqual([])
     expect(readmeWith(read("README.md"), sections, whole)).toContain("(many)")
   })
+})
+
+test("the README describes its cases in words, and stays under 900 words with the longest ones", () => {
+  const wordsIn = (text: string): number => text.match(/\S+/g)!.length
+  const readme = read("README.md")
+  expect(readme.split("<!--")[1]).not.toContain("`")
+  const page = read("docs/reference/benchmarks.md")
+  const namesOn = (section: string): ReadonlyArray<string> =>
+    page.split(`<!-- bench: ${section} -->`)[1]!.split("<!--")[0]!.match(/(?<=^\| )[^|]+(?= \|)/gm)?.slice(1) ?? []
+  const outcomes = Object.fromEntries(sections.map(({ headline, name: section }) => {
+    // The page names a model with one word, and the README with up to two.
+    const all = section === "own-model" ? cases.map(inWords) : namesOn(section).map((x) => x.replace(/^`/, "the "))
+    const isLowerBound = headline?.peer === "Porcupine"
+    const both = all.flatMap((name) => {
+      const length = wordsIn(`${headline?.setting ?? ""} ${name}`)
+      return [length, 1 / length].map((ratio) => ({ name, ratio, isLowerBound }))
+    })
+    return [section, { ...measured, table: { ...measured.table, cases: both } }]
+  }))
+  expect(wordsIn(readmeWith(readme, sections, { ...run, outcomes }))).toBeLessThan(900)
 })
 
 test("a figure that is no measurement fails its section", () => {
