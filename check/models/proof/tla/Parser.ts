@@ -6,8 +6,6 @@ import type { Token } from "./tokens.ts"
 import { refuse } from "./Untranslatable.ts"
 import type { Place } from "./Untranslatable.ts"
 
-const isBullet = (text: string): boolean => text === "/\\" || text === "\\/"
-
 class Parser {
   readonly #tokens: readonly Token[]
   readonly #file: string
@@ -37,7 +35,7 @@ class Parser {
 
   /** An expression whose infix operators have a precedence greater than `above`. */
   expression(above = 0): Node {
-    let previous = isBullet(this.#peek()) ? this.#peek() : undefined
+    let previous = this.#bullet()
     let node = previous === undefined ? { ...this.#place(), ...this.#primary() } : this.#bulletedList()
     for (;;) {
       const op = this.#peek()
@@ -55,6 +53,12 @@ class Parser {
     }
   }
 
+  /** The next token, if it can be a bullet. For TLC, `\land` and `\lor` are only infix operators. */
+  #bullet(): string | undefined {
+    const text = this.#peek()
+    return (text === "/\\" || text === "\\/") && this.#tokens[this.#at]!.spelling === text ? text : undefined
+  }
+
   #bulletedList(): Node {
     const { text, column } = this.#tokens[this.#at]!
     const outer = this.#fence
@@ -66,7 +70,7 @@ class Parser {
       return node
     }
     let node = item()
-    while (this.#peek() === text && this.#tokens[this.#at]!.column === column) {
+    while (this.#bullet() === text && this.#tokens[this.#at]!.column === column) {
       node = { ...this.#place(), t: "call", name: text, args: [node, item()] }
     }
     return node
@@ -245,7 +249,10 @@ class Parser {
 
   #unexpected(): never {
     const token = this.#tokens[this.#at]
-    return refuse(token === undefined ? "unexpected end" : `unexpected ${JSON.stringify(token.text)}`, this.#place())
+    return refuse(
+      token === undefined ? "unexpected end" : `unexpected ${JSON.stringify(token.spelling)}`,
+      this.#place()
+    )
   }
 }
 

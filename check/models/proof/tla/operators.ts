@@ -31,6 +31,25 @@ export const prefix: ReadonlyMap<string, number> = new Map([
   ["-", 12]
 ])
 
+/** The other standard spellings of operators, each with the one that the parser knows. */
+export const synonyms: ReadonlyMap<string, string> = new Map([
+  ["/=", "#"],
+  ["=<", "<="],
+  ["\\leq", "<="],
+  ["\\geq", ">="],
+  ["\\land", "/\\"],
+  ["\\lor", "\\/"],
+  ["\\lnot", "~"],
+  ["\\neg", "~"],
+  ["\\equiv", "<=>"],
+  ["\\forall", "\\A"],
+  ["\\exists", "\\E"],
+  ["\\union", "\\cup"],
+  ["\\intersect", "\\cap"],
+  ["\\times", "\\X"],
+  ["\\circ", "\\o"]
+])
+
 const leftAssociative = new Set(["/\\", "\\/", "@@", "\\cup", "\\cap", "+", "-", "*", "\\o"])
 
 /** Whether TLA+ requires parentheses in `a first b second c`. */

@@ -1,8 +1,11 @@
 /** Splits TLA+ text into tokens. Columns are kept, since they delimit bulleted lists and definitions. */
+import { synonyms } from "./operators.ts"
 import { refuse } from "./Untranslatable.ts"
 
 export interface Token {
+  /** The same for all synonyms of an operator. */
   readonly text: string
+  readonly spelling: string
   readonly line: number
   readonly column: number
 }
@@ -11,8 +14,8 @@ export interface Token {
 const lexeme = new RegExp(
   [
     /\r?\n| +|\\\*.*|\(\*|-{4,}|={4,}|"[^"\\\n]*"|\w+|\\[a-zA-Z]+/,
-    /<=>|\|->|<<|>>|\/\\|\\\/|==|=>|<=|>=|->|@@|:>/,
-    /-\+->|--|<-|=<|\/=|~>|<>|\.\.\.|\([-+./]\)/,
+    /<=>|\|->|<<|>>|\/\\|\\\/|==|=>|<=|=<|>=|\/=|->|@@|:>/,
+    /-\+->|--|<-|~>|<>|\.\.\.|\([-+./]\)/,
     /\.\.|\[\]|[^]/
   ].map(({ source }) => source).join("|"),
   "y"
@@ -53,7 +56,8 @@ export const tokensOf = (text: string, file: string, from = 0): Token[] => {
     }
     if (found === "\t") refuse("a tab makes columns ambiguous", { file, line })
     if (found === '"') refuse("a string must end on its line and contain no backslash", { file, line })
-    if (!/^(\r?\n| |\\\*)/.test(found)) tokens.push({ text: found, line, column: at - lineStart })
+    if (!/^(\r?\n| |\\\*)/.test(found))
+      tokens.push({ text: synonyms.get(found) ?? found, spelling: found, line, column: at - lineStart })
     if (found.startsWith("====")) break
     advanceTo(at + found.length)
   }

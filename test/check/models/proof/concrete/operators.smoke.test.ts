@@ -30,7 +30,15 @@ const expressions = String.raw`
 <<Head(<<4, 5>>), Head([n \in 1..2 |-> n + 1])>>
 <<Tail(<<4, 5, 6>>), Tail(<<4>>)>>
 <<SelectSeq(<<3, 1, 4, 3>>, LAMBDA n : n > 1), SelectSeq(<<>>, LAMBDA n : TRUE)>>
+{<<a, b, <<a /= b, a =< b, a \leq b, a + 0 \geq b>>>> : a, b \in 1..2}
+{<<a, b, <<a \land b, a \lor b, a \equiv b>>>> : a, b \in BOOLEAN}
+{<<a, b, \lnot a \land b, \neg a \lor b \equiv a>> : a, b \in BOOLEAN}
+<<{1, 2} \union {2, 3} \cup {4}, {1, 2} \intersect {2, 3}, {1} \times {2}, <<1>> \circ <<2>>>>
+<<\forall n \in 1..2 : n = 1, \exists n \in 1..2 : n = 1, "/=" = "#">>
 `.trim().split("\n")
+
+/** Each list has another value if its synonym is read as a bullet. */
+const bulletedLists = ["\n  /\\ FALSE\n  \\land TRUE => TRUE", "\n  \\/ TRUE\n  \\lor TRUE => FALSE"]
 
 const evaluator = new Evaluator(new Modules({}), {})
 const valueOf = (text: string): string => show(evaluator.value(parseExpression(text)))
@@ -48,9 +56,10 @@ const assume = async (claims: ReadonlyArray<string>): Promise<string> => {
 const withJava = test.skipIf(findProgram(["java"]) === undefined)
 
 withJava("TLC gives each expression the evaluator's value (needs Java)", async () => {
-  const claims = expressions.map((text) => `(${text}) = ${valueOf(text)}`)
+  const claims = [...expressions, ...bulletedLists].map((text) => `(${text}) = ${valueOf(text)}`)
+  const line = claims.join("\n").split("\n").length + 3
   // TLC stops at the first false assumption, which must be the added one.
-  expect(await assume([...claims, "1 = 2"])).toMatch(new RegExp(`Assumption line ${claims.length + 3},.* is false`))
+  expect(await assume([...claims, "1 = 2"])).toMatch(new RegExp(`Assumption line ${line},.* is false`))
 })
 
 test.each(["Head(<<>>)", "Tail(<<>>)", "1 \\div 0", "1 % 0", "ToString({})"])("the evaluator refuses %s", (text) => {

@@ -48,6 +48,8 @@ describe("The TLA+ parser", () => {
     ["a => b => c", "1: => and => need parentheses"],
     ["a < b = c", "1: < and = need parentheses"],
     ["a \\cup b \\ c", "1: \\cup and \\ need parentheses"],
+    ["a \\land b \\lor c", "1: /\\ and \\/ need parentheses"],
+    ["\\land a\n\\land b", '1: unexpected "\\\\land"'],
     ["a -- b", '1: unexpected "--"'],
     ["a <-1", '1: unexpected "<-"'],
     ["a\n  \\oplus b", '2: unexpected "\\\\oplus"'],
