@@ -37,7 +37,7 @@ export interface Chunk extends Group.Piece {
   readonly before: Group.Content
 }
 
-const ledgerChange = ({ barrier, intents, records, versions }: LedgerChange, before: Ledger): Value => {
+const ledgerChange = ({ intents, records, versions, ...rest }: LedgerChange, before: Ledger): Value => {
   const rows = <V>(
     ids: ReadonlyArray<string>,
     table: Table.Table<string, V | null>,
@@ -49,25 +49,31 @@ const ledgerChange = ({ barrier, intents, records, versions }: LedgerChange, bef
     records: rows(Table.keys(records), records, recordValue),
     goneRecords: rows(Table.keys(records), before.records, recordValue),
     versions: functionOf(Table.entries(versions).map(([at, n]) => [allKeys.find((key) => bucketOf(key) === at)!, n])),
-    barrier
+    ...rest
   }
 }
 
 const chunk = (piece: Group.Piece): Value => {
-  const { before, change: { ends, epoch = 0, ledger, opened, sessions, time, values }, ...header } = piece as Chunk
+  const { before, change: changed, ...header } = piece as Chunk
+  const { appends: _, ends, epoch = 0, ledger, sessions, values, ...rest } = changed
   const tables = { values: tableValue(values), ends: tableValue(ends), sessions: tableValue(sessions, sessionValue) }
   const ofLedger = ledger && { ledger: ledgerChange(ledger, before.ledger ?? EmptyLedger) }
-  return { ...header, change: { opened, time, epoch, ...tables, ...ofLedger } }
+  return { ...header, change: { ...rest, epoch, ...tables, ...ofLedger } }
 }
 
 /** The specification does not say who holds a lock. */
 const reply = (r: Group.ShardReply): Value => r.status === "LOCKED" ? { status: r.status } : r
 const voted = (v: Intents.Voted): Value => ({
+  ...v,
   store: content(v.store),
   reply: typeof v.reply === "object" && "id" in v.reply ? "locked" : v.reply
 })
 
-const done = (d: Group.Done<Group.ShardReply>): Value => ({ group: group(d.group), says: setOf(d.says.map(reply)) })
+const done = (d: Group.Done<Group.ShardReply>): Value => ({
+  ...d,
+  group: group(d.group),
+  says: setOf(d.says.map(reply))
+})
 const request = (r: Intents.TransactionRequest): Value => plain("id" in r ? { ...r, id: idValue(r.id) } : r)
 
 /**

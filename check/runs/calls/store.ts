@@ -18,7 +18,7 @@ import { dataValue, kvValue, storeConstants, tableValue } from "./storeValues.ts
 const scope: Scope = { module: "Client", constants: storeConstants }
 
 const store = (kv: object): Value => kvValue(kv as Sessions.KV)
-const applied = ({ kv, reply }: Sessions.Applied): Value => ({ kv: kvValue(kv), reply })
+const applied = (a: Sessions.Applied): Value => ({ ...a, kv: kvValue(a.kv) })
 
 export const runStore = (caller: Caller, draw: Draw): void => {
   const rules = rulesOf(caller, scope, { ...Sessions, ...Epochs, given }, {

@@ -58,11 +58,10 @@ export const idValue = (id: TransactionId): Value => {
 }
 
 /** The specification lacks an intent's timeout. */
-export const intentValue = (id: TransactionId, { held, lives, to }: Intent): Value => ({
+export const intentValue = (id: TransactionId, { held, timeoutMs: _timeoutMs, ...rest }: Intent): Value => ({
   id: idValue(id),
   held: setOf(held),
-  lives,
-  to
+  ...rest
 })
 
 export const recordValue = (id: TransactionId, participants: ReadonlyArray<number>): Value => ({
@@ -71,11 +70,11 @@ export const recordValue = (id: TransactionId, participants: ReadonlyArray<numbe
 })
 
 /** The specification lacks `owners`, which is an index of the intents. */
-const ledgerValue = cached(({ barrier, intents, records, versions }: Ledger): Value => ({
+const ledgerValue = cached(({ intents, owners: _owners, records, versions, ...rest }: Ledger): Value => ({
   intents: setOfDistinct(Table.entries(intents).map((row) => intentValue(...row))),
   records: setOfDistinct(Table.entries(records).map((row) => recordValue(...row))),
   versions: functionOf(allKeys.map((key) => [key, Table.get(versions, bucketOf(key)) ?? 0])),
-  barrier
+  ...rest
 }))
 
 export const contentValue = cached((

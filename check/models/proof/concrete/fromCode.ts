@@ -1,9 +1,19 @@
 /**
  * The values of src/raft as values of the specification. Nothing here calls src/raft, whose functions are under test.
  * Places are dropped, and settings are a constant; an absent field of a message has its default.
+ * A field that is not named here is kept as it is.
  */
 import type { Message, Step } from "../../../../src/raft/Message.ts"
-import type { Configuration, Entry, Log, Named, Server, ServerId, Settings } from "../../../../src/raft/Server.ts"
+import type {
+  Configuration,
+  Entry,
+  Log,
+  Named,
+  Server,
+  ServerId,
+  Settings,
+  Snapshot
+} from "../../../../src/raft/Server.ts"
 import { messageDefaults } from "../../raft/MessageFields.ts"
 import type { Operator } from "./operators.ts"
 import { EvaluationError, FunctionValue, setOfDistinct, SetValue, tableOf } from "./values.ts"
@@ -25,7 +35,8 @@ export const idsValue = (ids: ReadonlyArray<ServerId>): SetValue => {
   throw new EvaluationError(`the list ${JSON.stringify(ids)} repeats a server`)
 }
 
-export const configurationValue = ({ learners, voters }: Configuration): RecordValue => ({
+export const configurationValue = ({ learners, places: _places, voters, ...rest }: Configuration): RecordValue => ({
+  ...rest,
   voters: voters.map(idsValue),
   learners: idsValue(learners)
 })
@@ -34,41 +45,37 @@ export const configurationValue = ({ learners, voters }: Configuration): RecordV
 export const namedValue = ({ configuration, members }: Named): RecordValue =>
   configurationValue(configuration ?? { voters: [members], learners: [] })
 
-export const entryValue = cached(({ term, type, value }: Entry): RecordValue => ({
-  term,
+export const entryValue = cached(({ type, value, ...rest }: Entry): RecordValue => ({
+  ...rest,
   type,
   value: type === "configuration" ? configurationValue(JSON.parse(value) as Configuration) : value
 }))
 
 const pageValue = cached((page: ReadonlyArray<Entry>) => page.map(entryValue))
 
-export const logValue = cached(({ lastIncludedIndex, lastIncludedTerm, pages }: Log): RecordValue => ({
-  lastIncludedIndex,
-  lastIncludedTerm,
+export const logValue = cached(({ configurationIndex: _configurationIndex, pages, ...rest }: Log): RecordValue => ({
+  ...rest,
   entries: ([] as ReadonlyArray<RecordValue>).concat(...pages.map(pageValue))
 }))
 
-export const serverValue = cached((s: Server): RecordValue => ({
-  id: s.id,
+const snapshotValue = (snapshot: Snapshot): RecordValue => {
+  const { configuration: _, members: __, ...rest } = snapshot
+  return { configuration: namedValue(snapshot), ...rest }
+}
+
+export const serverValue = cached(({ settings: _settings, ...s }: Server): RecordValue => ({
+  ...s,
   members: idsValue(s.members),
-  currentTerm: s.currentTerm,
-  votedFor: s.votedFor,
   log: logValue(s.log),
-  snapshot: { configuration: namedValue(s.snapshot), data: s.snapshot.data },
-  role: s.role,
+  snapshot: snapshotValue(s.snapshot),
   votesGranted: idsValue(s.votesGranted),
-  commitIndex: s.commitIndex,
-  lastApplied: s.lastApplied,
-  leaderContact: s.leaderContact,
   partial: { ...s.partial },
   nextIndex: tableOf(s.nextIndex),
   matchIndex: tableOf(s.matchIndex),
   pipelined: idsValue(s.pipelined),
   snapshotOffset: tableOf(s.snapshotOffset),
   recentActive: idsValue(s.recentActive),
-  round: s.round,
-  answered: tableOf(s.answered),
-  handedOver: s.handedOver
+  answered: tableOf(s.answered)
 }))
 
 export const messageValue = cached((m: Message): RecordValue => {
@@ -85,10 +92,10 @@ export const messageValue = cached((m: Message): RecordValue => {
   }
 })
 
-export const stepValue = ({ resetElectionTimer, sends, server }: Step): RecordValue => ({
+export const stepValue = ({ sends, server, ...rest }: Step): RecordValue => ({
   server: serverValue(server),
   sends: setOfDistinct(sends.map(messageValue)),
-  resetElectionTimer
+  ...rest
 })
 
 const strings = new SetValue(() => [], (value) => typeof value === "string")
