@@ -5,6 +5,7 @@ import { runController, runCoordinator } from "./coordinators.ts"
 import { Draw } from "./Draw.ts"
 import { runLocks } from "./locks.ts"
 import { RaftExecution } from "./RaftExecution.ts"
+import { inventing } from "./Rules.ts"
 import type { Caller } from "./Rules.ts"
 import { ShardsExecution } from "./ShardsExecution.ts"
 import { runClient, runLogTime, runStore, runWatch } from "./store.ts"
@@ -38,7 +39,9 @@ export const plans: fc.Arbitrary<Plan> = fc.noBias(
 export const runPlan = (plan: Plan, caller: Caller): void => {
   const draw = new Draw(plan.seed)
   new RaftExecution(caller, draw, plan.servers, plan.settings).run()
-  for (const run of [runStore, runClient, runLogTime, runWatch, runLocks, runCoordinator]) run(caller, draw)
-  runController(caller, draw, plan.shards)
-  new ShardsExecution(caller, draw, plan.groups, plan.shards).run()
+  // The other executions draw their requests and replies, where a real cluster has clients and coordinators.
+  const invented = inventing(caller)
+  for (const run of [runStore, runClient, runLogTime, runWatch, runLocks, runCoordinator]) run(invented, draw)
+  runController(invented, draw, plan.shards)
+  new ShardsExecution(invented, draw, plan.groups, plan.shards).run()
 }

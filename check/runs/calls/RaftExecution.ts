@@ -5,12 +5,15 @@ import type { Draw } from "./Draw.ts"
 import { probeLog, probeMembers, probeMessage, probeReads, probeUnsaved } from "./raftProbes.ts"
 import { raftRules } from "./raftRules.ts"
 import type { RaftRules } from "./raftRules.ts"
+import { inventing } from "./Rules.ts"
 import type { Caller } from "./Rules.ts"
 
 const steps = 400
 
 export class RaftExecution {
   readonly #rules: RaftRules
+  /** The same rules, for arguments that a real server may never pass. */
+  readonly #invented: RaftRules
   readonly #draw: Draw
   readonly #ids: ReadonlyArray<Raft.ServerId>
   readonly #servers = new Map<Raft.ServerId, Raft.Server>()
@@ -22,6 +25,7 @@ export class RaftExecution {
 
   constructor(caller: Caller, draw: Draw, servers: number, settings: Raft.Settings) {
     this.#rules = raftRules(caller, settings)
+    this.#invented = raftRules(inventing(caller), settings)
     this.#draw = draw
     this.#ids = Array.from({ length: servers }, (_, n) => `s${n + 1}`)
     const voters = this.#ids.slice(0, draw.of([servers, draw.between(1, servers)]))
@@ -56,7 +60,7 @@ export class RaftExecution {
 
   #take(s: Raft.Server, step: Raft.Step | undefined): void {
     if (step === undefined) return
-    if (this.#draw.percent(step.server.log === s.log ? 5 : 40)) probeUnsaved(this.#rules, this.#draw, s, step)
+    if (this.#draw.percent(step.server.log === s.log ? 5 : 40)) probeUnsaved(this.#invented, this.#draw, s, step)
     this.#servers.set(s.id, step.server)
     this.#sent.push(...step.sends)
     this.#inFlight.push(...step.sends.filter((m) => m.source !== this.#isolated && m.dest !== this.#isolated))
@@ -75,9 +79,9 @@ export class RaftExecution {
       [hasLeader ? 1 : 15, () => rules.Timeout(s)],
       [hasLeader ? 2 : 15, () => rules.LeaderContactLost(s)],
       [8, () => rules.ClientRequest(s, [draw.of(["x", "a long value"]), ...draw.list(2, () => draw.of(["", "yy"]))])],
-      [6, () => rules.HeartbeatTimeout(s, this.#clock += draw.between(-1, 3))],
+      [6, () => this.#invented.HeartbeatTimeout(s, this.#clock += draw.between(-1, 3))],
       [1 + 3 * Math.min(5, s.commitIndex - s.lastApplied), () => rules.Apply(s)],
-      [4, () => rules.TakeSnapshot(s, index, ["p", "q", "r"].slice(index % 3))],
+      [4, () => this.#invented.TakeSnapshot(s, index, ["p", "q", "r"].slice(index % 3))],
       [3, () => this.#changeMembers(s)],
       [4, () => rules.FinishChange(s)],
       [2, () => rules.TransferLeadership(s, draw.of(this.#ids))],
@@ -97,7 +101,7 @@ export class RaftExecution {
   }
 
   #probe(s: Raft.Server): void {
-    const [rules, draw] = [this.#rules, this.#draw]
+    const [rules, draw] = [this.#invented, this.#draw]
     const other = this.#servers.get(draw.of(this.#ids.filter((id) => id !== s.id)))!
     draw.weighted(
       [14, () => probeMessage(rules, draw, s, other)],

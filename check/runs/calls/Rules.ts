@@ -17,10 +17,14 @@ export interface Call<Result> {
   readonly args: () => ReadonlyArray<Value>
   /** A result of the code as a value of the specification. */
   readonly value: (result: Result) => Value
+  /** Whether the arguments come from messages, requests or states that no rule has produced. */
+  readonly isInvented?: boolean
 }
 
 /** Runs a call, and returns its result. */
 export type Caller = <Result>(call: Call<Result>) => Result
+
+export const inventing = (caller: Caller): Caller => (call) => caller({ ...call, isInvented: true })
 
 type Conversions<Args> = { readonly [N in keyof Args]-?: (arg: Args[N]) => Value | undefined }
 

@@ -1,6 +1,6 @@
 /** Compares each call of a rule in random executions with the value of its TLA+ operator. */
 import { basename } from "node:path"
-import { show } from "../../models/proof/concrete/index.ts"
+import { faultOf, show } from "../../models/proof/concrete/index.ts"
 import { filesIn, projectSources } from "../../models/proof/projectSources.ts"
 import type { OperatorId } from "../coverage/operators.ts"
 import { twinsOf } from "../coverage/twins.ts"
@@ -25,6 +25,12 @@ export interface CallsOptions {
   readonly read?: (path: string) => string
 }
 
+/** The call that ended the comparison. `property` says why, and `detail` has the call's arguments. */
+interface Finding extends Violation {
+  /** The evaluator has no value for the operator, so nothing is known about the code. */
+  readonly isUndecided: boolean
+}
+
 export interface ComparedCalls {
   readonly runs: number
   readonly calls: number
@@ -32,20 +38,32 @@ export interface ComparedCalls {
   /** The twins whose operators were evaluated in those calls. */
   readonly compared: number
   readonly interrupted: boolean
-  /** `property` names the rule and the field, and `detail` has the call's arguments. */
-  readonly difference: Violation | undefined
+  readonly finding: Finding | undefined
   /** One line for each uncompared twin without an exception, and for each exception without such a twin. */
   readonly gaps: ReadonlyArray<string>
 }
 
-/** Ends an execution at its first difference. */
-class Difference extends Error {
-  readonly violation: Violation
+const inventedNote = "The check invented the inputs of this call, such as a message or request that nobody has sent. "
+  + "They may be unreachable: see docs/check/random-calls.md#invented-arguments."
 
-  constructor({ args, name, scope }: Pick<Call<unknown>, "args" | "name" | "scope">, what: string) {
-    super(`${name} differs from its operator: ${what}`)
-    const detail = `With spec/${scope.module}.tla: ${name}(${args().map(show).join(", ")})`
-    this.violation = { property: this.message, detail }
+const subsetNote = "The line has a mistake, or is outside the subset in docs/check/random-calls.md#accepted-tla."
+
+/** Ends an execution at its first finding. */
+class Stop extends Error {
+  readonly finding: Finding
+
+  constructor(
+    { args, isInvented, name, scope }: Omit<Call<unknown>, "value">,
+    what: string,
+    isUndecided: boolean = false
+  ) {
+    super(
+      isUndecided ? `the operator ${name} cannot be evaluated: ${what}` : `${name} differs from its operator: ${what}`
+    )
+    const lines = [`With spec/${scope.module}.tla: ${name}(${args().map(show).join(", ")})`]
+    if (isUndecided) lines.push(subsetNote)
+    if (isInvented) lines.push(inventedNote)
+    this.finding = { property: this.message, detail: lines.join("\n"), isUndecided }
   }
 }
 
@@ -54,16 +72,19 @@ const compare = <Result>(specification: Specification, call: Call<Result>): Resu
     try {
       return work()
     } catch (error) {
-      throw new Difference(call, `${failure} (${(error as Error).message})`)
+      const fault = faultOf(error as Error)
+      if (fault !== undefined) throw new Stop(call, `spec/${fault.file}.tla:${fault.line}: ${fault.reason}`, true)
+      throw new Stop(call, `${failure} (${(error as Error).message})`)
     }
   }
-  const result = attempt("the code throws", call.run)
+  const caveat = call.isInvented ? " on invented arguments, which may be unreachable" : ""
+  const result = attempt(`the code throws${caveat}`, call.run)
   const value = attempt("the code's result is malformed", () => call.value(result))
   const difference = attempt(
     "the results cannot be compared",
     () => differenceOf(value, specification.call(call.scope, call.name, call.args()))
   )
-  if (difference !== undefined) throw new Difference(call, difference)
+  if (difference !== undefined) throw new Stop(call, difference)
   return result
 }
 
@@ -87,7 +108,7 @@ export const compareCalls = async (options: CallsOptions): Promise<ComparedCalls
     const evaluated = specification.evaluated()
     return [...twins].filter((id) => !evaluated.has(id))
   }
-  const run = (plan: Plan): { readonly count: number; readonly violation: Violation | undefined } => {
+  const run = (plan: Plan): { readonly count: number; readonly violation: Finding | undefined } => {
     let count = 0
     try {
       runPlan(plan, (call) => {
@@ -96,7 +117,7 @@ export const compareCalls = async (options: CallsOptions): Promise<ComparedCalls
       })
       return { count, violation: undefined }
     } catch (error) {
-      if (error instanceof Difference) return { count, violation: error.violation }
+      if (error instanceof Stop) return { count, violation: error.finding }
       throw error
     }
   }
@@ -117,5 +138,6 @@ export const compareCalls = async (options: CallsOptions): Promise<ComparedCalls
   })
   const left = uncompared()
   const compared = twins.size - left.length
-  return { runs, calls, twins: twins.size, compared, interrupted, difference: failure?.violation, gaps: gapsOf(left) }
+  const finding = failure?.violation as Finding | undefined
+  return { runs, calls, twins: twins.size, compared, interrupted, finding, gaps: gapsOf(left) }
 }

@@ -9,15 +9,15 @@ import { row } from "./Row.ts"
 import type { Check, Outcome } from "./Row.ts"
 
 export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, "signal" | "onProgress">): Outcome => {
-  const { calls, compared, difference, gaps, interrupted, runs, twins } = result
-  if (difference !== undefined) {
+  const { calls, compared, finding, gaps, interrupted, runs, twins } = result
+  if (finding !== undefined) {
     const command = `lockstep check random-calls --seed ${options.seed}${
       scaled(options, "", " --require-tlc", " --deep")
     }`
     return {
-      status: "failed",
-      found: `${difference.property} (seed ${options.seed})`,
-      detail: `${difference.detail}\nTo repeat it: ${command}`
+      status: finding.isUndecided ? "undecided" : "failed",
+      found: `${finding.property} (seed ${options.seed})`,
+      detail: `${finding.detail}\nTo repeat it: ${command}`
     }
   }
   const figures = `${grouped(calls)} calls in ${grouped(runs)} runs reach ${compared} of ${twins} operators`

@@ -20,15 +20,31 @@ const conjunctsOf = (node: Node): ReadonlyArray<Node> => operandsOf(node, "/\\")
 class Translation {
   readonly #linker: Linker
   #variables = 0
+  /** The line that the enclosing JavaScript records for an error. */
+  #line: number | undefined
 
   constructor(linker: Linker) {
     this.#linker = linker
   }
 
   /** A function of these parameters. */
-  lambda(params: ReadonlyArray<string>, body: Node, outer: Scope): string {
+  lambda(params: ReadonlyArray<string>, body: Node, outer: Scope, isCondition: boolean = false): string {
     const scope = this.#bind(params, outer)
-    return `((${params.map((name) => scope.get(name)).join()}) => ${this.#value(body, scope)})`
+    const block = this.#block(body, () => isCondition ? this.#condition(body, scope) : this.#value(body, scope))
+    return `((${params.map((name) => scope.get(name)).join()}) => ${block})`
+  }
+
+  /** The body of a function that returns the translation's value, and records the node's line for an error. */
+  #block({ file, line }: Node, translate: () => string): string {
+    const outer = this.#line
+    this.#line = line
+    const text = translate()
+    this.#line = outer
+    return `{ try { return ${text} } catch (error) { throw located(error, ${quoted(file)}, ${line}) } }`
+  }
+
+  #atLineOf(node: Node, translate: () => string): string {
+    return node.line === this.#line ? translate() : `(() => ${this.#block(node, translate)})()`
   }
 
   /** No variable's name is a part of another's. */
@@ -41,14 +57,18 @@ class Translation {
   }
 
   #condition(node: Node, scope: Scope): string {
-    return `asBoolean(${this.#value(node, scope)})`
+    return this.#atLineOf(node, () => `asBoolean(${this.#value(node, scope)})`)
   }
 
   #value(node: Node, scope: Scope): string {
+    return this.#atLineOf(node, () => this.#expression(node, scope))
+  }
+
+  #expression(node: Node, scope: Scope): string {
     const of = (child: Node) => this.#value(child, scope)
     const list = (children: ReadonlyArray<Node>) => `[${children.map(of).join()}]`
     const rule = ({ body, bound }: { readonly bound: ReadonlyArray<Binder>; readonly body: Node }) =>
-      this.lambda(bound.map(({ name }) => name), body, scope)
+      this.lambda(bound.map(({ name }) => name), body, scope, node.t === "filter")
     switch (node.t) {
       case "number":
       case "string":

@@ -1,4 +1,5 @@
 /** The built-in operators of TLA+ and of its standard modules, and the functions that compiled expressions call. */
+import { located } from "./faults.ts"
 import {
   asBoolean,
   asFunction,
@@ -25,6 +26,8 @@ const filter = (set: Value, holds: (x: Value) => Value): SetValue => {
   const { elements, has } = asSet(set)
   return new SetValue(() => elements().filter((x) => asBoolean(holds(x))), (x) => has(x) && asBoolean(holds(x)))
 }
+
+const without = (set: Value, removed: SetValue): SetValue => filter(set, (x) => !removed.has(x))
 
 const union = (sets: ReadonlyArray<Value>): SetValue => setOf(sets.flatMap((set) => asSet(set).elements()))
 
@@ -97,7 +100,7 @@ export const builtIns: Readonly<Record<string, Operator>> = {
   "\\subseteq": (a, b) => asSet(a).elements().every(asSet(b).has),
   "\\cup": (a, b) => union([a, b]),
   "\\cap": (a, b) => filter(a, asSet(b).has),
-  "\\": (a, b) => filter(a, (x) => !asSet(b).has(x)),
+  "\\": (a, b) => without(a, asSet(b)),
   "\\X": (a, b) => setOfDistinct(asSet(a).elements().flatMap((x) => asSet(b).elements().map((y) => [x, y]))),
   "UNION": (sets) => union(asSet(sets).elements()),
   "SUBSET": (set) => subsets(asSet(set)),
@@ -169,6 +172,7 @@ export const runtime = {
   filter,
   functionOf,
   image,
+  located,
   once,
   present,
   setOf

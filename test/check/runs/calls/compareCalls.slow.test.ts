@@ -30,8 +30,7 @@ test.each([
   ["spec/Alone.tla", "{}, TRUE)", "{}, FALSE)", /^GoOnAlone .* result\.resetElectionTimer is TRUE/],
   ["spec/Sessions.tla", "Max({kv.time, reading})", "reading", /^apply .* result\.kv\.time is \d{13}/],
   ["spec/LockRules.tla", "10 * token > tokenRange", "10 * token >= tokenRange", /^Guarded .* result\.from\[1\]\[1\]/],
-  ["spec/Group.tla", "after.data # before.data", "FALSE", /^Serve .*\.ledger\.versions/],
-  ["spec/Vouch.tla", "s.currentTerm = term", "s.nothing = term", /^Vouches .* no field nothing/]
+  ["spec/Group.tla", "after.data # before.data", "FALSE", /^Serve .*\.ledger\.versions/]
 ])("a mistake in %s at %s is named, and its seed repeats it", async (file, from, to, message) => {
   const check = async () =>
     callsOutcome(await compareCalls({ seed: 3, runs: defaultRuns, read: edited(file, from, to) }), options)
@@ -39,6 +38,34 @@ test.each([
   expect(outcome).toMatchObject({ status: "failed", found: expect.stringMatching(message) })
   expect(outcome.detail).toContain("lockstep check random-calls --seed 3")
   expect(await check()).toEqual(outcome)
+})
+
+test("a synonym of an operator changes nothing", async () => {
+  const read = edited("spec/Controller.tla", "event.response # Nil", "event.response /= Nil")
+  expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read }), options)).toMatchObject({ status: "ran" })
+})
+
+test.each([
+  ["spec/Controller.tla", "event.response # Nil", "2 ^ 2 = 4", 'unexpected "^"'],
+  ["spec/Controller.tla", "event.response # Nil", "1 \\in Nat", "Nat has no value"],
+  ["spec/Controller.tla", "event.response # Nil", "\tTRUE", "a tab"],
+  ["spec/Controller.tla", "event.response # Nil", 'Len("a") = 1', "expected a sequence"],
+  ["spec/Vouch.tla", "s.currentTerm = term", "s.nothing = term", "a value has no field nothing"],
+  ["spec/Vouch.tla", "s.currentTerm = term", "Vouches(s, term)", "Maximum call stack"],
+  // These values are computed only during the comparison.
+  ["spec/Server.tla", "forAll({}, 0),", "[j \\in {id} |-> j + 1],", "expected a number"],
+  ["spec/Server.tla", "forAll({}, 0),", "{j \\in {id} : j},", "expected a Boolean"],
+  ["spec/Server.tla", "forAll({}, 0),", "{id} \\ id,", "expected a set"]
+])("in %s, replacing %s by %s is undecided at that line", async (file, from, to, reason) => {
+  const line = projectSources.read(file).split(from)[0]!.split("\n").length
+  expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read: edited(file, from, to) }), options))
+    .toMatchObject({ status: "undecided", found: expect.stringContaining(`${file}:${line}: ${reason}`) })
+})
+
+test("a rule without an operator fails the check", async () => {
+  const read = edited("spec/Alone.tla", "GoOnAlone(s) ==", "Renamed(s) ==")
+  expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read }), options))
+    .toMatchObject({ status: "failed", found: expect.stringContaining("GoOnAlone has no value") })
 })
 
 test("a twin that no call reaches fails the check", async () => {

@@ -1,7 +1,10 @@
 // Goal: expressions have the values that TLA+ gives them, and an expression without a value is an error.
 import { expect, it } from "vitest"
-import { EvaluationError, Evaluator, show } from "../../../../../check/models/proof/concrete/index.ts"
+import { EvaluationError, Evaluator, faultOf, show } from "../../../../../check/models/proof/concrete/index.ts"
+import { builtIns } from "../../../../../check/models/proof/concrete/operators.ts"
+import { projectSources } from "../../../../../check/models/proof/projectSources.ts"
 import { Modules, parseExpression, Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
+import { synonyms } from "../../../../../check/models/proof/tla/operators.ts"
 
 const modules = new Modules({
   "M.tla": [
@@ -60,6 +63,27 @@ it.each([
   '"a" < 1'
 ])("%s has no value", (text) => {
   expect(() => valueOf(text)).toThrow(EvaluationError)
+})
+
+it.each([
+  ["/\\ TRUE\n/\\ 1\n/\\ TRUE", 2],
+  ["[a |-> 1,\n b |-> <<>>[1]]", 2],
+  ["LET a == <<>>[1] IN\n 1 + a", 1],
+  ["LET f == [n \\in {1} |-> n.a] IN\n f[1]", 1],
+  ["\\A n \\in {1} :\n n = 1 =>\n n.a", 3]
+])("%j fails in line %i", (text, line) => {
+  expect.assertions(1)
+  try {
+    valueOf(text)
+  } catch (error) {
+    expect(faultOf(error)).toMatchObject({ line })
+  }
+})
+
+it("the manual lists each built-in operator and each synonym", () => {
+  const page = projectSources.read("docs/check/random-calls.md")
+  const unlisted = [...Object.keys(builtIns), ...synonyms.keys()].filter((name) => !page.includes(`\`${name}\``))
+  expect(unlisted).toEqual(["-.", "no case applies"])
 })
 
 it("refuses an unknown name with its place, and a wrong number of arguments", () => {
