@@ -4,10 +4,11 @@
 // these. A guess that fails proves nothing, so it can only find an order.
 import { OPEN } from "../history/Procedure.ts"
 import type { Found, Part } from "../history/Procedure.ts"
-import { depthFirstSteps } from "./depth.ts"
+import { Depth, depthFirstSteps } from "./depth.ts"
 import { NOT_ALLOWED } from "./machine.ts"
 import type { Machine } from "./machine.ts"
 import { MISSING, Pairs } from "./Pairs.ts"
+import { spend } from "./work.ts"
 
 export type Guess = (
   part: Part,
@@ -16,8 +17,12 @@ export type Guess = (
   bytes: number
 ) => Generator<unknown, Int32Array | undefined>
 
-/** In the long run, the search gets so many times the steps of a guess. So a guess's visited places take little memory. */
-const SEARCH_SHARE = 16
+/** The search takes so many steps in vain for each step of a guess: at first, and once a guess has had `EARLY_STEPS`. */
+const EARLY_SHARE = 2
+const LATE_SHARE = 32
+const EARLY_STEPS = 2 ** 12
+/** The race gets control after so many steps. */
+const PAUSE = 16
 
 /** Each operation takes effect at its call. One of unknown outcome takes effect there, or never. */
 export const atCalls: Guess = function*({ returns }, kinds, machine, bytes) {
@@ -26,6 +31,7 @@ export const atCalls: Guess = function*({ returns }, kinds, machine, bytes) {
   const choices: Array<{ readonly i: number; readonly state: number; readonly length: number }> = []
   const visited = new Pairs()
   for (let i = 0, state: number = machine.init; i < kinds.length; i++) {
+    spend(1)
     let after = machine.next(state, kinds[i]!)
     if (returns[i] === OPEN) {
       if (after === state) continue
@@ -58,7 +64,7 @@ export const atReturns: Guess = function*(part, kinds, machine, bytes) {
 
 /**
  * The depth-first search, with a turn for each guess whenever that search has got no further for a while. A turn is long
- * enough to place each operation once. The first wait is as long, and the later ones double up to `SEARCH_SHARE` turns.
+ * enough to place each operation once. A guess takes few steps, so its visited places need no share of the memory.
  */
 export function* depthFirstWithGuesses(
   part: Part,
@@ -66,22 +72,22 @@ export function* depthFirstWithGuesses(
   machine: Machine,
   bytes: number
 ): Generator<unknown, Found> {
-  const search = depthFirstSteps(part, kinds, machine, bytes)
+  const search = new Depth(part, kinds, machine, bytes)
   const guesses = [atCalls, atReturns].map((guess) => guess(part, kinds, machine, bytes))
   const turn = kinds.length + 1
-  for (let wait = 1;; wait = Math.min(2 * wait, SEARCH_SHARE)) {
-    for (let stalled = 0; stalled < wait * turn;) {
-      const { done, value } = search.next()
-      if (done === true) return value
-      stalled = value ? 0 : stalled + 1
-      yield
+  for (let steps = 1, guessed = 0;; guessed += turn) {
+    const wait = turn * (guessed < EARLY_STEPS ? EARLY_SHARE : LATE_SHARE)
+    for (search.stalled = 0; search.stalled < wait; steps++) {
+      const found = search.advance()
+      if (found !== undefined) return found
+      if (steps % PAUSE === 0) yield
     }
     for (const guess of guesses) {
       for (let step = 0; step < turn && machine.bytes <= bytes; step++) {
         const { done, value } = guess.next()
-        if (done !== true) yield
-        else if (value === undefined) break
-        else return { verdict: "ok", order: value }
+        if (done === true && value !== undefined) return { verdict: "ok", order: value }
+        if (done === true) break
+        if (step % PAUSE === 0) yield
       }
     }
   }

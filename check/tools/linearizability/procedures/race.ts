@@ -6,7 +6,7 @@ import { Machine } from "./machine.ts"
 import type { Model } from "../history/Model.ts"
 import { OUT_OF_TIME } from "../history/Procedure.ts"
 import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
-import { limited, spend, turnClock } from "./work.ts"
+import { limited, turnClock } from "./work.ts"
 
 /** A search in small steps. */
 export type Steps = Generator<unknown, Found>
@@ -45,7 +45,7 @@ const inTurns = (operations: number, first: Steps, others: ReadonlyArray<() => S
 export const bytesOfEach = ({ bytes }: Budget): number => 0.45 * bytes
 
 const runFor = (steps: Steps, milliseconds: number): Found | undefined => {
-  for (const end = turnClock() + milliseconds; turnClock() <= end; spend(1)) {
+  for (const end = turnClock() + milliseconds; turnClock() <= end; ) {
     const { done, value } = steps.next()
     if (done === true) return value
   }

@@ -1,5 +1,5 @@
 // Counts the work of this thread's searches, and stops a search at the end of its budget. A search only calls `spend`,
-// so no loop, however deep, can miss the deadline. One unit is about the look-up of a step that is already known.
+// as each step of a model does, and needs no test of its own. One unit is about the look-up of a step that is already known.
 import type { Budget } from "../history/Procedure.ts"
 
 /** The budget is checked after this much work, which is at most 64 steps of a model. */
@@ -11,18 +11,19 @@ const exhausted = new Error("the budget of the search is exhausted")
 
 let budget: Budget | undefined
 let checkedWork = 0
-let uncheckedWork = 0
+/** A field is faster to update than a variable of a module. */
+const unchecked = { work: 0 }
 let checkedMs = 0
 
 /** The work so far. It only grows, like a clock. */
-export const workDone = (): number => checkedWork + uncheckedWork
+export const workDone = (): number => checkedWork + unchecked.work
 
 /** The time by which searches take turns. Under a limit of work, it follows the work and not the machine's speed. */
 export const turnClock = (): number => checkedMs
 
 const check = (): void => {
-  checkedWork += uncheckedWork
-  uncheckedWork = 0
+  checkedWork += unchecked.work
+  unchecked.work = 0
   if (budget === undefined) return
   const now = performance.now()
   if (isExhausted(budget, now)) throw exhausted
@@ -31,7 +32,7 @@ const check = (): void => {
 
 /** Inside `limited`, this call may end the search. So call it only where data that outlives the search is consistent. */
 export const spend = (work: number): void => {
-  if ((uncheckedWork += work) >= PERIOD) check()
+  if ((unchecked.work += work) >= PERIOD) check()
 }
 
 export const isExhausted = ({ deadline, workLimit = Infinity }: Budget, now: number = performance.now()): boolean =>
@@ -42,7 +43,7 @@ export const limited = <A, const B>(limits: Budget, search: () => A, otherwise: 
   const outer = budget
   budget = limits
   try {
-    check()
+    if (outer !== limits) check()
     return search()
   } catch (error) {
     if (error !== exhausted) throw error
