@@ -69,8 +69,8 @@ export const transfers: ReadonlyArray<Lab> = [
       yield* client.put("k", "x")
       const { max } = s.configuration.electionTimeout
       s.expect(s.world.simulator.now - began < 2 * max, "clients are served again after an election timeout")
-      says(`${away} had the whole log within ${max} ms`, yield* Fiber.join(handing))
-      says(`${away} had the whole log within ${max} ms`, yield* Fiber.join(again))
+      says(`${away} did not have the whole log within ${max} ms`, yield* Fiber.join(handing))
+      says(`${away} did not have the whole log within ${max} ms`, yield* Fiber.join(again))
       s.expect(s.world.leading === leader, "the leader is still the same")
       says("done", yield* handOn(s, leader, well))
       says("done", yield* handOn(s, well, leader))

@@ -216,9 +216,10 @@ export class Changes {
       end({ type: "done", configuration: InForce(server) })
     } else if (isTimedOut) {
       const { sent } = transfer
+      const lag = to === undefined ? "no other server had the whole log" : `${to} did not have the whole log`
       end(
         sent === undefined
-          ? refused(`${to ?? "no other server"} had the whole log within ${Math.ceil(timeoutMs)} ms`)
+          ? refused(`${lag} within ${Math.ceil(timeoutMs)} ms`)
           : {
             type: "unknown",
             reason: `${sent.to} was told to take over, and hasn't within ${Math.ceil(timeoutMs)} ms`
