@@ -220,7 +220,8 @@ The exit code is 1 if the output differs, TLC rejects a step, a command does not
 is violated, even if the file records that violation.`,
 
   labs: `
-check/runs/labs/README.md lists the IDs, such as RB-9. The seed selects a combination of PreVote and
+check/runs/labs/README.md lists the IDs, such as RB-9, and the test names, such as Figure8Unreliable.
+A name selects every scenario that has it. The seed selects a combination of PreVote and
 CheckQuorum. \`lockstep check labs\` runs them on real replicas with one seed, and
 \`lockstep check --require-tlc\` spreads the other three combinations over them.`,
 

@@ -3,13 +3,14 @@ import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { labs as allLabs, runLabs } from "../../check/runs/labs/run.ts"
+import { isNamed } from "../../check/runs/labs/testNames.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
 import { seconds, table } from "../../check/tools/pages/text.ts"
 
 const only = Flag.String("only").pipe(
-  Flag.withDescription("ID of a scenario to run; repeatable (default: all)"),
+  Flag.withDescription("ID or test name of a scenario to run, in any letter case; repeatable (default: all)"),
   Flag.between(0, Infinity)
 )
 const seed = Flag.Int("seed").pipe(
@@ -24,12 +25,12 @@ const runs = Flag.Int("runs").pipe(
 export const labs = Command.make("labs", { only, seed, runs, json }, (flags) =>
   Effect.gen(function*() {
     const ids = [...new Set(allLabs.map(({ id }) => id))]
-    const unknown = flags.only.find((id) => !ids.includes(id))
-    if (unknown !== undefined) return yield* badInput(`no scenario ${unknown} (there are ${ids.join(", ")})`)
+    const unknown = flags.only.find((name) => !allLabs.some((lab) => isNamed(lab, name)))
+    if (unknown !== undefined) return yield* badInput(`no scenario ${unknown} (there are ${ids.join(", ")}; a test's name, such as Figure8Unreliable, also works)`)
     for (const [name, value, most] of [["seed", flags.seed, 2 ** 32], ["runs", flags.runs, 1e6]] as const) {
       if (value < 1 || value > most) return yield* badInput(`--${name} ${value}: expected 1 to ${most}`)
     }
-    const wanted = allLabs.filter(({ id }) => flags.only.length === 0 || flags.only.includes(id))
+    const wanted = allLabs.filter((lab) => flags.only.length === 0 || flags.only.some((name) => isNamed(lab, name)))
     const { value: results, wasInterrupted } = yield* honouringInterrupts((signal) =>
       Effect.promise(() =>
         runLabs(wanted, {

@@ -22,16 +22,29 @@ const patience = 60_000
 
 const argumentOf = (o: Asked): Json => o.op === "cas" ? [o.from, o.to] : "value" in o ? o.value : null
 
+/** Events that the simulation reports, and the claim that each has happened. */
+const eventClaims = {
+  lost: "messages between servers were lost",
+  connectionsLost: "requests or replies of clients were lost",
+  retries: "clients retried commands",
+  powerCuts: "servers lost power",
+  partitions: "servers were partitioned",
+  shardsMoved: "shards migrated"
+} as const
+
 export class LabClients<World extends Machines<Serving>> {
   readonly world: World
   /** What clients have asked and heard, by call. */
   readonly history: Array<Operation> = []
+  readonly #events: ReadonlySet<string>
   #clients = 0
   #latest = -1
   #processes = 0
 
-  constructor(world: World) {
+  /** `events` collects the names of the events that the simulation reports. */
+  constructor(world: World, events: ReadonlySet<string>) {
     this.world = world
+    this.#events = events
   }
 
   get chance(): Chance {
@@ -40,6 +53,11 @@ export class LabClients<World extends Machines<Serving>> {
 
   expect(holds: boolean, claim: string): void {
     if (!holds) throw new Failure(claim)
+  }
+
+  /** Asserts that each of these events has happened. */
+  expectEvents(...events: ReadonlyArray<keyof typeof eventClaims>): void {
+    for (const event of events) this.expect(this.#events.has(event), eventClaims[event])
   }
 
   /** A new client, with no session yet. */

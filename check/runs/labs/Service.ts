@@ -51,16 +51,18 @@ export class Service extends LabClients<World> {
 
   constructor(configuration: Configuration, seed: number, { joining = [], skews = [] }: ServiceOptions = {}) {
     const watched = new Map<string, (stepped: ServerId) => boolean>()
+    const events = new Set<string>()
     const world: World = new World({
       ...chanceOf(seed),
       configuration,
       joining,
       skews,
+      count: (event) => events.add(event),
       onStep: ({ taken: { server } }) => {
         for (const [claim, holds] of watched) if (!holds(server)) world.observed.violate(claim)
       }
     })
-    super(world)
+    super(world, events)
     this.configuration = configuration
     this.#watched = watched
   }
@@ -90,6 +92,7 @@ export class Service extends LabClients<World> {
         if (a < b && !groups.some((group) => group.includes(a) && group.includes(b))) this.world.cut(a, b)
       }
     }
+    if (this.ids.some((id) => !this.world.network.connects(id, this.after(id)))) this.world.happens("partitions")
   }
 
   /** Clients of one part don't reach the servers of another. */

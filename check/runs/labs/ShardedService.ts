@@ -42,7 +42,7 @@ const groupsOf = (sizes: ReadonlyArray<number>): ReadonlyMap<GroupId, ReadonlyAr
 }
 
 /** One for each shard, in their order, and again, so many times. */
-const keysOfShards = (times: number, prefix = "k"): ReadonlyArray<string> => {
+export const keysOfShards = (times: number, prefix = "k"): ReadonlyArray<string> => {
   const found = Array.from({ length: shards }, (): Array<string> => [])
   for (let n = 0; found.some(({ length }) => length < times); n++)
     found[shardOf(`${prefix}${n}`, shards) - 1]!.push(`${prefix}${n}`)
@@ -56,14 +56,17 @@ export class ShardedService extends LabClients<ShardedSimulation> {
     { groups: sizes, pieceSize = 100, unreliable: isUnreliable }: SharedOptions
   ) {
     const groups = groupsOf(sizes)
+    const events = new Set<string>()
     super(
       new ShardedSimulation({
         ...chanceOf(seed),
         sharing: { shards, groups, controller },
         pieceSize,
         configuration: { ...configuration, servers: [...controller, ...[...groups.values()].flat()] },
-        conditions: isUnreliable === true ? unreliable : inOrder
-      })
+        conditions: isUnreliable === true ? unreliable : inOrder,
+        count: (event) => events.add(event)
+      }),
+      events
     )
   }
 
@@ -74,7 +77,7 @@ export class ShardedService extends LabClients<ShardedSimulation> {
   // The administrator.
 
   /** Who doesn't hear what has become of it wishes again: then it can only be refused if it was done. */
-  readonly #wish = Effect.fnUntraced({ self: this }, function*(this: ShardedService, wished: Wish) {
+  readonly change = Effect.fnUntraced({ self: this }, function*(this: ShardedService, wished: Wish) {
     let outcome: Outcome | undefined
     let mayBeDone = false
     while ((outcome = yield* wish(this.world, wished, 30_000))?.type === "unknown") mayBeDone = true
@@ -87,16 +90,34 @@ export class ShardedService extends LabClients<ShardedSimulation> {
   })
 
   join(...groups: ReadonlyArray<GroupId>): Effect.Effect<Config> {
-    return this.#wish({ type: "join", groups })
+    return this.change({ type: "join", groups })
   }
 
   leave(...groups: ReadonlyArray<GroupId>): Effect.Effect<Config> {
-    return this.#wish({ type: "leave", groups })
+    return this.change({ type: "leave", groups })
   }
 
   move(shard: Shard, group: GroupId): Effect.Effect<Config> {
-    return this.#wish({ type: "move", shard, group })
+    return this.change({ type: "move", shard, group })
   }
+
+  /** Waits for a leader of the controller, other than `former`. */
+  controllerLeader(former?: ServerId): Effect.Effect<ServerId> {
+    return Effect.suspend(() => {
+      const id = this.world.leaderOf(this.world.controller)
+      return id === undefined || id === former ? Effect.delay(this.controllerLeader(former), 5) : Effect.succeed(id)
+    })
+  }
+
+  /** Asks the controller's leader for the latest configuration, as `lockstep admin config` does. */
+  readonly query: Effect.Effect<Config> = Effect.gen({ self: this }, function*() {
+    for (;;) {
+      const id = yield* this.controllerLeader()
+      const outcome = yield* this.world.within(id, this.world.program(id)!.shards.wishes()!.latest)
+      if (outcome.type === "done") return outcome.config
+      yield* Effect.sleep(50)
+    }
+  })
 
   /** Waits until every group has what it is to have; fails after so many milliseconds. */
   settled(limit = 10_000): Effect.Effect<void> {

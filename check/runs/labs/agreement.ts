@@ -4,7 +4,7 @@ import { join } from "../simulation/rules/Clock.ts"
 import type { Process } from "../simulation/rules/Clock.ts"
 import { electionPatience, Failure } from "../simulation/rules/Harness.ts"
 import type { Harness, Started } from "../simulation/rules/Harness.ts"
-import { reliable, unreliable } from "../simulation/rules/Network.ts"
+import { longReordering, reliable, unreliable } from "../simulation/rules/Network.ts"
 import type { Lab } from "./Lab.ts"
 import { scenario } from "./Lab.ts"
 
@@ -24,6 +24,56 @@ function* neverApplied(h: Harness, number: number): Process<void> {
   h.watch(claim, () => h.applied(number) === 0)
   yield 2 * electionPatience
   h.unwatch(claim)
+}
+
+/** Three clients submit commands during 20 steps of random faults, or more until `mayEnd`, which sees every step. */
+function* churn(h: Harness, mayEnd: () => boolean = () => true): Process<string> {
+  const seen: Array<string> = []
+  let over = false
+  const client = function*(me: number): Process<void> {
+    for (let n = 0; !over; n++) {
+      const command = `${me} ${n}`
+      let started: Started | undefined
+      for (const id of h.ids) if (h.simulation.isUp(id)) started = h.start(id, command) ?? started
+      if (started === undefined) {
+        yield 79 + 17 * me
+        continue
+      }
+      for (const pause of [10, 20, 50, 100, 200]) {
+        const found = h.command(started.number)
+        if (found === command) seen.push(command)
+        if (found !== undefined) break
+        yield pause
+      }
+    }
+  }
+  const clients = [0, 1, 2].map((me) => h.simulation.clock.spawn(client(me)))
+  for (let step = 0; !mayEnd() || step < 20; step++) {
+    if (h.chance.percent(20)) h.disconnect(h.chance.pick(h.ids))
+    if (h.chance.percent(50)) {
+      const id = h.chance.pick(h.ids)
+      if (!h.simulation.isUp(id)) h.restart(id)
+      h.connect(id)
+    }
+    const id = h.chance.pick(h.ids)
+    if (h.chance.percent(20) && h.simulation.isUp(id)) h.crash(id)
+    yield 700
+  }
+  yield electionPatience
+  h.restart(...h.ids.filter((id) => !h.simulation.isUp(id)))
+  h.connect(...h.ids)
+  h.simulation.network.conditions = reliable
+  over = true
+  yield* join(clients)
+  yield electionPatience
+  const last = yield* h.one("last", 5)
+  yield* h.wait(last, 5)
+  for (const [id, commands] of h.machines) {
+    const there = new Set(commands)
+    const missing = seen.find((command) => !there.has(command))
+    h.expect(missing === undefined, `"${missing}", seen committed, is at ${id}`)
+  }
+  return `${seen.length} commands seen committed`
 }
 
 export const agreement: ReadonlyArray<Lab> = [
@@ -218,6 +268,24 @@ export const agreement: ReadonlyArray<Lab> = [
     h.expect((yield* h.one("1000", 5)) >= 16, "all 16 commands are there")
   }),
 
+  scenario("RC-3", "Persist3: a command survives the crash of both servers that have it", 3, function*(h) {
+    yield* h.one("101", 3)
+    const leader = yield* h.checkOneLeader()
+    const [follower, lagging] = [h.after(leader), h.after(leader, 2)]
+    h.disconnect(lagging)
+    const number = yield* h.one("102", 2)
+    h.expect(h.applied(number) === 2, `${lagging} has missed 102`)
+    h.crash(leader, follower)
+    h.connect(lagging)
+    h.restart(leader)
+    h.expect(h.noLeader(), "the crash has left no leader")
+    yield* h.one("103", 2)
+    h.expect(h.leads(leader), "the server that has 102 wins the election")
+    h.restart(follower)
+    yield* h.one("104", 3)
+    h.expect(h.ids.every((id) => h.machines.get(id)![number - 1] === "102"), "all servers have applied 102")
+  }),
+
   scenario("RC-4", "Figure8: leaders crash repeatedly, and no two servers apply different commands", 5, function*(h) {
     // Most leaders die with their work half done.
     h.simulation.network.conditions = { ...reliable, request: [0, 10], response: [0, 10] }
@@ -253,51 +321,42 @@ export const agreement: ReadonlyArray<Lab> = [
     h.expect(last >= 246, `246 agreements, not ${last}`)
   }),
 
-  scenario("RC-7", "ReliableChurn: every command that a client saw committed ends up in every log", 5, function*(h) {
-    const seen: Array<string> = []
-    let over = false
-    const client = function*(me: number): Process<void> {
-      for (let n = 0; !over; n++) {
-        const command = `${me} ${n}`
-        let started: Started | undefined
-        for (const id of h.ids) if (h.simulation.isUp(id)) started = h.start(id, command) ?? started
-        if (started === undefined) {
-          yield 79 + 17 * me
-          continue
-        }
-        for (const pause of [10, 20, 50, 100, 200]) {
-          const found = h.command(started.number)
-          if (found === command) seen.push(command)
-          if (found !== undefined) break
-          yield pause
-        }
+  scenario("RC-6", "Figure8Unreliable: leaders are partitioned repeatedly, replies are lost or up to 2.2 s late, and all agree within 10 s", 5, function*(h) {
+    const { clock, network } = h.simulation
+    network.conditions = unreliable
+    yield* h.one("first", 1)
+    let partitioned = 0
+    for (let round = 0; round < 1000; round++) {
+      if (round === 200) network.conditions = longReordering
+      let leader: ServerId | undefined
+      for (const id of h.ids) if (h.start(id, `${round}`) !== undefined && h.isConnected(id)) leader = id
+      yield h.chance.percent(10) ? h.chance.below(electionPatience / 2) : h.chance.below(13)
+      if (leader !== undefined && h.chance.percent(50)) {
+        h.disconnect(leader)
+        partitioned++
       }
+      if (h.ids.filter((id) => h.isConnected(id)).length < 3) h.connect(h.chance.pick(h.ids))
     }
-    const clients = [0, 1, 2].map((me) => h.simulation.clock.spawn(client(me)))
-    for (let step = 0; step < 20; step++) {
-      if (h.chance.percent(20)) h.disconnect(h.chance.pick(h.ids))
-      if (h.chance.percent(50)) {
-        const id = h.chance.pick(h.ids)
-        if (!h.simulation.isUp(id)) h.restart(id)
-        h.connect(id)
-      }
-      const id = h.chance.pick(h.ids)
-      if (h.chance.percent(20) && h.simulation.isUp(id)) h.crash(id)
-      yield 700
-    }
-    yield electionPatience
-    h.restart(...h.ids.filter((id) => !h.simulation.isUp(id)))
+    h.expect(partitioned > 0 && network.lost > 0 && network.late > 0, "leaders were partitioned, messages lost, and replies late")
     h.connect(...h.ids)
-    over = true
-    yield* join(clients)
-    yield electionPatience
-    const last = yield* h.one("last", 5)
-    yield* h.wait(last, 5)
-    for (const [id, commands] of h.machines) {
-      const there = new Set(commands)
-      const missing = seen.find((command) => !there.has(command))
-      h.expect(missing === undefined, `"${missing}", seen committed, is at ${id}`)
-    }
-    return `${seen.length} commands seen committed`
+    const healed = clock.now
+    yield* h.one("last", 5)
+    return `${partitioned} leaders partitioned, agreement after ${((clock.now - healed) / 1000).toFixed(1)} s`
+  }),
+
+  scenario("RC-7", "ReliableChurn: every command that a client saw committed ends up in every log", 5, (h) => churn(h)),
+
+  scenario("RC-8", "UnreliableChurn: committed commands survive crashes, partitions and message loss", 5, function*(h) {
+    const { network } = h.simulation
+    network.conditions = unreliable
+    let hadCrash = false
+    let hadPartition = false
+    const measured = yield* churn(h, () => {
+      hadCrash ||= h.ids.some((id) => !h.simulation.isUp(id))
+      hadPartition ||= h.ids.some((id) => !network.isConnected(id))
+      return hadCrash && hadPartition && h.command(1) !== undefined
+    })
+    h.expect(network.lost > 0, "messages were lost")
+    return measured
   })
 ]

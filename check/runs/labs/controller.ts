@@ -2,7 +2,8 @@
 import * as Effect from "effect/Effect"
 import { isDeepStrictEqual } from "node:util"
 import { shardsOf } from "../../../src/shards/Configs.ts"
-import type { Config, GroupId } from "../../../src/shards/Configs.ts"
+import type { Config, ConfigChange, GroupId } from "../../../src/shards/Configs.ts"
+import { wish } from "../simulation/shards/SimulatedAdmin.ts"
 import type { Lab } from "./Lab.ts"
 import { shardedService } from "./ShardedService.ts"
 import type { ShardedService } from "./ShardedService.ts"
@@ -120,5 +121,62 @@ export const controllerLabs: ReadonlyArray<Lab> = [
       }
     },
     alone(9)
+  ),
+
+  shardedService(
+    "C-7",
+    "MinimalAgain: a join moves only shards to the new group, and a leave only those of the group that leaves",
+    function*(s) {
+      yield* s.join(1)
+      let before = yield* s.join(2)
+      for (const [next, groups] of [[s.join(3), [1, 2, 3]], [s.leave(1), [2, 3]]] as const) {
+        const after = yield* next
+        isEven(s, after, ...groups)
+        isMinimal(s, before, after)
+        const moved = before.holder.filter((g, n) => g !== after.holder[n]).length
+        s.expect(moved <= 4, `at most 4 of 10 shards move, not ${moved}`)
+        before = after
+      }
+    },
+    alone(3)
+  ),
+
+  shardedService(
+    "C-11",
+    "AgreeConfig: the controller's next leader returns the same configuration",
+    function*(s) {
+      yield* s.join(1, 2, 3, 4)
+      const config = yield* s.leave(1)
+      s.expect(isDeepStrictEqual(yield* s.query, config), "the leader returns the latest configuration")
+      s.world.crash(yield* s.controllerLeader())
+      s.expectEvents("powerCuts")
+      s.expect(isDeepStrictEqual(yield* s.query, config), "the next leader returns the same configuration")
+    },
+    alone(4)
+  ),
+
+  shardedService(
+    "C-13",
+    "a query sees each change, a repeated request has no effect, a group can rejoin, and groups can outnumber shards",
+    function*(s) {
+      const changes: ReadonlyArray<readonly [ConfigChange, balanced?: ReadonlyArray<GroupId>]> = [
+        [{ type: "join", groups: [1, 2] }, [1, 2]],
+        [{ type: "leave", groups: [1] }, [2]],
+        [{ type: "join", groups: [1] }, [1, 2]],
+        [{ type: "move", shard: 1, group: 1 }],
+        [{ type: "join", groups: ten.map((g) => g + 2) }, [...ten, 11, 12]],
+        [{ type: "leave", groups: [1, 2] }, ten.map((g) => g + 2)]
+      ]
+      for (const [n, [change, balanced]] of changes.entries()) {
+        const config = yield* s.change(change)
+        s.expect(config.num === n + 1, `change ${n + 1} makes configuration ${n + 1}, not ${config.num}`)
+        if (balanced !== undefined) isEven(s, config, ...balanced)
+        s.expect(isDeepStrictEqual(yield* s.query, config), `a query returns configuration ${config.num}`)
+        const repeated = yield* wish(s.world, change, 30_000)
+        s.expect(repeated?.type === "refused", `a repeated ${change.type} is refused, not ${repeated?.type}`)
+      }
+      s.expectEvents("lost")
+    },
+    { ...alone(12), unreliable: true }
   )
 ]

@@ -37,6 +37,21 @@ export const elections: ReadonlyArray<Lab> = [
     yield* h.checkOneLeader()
   }),
 
+  scenario("RA-3", "ManyElections: seven servers have a leader while up to three random ones are partitioned", 7, function*(h) {
+    let replaced = 0
+    let leader = yield* h.checkOneLeader()
+    for (let round = 0; round < 9 || replaced === 0; round++) {
+      const cut = [0, 1, 2].map(() => h.chance.pick(h.ids))
+      h.disconnect(...cut)
+      if (cut.includes(leader)) replaced++
+      leader = yield* h.checkOneLeader()
+      h.expect(!cut.includes(leader), "the leader is in the majority")
+      h.connect(...cut)
+    }
+    yield* h.checkOneLeader()
+    return `leaders replaced: ${replaced}`
+  }),
+
   scenario("W-10", "ManyElections: four of seven servers elect a leader, whichever three are partitioned", 7, function*(h) {
     let leader = yield* h.checkOneLeader()
     for (let round = 0; round < 10; round++) {

@@ -5,7 +5,7 @@ import type { Configuration } from "../../../src/shell/Configuration.ts"
 import type { Lab } from "./Lab.ts"
 import { service, unreliable } from "./Service.ts"
 import type { Service } from "./Service.ts"
-import { generic } from "./workloads.ts"
+import { generic, unreliableOneKey } from "./workloads.ts"
 import type { Generic } from "./workloads.ts"
 
 /** A snapshot when the log measures so much. */
@@ -40,7 +40,10 @@ const row = (
     if (lossy) s.world.network.conditions = unreliable
     if (snapshots) watchLogs(s)
     else s.watch("nobody takes a snapshot", (server) => s.snapshotBytes(server) === 0)
-    return yield* generic(s, how)
+    const measured = yield* generic(s, how)
+    if (lossy) s.expectEvents("lost", "connectionsLost")
+    if (snapshots) s.expect(s.ids.some((server) => s.snapshotBytes(server) > 0), "a snapshot was taken")
+    return measured
   }, snapshots ? compacting : {})
 
 /** 1,000 operations, one after the other. */
@@ -64,6 +67,7 @@ const calm = { lasts: 1000 }
 const lossy = { lasts: 4000, unreliable: true }
 /** A second of quiet, and some partitions. Clients think, so that time passes and not only operations. */
 const divided = { lasts: 4000, pause: 100, partitions: true }
+const allFaults = { ...divided, crash: true, unreliable: true }
 
 export const kvService: ReadonlyArray<Lab> = [
   row("KA-1", "Basic: one client reads what it appends", 5, { ...calm, clients: 1 }),
@@ -73,6 +77,8 @@ export const kvService: ReadonlyArray<Lab> = [
   row("KA-3", "Concurrent: the appends of five clients take effect once and in order", 5, { ...calm, clients: 5 }),
 
   row("KA-4", "Unreliable: appends take effect once although messages are lost, duplicated and reordered", 5, { ...lossy, clients: 5 }),
+
+  service("KA-5", "UnreliableOneKey: the appends of five clients to one key take effect once and in order", 3, unreliableOneKey),
 
   service("KA-6", "W-4: OnePartition: the majority makes progress, and the minority's requests complete after the partition heals", 5, function*(s) {
     if (s.chance.percent(50)) s.world.network.conditions = { ...unreliable, lossPercent: 0 }
@@ -119,6 +125,14 @@ export const kvService: ReadonlyArray<Lab> = [
   row("KA-11", "PersistConcurrentUnreliable: a power cut loses no write on a lossy network", 5, { ...lossy, clients: 5, crash: true }),
 
   row("KA-12", "PersistPartition: a power cut loses no write after partitions", 5, { ...divided, clients: 5, crash: true }),
+
+  row("KA-13", "PersistPartitionUnreliable: no write is lost to power cuts, partitions and message loss", 5, { ...allFaults, clients: 5 }),
+
+  row("KA-14", "PersistPartitionUnreliableLinearizable: 15 clients use random keys on seven servers", 7, {
+    ...allFaults,
+    clients: 15,
+    randomKeys: true
+  }),
 
   service("KB-1", "SnapshotRPC: the log is compacted without a lagging server, which catches up by snapshot", 3, function*(s) {
     watchLogs(s)
@@ -196,5 +210,12 @@ export const kvService: ReadonlyArray<Lab> = [
     crash: true,
     snapshots: true,
     unreliable: true
+  }),
+
+  row("KB-9", "SnapshotUnreliableRecoverConcurrentPartitionLinearizable: 15 clients use random keys on seven servers", 7, {
+    ...allFaults,
+    clients: 15,
+    randomKeys: true,
+    snapshots: true
   })
 ]

@@ -3,8 +3,10 @@
  * increment makes longer by a character; what it says is read afterwards, since an Append answers nothing.
  */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import { valueOf } from "../../../src/kv/Map.ts"
 import { logSize } from "../../../src/shell/replica/Compaction.ts"
+import { lastIndex } from "../../../src/raft/Server.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { Lab } from "./Lab.ts"
 import { service } from "./Service.ts"
@@ -27,6 +29,17 @@ const reaches = Effect.fnUntraced(function*(s: Service, count: number, servers =
   const all = s.ids.map((id) => counted(s, id)).join(", ")
   s.expect(have() >= servers, `${servers} servers have counted to ${count}, not ${all}`)
 })
+
+/** Counts to 100, restarts all servers, and counts to 101. */
+function* restartReplay(s: Service, client: Client): Effect.fn.Return<void, unknown> {
+  for (let i = 0; i < 100; i++) yield* increment(client)
+  s.crash(...s.ids)
+  yield* Effect.sleep(1000)
+  s.start(...s.ids)
+  yield* increment(client)
+  s.expect((yield* read(client)) === 101, "it is 101")
+  yield* reaches(s, 101)
+}
 
 export const machines: ReadonlyArray<Lab> = [
   service("SM-1", "Basic: the i-th increment returns i, on all servers", 3, function*(s) {
@@ -58,15 +71,35 @@ export const machines: ReadonlyArray<Lab> = [
     yield* reaches(s, 3)
   }),
 
-  service("SM-5", "RestartReplay: all servers restart after 100 increments, and the next returns 101", 3, function*(s) {
+  service("SM-4", "LeaderPartition: 100 commands at a partitioned leader never execute, and fail within 1 s after the partition heals", 3, function*(s) {
     const client = yield* s.client()
-    for (let i = 0; i < 100; i++) yield* increment(client)
-    s.crash(...s.ids)
-    yield* Effect.sleep(1000)
-    s.start(...s.ids)
     yield* increment(client)
-    s.expect((yield* read(client)) === 101, "it is 101")
-    yield* reaches(s, 101)
+    const leader = yield* s.world.leader
+    // A clerk would retry at the next leader, so these commands are sent without one.
+    const { ask } = s.world.servers()
+    const opened = yield* ask(leader, { type: "open", timeout: 60_000 }, 1000)
+    if (opened.type !== "replied") return s.expect(false, "the leader opens a session")
+    const { session } = opened.reply
+    const operation = { op: "append", key: counter, value: "-" } as const
+    const before = lastIndex(s.world.server(leader).log)
+    s.divide([leader], s.ids.filter((id) => id !== leader))
+    const commands = Array.from({ length: 100 }, (_, n) => ask(leader, { type: "command", session, seq: n + 1, first: 1, operation }, 60_000))
+    const pending = yield* Effect.forkChild(Effect.all(commands, { concurrency: "unbounded" }))
+    yield* Effect.sleep(10)
+    yield* increment(client)
+    yield* Effect.sleep(1000)
+    // Some commands may still wait for the next batch.
+    s.expect(lastIndex(s.world.server(leader).log) > before, "the partitioned leader has appended some of the commands")
+    s.expect(counted(s, leader) === 1, "the partitioned leader executes nothing")
+    s.heal()
+    yield* Effect.sleep(1000)
+    s.expect(pending.pollUnsafe() !== undefined, "all commands have returned 1 s after the partition has healed")
+    s.expect((yield* Fiber.join(pending)).every(({ type }) => type === "notLeader"), "all commands have failed")
+    yield* reaches(s, 2)
+  }),
+
+  service("SM-5", "RestartReplay: all servers restart after 100 increments, and the next returns 101", 3, function*(s) {
+    yield* restartReplay(s, yield* s.client())
   }),
 
   service("SM-6", "Shutdown: 100 concurrent increments all return within 11 s after all servers are killed", 3, function*(s) {
@@ -81,6 +114,21 @@ export const machines: ReadonlyArray<Lab> = [
     yield* s.world.until(() => all.pollUnsafe() !== undefined || s.world.simulator.now > start + 11_000)
     s.expect(all.pollUnsafe() !== undefined, "all have ended within 11 s")
     return `${((s.world.simulator.now - start) / 1000).toFixed(1)} s`
+  }),
+
+  service("SM-7", "RestartSubmit: 100 increments that a shutdown interrupts take effect once after the restart", 3, function*(s) {
+    const client = yield* s.client()
+    yield* restartReplay(s, client)
+    const pending = yield* Effect.forkChild(Effect.all(Array.from({ length: 100 }, () => increment(client)), { concurrency: "unbounded" }))
+    // The servers stop before the first reply can arrive.
+    while (s.ids.every((id) => counted(s, id) === 101)) yield* Effect.sleep(0.2)
+    s.crash(...s.ids)
+    yield* Effect.sleep(1000)
+    s.expect(pending.pollUnsafe() === undefined, "the shutdown has interrupted increments")
+    s.start(...s.ids)
+    yield* increment(yield* s.client())
+    yield* Fiber.join(pending)
+    yield* reaches(s, 202)
   }),
 
   service("SM-8", "Snapshot: with a snapshot every 1,000 B, logs stay within 2,000 B, and the count survives a restart", 3, function*(s) {

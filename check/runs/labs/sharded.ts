@@ -1,8 +1,11 @@
 /** Lab tests of sharding as in MIT 6.824 until 2024 (lab 4B, later 5B). */
 import * as Effect from "effect/Effect"
+import { shardOf } from "../../../src/shards/shardOf.ts"
 import type { Lab } from "./Lab.ts"
-import { shardedService } from "./ShardedService.ts"
+import { RandomKeys } from "./RandomKeys.ts"
+import { keysOfShards, shardedService } from "./ShardedService.ts"
 import type { ShardedService } from "./ShardedService.ts"
+import { begin } from "./workloads.ts"
 
 /** Logs stay within so many times their limit. */
 const logsAreBounded = (s: ShardedService, limit: number): void => {
@@ -35,6 +38,41 @@ export const sharded: ReadonlyArray<Lab> = [
       s.expect(read === 5, `5 of 10 keys are read, not ${read}`)
       s.up(1)
       yield* s.check(client, values)
+    },
+    { groups: [3, 3] }
+  ),
+
+  shardedService(
+    "S-2",
+    "Rejection: a group that is asked for all keys serves its own, and rejects the others",
+    function*(s) {
+      const { world } = s
+      yield* s.join(1)
+      const values = yield* s.fill(yield* s.client())
+      yield* s.join(2)
+      yield* s.settled()
+      const leader = world.leaderOf(world.groups.get(1)!)!
+      const replica = world.program(leader)!.groups.get(1)!
+      const { look } = world.servers()
+      let rejected = 0
+      for (const [key, value] of values) {
+        const read = yield* look!(leader, [key], "linearizable", 2000)
+        if (s.holderOf(key) === 1) {
+          s.expect(read.type === "replied" && read.reply[0] === value, `group 1 serves ${key}`)
+          continue
+        }
+        s.expect(read.type === "elsewhere", `group 1 redirects a read of ${key}, not ${JSON.stringify(read)}`)
+        // The state machine must reject the shard too, because the server's router may be out of date.
+        const shard = shardOf(key, world.sharing.shards)
+        const request = { type: "open", timeout: 1000 } as const
+        const logged = yield* world.within(leader, replica.ask({ type: "serve", shard, request }))
+        s.expect(
+          logged.type === "replied" && logged.reply.status === "WRONG_GROUP",
+          `group 1 rejects a request for shard ${shard} in its log, not ${JSON.stringify(logged)}`
+        )
+        rejected++
+      }
+      s.expect(rejected === 5, `5 of 10 keys are rejected, not ${rejected}`)
     },
     { groups: [3, 3] }
   ),
@@ -74,6 +112,36 @@ export const sharded: ReadonlyArray<Lab> = [
       logsAreBounded(s, 1000)
       s.down(1, 2, 3)
       s.up(1, 2, 3)
+      yield* s.check(client, values)
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 1000 }
+  ),
+
+  shardedService(
+    "S-5",
+    "MissChange: one server of each group misses several configurations, and catches up",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      let values = yield* s.fill(client)
+      yield* s.join(2)
+      const groups = [...s.world.groups.values()]
+      const rounds = [[s.join(3), s.leave(2), s.leave(1), s.join(2)], [s.join(1), s.leave(3)]]
+      for (const [nth, changes] of rounds.entries()) {
+        const lags = (): ReadonlyArray<number> =>
+          groups.map((group) => s.config.num - group.at(group.servers.get(group.ids[nth]!)!.lastApplied).config.num)
+        for (const { ids } of groups) s.world.crash(ids[nth]!)
+        for (const change of changes) {
+          yield* change
+          values = yield* s.extend(client, values, "+")
+        }
+        s.expect(lags().every((lag) => lag >= changes.length), "the stopped servers have missed the configurations")
+        s.up(1, 2, 3)
+        values = yield* s.extend(client, values, "-")
+        yield* s.settled()
+        yield* Effect.sleep(2000)
+        s.expect(lags().every((lag) => lag === 0), "the restarted servers are in the latest configuration")
+      }
       yield* s.check(client, values)
     },
     { groups: [3, 3, 3], maxRaftStateBytes: 1000 }
@@ -162,6 +230,28 @@ export const sharded: ReadonlyArray<Lab> = [
       yield* s.check(client, values)
       yield* s.settled()
       return `${yield* end} appends`
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 100, unreliable: true }
+  ),
+
+  shardedService(
+    "S-11",
+    "Unreliable3: ten clients use random keys while groups join and leave on an unreliable network",
+    function*(s) {
+      yield* s.join(1)
+      const workload = new RandomKeys(s.chance, yield* s.clients(10), keysOfShards(1))
+      const work = yield* begin((isOver) => workload.run(isOver, 20))
+      for (const change of [s.join(2), s.join(3), s.leave(1), s.leave(2), s.join(1, 2)]) {
+        yield* Effect.sleep(2000)
+        yield* change
+      }
+      yield* Effect.sleep(2000)
+      yield* work.end
+      s.expectEvents("lost", "connectionsLost", "shardsMoved")
+      s.heal()
+      yield* s.settled()
+      yield* workload.check
+      return `${workload.count} operations`
     },
     { groups: [3, 3, 3], maxRaftStateBytes: 100, unreliable: true }
   ),

@@ -7,7 +7,7 @@ import { service, unreliable } from "./Service.ts"
 import type { Client } from "./LabClients.ts"
 import type { Service } from "./Service.ts"
 import { getVersioned, putVersioned } from "./Versioned.ts"
-import { begin, generic } from "./workloads.ts"
+import { begin, generic, unreliableOneKey } from "./workloads.ts"
 
 const MiB = 2 ** 20
 /** Two of these make the largest value that a server lets grow by appends. */
@@ -68,6 +68,19 @@ function* guarded(s: Service, count: number, lasts = 2000, patience?: number): E
   return `held ${times} times`
 }
 
+/** `guarded` on a lossy network, with clients that give up early. It is repeated if none gave up on a Cas. */
+function* guardedWithLoss(s: Service, count: number, lasts: number): Effect.fn.Return<string, ClerkError> {
+  s.world.network.conditions = { ...unreliable, lossPercent: 20 }
+  let measured = ""
+  let maybes = 0
+  for (let round = 0; round < 3 && maybes === 0; round++) {
+    measured = yield* guarded(s, count, lasts, 80)
+    maybes = s.history.filter(({ op, return: returned }) => op === "cas" && returned === null).length
+  }
+  s.expect(maybes > 0, "some answers were never heard")
+  return `${measured}, ${maybes} times it wasn't known`
+}
+
 export const single: ReadonlyArray<Lab> = [
   service("KS-1", "Basic2: one client reads what it appends", 1, function*(s) {
     return yield* generic(s, { clients: 1, lasts: 500 })
@@ -81,6 +94,8 @@ export const single: ReadonlyArray<Lab> = [
     s.world.network.conditions = unreliable
     return yield* generic(s, { clients: 5, lasts: 2000 })
   }),
+
+  service("KS-4", "UnreliableOneKey2: the appends of five clients to one key take effect once and in order", 1, unreliableOneKey),
 
   service("KS-5", "MemGet2, MemPut2, MemAppend2: with values of 4 MiB, only the current values stay in memory", 1, function*(s) {
     const [a, b] = yield* s.clients(2)
@@ -158,6 +173,28 @@ export const single: ReadonlyArray<Lab> = [
     return `${(expired - keys).toFixed(1)} B`
   }),
 
+  service("KV1-4", "UnreliableNet: a put that is repeated after Maybe increments the version once", 1, function*(s) {
+    s.world.network.conditions = { ...unreliable, lossPercent: 20 }
+    const writer = yield* s.client({ patience: 80 })
+    const reader = yield* s.client()
+    let refused = 0
+    for (let version = 0; version < 100; version++) {
+      let attempts = 0
+      // The read before the Cas may time out, too.
+      const put = () => Effect.eventually(putVersioned(writer, "k", `${++attempts}`, version))
+      let answer = yield* put()
+      while (answer === "Maybe") answer = yield* put()
+      s.expect(answer === "OK" || (answer === "Version" && attempts > 1), `only a repeated put is refused, but attempt ${attempts} got ${answer}`)
+      const found = yield* getVersioned(reader, "k")
+      s.expect(found !== "NoKey" && found.version === version + 1, `the version is ${version + 1}`)
+      const isLast = found !== "NoKey" && found.value === `${attempts}`
+      s.expect(isLast === (answer === "OK"), "the last attempt has taken effect exactly if it got OK")
+      if (answer === "Version") refused++
+    }
+    s.expect(refused > 0, "some puts got Maybe, and had taken effect")
+    return `${refused} puts got Maybe, and had taken effect`
+  }),
+
   service("LK-1", "lock Basic: a lock is acquired and released", 1, function*(s) {
     const lock = new Lock(yield* s.client(), "l")
     yield* lock.acquire
@@ -179,11 +216,7 @@ export const single: ReadonlyArray<Lab> = [
 
   service("LK-4", "ManyClientsReliable: ten clients, and one holds it at a time", 1, (s) => guarded(s, 10)),
 
-  service("LK-5", "OneClientUnreliable: a client rereads the lock after an acquire of unknown outcome", 1, function*(s) {
-    s.world.network.conditions = { ...unreliable, lossPercent: 20 }
-    const measured = yield* guarded(s, 1, 15_000, 80)
-    const maybes = s.history.filter(({ op, return: returned }) => op === "cas" && returned === null).length
-    s.expect(maybes > 0, "some answers were never heard")
-    return `${measured}, ${maybes} times it wasn't known`
-  })
+  service("LK-5", "OneClientUnreliable: a client rereads the lock after an acquire of unknown outcome", 1, (s) => guardedWithLoss(s, 1, 15_000)),
+
+  service("LK-6", "ManyClientsUnreliable: one of ten clients holds the lock at a time, although replies are lost", 1, (s) => guardedWithLoss(s, 10, 2000))
 ]

@@ -64,6 +64,13 @@ export const snapshots: ReadonlyArray<Lab> = [
 
   scenario("RD-4", "SnapshotInstallCrash: a server that crashed catches up by snapshot and log", 3, (h) => rounds(h, "crashed")),
 
+  scenario("RD-5", "SnapshotInstallUnCrash: a server that crashed catches up despite message loss", 3, function*(h) {
+    h.simulation.network.conditions = unreliable
+    const measured = yield* rounds(h, "crashed")
+    h.expect(h.simulation.network.lost > 0 && transfers(h) > 0, "messages were lost, and snapshots were sent")
+    return measured
+  }),
+
   scenario("RD-6", "SnapshotAllCrash: all servers restart from their snapshots on an unreliable network, and reuse no index", 3, function*(h) {
     compacting(h)
     const next = commands(h)
@@ -77,6 +84,19 @@ export const snapshots: ReadonlyArray<Lab> = [
       h.restart(...h.ids)
       const number = yield* h.one(next.next().value, 3)
       h.expect(number >= last + 1, `the next number is greater than ${last}, not ${number}`)
+    }
+  }),
+
+  scenario("RD-7", "SnapshotInit: the first write after a restart keeps the snapshot", 3, function*(h) {
+    compacting(h)
+    const next = commands(h)
+    for (let n = 0; n < 12; n++) yield* h.one(next.next().value, 3)
+    for (let round = 0; round < 2; round++) {
+      h.crash(...h.ids)
+      h.restart(...h.ids)
+      h.expect(h.applied(9) === 3 && h.applied(12) === 0, "all servers restart from their snapshots")
+      const number = yield* h.one(next.next().value, 3)
+      h.expect(number > 12 + round, `the next number is greater than ${12 + round}, not ${number}`)
     }
   })
 ]

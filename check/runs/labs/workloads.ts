@@ -4,6 +4,8 @@ import * as Fiber from "effect/Fiber"
 import type { ClerkError } from "../../../src/client/Clerk.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { Client } from "./LabClients.ts"
+import { RandomKeys } from "./RandomKeys.ts"
+import { unreliable } from "./Service.ts"
 import type { Service } from "./Service.ts"
 
 /** Work that goes on until it is told to end. */
@@ -110,6 +112,8 @@ export interface Generic {
   readonly partitions?: boolean
   /** At the end of each iteration all servers lose power, for a second. */
   readonly crash?: boolean
+  /** All clients share as many keys as there are clients, and also put. */
+  readonly randomKeys?: boolean
 }
 
 /** Two random parts, of which one may be empty. */
@@ -121,11 +125,12 @@ export const halves = (s: Service): ReadonlyArray<ReadonlyArray<ServerId>> => {
 /** The suites' test of a service: three times clients work for a while, and then all that they did is there. */
 export const generic = Effect.fnUntraced(function*(
   s: Service,
-  { clients, crash, lasts, partitions, pause = 0 }: Generic
+  { clients, crash, lasts, partitions, pause = 0, randomKeys }: Generic
 ) {
-  const appends = new Appends(s, yield* s.clients(clients))
+  const all = yield* s.clients(clients)
+  const workload = randomKeys === true ? new RandomKeys(s.chance, all, all.map((_, n) => `k${n}`)) : new Appends(s, all)
   for (let iteration = 0; iteration < 3; iteration++) {
-    const work = yield* begin((over) => appends.run(over, pause))
+    const work = yield* begin((over) => workload.run(over, pause))
     if (partitions === true) {
       const end = s.world.simulator.now + lasts
       yield* Effect.sleep(1000)
@@ -142,7 +147,25 @@ export const generic = Effect.fnUntraced(function*(
       s.start(...s.ids)
     }
     yield* work.end
-    yield* appends.check
+    yield* workload.check
   }
-  return `${appends.count} operations`
+  if (partitions === true) s.expectEvents("partitions")
+  if (crash === true) s.expectEvents("powerCuts")
+  return `${workload.count} operations`
 })
+
+/** Five clients each append ten values to one key, on a lossy network. */
+export function* unreliableOneKey(s: Service): Effect.fn.Return<void, ClerkError> {
+  s.world.network.conditions = unreliable
+  const clients = yield* s.clients(5)
+  const valuesOf = ({ address }: Client): ReadonlyArray<string> => Array.from({ length: 10 }, (_, n) => `${address} ${n};`)
+  yield* Effect.forEach(clients, (client) => Effect.forEach(valuesOf(client), (value) => client.append(shared, value)), {
+    concurrency: "unbounded"
+  })
+  const found = ((yield* clients[0]!.get(shared)) ?? "").split(/(?<=;)/)
+  for (const client of clients) {
+    const own = found.filter((value) => value.startsWith(client.address)).join("")
+    s.expect(own === valuesOf(client).join(""), `the appends of ${client.address} are there once and in order, not ${own}`)
+  }
+  s.expectEvents("connectionsLost", "retries")
+}

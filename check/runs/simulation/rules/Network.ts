@@ -18,6 +18,8 @@ export interface Conditions {
   readonly requestLoss: number
   /** Decided once the request has been handled. */
   readonly responseLoss: number
+  /** The share of responses that take 200 to 2,199 ms instead. Absent: none. */
+  readonly lateResponses?: number
 }
 
 /** What is sent at the same time may arrive in any order. */
@@ -28,6 +30,9 @@ export const inOrder: Conditions = { ...reliable, request: [0.5, 0.5], response:
 
 /** labrpc's unreliable network. */
 export const unreliable: Conditions = { request: [0, 27], response: [0.01, 1], requestLoss: 10, responseLoss: 10 }
+
+/** labrpc's unreliable network with long reordering. */
+export const longReordering: Conditions = { ...unreliable, lateResponses: 200 / 3 }
 
 /** Who sends what kind of thing to whom. */
 export interface Envelope {
@@ -50,6 +55,10 @@ export class Network {
   conditions: Conditions = reliable
   /** Carried so far: of requests as sent, lost ones too; of responses as delivered. */
   bytes = 0
+  /** The number of messages that were lost at random. */
+  lost = 0
+  /** The number of late responses that were delivered. */
+  late = 0
   readonly #clock: Clock
   readonly #chance: Chance
   readonly #ports: ReadonlyMap<ServerId, Port>
@@ -87,17 +96,24 @@ export class Network {
   send(message: Envelope, bytes: number, deliver: () => void): void {
     const request = isRequest(message)
     if (request) this.bytes += bytes
-    if (this.#chance.percent(request ? this.conditions.requestLoss : this.conditions.responseLoss)) return
+    if (this.#chance.percent(request ? this.conditions.requestLoss : this.conditions.responseLoss)) {
+      this.lost++
+      return
+    }
     const source = this.#ports.get(message.source)!
     const dest = this.#ports.get(message.dest)!
     if (!source.connected || !dest.connected) return
     const { life: sourceLife } = source
     const { life: destLife } = dest
     const [least, most] = request ? this.conditions.request : this.conditions.response
-    this.#clock.after(this.#chance.between(least, most), () => {
+    const { lateResponses } = this.conditions
+    const isLate = !request && lateResponses !== undefined && this.#chance.percent(lateResponses)
+    const delay = isLate ? 200 + this.#chance.below(1 + this.#chance.below(2000)) : this.#chance.between(least, most)
+    this.#clock.after(delay, () => {
       if (!source.connected || !dest.connected || source.life !== sourceLife || dest.life !== destLife) return
       if (request) dest.received++
       else this.bytes += bytes
+      if (isLate) this.late++
       deliver()
     })
   }

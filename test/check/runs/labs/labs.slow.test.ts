@@ -175,6 +175,13 @@ describe("A mistake in the core", () => {
   })
 })
 
+test("lockstep labs --only takes ids and test names in any letter case, and runs each scenario once", () => {
+  const only = ["figure8UNRELIABLE", "RC-6", "rb-1", "HistoricalQueries"].flatMap((name) => ["--only", name])
+  const { status, stderr, stdout } = spawnSync(process.execPath, [main(), "labs", "--json", ...only], { encoding: "utf8" })
+  expect(status, stderr).toBe(0)
+  expect(JSON.parse(stdout).results).toMatchObject([{ id: "RB-1" }, { id: "RC-6" }, { id: "C-1" }])
+})
+
 test("Bad usage of lockstep labs is refused in one line", () => {
   const refused = (...flags: ReadonlyArray<string>) => {
     const { status, stderr } = spawnSync(process.execPath, [main(), "labs", ...flags], { encoding: "utf8" })

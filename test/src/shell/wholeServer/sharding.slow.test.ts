@@ -30,6 +30,11 @@ test("through a join, a move, a crash and a leave, every write is applied once a
   await make(1, "join", "1")
   // What can't be had makes no configuration.
   expect(await admin("join", "1")).toEqual({ code: 2, stdout: "", stderr: "group 1 has joined already\n" })
+  for (const num of ["-1", "2"]) {
+    const stderr = `there is no configuration ${num} (the latest is 1)\n`
+    expect(await admin("config", num)).toEqual({ code: 2, stdout: "", stderr })
+  }
+  expect((await admin("config")).stdout).toMatch(/^configuration 1\n/)
 
   const client = cluster.client()
   let written = 0

@@ -5,7 +5,7 @@ import type { Message } from "../../../../../src/raft/Message.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { Clock } from "../../../../../check/runs/simulation/rules/Clock.ts"
-import { inOrder, Network, reliable, unreliable } from "../../../../../check/runs/simulation/rules/Network.ts"
+import { inOrder, longReordering, Network, reliable, unreliable } from "../../../../../check/runs/simulation/rules/Network.ts"
 import type { Conditions } from "../../../../../check/runs/simulation/rules/Network.ts"
 import { Simulation } from "../../../../../check/runs/simulation/rules/Simulation.ts"
 
@@ -61,6 +61,25 @@ describe("The network", () => {
     expect(handled.length / 20_000).toBeCloseTo(0.9, 1.5)
     expect(answered.length / handled.length).toBeCloseTo(0.9, 1.5)
     expect(answered.length / 20_000).toBeCloseTo(0.81, 1.5)
+  })
+
+  test("N-4: long reordering delays two thirds of the responses by 200 to 2,199 ms, 700 on average, and no request", () => {
+    const { call, clock, network, pass, times } = pair(longReordering)
+    const delays: Array<number> = []
+    for (let n = 0; n < 10_000; n++) {
+      network.send({ type: "TestResponse", source: "s2", dest: "s1" }, 0, () => delays.push(clock.now))
+    }
+    pass(5000)
+    const late = delays.filter((delay) => delay >= 1)
+    expect(late.length / delays.length).toBeCloseTo(2 / 3, 1.5)
+    expect(Math.min(...late)).toBe(200)
+    expect(Math.max(...late)).toBeGreaterThan(2000)
+    expect(Math.max(...late)).toBeLessThan(2200)
+    expect(late.reduce((sum, delay) => sum + delay, 0) / late.length).toBeCloseTo(700, -1.5)
+    expect([network.late, network.lost]).toEqual([late.length, 10_000 - delays.length])
+    for (const n of numbers(100)) call(n)
+    pass(5000)
+    expect(Math.max(...times)).toBeLessThan(27)
   })
 
   test("N-8: calls made at once are handled in any order, each once", () => {
@@ -135,6 +154,18 @@ describe("The network", () => {
     pass(100)
     expect(answered.length).toBeGreaterThan(200)
     expect(answered.length).toBeLessThan(290)
+  })
+
+  test("N-12: calls made while disconnected never arrive, and do not delay a call after reconnection", () => {
+    const { answered, call, handled, network, pass } = pair(reliable)
+    network.disconnect("s1")
+    for (const n of numbers(20)) call(n)
+    network.connect("s1")
+    call(20)
+    pass(29)
+    expect(answered).toEqual([20])
+    pass(10_000)
+    expect(handled).toEqual([20])
   })
 
   test("N-13 PF-24: what arrives was read from bytes: who sent it and who gets it share nothing", () => {
