@@ -84,17 +84,19 @@ export const machines: ReadonlyArray<Lab> = [
     const before = lastIndex(s.world.server(leader).log)
     s.divide([leader], s.ids.filter((id) => id !== leader))
     const commands = Array.from({ length: 100 }, (_, n) => ask(leader, { type: "command", session, seq: n + 1, first: 1, operation }, 60_000))
-    const pending = yield* Effect.forkChild(Effect.all(commands, { concurrency: "unbounded" }))
+    const pending = yield* Effect.forEach(commands, (command) => Effect.forkChild(command))
+    const returned = (): number => pending.filter((fiber) => fiber.pollUnsafe() !== undefined).length
     yield* Effect.sleep(10)
     yield* increment(client)
     yield* Effect.sleep(1000)
     // Some commands may still wait for the next batch.
     s.expect(lastIndex(s.world.server(leader).log) > before, "the partitioned leader has appended some of the commands")
     s.expect(counted(s, leader) === 1, "the partitioned leader executes nothing")
+    s.expect(s.configuration.settings.checkQuorum || returned() === 0, "without CheckQuorum, no command returns during the partition")
     s.heal()
     yield* Effect.sleep(1000)
-    s.expect(pending.pollUnsafe() !== undefined, "all commands have returned 1 s after the partition has healed")
-    s.expect((yield* Fiber.join(pending)).every(({ type }) => type === "notLeader"), "all commands have failed")
+    s.expect(returned() === 100, "all commands have returned 1 s after the partition has healed")
+    s.expect((yield* Effect.forEach(pending, Fiber.join)).every(({ type }) => type === "notLeader"), "all commands have failed")
     yield* reaches(s, 2)
   }),
 
