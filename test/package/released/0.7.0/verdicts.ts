@@ -1,0 +1,36 @@
+// Races that 0.7.0 decides, the call that it blames, and a procedure that reads its budget.
+import { deepStrictEqual } from "node:assert"
+import { checkLinearizable, sequential } from "lockstep/linearizability"
+import type { Json, Model, Operation } from "lockstep/linearizability"
+
+const members = sequential([] as ReadonlyArray<number>, {
+  add: (all, id: number) => [[...all, id], null],
+  remove: (all, id: number) => [all.filter((other) => other !== id), null],
+  list: (all) => [all, { all }]
+})
+
+const call = (client: number, op: string, value: Json, at: number, output: Json = null): Operation => ({
+  client,
+  op,
+  key: "k",
+  value,
+  call: at,
+  return: at + 5,
+  output
+})
+
+const races = (ids: ReadonlyArray<number>, all: ReadonlyArray<number>): ReadonlyArray<Operation> => [
+  ...ids.flatMap((id) => [call(0, "add", id, 10 * id), call(1, "remove", id, 10 * id + 1)]),
+  call(0, "list", null, 1000, { all })
+]
+
+const ids = Array.from({ length: 40 }, (_, id) => id)
+deepStrictEqual(checkLinearizable(races(ids, ids), members).verdict, "ok")
+
+const [key] = checkLinearizable(races([1, 2], [3]), members).keys
+deepStrictEqual(key?.verdict === "illegal" && [key.explanation?.blocked, key.explanation?.core], [4, [4]])
+
+export const givesUp: Model = {
+  ...members,
+  procedure: () => (_, { expansions }) => ({ verdict: "unknown", reason: expansions === undefined ? "memory" : "time" })
+}
