@@ -32,7 +32,7 @@ export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<str
     ),
     ...(marks.has("core") ? [swatch({ border: "2px solid var(--mark-core)" }, "◆", "core")] : []),
     ...(marks.has("context") ? [swatch({ border: "2px dashed var(--mark-context)" }, "◇", "context")] : []),
-    ...(marks.has("blocked") ? [swatch({ border: "2px solid var(--mark-blocked)" }, "■", "no order from its return on")] : []),
+    ...(marks.has("blocked") ? [swatch({ border: "2px solid var(--mark-blocked)" }, "■", "the search ended at its return")] : []),
     ...(bars.some(({ to }) => to === Infinity) ? [swatch({ "border-right": "3px dotted var(--text)" }, "", "outcome unknown")] : []),
     ...(hasOrders ? [swatch({ "border-color": "var(--path)" }, "•12", "place in the order shown")] : []),
     ...(points.some(({ mark }) => mark === "core") ? [swatch({ border: "none" }, "◆", "last step")] : []),

@@ -13,6 +13,7 @@ import { depthFirstSteps } from "../../../../../check/tools/linearizability/proc
 import { Machine } from "../../../../../check/tools/linearizability/procedures/machine.ts"
 import { breadthFirst, general, race } from "../../../../../check/tools/linearizability/procedures/race.ts"
 import { search } from "../../../../../check/tools/linearizability/procedures/search.ts"
+import { workDone } from "../../../../../check/tools/linearizability/procedures/work.ts"
 import { longHistory } from "./longHistory.ts"
 import type { Settings } from "./longHistory.ts"
 
@@ -33,13 +34,12 @@ const searchOnly = (compile: (history: History) => Cells): Fallback => (history)
 
 afterEach(() => void vi.restoreAllMocks())
 
-/** The searches read the clock after a fixed number of steps, so a clock that counts its readings measures work. */
-const verdicts = (operations: Iterable<Operation>, model: Model, fallback: Fallback, readings: number): string => {
+/** The clock follows the work of the searches. One tick is 4,096 steps of the search of cells. */
+const verdicts = (operations: Iterable<Operation>, model: Model, fallback: Fallback, ticks: number): string => {
   const history = History.of([...operations])
-  let clock = 0
-  vi.spyOn(performance, "now").mockImplementation(() => clock++)
+  vi.spyOn(performance, "now").mockImplementation(() => workDone() / 2 ** 15)
   return [model, { ...model, procedure: fallback }]
-    .map((one) => checkLinearizable(history, one, { explanations: false, timeoutMs: readings }).verdict).join(", ")
+    .map((one) => checkLinearizable(history, one, { explanations: false, timeoutMs: ticks }).verdict).join(", ")
 }
 
 test.each<[string, Omit<Settings, "operations">]>([
@@ -88,7 +88,7 @@ test("locally finds a late fault that the search of cells does not", () => {
 
 test("the general search needs breadth to refute a history, and depth to find an order", () => {
   const model = { ...models["cas"]!, procedure: general }
-  const wrong = simulate({ model: "register", ops: 300, clients: 20, values: 5, fault: "tail" })
+  const wrong = simulate({ model: "register", ops: 300, clients: 30, values: 5, fault: "tail" })
   expect(verdicts(wrong, model, depthOnly, 200)).toBe("illegal, unknown")
   const common = { key: "", op: "enq", call: 0, return: 1, output: null }
   const right = Array.from({ length: 20 }, (_, client) => ({ ...common, client, value: client }))
