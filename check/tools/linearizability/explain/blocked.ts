@@ -1,7 +1,7 @@
 // Finds the return with which an illegal part stops being linearizable. A prefix of a linearizable history is
 // linearizable, so a bisection finds it. A prefix has unknown outcomes, and can be much harder to decide than the whole.
 import { OPEN } from "../history/Procedure.ts"
-import type { Budget, Part, Procedure } from "../history/Procedure.ts"
+import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
 import { KIND_WORK } from "../procedures/machine.ts"
 import { withWork } from "../procedures/work.ts"
 import { decideWeakened } from "./weakening.ts"
@@ -17,14 +17,16 @@ export interface Blocked {
   readonly returned: ReadonlyArray<number>
   /** So many of them precede the blocked operation. */
   readonly before: number
+  /** A valid order of the prefix before its return, if one was found. */
+  readonly order: Int32Array | undefined
   /** False if the prefix before its return, or the one with it, is undecided. */
   readonly isDetermined: boolean
-  /** The work that one search of the explanation may take. The blocked operation and the core get twice as much. */
+  /** The work that one search of the explanation may take. Those for the blocked operation and the core get twice that. */
   readonly allowance: number
 }
 
-/** The one budget of an explanation, in units of work: about a tenth of a second, plus four times the verdict's work. */
-const allowanceFor = ({ rows }: Part, { work }: Refutation): number => 2 ** 21 + 4 * (work + KIND_WORK * rows.length)
+/** The one budget of an explanation, in units of work: about a tenth of a second, plus three times the verdict's work. */
+const allowanceFor = ({ rows }: Part, { work }: Refutation): number => 2 ** 21 + 3 * (work + KIND_WORK * rows.length)
 
 export const findBlocked = (procedure: Procedure, part: Part, refutation: Refutation, budget: Budget): Blocked => {
   const { returns } = part
@@ -33,22 +35,34 @@ export const findBlocked = (procedure: Procedure, part: Part, refutation: Refuta
   // Numbers of returns: the longest prefix that is known to be legal, and the shortest that is known to be illegal.
   let legal = Math.max(start, 0)
   let illegal = known.length
-  // The bisection's own bounds. After an undecided prefix, it goes on nearer to `start`, or else to the illegal end.
-  let [low, high] = [legal, illegal]
   const allowance = allowanceFor(part, refutation)
+  const decide = (count: number, work: number): Found =>
+    decideWeakened(procedure, part, withWork(budget, work), count === 0 ? -1 : returns[known[count - 1]!]!)
   let work = 2 * allowance
-  // The blocked operation is usually the one at the start, and otherwise overlaps it.
-  for (let stride = start === -1 ? Infinity : 1; high - low > 1; stride *= 2) {
-    const middle = Math.min(low + stride, (low + high) >> 1)
-    const { verdict } = decideWeakened(procedure, part, withWork(budget, work), returns[known[middle - 1]!]!)
-    if (verdict === "ok") low = legal = middle
-    else if (verdict === "illegal") high = illegal = middle
-    else {
-      if (start === -1) low = middle
-      else high = middle
-      // All undecided prefixes together take at most twice the work of the first.
-      work /= 2
+
+  /** Bisects above `low`, in strides that double. After an undecided prefix, it tries only shorter or only longer ones. */
+  const bisect = (low: number, stride: number, next: "shorter" | "longer"): void => {
+    for (let high = illegal; high - low > 1; stride *= 2) {
+      const middle = Math.min(low + stride, (low + high) >> 1)
+      const { verdict } = decide(middle, work)
+      if (verdict === "ok") low = legal = middle
+      else if (verdict === "illegal") high = illegal = middle
+      else {
+        if (next === "longer") low = middle
+        else high = middle
+        // All undecided prefixes together take at most twice the work of the first.
+        work /= 2
+      }
     }
   }
-  return { returned: known.slice(0, illegal), before: low, isDetermined: illegal - legal === 1, allowance }
+  // The blocked operation is usually the one at which the search got stuck, and otherwise overlaps it.
+  if (start !== -1) bisect(legal, 1, "shorter")
+  // In a burst, a longer prefix has fewer unknown outcomes, and so may be decided.
+  bisect(legal, Infinity, "longer")
+
+  const before = start === -1 ? illegal - 1 : legal
+  const found = decide(before, allowance)
+  const order = found.verdict === "ok" ? found.order : undefined
+  const isDetermined = before === illegal - 1 && (before === legal || order !== undefined)
+  return { returned: known.slice(0, illegal), before, order, isDetermined, allowance }
 }

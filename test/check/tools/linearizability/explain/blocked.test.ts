@@ -27,7 +27,9 @@ const saves = (length, width, wrong) =>
 const blamed = ({ keys }) => keys.map(({ explanation }) => explanation?.isUndetermined ? "?" : explanation?.blocked)
 
 test("each of three keys names its faulty call, although one core would take all the time", () => {
-  expect(blamed(checkLinearizable(onKeys(saves(40, 4, 28), 3), withStepClock(document, 1)))).toEqual([28, 68, 108])
+  const result = checkLinearizable(onKeys(saves(40, 4, 28), 3), withStepClock(document, 1))
+  expect(blamed(result)).toEqual([28, 68, 108])
+  for (const { explanation } of result.keys) expect(explanation.reason).toContain("but the state was [28,")
 })
 
 test("a key names its faulty call after an undecided key has taken all the time", () => {

@@ -274,3 +274,15 @@ test("the explanation of twenty inserts with one id runs the model a bounded num
   expect(checkLinearizable(history, table, { timeoutMs: 100_000 }).keys[0].explanation.reason).toContain("create")
   expect(calls).toBeLessThan(400_000)
 })
+
+test("a rare dependence on the order is also found in a large state", () => {
+  const model = sequential({ line: {}, catalogue: Array.from({ length: 500 }, (_, id) => ({ id })) }, {
+    join: (state, guest) => [{ ...state, line: { ...state.line, [guest]: true } }, null],
+    isThird: (state, guest) => [state, Object.keys(state.line)[2] === guest]
+  })
+  const history = [
+    ...[..."abcdef"].map((guest, i) => op(i, "join", guest, i, 50 + i)),
+    op(0, "isThird", "a", 99, 100, true)
+  ]
+  expect(checkLinearizable(history, model, { timeoutMs: Infinity, explanations: false }).verdict).toBe("ok")
+})
