@@ -73,7 +73,8 @@ export function* depthFirstWithGuesses(
   bytes: number
 ): Generator<unknown, Found> {
   const search = new Depth(part, kinds, machine, bytes)
-  const guesses = [atCalls, atReturns].map((guess) => guess(part, kinds, machine, bytes))
+  const early = atCalls(part, kinds, machine, bytes)
+  const late = atReturns(part, kinds, machine, bytes)
   const turn = kinds.length + 1
   for (let steps = 1, guessed = 0;; guessed += turn) {
     const wait = turn * (guessed < EARLY_STEPS ? EARLY_SHARE : LATE_SHARE)
@@ -82,7 +83,8 @@ export function* depthFirstWithGuesses(
       if (found !== undefined) return found
       if (steps % PAUSE === 0) yield
     }
-    for (const guess of guesses) {
+    // Without such an update, the second guess would only repeat the search's own path.
+    for (const guess of search.hasDroppedUpdate() ? [early, late] : [early]) {
       for (let step = 0; step < turn && machine.bytes <= bytes; step++) {
         const { done, value } = guess.next()
         if (done === true && value !== undefined) return { verdict: "ok", order: value }
