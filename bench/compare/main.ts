@@ -11,7 +11,7 @@ import { median } from "../../check/tools/support/statistics.ts"
 import { Missing, positive, program, thisMachine } from "../cluster/commandLine.ts"
 import { removeWithUs } from "../cluster/leftovers.ts"
 import { examples, histories, protocols, starter } from "./commands.ts"
-import { failing, handwritten } from "./corpora/jobs.ts"
+import { failing, handwritten } from "./corpusJobs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
 import { library, migration, redis, transactions } from "./servers.ts"
 

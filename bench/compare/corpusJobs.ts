@@ -1,13 +1,13 @@
 /** The jobs that give the corpora to the linearizability checker. */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { execFileSync } from "../../../check/tools/support/childProcess.ts"
-import { grouped } from "../../../check/tools/support/figures.ts"
-import type { Job, Options } from "../Job.ts"
-import { correctCases, failingCases, manyKeyCases } from "./cases.ts"
-import type { Case } from "./cases.ts"
-import type { Outcome } from "./check.ts"
-import { services } from "./services.ts"
+import { execFileSync } from "../../check/tools/support/childProcess.ts"
+import { grouped } from "../../check/tools/support/figures.ts"
+import type { Job, Options } from "./Job.ts"
+import { correctCases, failingCases, manyKeyCases } from "./corpora/cases.ts"
+import type { Case } from "./corpora/cases.ts"
+import type { Outcome } from "./corpora/check.ts"
+import { services } from "./corpora/services.ts"
 
 /** Each row sums a figure over the cases. */
 type Rows = Readonly<Record<string, (outcome: Outcome) => number>>
@@ -22,7 +22,12 @@ const jobOf = (title: string, rows: Rows, makeCases: () => ReadonlyArray<Case>, 
       if (cases.length === 0) throw new Error("the corpus has no case")
       const file = join(directory, "cases.json")
       writeFileSync(file, JSON.stringify(cases))
-      const args = [join(import.meta.dirname, "check.ts"), checkout, file, ...timeoutMs ? [String(timeoutMs)] : []]
+      const args = [
+        join(import.meta.dirname, "corpora/check.ts"),
+        checkout,
+        file,
+        ...timeoutMs ? [String(timeoutMs)] : []
+      ]
       const outcomes = JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" })) as ReadonlyArray<Outcome>
       return {
         figures: Object.values(rows).map((figure) => outcomes.reduce((sum, outcome) => sum + figure(outcome), 0)),
