@@ -22,7 +22,7 @@ export interface Outcome {
 }
 
 /** A checkout may overrun its time limit by minutes, so an explanation is stopped after this wall time. */
-const STOP_MS = 15_000
+const STOP_MS = 20_000
 
 const [checkout, file, limit] = process.argv.slice(2)
 const library = pathToFileURL(join(checkout!, "check/tools/linearizability/index.ts"))

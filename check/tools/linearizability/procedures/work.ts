@@ -53,5 +53,10 @@ export const limited = <A, const B>(limits: Budget, search: () => A, otherwise: 
   }
 }
 
+/** Each check begins with this call, because Ctrl-C in a REPL ends a search without running `finally`. */
+export const clearBudget = (): void => {
+  budget = undefined
+}
+
 /** A budget that also ends after so much more work. */
 export const withWork = (limits: Budget, work: number): Budget => ({ ...limits, workLimit: workDone() + work })

@@ -1,4 +1,5 @@
 // Goal: a check ends within a second of its time limit. Method: each step of the model takes a millisecond of a test clock.
+import { runInNewContext } from "node:vm"
 import { expect, test } from "vitest"
 import {
   assertLinearizable,
@@ -7,6 +8,7 @@ import {
   OnlineChecker,
   OnlineFeed
 } from "../../../../check/tools/linearizability/index.ts"
+import { limited } from "../../../../check/tools/linearizability/procedures/work.ts"
 import { withStepClock } from "./stepClock.ts"
 
 const sum = {
@@ -64,3 +66,14 @@ test("an undecided test is advised to read after each round", () => {
   expect(() => assertLinearizable([...adds(500, 1), oddRead], withStepClock(sum, 1), { timeoutMs }))
     .toThrow("a read of the whole state after each round")
 })
+
+test.for([checkLinearizable, checkSequential])(
+  "a search that was terminated, as by Ctrl-C in a REPL, does not limit $name",
+  (check) => {
+    const model = withStepClock(sum, 1)
+    const hang = () =>
+      limited({ deadline: 1, bytes: 0 }, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))
+    expect(() => runInNewContext("hang()", { hang }, { timeout: 200 })).toThrow("timed out")
+    expect(check(adds(100, 1), model, { timeoutMs: Infinity }).verdict).toBe("ok")
+  }
+)
