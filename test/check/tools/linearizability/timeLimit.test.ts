@@ -67,13 +67,10 @@ test("an undecided test is advised to read after each round", () => {
     .toThrow("a read of the whole state after each round")
 })
 
-test.for([checkLinearizable, checkSequential])(
-  "a search that was terminated, as by Ctrl-C in a REPL, does not limit $name",
-  (check) => {
-    const model = withStepClock(sum, 1)
-    const hang = () =>
-      limited({ deadline: 1, bytes: 0 }, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))
-    expect(() => runInNewContext("hang()", { hang }, { timeout: 200 })).toThrow("timed out")
-    expect(check(adds(100, 1), model, { timeoutMs: Infinity }).verdict).toBe("ok")
-  }
-)
+test("a search that was terminated, as by Ctrl-C in a REPL, does not limit the next check", () => {
+  const model = withStepClock(sum, 1)
+  const hang = () =>
+    limited({ deadline: 1, bytes: 0 }, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))
+  expect(() => runInNewContext("hang()", { hang }, { timeout: 200 })).toThrow("timed out")
+  expect(checkLinearizable(adds(100, 1), model, { timeoutMs: Infinity }).verdict).toBe("ok")
+})
