@@ -2,8 +2,8 @@
 // linearizable, so a bisection finds it. A prefix has unknown outcomes, and can be much harder to decide than the whole.
 import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
-import { KIND_WORK } from "../procedures/machine.ts"
 import { withWork } from "../procedures/work.ts"
+import type { Allowance } from "./allowance.ts"
 import { decideWeakened } from "./weakening.ts"
 
 /** Where the search that refuted a part got stuck, and the work that it took. */
@@ -21,24 +21,24 @@ export interface Blocked {
   readonly order: Int32Array | undefined
   /** False if the prefix before its return, or the one with it, is undecided. */
   readonly isDetermined: boolean
-  /** The work that one search of the explanation may take. Those for the blocked operation and the core get twice that. */
-  readonly allowance: number
 }
 
-/** The one budget of an explanation, in units of work: about a tenth of a second, plus three times the verdict's work. */
-const allowanceFor = ({ rows }: Part, { work }: Refutation): number => 2 ** 21 + 3 * (work + KIND_WORK * rows.length)
-
-export const findBlocked = (procedure: Procedure, part: Part, refutation: Refutation, budget: Budget): Blocked => {
+export const findBlocked = (
+  procedure: Procedure,
+  part: Part,
+  refutation: Refutation,
+  allowance: Allowance,
+  budget: Budget
+): Blocked => {
   const { returns } = part
   const known = Array.from(returns.keys()).filter((i) => returns[i] !== OPEN).sort((i, k) => returns[i]! - returns[k]!)
   const start = known.indexOf(refutation.stuck ?? -1)
   // Numbers of returns: the longest prefix that is known to be legal, and the shortest that is known to be illegal.
   let legal = Math.max(start, 0)
   let illegal = known.length
-  const allowance = allowanceFor(part, refutation)
   const decide = (count: number, work: number): Found =>
     decideWeakened(procedure, part, withWork(budget, work), count === 0 ? -1 : returns[known[count - 1]!]!)
-  let work = 2 * allowance
+  let work = 2 * allowance.search
 
   /** Bisects above `low`, in strides that double. After an undecided prefix, it tries only shorter or only longer ones. */
   const bisect = (low: number, stride: number, next: "shorter" | "longer"): void => {
@@ -61,8 +61,8 @@ export const findBlocked = (procedure: Procedure, part: Part, refutation: Refuta
   bisect(legal, Infinity, "longer")
 
   const before = start === -1 ? illegal - 1 : legal
-  const found = decide(before, allowance)
+  const found = decide(before, allowance.search)
   const order = found.verdict === "ok" ? found.order : undefined
   const isDetermined = before === illegal - 1 && (before === legal || order !== undefined)
-  return { returned: known.slice(0, illegal), before, order, isDetermined, allowance }
+  return { returned: known.slice(0, illegal), before, order, isDetermined }
 }

@@ -4,7 +4,12 @@ import { onKeys } from "../../../../../bench/compare/corpora/record.ts"
 import { automaton } from "../../../../../check/runs/histories/linearizability/automaton.ts"
 import { BruteForce } from "../../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
-import { checkLinearizable, explanationText, History } from "../../../../../check/tools/linearizability/index.ts"
+import {
+  checkLinearizable,
+  explanationText,
+  History,
+  sequential
+} from "../../../../../check/tools/linearizability/index.ts"
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { withStepClock } from "../stepClock.ts"
@@ -48,6 +53,23 @@ test.for([40, 2000])("the steps of an explanation grow with those of the verdict
   const verdictMs = performance.now()
   expect(blamed(checkLinearizable(history, model))).toEqual([calls - 12])
   expect(performance.now()).toBeLessThan(20 * verdictMs + 500)
+})
+
+test("fifty illegal keys of a sequential model take at most five times the steps of one", () => {
+  let steps = 0
+  const model = sequential(document.init, {
+    save: (state, value) => {
+      steps++
+      return [document.step(state, { value, return: null }), state[0]]
+    }
+  })
+  const stepsFor = (keys) => {
+    steps = 0
+    const result = checkLinearizable(onKeys(saves(40, 4, 28), keys), model, { timeoutMs: Infinity })
+    expect(blamed(result).toSorted((a, b) => a - b)).toEqual(Array.from({ length: keys }, (_, k) => 40 * k + 28))
+    return steps
+  }
+  expect(stepsFor(50)).toBeLessThan(5 * stepsFor(1))
 })
 
 test("the text and the page say so if a burst is too large to determine the call", () => {
