@@ -1,11 +1,10 @@
 // Histories that any object would pass, and the reasons why `verify` does not call them `ok`.
-import { APPLIED, FAILED } from "../history/History.ts"
+import { FAILED, isAnswered } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { NO_UPDATE } from "../history/outcomes.ts"
 import { withoutBorrowed } from "../models/derivedModels.ts"
 import { allowsEverything } from "../models/validateModel.ts"
-import { isAnswered } from "../workloads/Workload.ts"
 
 // As an import it takes longer to load.
 const { isDeepStrictEqual } = process.getBuiltinModule("node:util")
@@ -22,7 +21,7 @@ export const withoutResults = (
   nilReads: number,
   passedOver: ReadonlyArray<string>
 ): string | undefined => {
-  if (history.returns.some((returned) => returned < APPLIED && returned !== FAILED)) return undefined
+  if (history.returns.some((_, row) => isAnswered(history, row))) return undefined
   const others = passedOver.length === 0 ? "" : `; passed over: ${passedOver.join(", ")}`
   if (history.length === 0) return `there is no operation to check${others}`
   return `${nilReads > 0 ? ONLY_NIL : none("operation", history)}${others}`
@@ -63,7 +62,7 @@ const hasObservation = ({ opNames, ops, outputs, returns }: History): boolean =>
   const isRead = opNames.map((op) => op === "read" || op === "get" || op === "deq")
   const cas = isRead.includes(true) ? -1 : opNames.indexOf("cas")
   return returns.some((returned, i) =>
-    returned === FAILED ? ops[i] === cas : returned < APPLIED && (outputs[i] !== 0 || isRead[ops[i]!]!)
+    returned === FAILED ? ops[i] === cas : isAnswered({ returns }, i) && (outputs[i] !== 0 || isRead[ops[i]!]!)
   )
 }
 

@@ -1,13 +1,12 @@
 // The meanings of an answer of nil: an absent object, or an answer that nobody knows.
-import { APPLIED, FAILED, UNKNOWN } from "../history/History.ts"
+import { isAnswered, UNKNOWN } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 
 const EMPTY: ReadonlyArray<Json> = [[], {}]
 
-const answersNil = ({ outputs, returns }: History, row: number): boolean =>
-  outputs[row] === 0 && returns[row]! < APPLIED && returns[row] !== FAILED
+const answersNil = (history: History, row: number): boolean => history.outputs[row] === 0 && isAnswered(history, row)
 
 const reads = (count: number): string => (count === 1 ? "a read" : `${count} reads`)
 

@@ -1,5 +1,5 @@
 // Checks that a history's operations belong to a model. The check runs over the columns, once for each value.
-import { APPLIED, FAILED, show } from "./History.ts"
+import { isAnswered, show } from "./History.ts"
 import type { History } from "./History.ts"
 import { misfit } from "./Model.ts"
 import type { Model, ShapeOf } from "./Model.ts"
@@ -23,7 +23,7 @@ export const validateOperations = (history: History, model: Model) => {
 }
 
 const search = (history: History, operations: NonNullable<Model["operations"]>): number | undefined => {
-  const { length, opNames, ops, outputs, returns, texts, values } = history
+  const { length, opNames, ops, outputs, texts, values } = history
   const shapes = opNames.map((name) => {
     const shape = Object.hasOwn(operations, name) ? operations[name] : undefined
     return shape && { value: accepting(shape.value, texts), output: accepting(shape.output, texts) }
@@ -31,8 +31,7 @@ const search = (history: History, operations: NonNullable<Model["operations"]>):
   for (let i = 0; i < length; i++) {
     const shape = shapes[ops[i]!]
     if (shape === undefined || !shape.value(values[i]!)) return i
-    const isAnswered = returns[i]! < APPLIED && returns[i] !== FAILED
-    if (isAnswered && !shape.output(outputs[i]!)) return i
+    if (isAnswered(history, i) && !shape.output(outputs[i]!)) return i
   }
   return undefined
 }

@@ -1,9 +1,9 @@
 // The operations that a test called and never checked, such as a read whose every call has thrown.
 import { checkLinearizable } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
+import { isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
-import { isAnswered } from "../workloads/Workload.ts"
 
 /**
  * The names of the operations that never returned, and that no other result needs. `history` must be linearizable. An

@@ -1,5 +1,4 @@
 // Workloads of Jepsen and Maelstrom: histories that are checked for one property, without a search for an order.
-import { APPLIED, FAILED } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Budget } from "../history/Procedure.ts"
@@ -35,10 +34,6 @@ export type Judgement =
   )
 
 export const isWorkload = (model: Model): model is Workload => "judge" in model && "promise" in model
-
-/** Did the operation return a reply? */
-export const isAnswered = ({ returns }: History, row: number): boolean =>
-  returns[row]! < APPLIED && returns[row] !== FAILED
 
 /** Those of `rows` that are operations of this name. */
 export const named = ({ opNames, ops }: History, rows: ReadonlyArray<number>, op: string): ReadonlyArray<number> =>

@@ -1,11 +1,11 @@
 // Checks a history for the property of its workload, key by key.
-import { History } from "../history/History.ts"
+import { History, isAnswered } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import { NO_UPDATE } from "../history/outcomes.ts"
 import { validateOperations } from "../history/validateOperations.ts"
 import { worst } from "../history/Result.ts"
 import type { Verdict } from "../history/Result.ts"
-import { isAnswered, named } from "./Workload.ts"
+import { named } from "./Workload.ts"
 import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts"
 
 export interface WorkloadResult {

@@ -1,8 +1,9 @@
 // The echo workload of Maelstrom.
+import { isAnswered } from "../history/History.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
 import { anything } from "../models/shapes.ts"
-import { firstOf, isAnswered, mention } from "./Workload.ts"
+import { firstOf, mention } from "./Workload.ts"
 import type { Workload } from "./Workload.ts"
 
 /** Maelstrom records the whole body of the reply. Other clients record only the echoed value. */

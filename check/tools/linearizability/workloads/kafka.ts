@@ -1,11 +1,12 @@
 // The kafka workload of Maelstrom and Jepsen: clients send messages to append-only logs, and poll them by offset.
+import { isAnswered } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import { anomaliesOf, hasOnKey, unpolled } from "./kafkaAnomalies.ts"
 import type { Anomaly } from "./kafkaAnomalies.ts"
 import { runOf } from "./kafkaLogs.ts"
 import type { Run } from "./kafkaLogs.ts"
 import { hasSteps, kafkaOperations, stepsOf } from "./kafkaSteps.ts"
-import { isAnswered, mention, named } from "./Workload.ts"
+import { mention, named } from "./Workload.ts"
 import type { Judgement, Workload } from "./Workload.ts"
 
 /** Reports the first anomaly of each kind: one as the reason, the others as notes. */

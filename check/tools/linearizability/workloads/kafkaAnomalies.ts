@@ -1,11 +1,11 @@
 // The ways in which a history can violate the kafka workload. Each function finds those of one rule.
-import { FAILED } from "../history/History.ts"
+import { FAILED, isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Json } from "../history/Texts.ts"
 import type { Run } from "./kafkaLogs.ts"
 import { keyName } from "./kafkaSteps.ts"
 import type { Entry, Polled } from "./kafkaSteps.ts"
-import { isAnswered, mention } from "./Workload.ts"
+import { mention } from "./Workload.ts"
 
 export interface Anomaly {
   readonly name: string

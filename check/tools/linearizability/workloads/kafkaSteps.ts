@@ -1,12 +1,12 @@
 // The operations of the kafka workload, as Jepsen writes them: lists of steps such as `[:send "k" [4 9]]` and
 // `[:poll {"k" [[4 9]]}]`, where 4 is an offset and 9 a message.
-import { HistoryError } from "../history/History.ts"
+import { HistoryError, isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Shape, ShapeOf } from "../history/Model.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
 import { anything, list } from "../models/shapes.ts"
-import { isAnswered, mention } from "./Workload.ts"
+import { mention } from "./Workload.ts"
 
 /** A message in the log of a key, as the operation in `row` sent or polled it. */
 export interface Entry {

@@ -1,7 +1,8 @@
 // The unique-ids workload of Jepsen and Maelstrom.
+import { isAnswered } from "../history/History.ts"
 import { canonical } from "../history/Texts.ts"
 import { anything } from "../models/shapes.ts"
-import { firstOf, isAnswered, mention } from "./Workload.ts"
+import { firstOf, mention } from "./Workload.ts"
 import type { Workload } from "./Workload.ts"
 
 /** `generate` returns an ID, which is any JSON value, and never the same one twice. A state is the IDs so far. */

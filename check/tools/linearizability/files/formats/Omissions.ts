@@ -1,5 +1,5 @@
 // The fields that a history in Lockstep's own format leaves out. An omission is accepted if it has only one meaning.
-import { APPLIED, FAILED, HistoryError } from "../../history/History.ts"
+import { HistoryError, isAnswered } from "../../history/History.ts"
 import type { History } from "../../history/History.ts"
 import type { Model } from "../../history/Model.ts"
 import type { Read } from "./Format.ts"
@@ -26,14 +26,14 @@ export class Omissions {
 
   /** Completes the history. Throws a `HistoryError` if an omission is ambiguous. */
   resolve(history: History, file: string): Pick<Read, "history" | "hasProcesses" | "notes"> {
-    const { clients, length, lines, opNames, ops, outputs, returns, texts, values } = history
+    const { clients, length, lines, opNames, ops, outputs, texts, values } = history
     const refusal = (row: number, field: Field, why: string): HistoryError =>
       new HistoryError({ file, line: lines[row]!, reason: `${opNames[ops[row]!]} has no "${field}", ${why}` })
     for (const field of ["client", "key"] as const) {
       const rows = this.#rows[field]
       if (rows.length > 0 && rows.length < length) throw refusal(rows[0]!, field, "but other operations have one")
     }
-    const answered = this.#rows.output.filter((row) => returns[row]! < APPLIED && returns[row] !== FAILED)
+    const answered = this.#rows.output.filter((row) => isAnswered(history, row))
     for (const [field, rows, column] of [["value", this.#rows.value, values], ["output", answered, outputs]] as const) {
       if (rows.length === 0) continue
       const isNeeded = opNames.map((op) => needing[field].includes(op))
