@@ -272,6 +272,25 @@ const million: Measure = async (contest) => {
   ]
 }
 
+/** A FIFO queue's history is also one of an unordered queue. The best of three whole processes counts. */
+const unorderedQueue: Measure = async () => {
+  const settings = { model: "queue", ops: 100_000, timeout: 0.05, mix: { enq: 0.45, deq: 0.55 }, seed: 6100 } as const
+  const file = await fileOf({ name: "queue-u-c10-t5-often-empty", settings, verdict: "ok" })
+  const runs: Array<Whole> = []
+  for (let k = 0; k < 3; k++) runs.push(await verifyCommand("--model", "unordered-queue", file))
+  const wallMs = Math.min(...runs.map((run) => run.wallMs))
+  const isRight = runs.every(({ status }) => status === 0)
+  return [
+    {
+      row: "unordered-queue",
+      what: "unordered queue, 100,000 operations, distinct values, empty dequeues, 5 % timeouts: whole process, wall",
+      lockstep: isRight ? ms(wallMs) : `${ms(wallMs)}, WRONG OR UNDECIDED`,
+      goal: "< 1 s",
+      met: isRight && wallMs < 1000
+    }
+  ]
+}
+
 /** Is a budget kept? */
 const isKept = (wallMs: number, budgetMs: number): boolean => wallMs <= 1.1 * budgetMs + 200
 
@@ -408,6 +427,7 @@ export const measurements: ReadonlyArray<{ readonly rows: ReadonlyArray<string>;
   { rows: ["large", "large-memory"], measure: generated("large", large, { cpuMs: 1000, mb: 700 }) },
   { rows: ["many-keys", "many-keys-wall"], measure: repeatedValues },
   { rows: ["million", "million-memory"], measure: million },
+  { rows: ["unordered-queue"], measure: unorderedQueue },
   ...ordinaryFiles,
   { rows: ["hard"], measure: hardCas },
   { rows: ["core"], measure: cores },

@@ -44,6 +44,9 @@ const meanings: Readonly<Record<string, string>> = {
   "fenced-lock acquire": "returns a token larger than all earlier ones",
   "fenced-lock release": "releases by token or, with null, by client",
   shard: "the shard controller: ten shards, numbered configurations",
+  "shard join": "adds or replaces groups, and rebalances",
+  "shard leave": "removes groups, and rebalances",
+  "shard move": "moves nothing if the group is absent",
   "shard query": "the latest if negative or too large"
 }
 

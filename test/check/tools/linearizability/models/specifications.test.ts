@@ -1,0 +1,113 @@
+// Goal: each built-in model means what the manual says, also for calls without a reply. Method: on random histories, each
+// checker's verdict equals that of a brute force over an independent specification.
+import { describe, expect, test } from "vitest"
+import {
+  checkLinearizable,
+  checkSequential,
+  models,
+  OnlineChecker,
+  OnlineFeed
+} from "../../../../../check/tools/linearizability/index.ts"
+import type { Model } from "../../../../../check/tools/linearizability/index.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { seed } from "../../../../support/seed.ts"
+import { sized } from "../../../../support/tier.ts"
+import { specifications } from "./specifications.ts"
+import {
+  altered,
+  bruteForce,
+  correctHistory,
+  inClientOrder,
+  inRealTime,
+  operationOf,
+  statesAfter
+} from "./specifiedHistories.ts"
+import type { Call, Hidden } from "./specifiedHistories.ts"
+
+const HISTORIES = sized(300, 5000)
+
+const feedVerdict = (history: ReadonlyArray<Call>, model: Model) => {
+  const checker = new OnlineChecker(model, { timeoutMs: Infinity })
+  const feed = new OnlineFeed(checker)
+  for (const call of history) feed.add(operationOf(call))
+  feed.end()
+  return checker.result().verdict
+}
+
+/** The checker remembers few events, so that it also discards its past. */
+const onlineVerdict = (history: ReadonlyArray<Call>, model: Model) => {
+  const checker = new OnlineChecker(model, { timeoutMs: Infinity, remembered: 6 })
+  const tickets = new Map<Call, number>()
+  const events = history.flatMap((call) => [{ call, time: call.start }, { call, time: call.end }])
+  for (const { call, time } of events.sort((a, b) => a.time - b.time)) {
+    const { client, hidden, op, output, start, value } = call
+    if (time === start) tickets.set(call, checker.invoke({ client, op, key: "k", value }, time))
+    const ticket = tickets.get(call)!
+    if (time === start && hidden === "timeout") checker.unknown(ticket)
+    if (time !== start && hidden !== "timeout") checker.complete(ticket, time, hidden ? undefined : output)
+  }
+  return checker.result().verdict
+}
+
+/**
+ * The limit of `fenced-lock` that the manual states: an acquire completes without its token, and then a release by token
+ * completes without its output, or returns false for a token that another release also names.
+ */
+const guessesToken = (history: ReadonlyArray<Call>) =>
+  history.filter(({ hidden, op }) => op === "acquire" && hidden === "completed").some((acquire) => {
+    const releases = history.filter((call) => call.value !== null && !inRealTime(call, acquire))
+    return releases.some(({ hidden, output, value }) =>
+      hidden === "completed" || (!hidden && !output && releases.filter((other) => other.value === value).length > 1)
+    )
+  })
+
+test("each built-in model has a specification that calls all of its operations", () => {
+  const called = Object.entries(specifications).map(([name, { calls }]) => [name, new Set(calls(1).map(([op]) => op))])
+  expect(called).toEqual(Object.entries(models).map(([name, model]) => [name, new Set(Object.keys(model.operations!))]))
+})
+
+describe.for(Object.entries(models))("%s agrees with its specification", ([name, model]) => {
+  const specification = specifications[name]!
+
+  /** Yields histories with their verdicts. Both verdicts must occur with each way of hiding a reply. */
+  function* cases(ways: ReadonlyArray<Hidden>) {
+    const random = new Random(seed)
+    const met = new Set<string>()
+    for (let count = 0; count < HISTORIES;) {
+      const correct = correctHistory(specification, random, ways)
+      const history = count % 3 === 0 ? correct : altered(correct, correctHistory(specification, random, ways), random)
+      if (name === "fenced-lock" && guessesToken(history)) continue
+      count++
+      const verdict = bruteForce(specification, history, inRealTime)
+      if (history === correct) expect(verdict).toBe("ok")
+      for (const { hidden } of history) if (hidden) met.add(`${hidden} ${verdict}`)
+      yield { history, verdict, text: JSON.stringify(history) }
+    }
+    expect(met.size).toBe(2 * ways.length)
+  }
+
+  test("offline, through a feed, and for sequential consistency", () => {
+    for (const { history, text, verdict } of cases(["timeout", "applied"])) {
+      const operations = history.map(operationOf)
+      const offline = checkLinearizable(operations, model).keys[0]!
+      expect({
+        offline: offline.verdict,
+        feed: feedVerdict(history, model),
+        sequential: checkSequential(operations, model).verdict
+      }, text).toEqual({
+        offline: verdict,
+        feed: verdict,
+        sequential: bruteForce(specification, history, inClientOrder)
+      })
+      if (offline.verdict !== "ok") continue
+      const witness = Array.from(offline.witness, (row) => history[row]!)
+      const last = witness.reduce((states, call) => statesAfter(specification, states, call), specification.initial)
+      expect(last, `the witness of ${text}`).not.toEqual([])
+    }
+  })
+
+  test("online, where a call may complete without its output", () => {
+    for (const { history, text, verdict } of cases(["timeout", "applied", "completed"]))
+      expect(onlineVerdict(history, model), text).toBe(verdict)
+  })
+})
