@@ -6,8 +6,8 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 
 /**
- * The names of the operations that never returned, and that no other result needs. `history` must be linearizable. An
- * operation is needed if the history is not linearizable without it.
+ * The names of the operations that never returned, and that no other result was shown to need. `history` must be
+ * linearizable. An operation is needed if the history is not linearizable without it, and that search may reach its limit.
  */
 export const untestedIn = (
   history: History,
@@ -26,7 +26,7 @@ export const untestedIn = (
 }
 
 export const untestedReason = (names: ReadonlyArray<string>): string =>
-  `${names.join(" and ")} never returned, and no other result needs ${names.length === 1 ? "it" : "them"}`
+  `${names.join(" and ")} never returned, and no other result was shown to need ${names.length === 1 ? "it" : "them"}`
 
 /** For a history from a recorder: the last error of each operation's name, with the latest at the end. */
 export const lastErrors = new WeakMap<History, ReadonlyMap<string, unknown>>()

@@ -49,7 +49,7 @@ test.for([false, true])("reads that all throw are undecided, where hasFailed is 
     await record({ balance: () => down(`read ${++reads}`)() }, calls, { hasFailed: () => hasFailed })
   )
   expect(error).toBeInstanceOf(Undecided)
-  expect(error.message).toMatch(/^balance never returned, and no other result needs it[^]*read 2/)
+  expect(error.message).toMatch(/^balance never returned, and no other result was shown to need it[^]*read 2/)
   expect(error.cause.message).toBe("read 2")
 })
 
@@ -57,6 +57,19 @@ test("an update that never returned counts only if another result needs it", asy
   const calls = [["deposit", 5], ["clear"], ["balance"]]
   expect(errorOf(await record({ balance: async () => 0 }, calls))).toBeUndefined()
   expect(errorOf(await record({ balance: async () => 5 }, calls)).message).toMatch(/^clear never returned/)
+})
+
+test("a search that gives up does not claim that an operation is not needed", () => {
+  // Only the gift explains the odd balance, but the search without it has to try all subsets of the payments.
+  const till = sequential(0, { pay: (n, x) => [n + x, null], gift: (n) => [n + 1, null], balance: (n) => [n, n] })
+  const common = { client: 0, key: "k", value: null, output: null, call: 0, return: 1 }
+  const history = [
+    { ...common, op: "gift", return: null },
+    ...Array.from({ length: 30 }, (_, k) => ({ ...common, op: "pay", value: 2 * k + 2 })),
+    { ...common, op: "balance", call: 2, return: 3, output: 931 }
+  ]
+  expect(() => assertLinearizable(history, till, { memoryBytes: 2 ** 20 }))
+    .toThrow("gift never returned, and no other result was shown to need it")
 })
 
 test("a search that gives up advises fewer overlapping calls", async () => {
