@@ -63,6 +63,7 @@ describe("TLA+ values", () => {
 describe("error traces", () => {
   test("a state of one variable has no conjunction, one of several has", () => {
     expect(parseVariables("x = 0\n")).toEqual({ x: 0 })
+    expect(() => parseVariables("x = SUBSET 1..7")).toThrow(ValueSyntaxError)
     expect(parseVariables("/\\ x = {\"/\\\\\"}\n/\\ y = [ a |-> 1,\n  b |-> 2 ]\n")).toEqual({ x: { $set: ["/\\"] }, y: { a: 1, b: 2 } })
   })
 

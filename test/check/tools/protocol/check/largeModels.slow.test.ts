@@ -152,6 +152,16 @@ describe.skipIf(!hasJava)("distributed TLC", () => {
     expect(finding.detail).toEqual(["false conjunct at M.tla:7: x # 9"])
   })
 
+  test("a violation after a state with an unexpanded value is undecided", async () => {
+    const text = "EXTENDS Naturals\nVARIABLES x, v\nInit == x = 0 /\\ v = [1..7 -> 1..3]\n"
+      + "Next == x' = x + 1 /\\ UNCHANGED v\nSmall == x < 2"
+    expect(await distributed(write("M", text, "INIT Init NEXT Next INVARIANT Small"))).toMatchObject({
+      verdict: "undecided",
+      title: expect.stringContaining("a value that cannot be read"),
+      behaviour: [{ action: "Reached", state: { x: 1, v: "as TLC prints it: [1..7 -> 1..3]" } }]
+    })
+  })
+
   test("a complete search leaves a step property undecided", async () => {
     expect(await distributed(counter("INVARIANT Natural PROPERTY Rises CHECK_DEADLOCK FALSE"))).toMatchObject({
       verdict: "undecided",
