@@ -26,11 +26,13 @@ const bodyOf = (text: string, file: string): Token[] => {
   return refuse("the module has no end", { file, line: last?.line ?? 1 })
 }
 
+const notInFirstColumn = "a definition must begin in the first column"
+
 const unitsOf = (text: string, file: string): Unit[] => {
   const units: Token[][] = []
   for (const token of bodyOf(text, file)) {
     if (token.column === 0 || isRule(token)) units.push([])
-    const unit = units.at(-1) ?? refuse("a definition must begin in the first column", { file, line: token.line })
+    const unit = units.at(-1) ?? refuse(notInFirstColumn, { file, line: token.line })
     if (!isRule(token)) unit.push(token)
   }
   return units.filter((tokens) => tokens.length > 0).map((tokens) => ({ file, line: tokens[0]!.line, tokens }))
@@ -50,13 +52,29 @@ const declaredBy = ({ tokens: [keyword, ...rest] }: Unit): string[] => {
   return rest.map(({ text }) => text).filter((text) => isName(text) || infix.has(text))
 }
 
+/** The names of the indented definitions in a unit. Each is the last name before a `==`, outside `LET` and parentheses. */
+const indentedIn = ({ tokens }: Unit): Token[] => {
+  const found: Token[] = []
+  let name: Token | undefined
+  let depth = 0
+  for (const token of tokens) {
+    if (["LET", "("].includes(token.text)) depth++
+    else if (["IN", ")"].includes(token.text)) depth--
+    else if (depth === 0 && isName(token.text)) name = token
+    else if (depth === 0 && token.text === "==" && name !== undefined && name.column > 0) found.push(name)
+  }
+  return found
+}
+
 export class Modules {
   readonly #units = new Map<string, Unit>()
+  readonly #indented = new Map<string, Place>()
 
   /** `texts` maps file names to their contents. */
   constructor(texts: Readonly<Record<string, string>>) {
     const declared = new Set<string>()
     for (const unit of Object.entries(texts).flatMap(([file, text]) => unitsOf(text, file))) {
+      for (const { line, text } of indentedIn(unit)) this.#indented.set(text, { file: unit.file, line })
       if (declarations.has(unit.tokens[0]!.text)) {
         for (const name of declaredBy(unit)) declared.add(name)
         continue
@@ -71,6 +89,7 @@ export class Modules {
 
   get(name: string): Definition | undefined {
     const unit = this.#units.get(name)
+    if (unit === undefined && this.#indented.has(name)) refuse(notInFirstColumn, this.#indented.get(name))
     return unit && (unit.parsed ??= parseDefinition(unit.tokens, unit.file))
   }
 

@@ -52,6 +52,8 @@ test.each([
   ["spec/Controller.tla", "event.response # Nil", 'Len("a") = 1', "expected a sequence"],
   ["spec/Vouch.tla", "s.currentTerm = term", "s.nothing = term", "a value has no field nothing"],
   ["spec/Vouch.tla", "s.currentTerm = term", "Vouches(s, term)", "Maximum call stack"],
+  ["spec/Coordinator.tla", "Wanted(m) ==", " Wanted(m) ==", "a definition must begin in the first column"],
+  ["spec/Watch.tla", "Visible(g) ==", " Visible(g) ==", "a definition must begin in the first column"],
   // These values are computed only during the comparison.
   ["spec/Server.tla", "forAll({}, 0),", "[j \\in {id} |-> j + 1],", "expected a number"],
   ["spec/Server.tla", "forAll({}, 0),", "{j \\in {id} : j},", "expected a Boolean"],
@@ -62,8 +64,18 @@ test.each([
     .toMatchObject({ status: "undecided", found: expect.stringContaining(`${file}:${line}: ${reason}`) })
 })
 
-test("a rule without an operator fails the check", async () => {
-  const read = edited("spec/Alone.tla", "GoOnAlone(s) ==", "Renamed(s) ==")
+test("a line that gets a wrong argument is not blamed alone", async () => {
+  const read = edited("spec/Coordinator.tla", "Wanted(m) ==", "Wanted(m) == Inner(1)\nInner(m) ==")
+  expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read }), options))
+    .toMatchObject({ status: "undecided", detail: expect.stringContaining("in that line or in a caller") })
+})
+
+test.each([
+  "Renamed(s) ==",
+  "(*\n GoOnAlone(s) == s *)\nRenamed(s) ==",
+  "Renamed(s) == LET\n  GoOnAlone(t) == t IN"
+])("a rule without an operator fails the check: %j", async (heading) => {
+  const read = edited("spec/Alone.tla", "GoOnAlone(s) ==", heading)
   expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read }), options))
     .toMatchObject({ status: "failed", found: expect.stringContaining("GoOnAlone has no value") })
 })
