@@ -26,7 +26,7 @@ export const labs = Command.make("labs", { only, seed, runs, json }, (flags) =>
   Effect.gen(function*() {
     const ids = [...new Set(allLabs.map(({ id }) => id))]
     const unknown = flags.only.find((name) => !allLabs.some((lab) => isNamed(lab, name)))
-    if (unknown !== undefined) return yield* badInput(`no scenario ${unknown} (there are ${ids.join(", ")}; a test's name, such as Figure8Unreliable, also works)`)
+    if (unknown !== undefined) return yield* badInput(`no scenario ${unknown}: give a test's name, such as TestBackup2B or Figure8Unreliable, or an id (${ids.join(", ")})`)
     for (const [name, value, most] of [["seed", flags.seed, 2 ** 32], ["runs", flags.runs, 1e6]] as const) {
       if (value < 1 || value > most) return yield* badInput(`--${name} ${value}: expected 1 to ${most}`)
     }

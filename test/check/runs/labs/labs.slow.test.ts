@@ -135,10 +135,18 @@ describe("A scenario with clients", () => {
 
 describe("A mistake in the core", () => {
   const folder = temporaryDirectory()
+  const awaitsAllShards = {
+    id: "awaits-all-shards",
+    edits: [{
+      file: "src/shards/Group.ts",
+      from: "Table.get(g.shards, s) !== undefined && g.config.groups.includes(i)",
+      to: "Table.get(g.shards, s) !== undefined && g.config.groups.includes(i) && !g.config.holder.some((_, k) => awaits(g, i, k + 1))"
+    }]
+  }
 
   /** `lockstep labs` in a process that has loaded the mutant. */
   const labsWith = (id: string, ...flags: ReadonlyArray<string>) => {
-    const { edits } = mutants.find((mutant) => mutant.id === id)!
+    const { edits } = [...mutants, awaitsAllShards].find((mutant) => mutant.id === id)!
     return spawnSync(
       process.execPath,
       [
@@ -164,6 +172,12 @@ describe("A mistake in the core", () => {
     expect(stdout).toMatch(/KA-4 Unreliable.*\n {2}fails with seed \d: c\d reads what it has appended\n/)
   })
 
+  test("fails Challenge2Partial: a group serves nothing while it awaits a shard", () => {
+    const { status, stderr, stdout } = labsWith(awaitsAllShards.id, "--only", "S-15")
+    expect(status, stderr).toBe(1)
+    expect(stdout).toMatch(/fails with seed 1: get \w+ is answered/)
+  })
+
   test("is found again with the same seed: a vote forgotten in a restart (E01)", () => {
     const first = labsWith("E01", "--only", "RC-2", "--runs", "20")
     const seed = /--seed (\d+)/.exec(first.stdout)![1]!
@@ -187,6 +201,6 @@ test("Bad usage of lockstep labs is refused in one line", () => {
     const { status, stderr } = spawnSync(process.execPath, [main(), "labs", ...flags], { encoding: "utf8" })
     return [status, stderr.trim().split("\n").length, stderr.slice(0, 26)]
   }
-  expect(refused("--only", "RC-99")).toEqual([2, 1, "no scenario RC-99 (there a"])
+  expect(refused("--only", "RC-99")).toEqual([2, 1, "no scenario RC-99: give a "])
   expect(refused("--runs", "0")).toEqual([2, 1, "--runs 0: expected 1 to 10"])
 })

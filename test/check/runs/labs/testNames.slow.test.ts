@@ -55,3 +55,26 @@ test("a name matches as a whole, and selects its scenario in every suite", () =>
   expect(selected("Concurrent2")).toEqual(["KS-2", "S-7"])
   expect(selected("")).toEqual([])
 })
+
+test.each([
+  ["TestBackup2B", ["RB-9"]],
+  ["TestFigure8Unreliable3C", ["RC-6"]],
+  ["Backup3B", ["RB-9"]],
+  ["TestFigure83C", ["RC-4"]],
+  ["TestPersist12C", ["RC-1"]],
+  ["TestConcurrent1_5B", ["S-6"]],
+  ["TestBasic2", ["KS-1"]],
+  ["TestMulti", ["C-4", "C-5", "C-11"]],
+  ["TestMemPutManyClientsReliable", ["KV1-3"]],
+  ["TestReliableBasic", ["LK-1"]],
+  ["TestReliableNested", ["LK-2"]],
+  ["Basic4A", ["SM-1"]],
+  ["TestBackup2", []],
+  ["Test", []]
+])("%s selects %j", (name, ids) => {
+  expect(selected(name)).toEqual(ids)
+})
+
+test("the lab's part in a Go name selects no suite, because the numbers have changed over the years", () => {
+  expect(selected("TestBasic4A")).toEqual(selected("Basic"))
+})
