@@ -1,14 +1,13 @@
 // Goal: public histories have their known verdicts. The histories are not in the repository.
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { describe, expect, test } from "vitest"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import { transactionsAt } from "../../../../../check/tools/transactions/verify.ts"
 
-const folder = fileURLToPath(new URL("../../../../../../shared/histories/public", import.meta.url))
+const folder = process.env["LOCKSTEP_PUBLIC_HISTORIES"] ?? ""
 
-describe.skipIf(!existsSync(folder))("public histories (../shared/histories/public)", () => {
+describe.skipIf(folder === "")("public histories (LOCKSTEP_PUBLIC_HISTORIES)", () => {
   test("have their known verdicts", async () => {
     const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) =>
       line.split("\t")
