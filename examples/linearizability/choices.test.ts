@@ -1,6 +1,5 @@
-import { isDeepStrictEqual } from "node:util"
 import { expect, test } from "vitest"
-import { checkLinearizable } from "lockstep/linearizability"
+import { canonical, checkLinearizable } from "lockstep/linearizability"
 import type { Json, Model } from "lockstep/linearizability"
 
 /** Each possible `[next state, output]`. `take` returns any free seat, or null, and `list` returns all free seats. */
@@ -9,14 +8,14 @@ const outcomes = (free: Array<number>, op: string): Array<[Array<number>, Json]>
   return free.length === 0 ? [[free, null]] : free.map((seat, k) => [free.toSpliced(k, 1), seat])
 }
 
-/** The model's state lists the possible states as JSON texts, sorted and without duplicates. */
+/** The model's state lists the possible states in sorted order. `canonical` gives equal values the same JSON text. */
 const seats: Model<Array<string>> = {
   name: "seats",
-  init: [JSON.stringify([1, 2])],
+  init: [canonical([1, 2])],
   step: (states, x) => {
     const next = states.flatMap((state) => outcomes(JSON.parse(state), x.op))
-      .filter(([, output]) => x.return === null || isDeepStrictEqual(output, x.output))
-      .map(([state]) => JSON.stringify(state))
+      .filter(([, output]) => x.return === null || canonical(output) === canonical(x.output))
+      .map(([state]) => canonical(state))
     return next.length === 0 ? undefined : [...new Set(next)].sort()
   }
 }
