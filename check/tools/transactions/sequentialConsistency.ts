@@ -31,7 +31,7 @@ export const decideSequential = (
   const deadline = performance.now() + timeoutMs
   const operations = converted(history, model)
   if (operations === undefined || operations.length === 0 || !hasSessions(operations)) return undefined
-  const transactions = transactionsFor(operations)
+  const transactions = operations.map(transactionOf)
   const { anomalies, verdict } = verifyTransactions(transactions, "strong-session-serializable", deadline, memoryBytes)
   if (verdict === "unknown") return undefined
   return verdict === "ok" ? { verdict } : { verdict, reason: reasonFor(anomalies[0], operations, history) }
@@ -79,18 +79,13 @@ const hasSessions = (operations: ReadonlyArray<Operation>): boolean =>
   Map.groupBy(operations, ({ client }) => client).values()
     .every((own) => own.every((x, k) => k === 0 || (own[k - 1]!.return ?? Infinity) <= x.call))
 
-/** Times become distinct ranks, because a session cannot begin a transaction at the instant at which another ends. */
-const transactionsFor = (operations: ReadonlyArray<Converted>): ReadonlyArray<Transaction> => {
-  const times = operations.flatMap((x) => [x.call, x.return ?? Number.MAX_VALUE])
-  const ranks = new Int32Array(times.length)
-  for (const [rank, event] of [...times.keys()].sort((a, b) => times[a]! - times[b]!).entries()) ranks[event] = rank
-  return operations.map((x, n) => ({
-    client: x.client,
-    operations: x.steps,
-    call: ranks[2 * n]!,
-    return: ranks[2 * n + 1]!
-  }))
-}
+/** An operation without a reply is here only because it was read, so it counts as committed. */
+const transactionOf = ({ call, client, return: end, steps }: Converted): Transaction => ({
+  client,
+  operations: steps,
+  call,
+  return: end ?? Infinity
+})
 
 const reasonFor = (
   anomaly: ExplainedAnomaly | undefined,

@@ -3,11 +3,14 @@ import type { Checkable } from "../linearizability/files/read.ts"
 import { notesOn } from "../linearizability/files/verify.ts"
 import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
 import { HistoryError } from "../linearizability/history/History.ts"
+import type { Verdict } from "../linearizability/history/Result.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
+import { checkTransactions } from "./decide/check.ts"
 import { earlyReads } from "./input/earlyReads.ts"
 import { TransactionEvents } from "./input/events.ts"
+import { hasTies } from "../linearizability/weaker/promises.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
-import { includes, promiseOf } from "./history/levels.ts"
+import { definitionOf, includes, levelOf, promiseOf } from "./history/levels.ts"
 import type { Level } from "./history/levels.ts"
 import { transactionOutcomes } from "./input/outcomes.ts"
 import { verifyTransactions } from "./verifyTransactions.ts"
@@ -71,24 +74,49 @@ export const transactionsAt =
       }
     }
 
-    /** Linearizability is strict serializability of single operations, and so implies every level. */
+    const eventsOfPlain = ({ history, keyForms, model }: Checkable): TransactionEvents => {
+      const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null))
+      events.finish({ history, ...(keyForms === undefined ? {} : { keyForms }) })
+      return events
+    }
+
+    /** The verdict on a linearizable history. A linearization need not keep a client's order in a tie. */
+    const verdictOnTies = (plain: Checkable): Verdict => {
+      const { isolation, time } = definitionOf(level)
+      if (time !== "processes" || !hasTies(plain.history)) return "ok"
+      if (!isOfRegisters(plain)) return "unknown"
+      try {
+        const { doubt, history } = eventsOfPlain(plain)
+        const deadline = performance.now() + timeoutMs
+        const verdictAt = (asked: Level): Verdict => checkTransactions(history, asked, deadline, memoryBytes).verdict
+        const verdict = verdictAt(level)
+        // A violation that needs no session comes from reading the operations as transactions.
+        const isCertain = verdict === "ok" ? doubt === undefined : verdictAt(levelOf(isolation, "none")) !== "illegal"
+        return isCertain ? verdict : "unknown"
+      } catch (error) {
+        if (error instanceof HistoryError) return "unknown"
+        throw error
+      }
+    }
+
+    /** Linearizability is strict serializability of single operations, and so implies every level, apart from ties. */
     const reportOfPlain = (plain: Checkable, own: HistoryReport): HistoryReport => {
       const noted = (note: string): HistoryReport => ({
         ...own,
         notes: [...own.notes ?? [], `--level ${level}: ${note}`]
       })
       if (level === "strict-serializable") return noted("for transactions of one step, this level is linearizability")
-      if (own.verdict === "ok") return noted("the history is linearizable, which implies this level")
+      const ofTies = own.verdict === "ok" ? verdictOnTies(plain) : undefined
+      if (ofTies === "ok") return noted(IMPLIED)
+      if (ofTies === "unknown") return noted(`${IMPLIED}, but a client's order at equal times was not checked`)
       if (own.nothing !== undefined) return noted("the same holds for transactions of one step")
-      const { history, model, notes = [], passedOver = [] } = plain
-      if (!registers.includes(model.name) || history.opNames.includes("append")) {
+      const { model, notes = [], passedOver = [] } = plain
+      if (!isOfRegisters(plain)) {
         const found = `this history of ${model.name} is ${own.verdict} as to linearizability`
         const reason = `--level ${level} needs reads and writes of registers, or lists; ${found}`
         throw new HistoryError({ file, reason })
       }
-      const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null))
-      events.finish({ history, ...(plain.keyForms === undefined ? {} : { keyForms: plain.keyForms }) })
-      const report = reportOn(events, [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds)
+      const report = reportOn(eventsOfPlain(plain), [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds)
       return { ...report, ...(own.id === undefined ? {} : { id: own.id }), seconds: own.seconds + report.seconds }
     }
 
@@ -127,7 +155,11 @@ const withMismatches = (result: TransactionsVerdict, { doubt, refuted }: Transac
   return verdict === "ok" ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" } : result
 }
 
+const IMPLIED = "the history is linearizable, which implies this level"
 const ONE_STEP = "each plain operation is judged as a transaction of its own"
 
 /** The models whose objects are registers. */
 const registers = ["register", "cas", "kv", "kv-empty"]
+
+const isOfRegisters = ({ history, model }: Checkable): boolean =>
+  registers.includes(model.name) && !history.opNames.includes("append")

@@ -4,7 +4,7 @@ import type { Verdict } from "../linearizability/history/Result.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { checkTransactions } from "./decide/check.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
-import { includes } from "./history/levels.ts"
+import { includes, levels } from "./history/levels.ts"
 import type { Level } from "./history/levels.ts"
 import { listAnomalies } from "./explain/listAnomalies.ts"
 import { hasUpdate } from "./input/outcomes.ts"
@@ -33,9 +33,10 @@ export interface TransactionsVerdict {
 }
 
 /**
- * Checks whether the history satisfies the level (default: strict serializability). Throws a TypeError at the first
- * item that is not a transaction. The verdict is `unknown` if the check is undecided at `deadline` (on the clock of
- * `performance`) or needs more than `memory` bytes. `init` is the initial value of every register.
+ * Checks whether the history satisfies the level (default: strict serializability). Throws a TypeError for an unknown
+ * level, and at the first item that is not a transaction. The verdict is `unknown` if the check is undecided at
+ * `deadline` (on the clock of `performance`) or needs more than `memory` bytes. `init` is the initial value of every
+ * register.
  */
 export const verifyTransactions = (
   transactions: Iterable<Transaction> | Transactions,
@@ -44,6 +45,9 @@ export const verifyTransactions = (
   memory?: number,
   init?: Json
 ): TransactionsVerdict => {
+  if (level !== undefined && !levels.includes(level)) {
+    throw new TypeError(`${JSON.stringify(level)} is no isolation level: expected one of ${levels.join(", ")}`)
+  }
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
   const { isAmbiguous, placement, ...result } = checkTransactions(history, level, deadline, memory)
   const searched = isAmbiguous ? searchStrictOrder(history, { ...result, anomalies: [] }, deadline, memory) : undefined

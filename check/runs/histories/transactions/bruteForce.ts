@@ -17,21 +17,26 @@ interface Commit {
 }
 
 /** Must `x` take effect before `y` begins? */
-const precedes = (level: Level, x: Transaction, y: Transaction): boolean => {
-  const isOver = x.return !== null && x.return < y.call
-  return isOver && (level.startsWith("strong-session-") ? x.client === y.client : /^(?:strict|strong)-/.test(level))
+type Precedes = (x: Transaction, y: Transaction) => boolean
+
+/** At equal times, the transactions of one client have the order of the list. */
+const orderAt = (level: Level, list: ReadonlyArray<Transaction>): Precedes => (x, y) => {
+  if (x.return === null || x.return > y.call || !/^(?:strict|strong)-/.test(level)) return false
+  if (x.client === y.client) return x.call < y.call || list.indexOf(x) < list.indexOf(y)
+  return x.return < y.call && !level.startsWith("strong-session-")
 }
 
 /** Whether the level allows some order of the committed transactions and a subset of those with unknown outcome. */
 export const holds = (level: Level, transactions: ReadonlyArray<Transaction>, init: Json = null): boolean => {
   const committed = transactions.filter((x) => x.aborted !== true)
+  const precedes = orderAt(level, transactions)
   const isDirty = level.endsWith("read-uncommitted")
   const from = (rest: ReadonlyArray<Transaction>, row: ReadonlyArray<Commit>): boolean => {
     const { state } = row.at(-1)!
     if (rest.every((x) => x.return === null)) return !isDirty || readsDirtily(transactions, state, init)
     return rest.some((x) => {
       if (isDirty && x.return === null) return false
-      if (rest.some((y) => precedes(level, y, x)) || !(isDirty || isAllowed(level, x, row))) return false
+      if (rest.some((y) => precedes(y, x)) || !(isDirty || isAllowed(level, x, row, precedes))) return false
       return from(rest.filter((y) => y !== x), [...row, { transaction: x, state: run(x, state) }])
     })
   }
@@ -39,13 +44,13 @@ export const holds = (level: Level, transactions: ReadonlyArray<Transaction>, in
   return from(committed, [{ state: new Map(init === null ? [] : keys.map((key) => [key, String(init)])) }])
 }
 
-const isAllowed = (level: Level, x: Transaction, row: ReadonlyArray<Commit>): boolean => {
+const isAllowed = (level: Level, x: Transaction, row: ReadonlyArray<Commit>, precedes: Precedes): boolean => {
   const parent = row.at(-1)!.state
   if (x.return === null) return true
   if (level.endsWith("read-committed")) return reads(x, row.map(({ state }) => state), parent)
   if (!level.endsWith("snapshot-isolation")) return reads(x, [parent], parent)
   const mustBeSeen = ({ transaction: y }: Commit): boolean =>
-    precedes(level, y!, x) || writtenBy(y!).some((key) => writtenBy(x).includes(key))
+    precedes(y!, x) || writtenBy(y!).some((key) => writtenBy(x).includes(key))
   return row.some(({ state }, n) => !row.slice(n + 1).some(mustBeSeen) && reads(x, [state], state))
 }
 

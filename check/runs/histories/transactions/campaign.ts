@@ -4,7 +4,8 @@
  *     node check/runs/histories/transactions/campaign.ts --histories 1000000 --seed 1
  *
  * `--transactions 7` makes them longer, `--workload register` leaves out lists, `--init 0` gives registers an initial
- * value, and `--repeats` repeats values. Prints the counts, or the first disagreement, shrunk (exit code 1).
+ * value, `--repeats` repeats values, and `--casual` records with a coarse clock and without some returns. Prints the
+ * counts, or the first disagreement, shrunk (exit code 1).
  */
 import { parseArgs } from "node:util"
 import { checkTransactions } from "../../../tools/transactions/decide/check.ts"
@@ -124,7 +125,8 @@ if (import.meta.main) {
       workload: text,
       transactions: text,
       init: text,
-      repeats: { type: "boolean", default: false }
+      repeats: { type: "boolean", default: false },
+      casual: { type: "boolean", default: false }
     }
   })
   const transactions = values.transactions === undefined ? undefined : Number(values.transactions)
@@ -132,8 +134,9 @@ if (import.meta.main) {
     if (values.workload !== undefined && values.workload !== workload) continue
     const start = performance.now()
     const init = workload === "register" && values.init !== undefined ? Number(values.init) : null
-    const [histories, seed, repeats] = [Number(values.histories), Number(values.seed), values.repeats]
-    const { disagreement, ...report } = campaign({ workload, histories, seed, transactions, init, repeats })
+    const [histories, seed] = [Number(values.histories), Number(values.seed)]
+    const { casual, repeats } = values
+    const { disagreement, ...report } = campaign({ workload, histories, seed, transactions, init, repeats, casual })
     console.log(JSON.stringify({ workload, ...report, seconds: Math.round((performance.now() - start) / 1000) }))
     if (disagreement === undefined) continue
     console.log(disagreement.reason)

@@ -13,6 +13,8 @@ export interface Variant {
   readonly init?: number | null
   /** Some writes repeat an earlier value, or the initial one. */
   readonly repeats?: boolean
+  /** The clock is coarse, an abort has no return, and a client goes on after an unknown outcome. */
+  readonly casual?: boolean
 }
 
 /** A few transactions, executed serially by a database that keeps only some of its guarantees. */
@@ -20,11 +22,12 @@ export const randomTransactions = (
   random: Random,
   workload: Workload,
   count: number = 3 + random.below(3),
-  { init = null, repeats = false }: Variant = {}
+  { casual = false, init = null, repeats = false }: Variant = {}
 ): ReadonlyArray<Transaction> => {
   const keys = ["x", "y", "z"].slice(0, 1 + random.below(3))
   const manner = random.of(manners)
   const spread = random.below(6)
+  const tick = casual ? random.of([20, 40, 1000]) : 1
   let states: ReadonlyArray<State> = [{}]
   let written = 0
   /** What aborted transactions wrote: some try once more. */
@@ -56,10 +59,11 @@ export const randomTransactions = (
     for (const key of torn) own = { ...own, [key]: [...own[key]!.slice(0, -2), own[key]!.at(-1)!, own[key]!.at(-2)!] }
     if (isAborted || isOpen ? random.percent(isAborted ? 10 : 50) : true)
       states = [...states, { ...states.at(-1)!, ...own }]
-    const call = 10 * n - 10 * random.below(spread + 1)
-    const returned = 10 * n + 1 + 10 * random.below(spread + 1)
-    const free = [0, 1, 2].find((client) => (last.get(client) ?? -Infinity) < call) ?? 3 + n
-    last.set(free, isOpen ? Infinity : returned)
-    return { client: free, operations, call, return: isOpen ? null : returned, ...(isAborted ? { aborted: true } : {}) }
+    const call = Math.floor((10 * n - 10 * random.below(spread + 1)) / tick)
+    const returned = Math.floor((10 * n + 1 + 10 * random.below(spread + 1)) / tick)
+    const end = isOpen || (isAborted && casual) ? null : returned
+    const free = [0, 1, 2].find((client) => (last.get(client) ?? -Infinity) <= call) ?? 3 + n
+    last.set(free, end ?? (casual ? call : Infinity))
+    return { client: free, operations, call, return: end, ...(isAborted ? { aborted: true } : {}) }
   })
 }

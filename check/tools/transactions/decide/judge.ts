@@ -132,8 +132,10 @@ const cyclesOf = (
 const passesTime = (decision: Decision): boolean =>
   typeof decision !== "string" && decision.steps.some(({ kind }) => kind === TIME)
 
-const missingOrder = ({ hasProcesses }: Transactions, level: Level): string => {
+const missingOrder = ({ hasProcesses, whyUntimed }: Transactions, level: Level): string => {
   const weaker = levelOf(definitionOf(level).isolation, hasProcesses ? "processes" : "none")
-  const missing = definitionOf(level).time === "all" ? "invocations, which give real time" : "process names"
+  const needsTime = definitionOf(level).time === "all"
+  if (needsTime && whyUntimed !== undefined) return `${level} needs real time, but ${whyUntimed}; ${weaker} holds`
+  const missing = needsTime ? "invocations, which give real time" : "process names"
   return `${level} needs ${missing}, and the history lacks them; ${weaker} holds`
 }

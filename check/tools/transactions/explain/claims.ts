@@ -168,8 +168,9 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
   switch (claim.is) {
     case "ended": {
       const { from, to } = claim
-      const isComparable = history.hasRealTime || processes.at(from) === processes.at(to)
-      return isComparable && outcomes.at(from) === COMMITTED && returns.at(from) < calls.at(to)
+      if (outcomes.at(from) !== COMMITTED) return false
+      if (processes.at(from) === processes.at(to)) return from < to
+      return history.hasRealTime && returns.at(from) < calls.at(to)
     }
     case "observed":
       return are([claim.read], [claim.write]) && position(claim.read, claim.write) >= 0

@@ -5,7 +5,7 @@ import type { Conclusions } from "./versionOrder.ts"
 import type { Time } from "../history/levels.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
-import { COMMITTED, READ } from "../history/Transactions.ts"
+import { READ } from "../history/Transactions.ts"
 import { NONE } from "../history/Versions.ts"
 
 /** Overwrites; is read by; is overwritten after it was read; is over before the other begins. */
@@ -149,16 +149,9 @@ export const realTime = ({ committed, history }: Placement, commits: number, bar
     }
     if (barrier >= barriers) emit(barrier, t, ON)
   }
+  history.ties((t) => committed[t] !== 0, (before, t) => emit(commits + before, t, TIME))
 }
 
 /** Who was over before whom began, of the same client. */
-export const sessions = ({ committed, history }: Placement, visit: (before: number, t: number) => void) => {
-  const last = new Map<number, number>()
-  for (let t = 0; t < history.length; t++) {
-    if (committed[t] === 0) continue
-    const client = history.processes.at(t)
-    const before = last.get(client)
-    if (before !== undefined) visit(before, t)
-    if (history.outcomes.at(t) === COMMITTED) last.set(client, t)
-  }
-}
+export const sessions = ({ committed, history }: Placement, visit: (before: number, t: number) => void): void =>
+  history.sessions((t) => committed[t] !== 0, visit)

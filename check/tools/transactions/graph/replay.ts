@@ -98,6 +98,7 @@ class Replay {
     this.#isTimed = time === "all"
     this.#sessions = new Int32Array(history.length).fill(NONE)
     if (time === "processes") sessions(placement, (before, t) => (this.#sessions[t] = before))
+    if (time === "all") history.ties((t) => committed[t] !== 0, (before, t) => (this.#sessions[t] = before))
     this.#current = initial.slice()
     this.#readers = new Int32Array(chains.before.length).fill(NONE)
     this.#next = new Int32Array(owners.length).fill(NONE)

@@ -36,6 +36,8 @@ export class Transactions {
   initial: number = INITIAL
   /** False if invocations are missing. Then `calls` and `returns` give the order within each process only. */
   hasRealTime: boolean = true
+  /** Why a program's transactions have no real time. */
+  whyUntimed: string | undefined
   /** False if the history names no processes. Then each transaction has a process of its own. */
   hasProcesses: boolean = true
   timestamps: Timestamps | undefined
@@ -117,6 +119,28 @@ export class Transactions {
   processOf(transaction: number): string | number {
     const process = this.processes.at(transaction)
     return this.processNames.get(process) ?? process
+  }
+
+  /**
+   * Visits each tie: a process called `t` at the very time at which its previous committed transaction returned. The
+   * events then overlap, but the process's order still holds. Only a transaction that `counts` is considered.
+   */
+  ties(counts: (t: number) => boolean, visit: (before: number, t: number) => void): void {
+    this.sessions(counts, (before, t) => {
+      if (this.returns.at(before) > this.calls.at(t)) visit(before, t)
+    })
+  }
+
+  /** Visits each transaction that `counts`, with the previous committed one of its process. */
+  sessions(counts: (t: number) => boolean, visit: (before: number, t: number) => void): void {
+    const last = new Map<number, number>()
+    for (let t = 0; t < this.length; t++) {
+      if (!counts(t)) continue
+      const process = this.processes.at(t)
+      const before = last.get(process)
+      if (before !== undefined) visit(before, t)
+      if (this.outcomes.at(t) === COMMITTED) last.set(process, t)
+    }
   }
 
   /** Of each event, the transaction whose commit it told, or NONE. */

@@ -1,7 +1,7 @@
 // The smallest history for each anomaly, for injection into long histories.
 import { eventsOf } from "../../../../check/tools/transactions/input/Transaction.ts"
 import type { Workload } from "../../../../check/tools/transactions/history/Transactions.ts"
-import type { Json } from "../../../../check/tools/linearizability/index.ts"
+import type { MicroOperation } from "../../../../check/tools/transactions/index.ts"
 import { fromNotation } from "./historyNotation.ts"
 
 /** On lists, as historyNotation.ts reads them; registers have no G0, for no read tells that writes went round in a circle. */
@@ -20,8 +20,14 @@ const onLists: Readonly<Record<string, string>> = {
 
 export const plantedNames = Object.keys(onLists)
 
-/** The events of one of them, in EDN, by clients and on objects that nobody else has; none where the workload can't show it. */
-export const planted = (name: string, workload: Workload): ReadonlyArray<string> => {
+export interface ClientEvent {
+  readonly client: number
+  readonly type: "invoke" | "ok" | "fail" | "info"
+  readonly operations: ReadonlyArray<MicroOperation>
+}
+
+/** The events of one of them, by clients and on objects that nobody else has; none where the workload can't show it. */
+export const planted = (name: string, workload: Workload): ReadonlyArray<ClientEvent> => {
   const text = onLists[name]
   if (text === undefined) throw new Error(`no anomaly is called ${name}: ${plantedNames.join(", ")}`)
   if (workload === "register" && name === "G0") return []
@@ -29,12 +35,6 @@ export const planted = (name: string, workload: Workload): ReadonlyArray<string>
     ? text
     : text.replaceAll("append", "w").replaceAll("[]", "nil").replaceAll(/\[(\d)\]/g, "$1")
   return eventsOf(fromNotation(history)).map(({ event: { process, type, value } }) =>
-    `{:process ${1_000_000 + (process as number)}, :type :${type as string}, :f :txn, :value ${edn(value!)}}`
+    ({ client: 1_000_000 + (process as number), type, operations: value }) as ClientEvent
   )
-}
-
-const edn = (value: Json): string => {
-  if (value === null) return "nil"
-  if (Array.isArray(value)) return `[${value.map(edn).join(" ")}]`
-  return typeof value === "string" ? `:${value}` : String(value)
 }

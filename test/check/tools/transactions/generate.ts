@@ -11,8 +11,11 @@
 import { writeSync } from "node:fs"
 import { parseArgs } from "node:util"
 import type { Workload } from "../../../../check/tools/transactions/history/Transactions.ts"
+import type { Json } from "../../../../check/tools/linearizability/index.ts"
+import type { MicroOperation } from "../../../../check/tools/transactions/index.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { planted } from "./anomalyExamples.ts"
+import type { ClientEvent } from "./anomalyExamples.ts"
 
 export interface Shape {
   readonly workload: Workload
@@ -24,6 +27,10 @@ export interface Shape {
   /** Shares of transactions: that read as if the last hundred had not been, and that are of unknown outcome. */
   readonly stale: number
   readonly open: number
+  /** The share of transactions that abort. */
+  readonly aborts?: number
+  /** A client keeps its number after an unknown outcome, and that transaction may take effect later. */
+  readonly goesOn?: boolean
   readonly seed: number
   /** The name of an anomaly that is there when nine tenths are over. */
   readonly plant?: string | undefined
@@ -46,14 +53,29 @@ interface Pending {
   readonly keys: ReadonlyArray<number>
   readonly values: ReadonlyArray<number>
   /** Once it has run. */
-  answer: string | undefined
+  answer: ReadonlyArray<MicroOperation> | undefined
+  /** Its client no longer waits for it. */
+  isAbandoned?: boolean
+}
+
+const edn = (value: Json): string => {
+  if (value === null) return "nil"
+  if (Array.isArray(value)) return `[${value.map(edn).join(" ")}]`
+  return typeof value === "string" ? `:${value}` : String(value)
 }
 
 /** The lines of the history, one event each. */
 export function* generate(shape: Partial<Shape>): Generator<string, void, undefined> {
+  for (const { client, operations, type } of simulate(shape))
+    yield `{:process ${client}, :type :${type}, :f :txn, :value ${edn(operations)}}`
+}
+
+/** The events of the history, in their true order. */
+export function* simulate(shape: Partial<Shape>): Generator<ClientEvent, void, undefined> {
+  const { aborts = 0, goesOn = false } = shape
   const { clients, keys: keyCount, open, plant, seed, stale, transactions, workload, writes } = { ...usual, ...shape }
   const random = new Random(seed)
-  const name = workload === "append" ? ":append" : ":w"
+  const name = workload === "append" ? "append" : "w"
   const state = new Map<number, Array<number>>()
   const active = Array.from({ length: keyCount }, (_, key) => ({ key, writes: 0 }))
   let nextKey = keyCount
@@ -61,8 +83,11 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
   const idle = Array.from({ length: clients }, (_, client) => client)
   let nextClient = clients
   let invoked = 0
-  const event = (client: number, type: string, value: string) =>
-    `{:process ${client}, :type :${type}, :f :txn, :value [${value}]}`
+  const event = (client: number, type: ClientEvent["type"], operations: ClientEvent["operations"] = []) => ({
+    client,
+    type,
+    operations
+  })
 
   const run = (t: Pending) => {
     // Before the writes of the last few transactions, where the reads are stale.
@@ -73,11 +98,11 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
       if (!isRead) {
         state.set(key, values)
         values.push(t.values[n]!)
-        return `[${name} ${key} ${t.values[n]}]`
+        return [name, key, t.values[n]!]
       }
       const seen = back === 0 || t.kinds.includes(false) ? values : values.slice(0, -back)
-      return `[:r ${key} ${workload === "append" ? `[${seen.join(" ")}]` : seen.at(-1) ?? "nil"}]`
-    }).join(" ")
+      return ["r", key, workload === "append" ? [...seen] : seen.at(-1) ?? null]
+    })
   }
 
   let isPlanted = plant === undefined
@@ -104,20 +129,28 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
       yield event(
         client,
         "invoke",
-        kinds.map((isRead, n) => (isRead ? `[:r ${keys[n]} nil]` : `[${name} ${keys[n]} ${values[n]}]`)).join(" ")
+        kinds.map((isRead, n) => (isRead ? ["r", keys[n]!, null] : [name, keys[n]!, values[n]!]))
       )
       continue
     }
     const place = random.below(pending.length)
     const t = pending[place]!
-    if (t.answer === undefined) {
+    if (t.answer === undefined && t.isAbandoned !== true && goesOn && random.fraction() < open) {
+      t.isAbandoned = true
+      idle.push(t.client)
+      yield event(t.client, "info")
+      continue
+    }
+    const isAborted = t.answer === undefined && aborts > 0 && random.fraction() < aborts
+    if (t.answer === undefined && !isAborted) {
       run(t)
       continue
     }
     pending.splice(place, 1)
+    if (t.isAbandoned === true) continue
     const isOpen = random.fraction() < open
-    idle.push(isOpen ? nextClient++ : t.client)
-    yield event(t.client, isOpen ? "info" : "ok", isOpen ? "" : t.answer)
+    idle.push(isOpen && !goesOn ? nextClient++ : t.client)
+    yield isOpen ? event(t.client, "info") : event(t.client, isAborted ? "fail" : "ok", t.answer)
   }
 }
 

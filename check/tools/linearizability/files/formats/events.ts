@@ -5,7 +5,7 @@ import type { Json } from "../../history/Texts.ts"
 import { NOT_LOADED } from "./Format.ts"
 import type { Meaning, Reading, Sink, TransactionSink } from "./Format.ts"
 import { PlainEvents } from "./PlainEvents.ts"
-import { Clients, isNemesis } from "./processes.ts"
+import { Clients, isNemesis, UNNAMED } from "./processes.ts"
 import { isTransaction } from "./steps.ts"
 import { TimeOrder } from "./TimeOrder.ts"
 import { nameOf } from "./values.ts"
@@ -101,10 +101,8 @@ export class Events implements Sink<Event> {
     if (process === null && !isTransactional) {
       return "not an event: expected process, type, f and value, and there is no process"
     }
-    // Transactions without a process are those of one client.
-    const client = this.#clients.numberOf(process ?? UNNAMED)
-    if (client === undefined) return `process ${shown(process)} is neither an integer nor a name`
-    if ((client | 0) !== client) return `process ${shown(process)} is beyond 2^31`
+    const client = this.#clients.clientOf(process)
+    if (typeof client === "string") return client
     const type = types.get(event.type)
     const open = this.#open.get(client)
     // A nemesis by another name invokes nothing.
@@ -201,8 +199,6 @@ export class Events implements Sink<Event> {
   }
 }
 
-/** The name of a process that the file does not name. */
-const UNNAMED = "(unnamed)"
 const TIMESTAMPS = "the timestamps of plain operations"
 /** A note names at most so many ignored fields. */
 const MAX_FIELDS = 12

@@ -5,6 +5,9 @@ import type { Json } from "../../history/Texts.ts"
 /** Whether a process is the nemesis, which injects faults and is not a client. */
 export const isNemesis = (process: Json): boolean => process === ":nemesis" || process === "nemesis"
 
+/** The name of a process that the history does not name. */
+export const UNNAMED = "(unnamed)"
+
 /** Numbers the processes. A numbered process keeps its number; a named process gets the next free one. */
 export class Clients {
   /** By name; and by number, where a name had got that already. */
@@ -22,6 +25,13 @@ export class Clients {
     if (this.#names.size > 0 && this.#names.has(process)) return this.#newNumber(process)
     if (process >= this.#next) this.#next = process + 1
     return process
+  }
+
+  /** The number of a process, or the reason why it has none. All events without a process are those of one client. */
+  clientOf(process: Json): number | string {
+    const client = this.numberOf(process ?? UNNAMED)
+    if (client === undefined) return `process ${JSON.stringify(process)} is neither an integer nor a name`
+    return (client | 0) === client ? client : `process ${JSON.stringify(process)} is beyond 2^31`
   }
 
   /** The processes that are not called by their numbers. */

@@ -12,7 +12,9 @@ test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "register" },
   { workload: "register", init: 0 },
   { workload: "append", repeats: true },
-  { workload: "register", init: 0, repeats: true }
+  { workload: "register", init: 0, repeats: true },
+  { workload: "append", casual: true },
+  { workload: "register", casual: true }
 ])("%j: every level is decided as by brute force", (variant) => {
   const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 400, seed: 1 })
   expect(disagreement).toBeUndefined()

@@ -41,7 +41,11 @@ const statementsAbout = (
     values.every((v) => writes(named(t), key, v))
   const inOrder = (a: string, relation: string, b: string) => (seen: ReadonlyArray<string>) =>
     seen.includes(a) && (relation === "before" ? seen.indexOf(a) < seen.indexOf(b) : !seen.includes(b))
-  const ended = (a: string, b: string) => (named(a).return ?? Infinity) < named(b).call
+  const ended = (a: string, b: string) => {
+    const [x, y] = [named(a), named(b)]
+    const isEarlierInSession = x.client === y.client && history.indexOf(x) < history.indexOf(y)
+    return x.return !== null && (x.return < y.call || (x.return === y.call && isEarlierInSession))
+  }
   const isShown = (shown: string, value: string) => shown.split(/[[\] ]/).includes(value)
   return [
     [READ, (t, key, shown) => read(t, key, shown)],

@@ -46,13 +46,13 @@ test("a transaction that reads only its own repeated writes does not make a hist
   expect(verifyTransactions(fromNotation("w x 1, w x 1, r x 1")).verdict).toBe("unknown")
 })
 
-test.each([["register", null], ["register", 0], ["append", null]] as const)(
-  "repeated values are decided as by brute force: %s, initially %s",
-  (workload, init) => {
+test.each([["register", null, false], ["register", 0, false], ["append", null, false], ["register", 0, true]] as const)(
+  "repeated values are decided as by brute force: %s, initially %s, coarse clock %s",
+  (workload, init, casual) => {
     const random = new Random(1)
     let refuted = 0
     for (let n = 0; n < 600; n++) {
-      const history = randomTransactions(random, workload, undefined, { init, repeats: true })
+      const history = randomTransactions(random, workload, undefined, { casual, init, repeats: true })
       for (const level of ["strict-serializable", random.of(levels)] as const) {
         const { anomalies, reason, verdict } = verifyTransactions(history, level, undefined, undefined, init)
         if (anomalies[0]?.name === "no-strict-order") {
