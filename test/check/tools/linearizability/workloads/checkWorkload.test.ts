@@ -13,9 +13,17 @@ import {
   uniqueIds
 } from "../../../../../check/tools/linearizability/index.ts"
 import type { Json, Operation, Workload } from "../../../../../check/tools/linearizability/index.ts"
+import { echo } from "../../../../../check/tools/linearizability/workloads/echo.ts"
 import { subsetSums } from "../../../../../check/tools/linearizability/workloads/subsetSums.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { bankDefinition, counterDefinition, setDefinition, subsets, uniqueIdsDefinition } from "./definitions.ts"
+import {
+  bankDefinition,
+  counterDefinition,
+  echoDefinition,
+  setDefinition,
+  subsets,
+  uniqueIdsDefinition
+} from "./definitions.ts"
 import type { Definition } from "./definitions.ts"
 
 type Call = Pick<Operation, "op" | "value" | "output">
@@ -80,12 +88,20 @@ const idCalls: Calls = (random) => ({
   output: random.of<Json>([1, 2, 3, 4, "1", "2", [1, 2], [2, 1], null])
 })
 
+const echoCalls: Calls = (random) => {
+  const values: ReadonlyArray<Json> = [1, "1", null, [1], { a: 1, b: 2 }, { b: 2, a: 1 }, { echo: 1 }]
+  const value = random.of(values)
+  const echoed = random.percent(85) ? value : random.of(values)
+  return { op: "echo", value, output: random.of<Json>([echoed, { echo: echoed }, { ":echo": echoed, ":type": "ok" }]) }
+}
+
 const initial = { 0: 4, 1: 0 }
 const cases: ReadonlyArray<readonly [string, Workload, Calls, Definition]> = [
   ["bank", bank, bankCalls, bankDefinition(false)],
   ["bank-overdraft", bankOverdraft, bankCalls, bankDefinition(true)],
   ["bank with initial balances", beginningWith(bank, initial)!, bankCalls, bankDefinition(false, initial)],
   ["unique-ids", uniqueIds, idCalls, uniqueIdsDefinition],
+  ["echo", echo, echoCalls, echoDefinition],
   ["g-set", gSet, setCalls("add"), setDefinition],
   ["broadcast", broadcast, setCalls("broadcast"), setDefinition],
   ["g-counter", gCounter, counterCalls([0, 1, 2, 2, 6]), counterDefinition],
@@ -138,7 +154,7 @@ const [unknown, failed] = [{ return: null }, { applied: false }]
 
 test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
   [
-    "the read of row 0 has a total of 9, not 10 like the read of row 1",
+    "the reads disagree on the total: 9 in the read of row 0, 10 in the read of row 1 and 1 more",
     bank,
     inTurn(["read", null, [4, 5]], ["read", null, [5, 5]], ["read", null, [2, 8]])
   ],
@@ -163,17 +179,17 @@ test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
     inTurn(["read", null, [1]], ["add", 1, null])
   ],
   [
-    "the read of row 2 is final and lacks 1, which the broadcast of row 0 had added; it also lacks 2",
+    "the read of row 2 has no mark but counts as final, and lacks 1, which the broadcast of row 0 had added; it also lacks 2",
     broadcast,
     inTurn(["broadcast", 1, null], ["broadcast", 2, null], ["read", null, []])
   ],
   [
-    "the read of row 2 is final and lacks 1, which the read of row 1 had returned",
+    "the read of row 2 has no mark but counts as final, and lacks 1, which the read of row 1 had returned",
     gSet,
     inTurn(["add", 1, null, unknown], ["read", null, [1]], ["read", null, []])
   ],
   [
-    "the read of row 1 is final and returned 1, but the acknowledged adds sum to 2",
+    "the read of row 1 has no mark but counts as final, and returned 1, but the acknowledged adds sum to 2",
     gCounter,
     inTurn(["add", 2, null], ["read", null, 1])
   ],
@@ -184,6 +200,44 @@ test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
   ]
 ])("explains: %s", (reason, workload, history) => {
   expect(checkWorkload(history, workload).keys).toMatchObject([{ verdict: "illegal", reason }])
+})
+
+describe("the bank without a stated total", () => {
+  const judged = (reads: ReadonlyArray<Json>) =>
+    checkWorkload(inTurn(["transfer", null, null], ...reads.map((read) => ["read", null, read] as const)), bank).keys[0]
+  const withTotals = (totals: ReadonlyArray<number>) => judged(totals.map((total, i) => [total - i, i]))
+
+  test.for([
+    [3, [100, 100, 96, 96, 96]],
+    [3, [100, 100, 96, 100, 92, 92, 92, 92]],
+    [1, [95, 100, 100, 100]],
+    [2, [100, 95, 100, 100]],
+    [2, [100, 97, 100, 104, 104, 100, 100]],
+    [undefined, [100, 100, 100]]
+  ])("names read %s first among the totals %j", ([row, totals]) => {
+    expect(withTotals(totals).rows?.[0]).toBe(row)
+  })
+
+  test("lists five totals with their counts", () => {
+    expect(withTotals([100, 100, 96, 96, 96, 92, 91, 91, 90, 89, 88])).toMatchObject({
+      rows: [3, 1, 6, 7, 9],
+      reason:
+        "the reads disagree on the total: 96 in the read of row 3 and 2 more, 100 in the read of row 1 and 1 more, "
+        + "92 in the read of row 6, 91 in the read of row 7 and 1 more, 90 in the read of row 9, 2 other totals"
+    })
+  })
+
+  test("does not take the total from reads without balances", () => {
+    expect(judged([[null, null], [null, null], [100, 0], [99, 1], [98, 2]]).notes[0]).toMatch(
+      /total of 100 is inferred/
+    )
+  })
+
+  test("reports a wrong total behind an overdraft", () => {
+    expect(judged([[100, 0], [104, -4], [101, -4]]).notes[1]).toBe(
+      "--model bank-overdraft allows negative balances, but the read of row 3 has a total of 97, not 100 like the read of row 1"
+    )
+  })
 })
 
 test("a key without a final read makes the history undecided, and an empty history is undecided", () => {

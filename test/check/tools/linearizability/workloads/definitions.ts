@@ -1,4 +1,5 @@
 // The workloads by their definitions, as slow and plain as possible: every pair, every total, every subset.
+import { isDeepStrictEqual } from "node:util"
 import type { Json, Operation, Verdict } from "../../../../../check/tools/linearizability/index.ts"
 
 export type Definition = (history: ReadonlyArray<Operation>) => Verdict
@@ -18,6 +19,14 @@ export const uniqueIdsDefinition: Definition = (history) => {
     answered.some((y) => x !== y && JSON.stringify(x.output) === JSON.stringify(y.output))
   )
   return isRepeated ? "illegal" : answered.length === 0 ? "unknown" : "ok"
+}
+
+export const echoDefinition: Definition = (history) => {
+  const answered = history.filter(isAnswered)
+  const isRight = answered.every(({ output, value }) =>
+    [output, output?.["echo"], output?.[":echo"]].some((echoed) => isDeepStrictEqual(echoed, value))
+  )
+  return !isRight ? "illegal" : answered.length === 0 ? "unknown" : "ok"
 }
 
 export const bankDefinition =

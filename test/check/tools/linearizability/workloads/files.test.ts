@@ -23,7 +23,7 @@ const log = (...operations: ReadonlyArray<readonly [number, string, string, stri
   ).join("")
 
 test("the bank is recognized, and --init states its total", async () => {
-  const reason = "the read of line 4 has a total of 95, not 100 like the read of line 1"
+  const reason = "the reads disagree on the total: 95 in the read of line 4, 100 in the read of line 1 and 1 more"
   expect(await verify(example("bank.edn"))).toMatchObject({ model: "bank", verdict: "illegal", bad: [{ reason }] })
   const balanced = example("bank.edn").replace("0 55, 1 40", "0 55, 1 45")
   expect(await verify(balanced)).toMatchObject({ verdict: "ok", notes: [expect.stringContaining("inferred")] })
