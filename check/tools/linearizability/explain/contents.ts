@@ -21,6 +21,9 @@ export interface Contents {
 /** No JSON value has this text. */
 export const EVERYTHING = "*"
 
+export const isQueue = ({ step }: Model): boolean =>
+  step === models["queue"]!.step || step === models["unordered-queue"]!.step
+
 /** `operations` are those of one object, including the failed ones. */
 export const contentsOf = (model: Model, operations: ReadonlyArray<Operation>): Contents | undefined => {
   const name = Object.values(models).find(({ step }) => step === model.step)?.name

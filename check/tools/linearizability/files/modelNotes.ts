@@ -6,6 +6,7 @@ import { programOf } from "../history/programs.ts"
 import { COPIES, hasObjectArgument } from "../models/arguments.ts"
 import { answersNumbers } from "../models/index.ts"
 import { neverAllowed } from "../models/validateModel.ts"
+import { lossNote } from "./lostElements.ts"
 import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
 import { finalReadNotes } from "../workloads/finalReads.ts"
@@ -32,6 +33,8 @@ export const modelNotes = (
   }
   if (bad.length > 0) notes.push(...mistypedRead(history, bad[0]!.key))
   if (bad.length > 0 && getsCopies(history, model)) notes.push(COPIES)
+  const loss = bad.length > 0 && promise === "linearizability" ? lossNote(history, model) : undefined
+  if (loss !== undefined) notes.push(loss)
   const unknown = history.returns.reduce((count, returned) => (returned === UNKNOWN ? count + 1 : count), 0)
   if (undecided.some(({ reason }) => reason === "time") && unknown > 0) {
     notes.push(

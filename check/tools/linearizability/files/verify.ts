@@ -11,6 +11,7 @@ import type { Sink, TransactionSink } from "./formats/Format.ts"
 import { needOfClients } from "./formats/Omissions.ts"
 import { filesIn } from "./historyFiles.ts"
 import type { Trial } from "./hints.ts"
+import { renumberedHolder } from "./renumberedHolder.ts"
 import { reportOn } from "./reportOn.ts"
 import { rereadable } from "./rereadable.ts"
 import type { Json } from "../history/Texts.ts"
@@ -258,7 +259,7 @@ const checkOne = async (
     const { report: found, result } = await checkPromise(history, model, options, check)
     const isOwnModel = options.model !== undefined && isPath(options.model)
     const report = reportOn(history, model, found, { format, nilReads: nilReads.length, passedOver, isOwnModel, isOfBundle: id !== undefined })
-    const said = [...notes, ...unusedMarks(history, options), ...report.notes ?? []]
+    const said = [...notes, ...unusedMarks(history, options), ...report.notes ?? [], ...renumberedHolder(history, model, report)]
     const whole: HistoryReport = {
       file,
       ...(id === undefined ? {} : { id }),

@@ -57,7 +57,12 @@ export interface Explanation {
   readonly context: ReadonlyArray<number>
   /** The row with whose return the history stopped being linearizable. */
   readonly blocked: number
-  /** True if the search for that row reached its limit. `blocked` is then only where it ended, and may be correct. */
+  /**
+   * The row that `reason` is about, if that is not `blocked`: a dequeue that missed an element while `blocked` was in flight.
+   * `blocked` may then be correct, and `prefixes` assume that it took that element.
+   */
+  readonly blamed?: number
+  /** True if the search for the blocked row reached its limit. `blocked` is then only where it ended, and may be correct. */
   readonly isUndetermined?: boolean
   /** How many operations on this object had returned before. */
   readonly before: number
@@ -78,7 +83,7 @@ export interface Prefix {
   readonly states: ReadonlyArray<string>
   /**
    * Every change that could be tried next by the clock, and why it cannot come: first of all the operation with whose
-   * return there was no order any more.
+   * return there was no order any more. If the time is up, the list may end after a hundred.
    */
   readonly next: ReadonlyArray<{ readonly row: number; readonly why: string }>
 }

@@ -105,8 +105,10 @@ export const fencedLock: Model<Fence> = {
   },
   reads: isRead,
   alike: sameClientsCall,
-  describeState: ({ holder, token }, nameOf = String) =>
-    holder === null ? "free" : `held by client ${nameOf(holder)}${token === null ? "" : ` with token ${token}`}`,
+  describeState: ({ holder, last, token }, nameOf = String) =>
+    holder === null
+      ? `free${last === null ? "" : ` after token ${last}`}`
+      : `held by client ${nameOf(holder)}${token === null ? "" : ` with token ${token}`}`,
   procedure: (history, model) => orGeneral(history, model, fencing(history))
 }
 

@@ -74,7 +74,7 @@ export const historyPicture = (history: History, model: Model, result: CheckResu
       core: explanation?.core.map(at) ?? [],
       isMinimal: explanation?.isMinimal ?? true,
       context: explanation?.context.map(at) ?? [],
-      blocked: explanation === undefined ? null : at(explanation.blocked),
+      blocked: explanation === undefined ? null : at(explanation.blamed ?? explanation.blocked),
       ...(explanation?.isUndetermined === true ? { isUndetermined: true } : {}),
       before: explanation?.before ?? 0,
       orders: rows.length === 0 ? [] : ordersOf(history, model, key).map(({ next, order, shared, states }) => ({
@@ -186,7 +186,8 @@ const reasonOf = (key: KeyResult): string => {
 const ordersOf = (history: History, model: Model, key: KeyResult) => {
   if (key.verdict === "unknown") return []
   if (key.verdict === "ok") return [{ shared: 0, order: [...key.witness], states: replayed(history, model, key.witness), next: [] }]
-  const prefixes = key.explanation?.prefixes ?? []
+  // Orders end at the blocked operation, so they would mark it although another is blamed.
+  const prefixes = key.explanation?.blamed === undefined ? key.explanation?.prefixes ?? [] : []
   return prefixes.map(({ next, order, states }, n) => {
     const before = prefixes[n - 1]?.order ?? []
     let shared = 0

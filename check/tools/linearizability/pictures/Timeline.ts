@@ -43,7 +43,6 @@ export const explanationText = (
   const core = new Set(explanation.core)
   const rows = rowsOf(history, explanation)
   const others = operations - rows.length
-  const why = explanation.prefixes[0]?.next.find(({ row }) => row === explanation.blocked)?.why
   const words: Words = {
     of: (row) => shortened(printable(operationWords(history, row, model)), labelLength),
     byClient: (row) => `${words.of(row)} by ${clientWords(history, history.clients[row]!)}`,
@@ -70,16 +69,20 @@ export const explanationText = (
     ...rows.map((row, n) => `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`),
     "",
     ...(explanation.isMinimal ? [] : words.paragraph("The search for a smaller core reached its limit.", "")),
-    ...words.paragraph(
-      (explanation.isUndetermined === true
-        ? `The search for the faulty call reached its limit at the return of ${words.byClient(explanation.blocked)}; `
-        : `With the return of ${words.byClient(explanation.blocked)} there is no order any more; `)
-        + `${amount(explanation.before, "operation")} had returned before.`
-        + (why === undefined ? "" : ` After one of the longest orders: ${why}.`),
-      ""
-    )
+    ...words.paragraph(closing(explanation, words.byClient(explanation.blocked)), "")
   ]
   return lines.map((line) => line.trimEnd()).join("\n")
+}
+
+/** Where the history stopped having an order. `call` is the blocked operation in words. */
+const closing = ({ before, blamed, blocked, isUndetermined, prefixes }: Explanation, call: string): string => {
+  if (blamed !== undefined) return `The call ${call} may be correct: until it returned, it could have taken a missed element.`
+  const why = prefixes[0]?.next.find(({ row }) => row === blocked)?.why
+  return (isUndetermined === true
+    ? `The search for the faulty call reached its limit at the return of ${call}; `
+    : `With the return of ${call} there is no order any more; `)
+    + `${amount(before, "operation")} had returned before.`
+    + (why === undefined ? "" : ` After one of the longest orders: ${why}.`)
 }
 
 interface Words {
@@ -94,10 +97,10 @@ const clientWords = (history: History, client: number): string => printable(`cli
 const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "returned"
 
 /** What the timeline shows, in the order of the calls: of a core that is large, the end before the blocked return. */
-const rowsOf = (history: History, { blocked, context, core, isMinimal }: Explanation): ReadonlyArray<number> =>
+const rowsOf = (history: History, { blamed, blocked, context, core, isMinimal }: Explanation): ReadonlyArray<number> =>
   [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b)
     .filter((row) => core.length <= mostRows || history.calls[row]! <= history.returns[blocked]!)
-    .filter((row, n, all) => row === blocked || n >= all.length - (isMinimal || core.length <= mostRows ? mostRows : fewRows))
+    .filter((row, n, all) => row === blocked || row === blamed || n >= all.length - (isMinimal || core.length <= mostRows ? mostRows : fewRows))
 
 const timesOf = (history: History, row: number): string => {
   const returned = isOpen(history, row) ? "" : String(history.returns[row]!)

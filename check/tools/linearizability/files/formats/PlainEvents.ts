@@ -32,6 +32,8 @@ export class PlainEvents implements EventStore {
   readonly #kinds = new Map<string, Kind>()
   /** The lines of open drains, by row. */
   readonly #drains = new Map<number, number>()
+  /** The open drains that log their own dequeues. Only their success adds an operation: the empty dequeue. */
+  readonly #loggingDrains = new Set<number>()
   #onlyKey: number | undefined
   #hasLongDrain = false
   /** Do events name keys? */
@@ -75,11 +77,24 @@ export class PlainEvents implements EventStore {
     return number === invoked.op && this.#keyOf(key) === invoked.key && isDrain === this.#drains.has(row)
   }
 
+  /** Whether an invocation is a dequeue that the open drain in `row` logs as its own step. The drain is then known to do so. */
+  joinsDrain(row: number, { f, key = null }: Event): boolean {
+    const joins = this.#drains.has(row) && this.nameOf(f) === "deq"
+      && this.#keyOf(key) === this.#writer.invocation(row).key
+    if (joins) this.#loggingDrains.add(row)
+    return joins
+  }
+
   /** Stores the answer as it is; values.ts says what it means. */
   complete(row: number, outcome: Outcome, event: Event, clock: number): string | undefined {
     const { isDrain, op } = this.#kindOf(event.f as string)
     const { value = null } = event
     if (event.final === true) this.#writer.markFinal(row)
+    if (isDrain && this.#loggingDrains.delete(row)) {
+      if (outcome !== "ok") return void this.#fail(row, op, event, clock)
+      if (!Array.isArray(value) || value.length === 0) return this.#drain(row, [], clock)
+      return "this drain has logged its dequeues, and also answers a list: its elements would count twice"
+    }
     if (outcome === "info") {
       return isDrain ? "nobody knows how much this drain took: histories with such a one can't be checked" : undefined
     }
@@ -134,6 +149,10 @@ export class PlainEvents implements EventStore {
   /** The history with the meaning of its values. Among transactions every operation must name its object. */
   end(clientNames: ClientNames, isAmongTransactions: boolean): Read {
     const [file, told] = [this.#file, this.#meaning]
+    for (const row of this.#loggingDrains) {
+      this.#drains.delete(row)
+      this.#writer.complete(row, FAILED, 0)
+    }
     const [drain] = this.#drains.values()
     if (drain !== undefined) {
       throw new HistoryError({ file, line: drain, reason: "this drain has no end, and nobody knows how much it took" })

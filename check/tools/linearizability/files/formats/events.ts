@@ -51,6 +51,8 @@ interface Invocation {
   readonly row: number
   readonly f: Json | undefined
   readonly line: number
+  /** The open drain that this dequeue is a step of. */
+  readonly drain: Invocation | undefined
 }
 
 const types = new Map<Json | undefined, "invoke" | Outcome>()
@@ -120,11 +122,12 @@ export class Events implements Sink<Event> {
     if (event.ignored !== undefined) for (const name of event.ignored) this.#ignored.add(name)
     if (!isTransactional && (event.startTs ?? event.commitTs) !== undefined) this.#ignored.add(TIMESTAMPS)
 
-    if (open === undefined) {
+    const isStep = type === "invoke" && store === this.#plain && open?.store === store && this.#plain.joinsDrain(open.row, event)
+    if (open === undefined || isStep) {
       if (type !== "invoke") return this.#completeAlone(store, type, event, client, clock, line)
       const row = store.invoke(event, client, clock, line)
       if (typeof row === "string") return row
-      this.#open.set(client, { store, row, f: event.f, line })
+      this.#open.set(client, { store, row, f: event.f, line, drain: open })
       return undefined
     }
     const fits = open.store !== this.#plain || (store === this.#plain && this.#plain.fits(open.row, event))
@@ -136,7 +139,7 @@ export class Events implements Sink<Event> {
       return `${who} invokes ${now} while ${its} of line ${open.line} is open`
     }
     const wrong = open.store.complete(open.row, type, event, clock)
-    if (wrong === undefined) this.#open.set(client, undefined)
+    if (wrong === undefined) this.#open.set(client, open.drain)
     return wrong
   }
 

@@ -54,7 +54,9 @@ describe("a collection that is read as nil is empty", () => {
 
   test("a read of nil violates a bank's total", async () => {
     const empty = "transfer; {}; ok | read; nil; ok | read; nil; ok"
-    expect((await verify(`${empty} | read; nil; ok; [3 4]`)).bad[0]!.reason).toContain("a total of 0, not 7")
+    expect((await verify(`${empty} | read; nil; ok; [3 4]`)).bad[0]!.reason).toContain(
+      "0 in the read of line 3 and 1 more, 7 in"
+    )
     expect(await verify(empty)).toMatchObject({ verdict: "unknown", nothing: "no read returned an account" })
   })
 })
@@ -109,7 +111,9 @@ describe("integers beyond 2^53", () => {
     const reads = (last: number) =>
       `transfer; {}; ok | read; nil; ok; [${most} ${most} 6] | read; nil; ok; [${most} ${last} ${most}]`
     expect((await verify(reads(6))).verdict).toBe("ok")
-    expect((await verify(reads(5))).bad[0]!.reason).toContain("18014398509481987, not 18014398509481988")
+    expect((await verify(reads(5))).bad[0]!.reason).toContain(
+      "18014398509481987 in the read of line 5, 18014398509481988"
+    )
     expect((await verify(reads(6), { init: "18014398509481988" })).verdict).toBe("ok")
     expect((await verify(reads(6), { init: "18014398509481989" })).verdict).toBe("illegal")
   })

@@ -2,6 +2,7 @@
 // checker's verdict equals that of a brute force over an independent specification.
 import { describe, expect, test } from "vitest"
 import {
+  beginningWith,
   checkLinearizable,
   checkSequential,
   models,
@@ -66,9 +67,16 @@ test("each built-in model has a specification that calls all of its operations",
   expect(called).toEqual(Object.entries(models).map(([name, model]) => [name, new Set(Object.keys(model.operations!))]))
 })
 
-describe.for(Object.entries(models))("%s agrees with its specification", ([name, model]) => {
+/** Each model, and each that takes an initial value once more with one. */
+const variants = Object.entries(models).flatMap(([name, model]) => {
   const specification = specifications[name]!
+  if (model.from === undefined) return [{ name, model, specification }]
+  const [value, state] = specification.begun!
+  const begun = { model: beginningWith(model, value)!, specification: { ...specification, initial: [state] } }
+  return [{ name, model, specification }, { name: `${name} from ${JSON.stringify(value)}`, ...begun }]
+})
 
+describe.for(variants)("$name agrees with its specification", ({ model, name, specification }) => {
   /** Yields histories with their verdicts. Both verdicts must occur with each way of hiding a reply. */
   function* cases(ways: ReadonlyArray<Hidden>) {
     const random = new Random(seed)

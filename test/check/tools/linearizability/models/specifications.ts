@@ -13,6 +13,8 @@ type Outcome<S> = readonly [output: Json, next: S]
 export interface Specification<S = any> {
   /** The possible initial states. */
   readonly initial: ReadonlyArray<S>
+  /** A value for `beginningWith`, and its state, if the model takes one. */
+  readonly begun?: readonly [value: Json, state: S]
   /** The calls that a client chooses from, as `[op, value]`. `n` is a small positive integer. */
   readonly calls: (n: number) => ReadonlyArray<readonly [op: string, value?: Json]>
   /** Each possible output with its next state. A call that has to wait has none. */
@@ -33,6 +35,7 @@ const permutations = (list: Array<number>): Array<Array<number>> =>
 
 const cas: Specification<Json> = {
   initial: [null],
+  begun: [2, 2],
   calls: (n) => [["read"], ["read"], ["write", n], ["cas", [n - 1 || null, n]], ["cas", [n, 1]]],
   outcomes: (state, { op, value }) => {
     if (op === "read") return [[state, state]]
@@ -54,6 +57,7 @@ const versioned: Specification<readonly [version: number, value: Json]> = {
 
 const kv = (absent: "" | null): Specification<string | null> => ({
   initial: [absent],
+  begun: ["1", "1"],
   calls: (n) => [
     ["get"],
     ["get"],
@@ -85,6 +89,7 @@ const versionedKv: Specification<readonly [value: string, version: number]> = {
 
 const set: Specification<Array<number>> = {
   initial: [[]],
+  begun: [[2, 1], [2, 1]],
   calls: (n) => [["add", n % 3], ["add", n % 2], ["remove", n % 3], ["contains", n % 3], ["read"]],
   outcomes: (state, { op, value }) => {
     const others = state.filter((e) => e !== value)
@@ -96,6 +101,7 @@ const set: Specification<Array<number>> = {
 
 const counter: Specification<number> = {
   initial: [0],
+  begun: [2.5, 2.5],
   calls: (n) => [["read"], ["read"], ["add", 1], ["add", 2 - n], ["add", n / 2]],
   outcomes: (sum, { op, value }) => op === "read" ? [[sum, sum]] : mayReturn(sum + value, sum + value)
 }
@@ -103,6 +109,7 @@ const counter: Specification<number> = {
 /** A dequeue takes one of the `reach` oldest elements. */
 const queue = (reach: number): Specification<Array<number>> => ({
   initial: [[]],
+  begun: [[2, 1, 2], [2, 1, 2]],
   calls: (n) => [["enq", n], ["deq"]],
   outcomes: (state, { op, value }) => {
     if (op === "enq") return [[null, [...state, value]]]

@@ -1,0 +1,19 @@
+// Chooses the call that a report is about. That is the blocked one, except in a queue. Suppose that a queue has lost an
+// element, and a dequeue finds it empty while another is in flight. The other may have taken that element, so the history
+// has an order until it returns. Its return is then the blocked one, although its result is correct.
+import { causeOf } from "./cause.ts"
+import { isQueue } from "./contents.ts"
+import type { Violation } from "./Violation.ts"
+
+/** `suspects` are operations of the core. */
+export const blamedAmong = (violation: Violation, suspects: ReadonlyArray<number>): number => {
+  const { blocked, isRead, model, operations, part: { calls, returns } } = violation
+  if (!isQueue(model)) return blocked
+  const overlapped = suspects.filter((i) =>
+    operations[i]!.op === "deq" && calls[blocked]! < returns[i]! && returns[i]! < returns[blocked]!
+  )
+  if (overlapped.length === 0) return blocked
+  const candidates = [blocked, ...overlapped]
+  return candidates.find((i) => causeOf({ ...violation, blocked: i }, suspects) !== undefined)
+    ?? candidates.find((i) => isRead[i]!) ?? blocked
+}
