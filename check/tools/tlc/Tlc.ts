@@ -15,6 +15,7 @@ import { isUsualJar, NoJava } from "./Jar.ts"
 import { frequentProgress, javaCommand, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { mended } from "./mended.ts"
+import { withoutPickedUp } from "./messages.ts"
 import { ReportReader } from "./Report.ts"
 import type { Progress, TlcReport } from "./Report.ts"
 import { runResident } from "./Resident.ts"
@@ -34,6 +35,13 @@ export class TlcCrashed extends Data.TaggedError("TlcCrashed")<{
   readonly warnings?: ReadonlyArray<string>
 }> {
   override readonly [Runtime.errorExitCode] = 4
+}
+
+/** The crash behind an error of Java's process. Effect names a signal only in the error's cause. */
+export const crashOf = (error: PlatformError.PlatformError): TlcCrashed => {
+  const signal = /receipt of signal: '(\w+)'/.exec(String(error.reason.cause))?.[1]
+  const hint = signal === "SIGKILL" ? ", which the system also sends when it runs out of memory" : ""
+  return new TlcCrashed({ message: signal === undefined ? `TLC: ${error.message}` : `TLC's Java was ended by ${signal}${hint}` })
 }
 
 export interface TlcRun {
@@ -110,7 +118,7 @@ export const runTlc: (run: TlcRun) => Effect.Effect<
       : runJava(run, [...options, run.module], temporary, withClasses, onLine)
     const stopped = run.stop?.pipe(Effect.as(undefined))
     return yield* Effect.raceAllFirst([java, Deferred.await(startsOver), ...(stopped ? [stopped] : [])])
-  })).pipe(Effect.catchTag("PlatformError", (error) => new TlcCrashed({ message: `TLC: ${error.message}` })))
+  })).pipe(Effect.catchTag("PlatformError", crashOf))
   if (hasSeveralWorkers && reader.checksLiveness) return yield* runTlc({ ...run, workers: 1 })
 
   reader.complaints(ended?.complaints ?? "")
@@ -118,7 +126,7 @@ export const runTlc: (run: TlcRun) => Effect.Effect<
   if (refusal !== undefined) return yield* new SpecRefused({ message: refusal, warnings: reader.warned })
   if (reader.exhausted !== undefined) return yield* new TlcCrashed({ message: `TLC: ${reader.exhausted}`, warnings: reader.warned })
   if (ended !== undefined && !reader.complete) {
-    const first = ended.complaints.split("\n").find((line) => line.trim() !== "") ?? "no message"
+    const first = withoutPickedUp(ended.complaints).split("\n").find((line) => line.trim() !== "") ?? reader.firstPrinted ?? "no message"
     return yield* new TlcCrashed({ message: `TLC ended with exit code ${ended.exitCode}: ${first}`, warnings: reader.warned })
   }
   const report = yield* Effect.try({

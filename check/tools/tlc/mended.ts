@@ -3,11 +3,19 @@ import { createHash } from "node:crypto"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { usualJar } from "./cache.ts"
-import { mendClass } from "./mendClass.ts"
+import { mendClass, patcherClass } from "./mendClass.ts"
 import { withoutStatistics } from "./withoutStatistics.ts"
 
-/** Writes the class into `classes`, a directory of the class path, and returns Java's arguments for `main`. */
-export const mended = (jar: string, classes: string, main: string): ReadonlyArray<string> => {
+/**
+ * Writes the classes into `classes`, a directory of the class path, and returns Java's arguments for `main`. `entry` is the
+ * class that applies the patches.
+ */
+export const mended = (
+  jar: string,
+  classes: string,
+  main: string,
+  entry: readonly [name: string, file: Uint8Array] = ["Mend", mendClass]
+): ReadonlyArray<string> => {
   const home = withoutStatistics(classes)
   const bytes = existsSync(jar) ? readFileSync(jar) : undefined
   // An early TLC lacks the package of the patches. Java reports a missing jar.
@@ -15,6 +23,8 @@ export const mended = (jar: string, classes: string, main: string): ReadonlyArra
   const isPinned = createHash("sha256").update(bytes).digest("hex") === usualJar
   const directory = join(classes, "tlc2", "value", "impl")
   mkdirSync(directory, { recursive: true })
-  writeFileSync(join(directory, "Mend.class"), mendClass)
-  return [home, `-Dmend.pinned=${isPinned}`, "tlc2.value.impl.Mend", main]
+  for (const [name, file] of new Map([["Patcher", patcherClass], ["Mend", mendClass], entry])) {
+    writeFileSync(join(directory, `${name}.class`), file)
+  }
+  return [home, `-Dmend.pinned=${isPinned}`, `tlc2.value.impl.${entry[0]}`, main]
 }

@@ -68,9 +68,12 @@ const harmless: ReadonlySet<number> = new Set([
 ])
 
 /** A lost worker takes only its statistics with it: the server gives its states to the others. The code is a general one. */
-const lostStatistics = "Failed to read remote worker cache statistic"
+const lostWorker = /^(?:Failed to read remote worker cache statistic|Ignoring attempt to exit dead worker)/
 
-export const isHarmless = (code: number, text: string): boolean => harmless.has(code) || text.startsWith(lostStatistics)
+export const isHarmless = (code: number, text: string): boolean => harmless.has(code) || lostWorker.test(text)
+
+/** Java's standard error, without the line in which it repeats JAVA_TOOL_OPTIONS or a similar variable. */
+export const withoutPickedUp = (text: string): string => text.replace(/^(?:NOTE: )?Picked up \w+_OPTIONS.*/gm, "")
 
 const SanyProgress = /^(?:Parsing file|Semantic processing of module|Linting of module) /
 const SanyHeading = /^(?:Semantic errors(?: in global context)?:|Warnings \(\d+\) .*|\*\*\* Warnings: \d+)$/

@@ -10,7 +10,8 @@ import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
 import { NoJava } from "../Jar.ts"
 import { javaCommand } from "../javaOptions.ts"
-import { TlcCrashed } from "../Tlc.ts"
+import { withoutPickedUp } from "../messages.ts"
+import { crashOf, TlcCrashed } from "../Tlc.ts"
 import { mainOf, packageName } from "./Main.ts"
 import { workerNews } from "./workerNews.ts"
 
@@ -70,6 +71,7 @@ export const joinServer = Effect.fnUntraced(
     })
     let joined = false
     let completed = false
+    let first = ""
     const tell = workerNews(onNews)
     const reading = java.all.pipe(
       Stream.decodeText(),
@@ -78,6 +80,7 @@ export const joinServer = Effect.fnUntraced(
         Effect.sync(() => {
           joined ||= /worker with \d+ threads? ready/.test(line)
           completed ||= line.includes("work completed")
+          first ||= withoutPickedUp(line)
           tell(line)
         })
       )
@@ -87,8 +90,12 @@ export const joinServer = Effect.fnUntraced(
       while ((yield* Effect.promise(() => ownAddressTowards(server))) !== undefined) yield* Effect.sleep(lookMs)
       yield* Effect.sleep(farewellMs)
     })
-    yield* Effect.raceFirst(toItsEnd, withoutServer)
+    const [exitCode = 0] = (yield* Effect.raceFirst(toItsEnd, withoutServer)) ?? []
     if (completed) return
+    if (exitCode !== 0) {
+      const cause = joined || first === "" ? "" : `: ${first}`
+      return yield* new TlcCrashed({ message: `TLC's Java ended with exit code ${exitCode}${cause}` })
+    }
     return yield* new ServerGone({
       message: `the server at ${textOf(server)} is gone before ${
         joined ? "all was explored" : "this worker had joined"
@@ -100,7 +107,7 @@ export const joinServer = Effect.fnUntraced(
     "PlatformError",
     (error) =>
       Effect.fail(
-        error.reason._tag === "NotFound" ? new NoJava() : new TlcCrashed({ message: `TLC: ${error.message}` })
+        error.reason._tag === "NotFound" ? new NoJava() : crashOf(error)
       )
   )
 )

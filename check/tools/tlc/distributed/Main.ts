@@ -7,6 +7,7 @@ import type { Address } from "../../../../src/wire/Address.ts"
 import { mended } from "../mended.ts"
 import { classFile } from "./classFile.ts"
 import { exportedSetClass } from "./exportedSetClass.ts"
+import { mendDistributedClass } from "./mendDistributedClass.ts"
 
 /** Where TLC's servers listen unless told. */
 export const usualPort = 10_997
@@ -34,7 +35,7 @@ export const mainOf = Effect.fnUntraced(
       `-Djava.rmi.server.hostname=${host}`,
       "-cp",
       `${dir}${delimiter}${jar}`,
-      ...mended(jar, dir, "ListenOn"),
+      ...mended(jar, dir, "ListenOn", ["MendDistributed", mendDistributedClass]),
       host,
       `${packageName}.${name}`
     ]

@@ -17,6 +17,8 @@ export const workerNews = (onNews: (news: string) => void): (line: string) => vo
     const threads = /worker with (\d+) threads? ready/.exec(line)?.[1]
     if (threads !== undefined) return `joined, with ${threads} ${threads === "1" ? "thread" : "threads"}`
     if (line.includes("reachable but not ready")) return "the server isn't ready yet"
+    if (line.startsWith("Lockstep's patch")) return line
+    if (line.includes("local class incompatible")) return "the server has another version of Lockstep, or another jar"
     if (routine.test(line)) return ""
     hasFailed ||= errorStart.test(line)
     return hasFailed ? line.replace(wrappers, "") : ""

@@ -5,7 +5,8 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
-import { mendClass } from "../../../../check/tools/tlc/mendClass.ts"
+import { mendDistributedClass } from "../../../../check/tools/tlc/distributed/mendDistributedClass.ts"
+import { mendClass, patcherClass } from "../../../../check/tools/tlc/mendClass.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
 import { currentJar, pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"
@@ -41,12 +42,24 @@ Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop \/ ~EndsHold`,
   "INIT Init NEXT Next INVARIANT Wrong"
 )
 
-test.skipIf(!javac.startsWith("javac 17"))("the shipped class is that of Mend.java (needs javac 17)", async () => {
-  const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
-  const source = join(import.meta.dirname, "../../../../check/tools/tlc/Mend.java")
-  execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", directory, source])
-  expect(readFileSync(join(directory, "tlc2/value/impl/Mend.class")).equals(mendClass)).toBe(true)
-})
+test.skipIf(!javac.startsWith("javac 17"))(
+  "the shipped classes are those of their sources (needs javac 17)",
+  async () => {
+    const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
+    const sources = ["Mend", "Patcher", "distributed/MendDistributed"]
+      .map((name) => join(import.meta.dirname, `../../../../check/tools/tlc/${name}.java`))
+    execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", directory, ...sources])
+    for (
+      const [name, shipped] of Object.entries({
+        Mend: mendClass,
+        Patcher: patcherClass,
+        MendDistributed: mendDistributedClass
+      })
+    ) {
+      expect(readFileSync(join(directory, `tlc2/value/impl/${name}.class`)).equals(shipped), name).toBe(true)
+    }
+  }
+)
 
 describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
   test.each([false, true])("the oracle finds the violation (resident: %s)", async (resident) => {

@@ -31,6 +31,13 @@ Caused by: java.lang.StackOverflowError
   expect(newsOf(start + overflow + overflow + end)).toEqual(["joined, with 1 thread", "java.lang.StackOverflowError"])
 })
 
+test("a worker of another version says so", () => {
+  expect(
+    newsOf("java.io.InvalidClassException: Manager; local class incompatible: stream classdesc serialVersionUID = 1")
+  )
+    .toEqual(["the server has another version of Lockstep, or another jar"])
+})
+
 test.each([
   "Error occurred during initialization of VM\nToo small maximum heap",
   'Exception in thread "main" java.lang.OutOfMemoryError: Java heap space'
