@@ -17,7 +17,7 @@ import { now } from "../../wire/Timer.ts"
 import { startTask } from "../../wire/Tasks.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import { decodeDigestLetter, encodeDigestLetter } from "./DigestLetters.ts"
-import { disputeReason, DivergenceError, OnDivergence, sidesOf } from "./DivergenceError.ts"
+import { disputeReason, DivergenceError, OnDivergence, recorded, sidesOf } from "./DivergenceError.ts"
 import { Hasher } from "./Hasher.ts"
 import { abstention, coverageOf, unshared } from "./Outline.ts"
 import type { Omitted, Outline, OutlinedDigest } from "./Outline.ts"
@@ -240,16 +240,10 @@ class Comparisons<State> {
     this.#ask()
   }
 
-  /** The finding is stored first, because the failure may end the process at once. */
   #stop(error: DivergenceError): void {
     if (this.#hasStopped) return
     this.#hasStopped = true
-    try {
-      this.#options.onDivergence(error)
-    } catch (cause) {
-      error.message += `. A restart will not be refused, because this finding could not be stored: ${String(cause)}`
-    }
-    this.#options.replica.fail(error)
+    this.#options.replica.fail(recorded(this.#options.onDivergence, error))
   }
 }
 

@@ -29,10 +29,36 @@ export class DivergenceError extends Data.TaggedError("DivergenceError")<{
   override readonly [Runtime.errorExitCode] = 2
 }
 
+/** These words tell a `CommitConflictError` from other findings in the file `diverged`, so they must not change. */
+export const conflictWords = "would overwrite committed entries"
+
+export const keepTheWrites = "This server's data directory may have the only copy of acknowledged writes: keep it, "
+  + "and see docs/run/disks.md#a-leader-lacks-committed-entries"
+
+/** A leader lacks an entry that this server has committed. The server stops before it changes its log. */
+export class CommitConflictError extends DivergenceError {
+  constructor(id: ServerId, leader: ServerId, commitIndex: Index) {
+    super({ id, index: commitIndex, sides: `${id}; ${leader}` })
+    this.message =
+      `the leader ${leader} ${conflictWords} of ${id}, at or before index ${commitIndex}. Another server has `
+      + `lost saved entries, for example because its volume was restored from a snapshot. ${keepTheWrites}`
+  }
+}
+
 /** Stores the finding before the server stops, or throws. A server without a data directory stores nothing. */
 export const OnDivergence = Context.Reference<(error: DivergenceError) => void>("lockstep/shell/OnDivergence", {
   defaultValue: () => () => {}
 })
+
+/** Stores the finding, and returns it. This must precede the failure, which may end the process at once. */
+export const recorded = (store: (error: DivergenceError) => void, error: DivergenceError): DivergenceError => {
+  try {
+    store(error)
+  } catch (cause) {
+    error.message += `. A restart will not be refused, because this finding could not be stored: ${String(cause)}`
+  }
+  return error
+}
 
 /** Why writes are refused. */
 export const disputeReason = (round: Round): string =>

@@ -16,6 +16,7 @@ import type { Server } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { CountSaved } from "../../raft/Unsaved.ts"
 import { receiveAction } from "../../raft/World.ts"
+import { CommitConflictError, recorded } from "../digests/DivergenceError.ts"
 import type { Parcel } from "../Transport.ts"
 import type { Group } from "./Group.ts"
 import { recordBetween } from "./Perform.ts"
@@ -109,9 +110,19 @@ const step = (group: Group): void => {
   changes.proceed()
 }
 
-const receive = ({ catchUp, contact, reads, replay, steps }: Group, parcel: Parcel): void => {
+/** Raft never changes a committed entry, unless another server's disk has gone back in time. */
+const keepsCommitted = ({ commitIndex, log }: Server, { log: next }: Server): boolean =>
+  next === log || commitIndex < next.lastIncludedIndex
+  || (commitIndex <= lastIndex(next) && termAt(next, commitIndex) === termAt(log, commitIndex))
+
+const receive = ({ catchUp, contact, onDivergence, reads, replay, steps }: Group, parcel: Parcel): void => {
   const { message } = parcel
-  steps.take(receiveAction(message), Handle(steps.server, message), [], parcel)
+  const { server } = steps
+  const handled = Handle(server, message)
+  if (handled !== undefined && !keepsCommitted(server, handled.server)) {
+    throw recorded(onDivergence, new CommitConflictError(server.id, message.source, server.commitIndex))
+  }
+  steps.take(receiveAction(message), handled, [], parcel)
   contact.record(steps.server, message)
   catchUp.record(steps.server, message)
   replay.record(parcel)

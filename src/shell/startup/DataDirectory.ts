@@ -42,7 +42,7 @@ export const layerData = (
     )
   ).pipe(
     Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory)),
-    Layer.provide(Layer.effectDiscard(refuseDiverged(groupDirectory))),
+    Layer.provide(Layer.effectDiscard(refuseDiverged(groupDirectory, "start"))),
     Layer.merge(Layer.effect(OnDivergence, divergenceRecorder(groupDirectory)))
   )
 }

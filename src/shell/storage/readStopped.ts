@@ -19,7 +19,7 @@ const isStorageFile = (name: string): boolean => /^(checkpoint|log-\d+|raft\.sql
 /** `scratch`: the directory in which the copy is made. The result is `undefined` if nothing was ever saved. */
 export const readStopped = Effect.fnUntraced(function*(directory: string, scratch: string) {
   yield* claimToRead(directory)
-  yield* refuseDiverged(directory)
+  yield* refuseDiverged(directory, "backup")
   const attempt = <A>(work: () => A): Effect.Effect<A, StorageError> =>
     Effect.try({ try: work, catch: (cause) => diskFailure(directory, "copy", cause) })
   const copy = yield* Effect.acquireRelease(
