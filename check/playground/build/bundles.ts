@@ -67,7 +67,9 @@ export const engineModules = (): Promise<Texts> => {
 /** The modules of the history checker of which the page needs only a part. */
 const smallerModules: Texts = {
   // The page marks the operations of a violation, and never shows the checker's sentence about them.
-  "check/tools/linearizability/explain/reason.ts": `export const reasonFor = () => ""`,
+  "check/tools/linearizability/explain/reason.ts": `export const reasonFor = () => "", lateIn = () => []`,
+  // The blame differs from the blocked operation only in a queue.
+  "check/tools/linearizability/explain/blame.ts": `export const blamedAmong = ({ blocked }) => blocked`,
   // The page's clients use only the key-value store.
   "check/tools/linearizability/models/index.ts": `import { kv } from "./kv.ts"; export const models = { kv }`
 }
