@@ -102,8 +102,9 @@ interface Acquired {
 }
 
 /**
- * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` means that another client held
- * the lock throughout. After any other error, the lock may stay acquired without a holder until its lease expires.
+ * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` does not prove another holder:
+ * an outage gives it too, and its `reason` tells them apart. After an error with any cause but another holder, the
+ * lock may stay acquired without a holder until its lease expires.
  */
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,

@@ -86,3 +86,22 @@ test("in an outage, close waits 10 s for an acquiring write, however patient the
   await vi.advanceTimersByTimeAsync(1)
   await closed
 })
+
+test("the client closes once, although each lock's listener of lost calls close", async () => {
+  const names = ["a", "b", "c"]
+  const closings: Array<Promise<void>> = []
+  for (const name of names) {
+    const { lost } = await client.lock(name, { lease })
+    lost.addEventListener("abort", () => void closings.push(client.close()))
+  }
+  const abort = vi.spyOn(AbortController.prototype, "abort")
+  const closed = client.close()
+  const aborts = abort.mock.calls.length
+  abort.mockRestore()
+  expect(closings).toHaveLength(names.length)
+  await closings[0]
+  expect(names.map((name) => valueOf(cluster.kv.data, name))).toEqual([null, null, null])
+  await closed
+  // One signal for each lock, and the client's own.
+  expect(aborts).toBe(names.length + 1)
+})
