@@ -17,6 +17,7 @@ import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { namesServer, refusalByExpiry } from "../../src/wire/Certificates.ts"
 import { clusterHeader, encodeName } from "../../src/wire/clusterName.ts"
+import { networkErrorText, observedLookup, pendingLookupText } from "../../src/wire/hostNames.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 import { refusalReply } from "./adminReplies.ts"
 import type { ReplyDecoder } from "./adminReplies.ts"
@@ -49,8 +50,10 @@ export class Unanswered extends Data.TaggedError("Unanswered")<{
 const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
   namesServer(certificate) ? undefined : new Error("its certificate is not a server's")
 
-/** A command and a server that disagree about `tls.roles` get only these errors from the socket. */
-const explained = (error: Error, file: ClusterFile | undefined): Error => {
+/** The error with a message that names its cause. */
+const explained = (error: NodeJS.ErrnoException, file: ClusterFile | undefined): Error => {
+  if (error instanceof AggregateError) return Object.assign(error, { message: networkErrorText(error) })
+  // A command and a server that disagree about `tls.roles` get only these errors from the socket.
   if (error.message.includes("wrong version number")) {
     return new Error("its HTTP port has no TLS: the server was started without tls.roles")
   }
@@ -64,7 +67,8 @@ export const send = (
   file: ClusterFile | undefined,
   http: Address,
   { body, method, path }: Question,
-  signal: AbortSignal
+  signal: AbortSignal,
+  onLookup: (isPending: boolean) => void = () => {}
 ): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const tls = file?.roles === true ? file.certificates : undefined
@@ -72,7 +76,7 @@ export const send = (
       ...file === undefined ? {} : { [clusterHeader]: encodeName(file.cluster) },
       ...body === undefined ? {} : { "content-type": "application/json" }
     }
-    const options = { method, signal, headers }
+    const options = { method, signal, headers, lookup: observedLookup(onLookup) }
     const sent = tls === undefined
       ? ask(`http://${textOf(http)}${path}`, options, resolve)
       : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)
@@ -103,11 +107,13 @@ export const bodyOf = async (file: ClusterFile | undefined, response: IncomingMe
 
 const exchange = async (file: ClusterFile | undefined, http: Address, question: Question, timeoutMs: number) => {
   const signal = AbortSignal.timeout(timeoutMs)
+  let isLookingUp = false
   try {
-    const response = await send(file, http, question, signal)
+    const response = await send(file, http, question, signal, (isPending) => isLookingUp = isPending)
     return { code: response.statusCode!, said: await bodyOf(file, response) }
   } catch (error) {
-    throw signal.aborted ? new Error(`timeout: no reply within ${timeoutMs / 1000} s`) : error
+    if (!signal.aborted) throw error
+    throw new Error(`timeout: ${isLookingUp ? pendingLookupText(http.host) : "no reply"} within ${timeoutMs / 1000} s`)
   }
 }
 

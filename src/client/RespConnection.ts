@@ -12,13 +12,16 @@ import * as tls from "node:tls"
 import { textOf } from "../wire/Address.ts"
 import { otherThan, refusalByExpiry } from "../wire/Certificates.ts"
 import type { Certificates } from "../wire/Certificates.ts"
+import { networkErrorText, observedLookup } from "../wire/hostNames.ts"
 import { type Bytes, encodeCommand, ProtocolError, ReplyParser, type RespValue } from "../wire/Resp.ts"
 
 export interface ConnectOptions {
   readonly host: string
   readonly port: number
-  /** In milliseconds. */
+  /** In milliseconds, from the end of the DNS lookup. The system's resolver limits the lookup itself. */
   readonly connectTimeout: number
+  /** Called when the DNS lookup starts, and when it ends. */
+  readonly onLookup?: (isPending: boolean) => void
   readonly tls?: Certificates & {
     /** Whose name the server's certificate must have, if that is known: certificates name servers, not hosts. */
     readonly server?: string
@@ -70,7 +73,7 @@ const takingTimeout = 1_000
 export const connect = (options: ConnectOptions): Effect.Effect<RespConnection, ConnectionLost, Scope.Scope> =>
   Effect.acquireRelease(open(options), ({ close }) => Effect.sync(() => close("closed")), { interruptible: true })
 
-const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
+const open = ({ connectTimeout, host, onLookup, port, tls: secure }: ConnectOptions) =>
   Effect.callback<RespConnection, ConnectionLost>((resume) => {
     const address = textOf({ host, port })
     const parser = new ReplyParser((bytes) => waiting[answered]?.keeps?.(bytes) ?? true)
@@ -154,7 +157,17 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       }
     }
 
-    const where = { host, port, noDelay: true, keepAlive: true }
+    const startTimeout = (): NodeJS.Timeout => setTimeout(() => lose(`no connection within ${connectTimeout} ms`), connectTimeout)
+    let patience: NodeJS.Timeout | undefined
+    let hasLookup = false
+    const lookup = observedLookup((isPending) => {
+      if (lost !== undefined) return
+      hasLookup = true
+      clearTimeout(patience)
+      if (!isPending) patience = startTimeout()
+      onLookup?.(isPending)
+    })
+    const where = { host, port, lookup, noDelay: true, keepAlive: true }
     const socket = secure === undefined ? net.connect(where) : tls.connect({
       ...where,
       ca: secure.ca,
@@ -165,7 +178,7 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
         return wrong === undefined ? undefined : new Error(wrong)
       }
     })
-    const patience = setTimeout(() => lose(`no connection within ${connectTimeout} ms`), connectTimeout)
+    if (!hasLookup) patience = startTimeout()
     socket.once(secure === undefined ? "connect" : "secureConnect", () => {
       clearTimeout(patience)
       resume(Effect.succeed(connection))
@@ -181,8 +194,8 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
       secure !== undefined && (socket as tls.TLSSocket).authorized && received === 0
         ? refusalByExpiry(secure, reason) ?? reason
         : reason
-    socket.on("error", ({ code, message }: NodeJS.ErrnoException) =>
-      lose(code === "ECONNREFUSED" ? "connection refused" : explained(message)))
+    socket.on("error", (error: NodeJS.ErrnoException) =>
+      lose(error.code === "ECONNREFUSED" ? "connection refused" : explained(networkErrorText(error))))
     socket.on("close", () => lose(explained("connection closed")))
     return Effect.sync(() => lose("closed"))
   })

@@ -8,6 +8,7 @@ import { textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { clusterMismatch, encodeName } from "../wire/clusterName.ts"
+import { pendingLookupText } from "../wire/hostNames.ts"
 import { serverNameOf } from "../wire/ServerAddresses.ts"
 import { startTaskIn } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
@@ -33,8 +34,10 @@ export interface Link {
   readonly present: RespConnection | undefined
   /** Connects if necessary. Concurrent callers share one attempt. */
   readonly connection: Effect.Effect<RespConnection, ConnectionLost>
-  /** Whether the latest attempt failed. */
+  /** Whether the latest attempt failed, or its DNS lookup has outlasted the connection timeout. */
   readonly fails: boolean
+  /** While the DNS lookup is pending, a text that says so. */
+  readonly pendingLookup: string | undefined
 }
 
 /** Why the connection must carry no request for this cluster; `undefined`: it may. */
@@ -67,9 +70,13 @@ export const link = (
   let pendingConnection: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
   let backoffMs = minBackoffMs
   let lastFailure: { readonly error: ConnectionLost; readonly until: number } | undefined
+  let lookupSince: number | undefined
+  const onLookup = (isPending: boolean): void => {
+    lookupSince = isPending ? now(clock) : undefined
+  }
 
   const holdConnection = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
-    connect({ ...address, connectTimeout, ...tls() }).pipe(
+    connect({ ...address, connectTimeout, onLookup, ...tls() }).pipe(
       Effect.tap(Effect.fnUntraced(function*(connection) {
         const reason = cluster === undefined ? undefined : yield* refusalOf(connection, cluster)
         if (reason !== undefined) return yield* new ConnectionLost({ address: textOf(address), reason })
@@ -87,7 +94,7 @@ export const link = (
       }),
       Effect.ignore,
       Effect.scoped,
-      Effect.ensuring(Effect.sync(() => present = pendingConnection = undefined))
+      Effect.ensuring(Effect.sync(() => present = pendingConnection = lookupSince = undefined))
     )
 
   const attempt = (restore: <A, E>(effect: Effect.Effect<A, E>) => Effect.Effect<A, E>) => {
@@ -104,7 +111,10 @@ export const link = (
       return present
     },
     get fails() {
-      return lastFailure !== undefined
+      return lastFailure !== undefined || (lookupSince !== undefined && now(clock) - lookupSince >= connectTimeout)
+    },
+    get pendingLookup() {
+      return lookupSince === undefined ? undefined : pendingLookupText(address.host)
     },
     connection: Effect.suspend(() => {
       if (pendingConnection !== undefined) return Deferred.await(pendingConnection)

@@ -25,6 +25,7 @@ import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
+import { observedLookup } from "../../wire/hostNames.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { startTask, taskRunner } from "../../wire/Tasks.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
@@ -105,7 +106,8 @@ export const keepDialling = Effect.fnUntraced(function*(
         return true
       }
     }
-    const to = { ...address, onread }
+    let isLookingUp = false
+    const to = { ...address, onread, lookup: observedLookup((isPending) => isLookingUp = isPending) }
     const socket = files === undefined
       ? net.connect(to)
       : tls.connect({
@@ -138,7 +140,10 @@ export const keepDialling = Effect.fnUntraced(function*(
       reports.warn(dest, `${id} ${since === undefined ? "has no" : "lost its"} connection to ${where}: ${reason}`)
       resume(since !== undefined && performance.now() - since >= goodAfter ? Effect.void : Effect.fail("failed"))
     }
-    const silence = setTimeout(() => end(`no response for ${silenceLimit} ms`), silenceLimit)
+    const silence = setTimeout(() => {
+      if (isLookingUp) end(`the DNS lookup of ${address.host} has not finished within ${silenceLimit} ms`)
+      else end(`no response for ${silenceLimit} ms`)
+    }, silenceLimit)
     socket.once(files === undefined ? "connect" : "secureConnect", () => socket.write(frame(encodeHello(hello()))))
     socket.on("error", (error) => end(reasonOf(error)))
     for (const event of ["end", "close"] as const) socket.on(event, () => end("the connection was closed"))

@@ -16,6 +16,7 @@ import { fine, Link } from "../../../../check/runs/nemesis/Proxy.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { append, optionsFor, Raw, type Running, start as startOne, vote } from "./transports.ts"
+import { mockLookup } from "../../../support/mockLookup.ts"
 import { layerTrusting } from "./layerTrusting.ts"
 
 const running = new Set<Running>()
@@ -229,6 +230,14 @@ describe("a peer that is away", () => {
     await flows(s3, s1)
     expect(lines(s1, "s1 has no connection to s2")).toEqual([expect.stringContaining("no response for 3000 ms")])
     expect(s1.counts("s2").out.waiting).toBe(1)
+  })
+
+  test("whose name is not resolved in time, is reported with the lookup", async () => {
+    const [o1, o2] = await options(2)
+    mockLookup()
+    const s1 = await start({ ...o1, peers: new Map([["s2", { ...o2.listen, host: "s2.test" }]]) })
+    await until("a warning", () => warnings(s1).length > 0)
+    expect(warnings(s1)[0]).toContain("the DNS lookup of s2.test has not finished within 3000 ms")
   })
 
   test("that falls silent after its welcome, is dialled anew", async () => {
