@@ -70,7 +70,11 @@ const notRun = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
   return layers.length === 0 ? [] : paragraph(`Not run: ${parts.filter((part) => part !== "").join("; ")} (see --all).`)
 }
 
-const next = "Next: run bin/lockstep playground, or edit src/raft/Election.ts and run bin/lockstep explore."
+/** An installed package has no sources to edit. */
+export const nextStep = (isClone: boolean): string =>
+  isClone
+    ? "Next: run bin/lockstep playground, or edit src/raft/Election.ts and run bin/lockstep explore."
+    : "Next: run lockstep playground, where you can edit a rule and run the model checker."
 
 /** A skipped row has the reason already. */
 const missingTlc = (rows: ReadonlyArray<Row>, reason: string | undefined): ReadonlyArray<string> =>
@@ -90,5 +94,7 @@ export const summary = (rows: ReadonlyArray<Row>, total: number, isPlain: boolea
     ...afterAnEdit(rows),
     `${tally(rows.filter(({ status }) => status !== "omitted"), " checks")}, in ${seconds(total)}.`,
     ...notRun(rows),
-    ...isPlain && withStatus(rows, "failed", "undecided", "stopped").length === 0 ? [next] : []
+    ...isPlain && withStatus(rows, "failed", "undecided", "stopped").length === 0
+      ? [nextStep(import.meta.url.endsWith(".ts"))]
+      : []
   ].join("\n")

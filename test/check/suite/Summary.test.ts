@@ -1,7 +1,7 @@
 // Goal: the text of `check` is short, and says no more than was checked. Method: prepared rows.
-import { readFileSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { layerLine, summary } from "../../../check/suite/Summary.ts"
+import { layerLine, nextStep, summary } from "../../../check/suite/Summary.ts"
 
 const model = (check, status, more = {}) => ({ section: "models", check, status, found: "found", seconds: 1, ...more })
 const byTlc = model("a", "ran", { compared: "edges", totals: { states: 1000 } })
@@ -53,6 +53,15 @@ test("a theorem is listed only if the proof holds and had its obligations", () =
   expect(text).not.toMatch(/transactions|MODEL-CHECKED|TESTED/)
   for (const status of ["failed", "undecided", "skipped", "stopped"]) {
     expect(summary([proof(status, ["rule"])], 1)).not.toMatch(/PROVED|ElectionSafety/)
+  }
+})
+
+test("the next step names paths only in a clone, because an installed package has none of them", () => {
+  const pathsIn = (text: string) => text.match(/\S+\/\S+/g) ?? []
+  expect(pathsIn(nextStep(false))).toEqual([])
+  expect(summary([proof("ran", ["rule"])], 1, true)).toContain(nextStep(true))
+  for (const path of pathsIn(nextStep(true))) {
+    expect(existsSync(new URL(`../../../${path}`, import.meta.url)), path).toBe(true)
   }
 })
 
