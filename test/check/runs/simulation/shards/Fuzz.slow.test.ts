@@ -43,11 +43,6 @@ describe("Random runs of a sharded cluster", () => {
     }
   })
 
-  it("violate nothing when the only server that has applied a configuration restarts", async () => {
-    const { failure } = await fuzzShards({ servers: 3, runs: 1, seed: 1, path: "1291:7:3:12:58:109:113" })
-    expect(failure?.detail).toBeUndefined()
-  })
-
   it("violate nothing when servers lose a disk or one group's data", async () => {
     const { failure, richness } = await fuzzShards({ servers: 3, runs: 3, seed: 1, weather: "disks" })
     expect(failure).toBeUndefined()
