@@ -36,6 +36,22 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     }
   })
 
+  it.for([1366, 390])("keeps Figure 2's tabs and a challenge's buttons in their panels at %i px", async (width) => {
+    const page = await open({ viewport: { width, height: 768 } })
+    // A system without the page's fonts falls back to a wider one.
+    await page.addStyleTag({ content: `body { font-family: "DejaVu Sans", Verdana, sans-serif }` })
+    await page.selectOption(".lesson-picker select", "13i-old-reply")
+    await page.getByRole("button", { name: "Full view" }).click()
+    for (const tab of await page.locator(".figure2 > header button").all()) {
+      await tab.click()
+      const overflows = await page.$$eval(
+        ".figure2, .lesson-bar",
+        (panels) => panels.map(({ clientWidth, scrollWidth }) => scrollWidth - clientWidth)
+      )
+      expect(overflows, await tab.innerText()).toEqual([0, 0])
+    }
+  })
+
   it("moves through steps and branches by keyboard", async () => {
     const page = await open({ scenario: forked })
     for (
