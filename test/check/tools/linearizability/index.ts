@@ -1,2 +1,0 @@
-/** The library at another path, which models in a checkout may import. */
-export * from "../../../../check/tools/linearizability/index.ts"
