@@ -1,5 +1,5 @@
 /** What fast-check draws: a cluster's settings, a kind of weather, and the run's decisions as bare integers. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { safeLease } from "./LeaseClocks.ts"
 import type { Planned } from "./Plan.ts"
 import type { Setup } from "./Run.ts"

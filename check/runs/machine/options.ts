@@ -1,5 +1,5 @@
 /** The options, the result and the error of `simulate`. This file loads neither fast-check nor the simulator. */
-import type fc from "fast-check"
+import type * as fc from "fast-check"
 import type { StateMachine } from "../../../src/replica/defineMachine.ts"
 
 /**

@@ -1,5 +1,5 @@
 /** What fast-check draws for a run, and shrinks: the faults, and the commands with their servers and times. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { planOf, Plans } from "../simulation/replicas/Plan.ts"
 import type { Plan } from "../simulation/replicas/Plan.ts"
 import { weathers } from "../simulation/replicas/Weather.ts"

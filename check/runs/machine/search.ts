@@ -1,8 +1,9 @@
 /** Runs plans until one fails, shrinks it, and judges whether the runs have met enough to pass. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { randomInt } from "node:crypto"
 import { setImmediate } from "node:timers/promises"
 import { unstableKeysOf, unstableKeysText } from "../../../src/replica/state/unstableKeys.ts"
+import { runDetailsOf } from "../../tools/support/fastCheck.ts"
 import { Audit } from "./Audit.ts"
 import type { AnyMachine } from "./Audit.ts"
 import { countsOf, shortfall } from "./coverage.ts"
@@ -48,7 +49,7 @@ export const search = async (
   validate(machine, options)
   const { commands, maxCommands = 50, runs = 20, seed = randomInt(2 ** 31), signal } = options
   const modulePath = modulePathOf(options.module)
-  const previous = previousOf(machine, options)
+  const previous = await previousOf(machine, options)
   const keys = unstableKeysOf(machine.state).filter(({ isCertain }) => isCertain)
   if (keys.length > 0) {
     const finding = new Finding("Deterministic", unstableKeysText(keys))
@@ -88,7 +89,7 @@ export const search = async (
     if (signal?.aborted === true) throw new fc.PreconditionFailure(true)
     return holds(plan)
   })
-  const { errorInstance } = await fc.check(property, { seed, numRuns: runs })
+  const { errorInstance } = await runDetailsOf(property, { seed, numRuns: runs })
   if (failure !== undefined) throw failureError(machine.name, seed, failure)
   // An error that is no finding, such as one from `mayThrow`.
   if (errorInstance !== null) throw errorInstance

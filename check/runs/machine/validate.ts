@@ -1,6 +1,6 @@
 /** Refuses options with which a simulation would check less than its caller believes. */
 import * as Result from "effect/Result"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { Audit } from "./Audit.ts"
 import type { AnyMachine } from "./Audit.ts"
 import { show } from "./difference.ts"
@@ -32,10 +32,12 @@ export const validate = (machine: AnyMachine, options: SimulateOptions<unknown, 
 }
 
 /** The generated commands that an earlier version accepts too. */
-const acceptedBy = (old: Audit, commands: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> => {
+const acceptedBy = async (old: Audit, commands: fc.Arbitrary<unknown>): Promise<fc.Arbitrary<unknown>> => {
   const isAccepted = (command: unknown): boolean => Result.isSuccess(Result.try(() => old.encode(command)))
+  // fast-check 5 returns a promise.
+  const samples = await Promise.resolve(fc.sample(commands, { seed: 1, numRuns: 200 }))
   // A filter that accepts nothing would never return.
-  if (fc.sample(commands, { seed: 1, numRuns: 200 }).some(isAccepted)) return commands.filter(isAccepted)
+  if (samples.some(isAccepted)) return commands.filter(isAccepted)
   throw new TypeError(
     `simulate: previous.commands: version ${old.machine.version} accepts none of the generated commands, `
       + "so pass an arbitrary of its own"
@@ -43,13 +45,13 @@ const acceptedBy = (old: Audit, commands: fc.Arbitrary<unknown>): fc.Arbitrary<u
 }
 
 /** The option `previous` with its defaults; `undefined` if the runs have no upgrade. */
-export const previousOf = (
+export const previousOf = async (
   machine: AnyMachine,
   { commands, previous }: SimulateOptions<unknown, unknown>
-): { readonly machine: AnyMachine; readonly commands: fc.Arbitrary<unknown> } | undefined => {
+): Promise<{ readonly machine: AnyMachine; readonly commands: fc.Arbitrary<unknown> } | undefined> => {
   const audit = new Audit(machine)
   if (previous === undefined) {
-    return audit.previous && { machine: audit.previous.machine, commands: acceptedBy(audit.previous, commands) }
+    return audit.previous && { machine: audit.previous.machine, commands: await acceptedBy(audit.previous, commands) }
   }
   const old = previous?.machine ?? machine.previous!
   expect(hasMethod(old, "apply"), "previous.machine", "the result of defineMachine", old)

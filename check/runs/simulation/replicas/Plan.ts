@@ -1,6 +1,7 @@
 /** What fast-check draws for a run, and how it is made simpler when the run fails. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { Settings } from "../../../../src/raft/Server.ts"
+import { shrinksOf } from "../../../tools/support/fastCheck.ts"
 import { flows } from "../../fuzz/Schedule.ts"
 import { Chance } from "../rules/Chance.ts"
 import { tape } from "./Choices.ts"
@@ -96,7 +97,7 @@ export class Plans<P extends Plan = Plan> extends fc.Arbitrary<P> {
   }
 
   shrink(plan: P, context: unknown): fc.Stream<fc.Value<P>> {
-    return new fc.Stream(simpler(plan, this.#lists, context as Cursor | undefined))
+    return shrinksOf(simpler(plan, this.#lists, context as Cursor | undefined))
   }
 }
 

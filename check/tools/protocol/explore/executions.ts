@@ -1,5 +1,7 @@
 /** Random executions of a protocol for fast-check. Every step is enabled, and a failure shrinks by omitting steps. */
 import * as fc from "fast-check"
+import { shrinksOf } from "../../support/fastCheck.ts"
+import type { Shrinks } from "../../support/fastCheck.ts"
 import { checkOptions, labelText, textOf } from "../finding/index.ts"
 import type { Step } from "../finding/index.ts"
 import { atRandom, choicesOf, following, omissions, targetOf } from "./moves.ts"
@@ -36,8 +38,8 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
     return false
   }
 
-  shrink(_: Execution<S>, context: unknown): fc.Stream<fc.Value<Execution<S>>> {
-    return new fc.Stream(this.shorter(context as Plan))
+  shrink(_: Execution<S>, context: unknown): Shrinks<Execution<S>> {
+    return shrinksOf(this.shorter(context as Plan))
   }
 
   private *shorter({ moves, start }: Plan): Generator<fc.Value<Execution<S>>> {
