@@ -1,6 +1,6 @@
 /** Uses all that depends on Effect's internals. Each run continues with the data of the one before. */
 import { Chunk, HashMap, HashSet, Option, Schema } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { CommandFailed, defineMachine, simulate, start } from "lockstep/replica"
 import assert from "node:assert/strict"
 import { readFileSync } from "node:fs"
