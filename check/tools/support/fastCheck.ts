@@ -9,9 +9,6 @@ const isVersion4: boolean = fc.__version.startsWith("4.")
 /** The result of an arbitrary's `shrink`: a `Stream` in 4, and a standard iterator in 5. */
 export type Shrinks<T> = ReturnType<fc.Arbitrary<T>["shrink"]>
 
-/** `IAsyncProperty` in 4, which lacks the hooks of the result of `asyncProperty`, and `Property` in 5. */
-export type AsyncProperty<T> = Omit<ReturnType<typeof fc.asyncProperty<[T]>>, "beforeEach" | "afterEach">
-
 /** `values` must come from a generator, because 5 calls the standard iterator methods on it. */
 export const shrinksOf = <T>(values: IterableIterator<fc.Value<T>>): Shrinks<T> =>
   isVersion4 ? new fc.Stream(values) : values as Shrinks<T>
@@ -21,7 +18,7 @@ export const shrinksOf = <T>(values: IterableIterator<fc.Value<T>>): Shrinks<T> 
  * details only to plugins. Its default and global plugins are left out, because they include the reporters.
  */
 export const runDetailsOf = async <T>(
-  property: AsyncProperty<T>,
+  property: ReturnType<typeof fc.asyncProperty<[T]>>,
   parameters: { readonly seed: number; readonly numRuns: number }
 ): Promise<fc.RunDetails<[T]>> => {
   if (isVersion4) return fc.check(property, parameters)
