@@ -10,6 +10,7 @@ import type * as ChildProcessSpawner from "effect/process/ChildProcessSpawner"
 import { createHash } from "node:crypto"
 import { homedir } from "node:os"
 import { dirname, join, resolve } from "node:path"
+import { networkErrorText } from "../../../src/wire/hostNames.ts"
 import { writableCache } from "../support/userCache.ts"
 import type { Environment } from "../support/userCache.ts"
 import { cachedJar, JarName, usualJar } from "./cache.ts"
@@ -133,7 +134,7 @@ const byRegistry = Effect.fnUntraced(function*(directory: string, env: Environme
   const file = join(directory, JarName)
   return yield* Effect.tryPromise({
     try: (signal) => download({ coordinates: Coordinates, mirror, file, env, signal }).then(() => file),
-    catch: (error) => new DownloadFailed({ message: `cannot download ${Coordinates}: ${(error as Error).message}` })
+    catch: (error) => new DownloadFailed({ message: `cannot download ${Coordinates}: ${networkErrorText(error as Error)}` })
   })
 })
 
