@@ -61,12 +61,15 @@ test("the current release has programs", () => {
 })
 
 test("the tests of each release keep their verdicts", () => {
-  const library = pathToFileURL(join(root, "check/tools/linearizability/index.ts"))
+  const sourceOf = (name: string) => pathToFileURL(join(root, "check/tools", name, "index.ts")).href
   const programs = globSync("*/verdicts.ts", { cwd: project })
   expect(programs).not.toEqual([])
   for (const program of programs) {
     const file = join(temporaryDirectory(), "verdicts.mts")
-    writeFileSync(file, readFileSync(join(project, program), "utf8").replace("lockstep/linearizability", library.href))
+    writeFileSync(
+      file,
+      readFileSync(join(project, program), "utf8").replaceAll(/"lockstep\/(\w+)"/g, (_, name) => `"${sourceOf(name)}"`)
+    )
     const tests = readFileSync(file, "utf8").match(/^await test\(/gm)!
     expect(output(project, process.execPath, file).match(/^ok: /gm), program).toHaveLength(tests.length)
   }
