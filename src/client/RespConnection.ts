@@ -12,13 +12,13 @@ import * as tls from "node:tls"
 import { textOf } from "../wire/Address.ts"
 import { otherThan, refusalByExpiry } from "../wire/Certificates.ts"
 import type { Certificates } from "../wire/Certificates.ts"
-import { networkErrorText, observedLookup } from "../wire/hostNames.ts"
+import { networkErrorText, observedLookup, pendingLookupText } from "../wire/hostNames.ts"
 import { type Bytes, encodeCommand, ProtocolError, ReplyParser, type RespValue } from "../wire/Resp.ts"
 
 export interface ConnectOptions {
   readonly host: string
   readonly port: number
-  /** In milliseconds, from the end of the DNS lookup. The system's resolver limits the lookup itself. */
+  /** In milliseconds. It includes the DNS lookup, because a resolver would retry a lost query only after about 5 s. */
   readonly connectTimeout: number
   /** Called when the DNS lookup starts, and when it ends. */
   readonly onLookup?: (isPending: boolean) => void
@@ -157,15 +157,10 @@ const open = ({ connectTimeout, host, onLookup, port, tls: secure }: ConnectOpti
       }
     }
 
-    const startTimeout = (): NodeJS.Timeout => setTimeout(() => lose(`no connection within ${connectTimeout} ms`), connectTimeout)
-    let patience: NodeJS.Timeout | undefined
-    let hasLookup = false
+    let isLookingUp = false
     const lookup = observedLookup((isPending) => {
-      if (lost !== undefined) return
-      hasLookup = true
-      clearTimeout(patience)
-      if (!isPending) patience = startTimeout()
-      onLookup?.(isPending)
+      isLookingUp = isPending
+      if (lost === undefined) onLookup?.(isPending)
     })
     const where = { host, port, lookup, noDelay: true, keepAlive: true }
     const socket = secure === undefined ? net.connect(where) : tls.connect({
@@ -178,7 +173,10 @@ const open = ({ connectTimeout, host, onLookup, port, tls: secure }: ConnectOpti
         return wrong === undefined ? undefined : new Error(wrong)
       }
     })
-    if (!hasLookup) patience = startTimeout()
+    const patience = setTimeout(
+      () => lose(`${isLookingUp ? pendingLookupText(host) : "no connection"} within ${connectTimeout} ms`),
+      connectTimeout
+    )
     socket.once(secure === undefined ? "connect" : "secureConnect", () => {
       clearTimeout(patience)
       resume(Effect.succeed(connection))

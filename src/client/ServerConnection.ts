@@ -34,7 +34,7 @@ export interface Link {
   readonly present: RespConnection | undefined
   /** Connects if necessary. Concurrent callers share one attempt. */
   readonly connection: Effect.Effect<RespConnection, ConnectionLost>
-  /** Whether the latest attempt failed, or its DNS lookup has outlasted the connection timeout. */
+  /** Whether the latest attempt failed. */
   readonly fails: boolean
   /** While the DNS lookup is pending, a text that says so. */
   readonly pendingLookup: string | undefined
@@ -70,9 +70,9 @@ export const link = (
   let pendingConnection: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
   let backoffMs = minBackoffMs
   let lastFailure: { readonly error: ConnectionLost; readonly until: number } | undefined
-  let lookupSince: number | undefined
+  let pendingLookup: string | undefined
   const onLookup = (isPending: boolean): void => {
-    lookupSince = isPending ? now(clock) : undefined
+    pendingLookup = isPending ? pendingLookupText(address.host) : undefined
   }
 
   const holdConnection = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
@@ -94,7 +94,7 @@ export const link = (
       }),
       Effect.ignore,
       Effect.scoped,
-      Effect.ensuring(Effect.sync(() => present = pendingConnection = lookupSince = undefined))
+      Effect.ensuring(Effect.sync(() => present = pendingConnection = pendingLookup = undefined))
     )
 
   const attempt = (restore: <A, E>(effect: Effect.Effect<A, E>) => Effect.Effect<A, E>) => {
@@ -111,10 +111,10 @@ export const link = (
       return present
     },
     get fails() {
-      return lastFailure !== undefined || (lookupSince !== undefined && now(clock) - lookupSince >= connectTimeout)
+      return lastFailure !== undefined
     },
     get pendingLookup() {
-      return lookupSince === undefined ? undefined : pendingLookupText(address.host)
+      return pendingLookup
     },
     connection: Effect.suspend(() => {
       if (pendingConnection !== undefined) return Deferred.await(pendingConnection)

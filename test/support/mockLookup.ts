@@ -13,6 +13,8 @@ export interface MockLookup {
   readonly started: Promise<void>
   /** Ends the pending lookups with these addresses. Later lookups get them too. */
   readonly answer: (addresses: ReadonlyArray<string>) => void
+  /** The pending lookups never end. */
+  readonly lose: () => void
 }
 
 /** Each lookup of a name under `.test` waits for `answer`. */
@@ -32,6 +34,7 @@ export const mockLookup = (): MockLookup => {
   onTestFinished(() => spy.mockRestore())
   return {
     started: started.promise,
+    lose: () => void pending.splice(0),
     answer: (addresses) => {
       found = addresses.map((address) => ({ address, family: isIP(address) }))
       for (const reply of pending.splice(0)) reply()

@@ -1,4 +1,4 @@
-// Goal: a slow DNS lookup does not keep a client from connecting, and an error names what has failed.
+// Goal: a lost DNS query delays a client only by the connection timeout, and an error names what has failed.
 // Method: a mock of the lookup, which resolves each name to the loopback when the test says so.
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -30,17 +30,17 @@ const outcomeOf = (options: Parameters<typeof connect>[0]): Promise<string> =>
     Effect.match(Effect.scoped(connect(options)), { onFailure: ({ reason }) => reason, onSuccess: () => "connected" })
   )
 
-test("the time of a lookup does not count against the connection timeout", async () => {
+test("the connection timeout names a pending lookup", async () => {
   const port = await listening()
-  const { answer } = mockLookup()
+  mockLookup()
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
   const outcome = outcomeOf({ host, port, connectTimeout: 1000 })
-  vi.advanceTimersByTime(5000)
-  answer(["127.0.0.1"])
-  expect(await outcome).toBe("connected")
+  expect(vi.getTimerCount()).toBe(1)
+  vi.advanceTimersByTime(1000)
+  expect(await outcome).toBe(`the DNS lookup of ${host} has not finished within 1000 ms`)
 })
 
-test("the connection timeout starts when the lookup ends", async () => {
+test("the connection timeout does not blame a lookup that has finished", async () => {
   const port = await listening()
   const { answer } = mockLookup()
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
@@ -48,19 +48,6 @@ test("the connection timeout starts when the lookup ends", async () => {
   answer(["127.0.0.1"])
   vi.advanceTimersByTime(1000)
   expect(await outcome).toBe("no connection within 1000 ms")
-})
-
-test("a lookup that ends after the attempt was given up leaves no timer", async () => {
-  const port = await listening()
-  const { answer } = mockLookup()
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
-  const abort = new AbortController()
-  const attempt = Effect.scoped(connect({ host, port, connectTimeout: 1000 }))
-  const exit = Effect.runPromiseExit(attempt, { signal: abort.signal })
-  abort.abort()
-  await exit
-  answer(["127.0.0.1"])
-  expect(vi.getTimerCount()).toBe(0)
 })
 
 test.for(["ask", "look", "watch"] as const)("%s names a lookup that outlasts its timeout", async (method) => {
@@ -75,24 +62,29 @@ test.for(["ask", "look", "watch"] as const)("%s names a lookup that outlasts its
     // The first attempt only starts the lookup, and may time out before that.
     return attempt.pipe(Effect.andThen(Effect.promise(() => started)), Effect.andThen(attempt))
   }).pipe(Effect.provide(layer({ servers })), Effect.runPromise)
-  expect(answer).toEqual({ type: "unsent", reason: `the DNS lookup of ${host} has not finished` })
+  expect(answer).toEqual({ type: "unsent", reason: expect.stringContaining(`DNS lookup of ${host} has not finished`) })
 })
 
-test("a link fails while its lookup is overdue, so that the client may try an advertised address", async () => {
-  const { answer, started } = mockLookup()
+test("after a lost query, the next attempt starts a new lookup and connects", async () => {
+  const { answer, lose, started } = mockLookup()
   const time = { ms: 0 }
   const clock = { monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock
   const scope = Scope.makeUnsafe()
   onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
   const linked = link({ address: { host, port: await listening() } }, scope, clock)
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
-  const connected = Effect.runPromise(linked.connection)
+  const failed = Effect.runPromise(Effect.flip(linked.connection))
   await started
-  expect(linked.fails).toBe(false)
-  time.ms = 1000
+  lose()
+  expect(vi.getTimerCount()).toBe(1)
+  vi.advanceTimersByTime(1000)
+  await failed
+  vi.useRealTimers()
+  await expect.poll(() => linked.pendingLookup).toBeUndefined()
   expect(linked.fails).toBe(true)
+  time.ms = 2000
   answer(["127.0.0.1"])
-  await connected
+  await Effect.runPromise(linked.connection)
   expect(linked.fails).toBe(false)
 })
 
