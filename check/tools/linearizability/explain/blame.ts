@@ -7,13 +7,11 @@ import type { Violation } from "./Violation.ts"
 
 /** `suspects` are operations of the core. */
 export const blamedAmong = (violation: Violation, suspects: ReadonlyArray<number>): number => {
-  const { blocked, isRead, model, operations, part: { calls, returns } } = violation
+  const { blocked, isRead, model, operations, part: { returns } } = violation
   if (!isQueue(model)) return blocked
-  const overlapped = suspects.filter((i) =>
-    operations[i]!.op === "deq" && calls[blocked]! < returns[i]! && returns[i]! < returns[blocked]!
-  )
-  if (overlapped.length === 0) return blocked
-  const candidates = [blocked, ...overlapped]
+  const earlier = suspects.filter((i) => operations[i]!.op === "deq" && returns[i]! < returns[blocked]!)
+  if (earlier.length === 0) return blocked
+  const candidates = [blocked, ...earlier]
   return candidates.find((i) => causeOf({ ...violation, blocked: i }, suspects) !== undefined)
     ?? candidates.find((i) => isRead[i]!) ?? blocked
 }

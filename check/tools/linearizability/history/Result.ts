@@ -58,8 +58,8 @@ export interface Explanation {
   /** The row with whose return the history stopped being linearizable. */
   readonly blocked: number
   /**
-   * The row that `reason` is about, if that is not `blocked`: a dequeue that missed an element while `blocked` was in flight.
-   * `blocked` may then be correct, and `prefixes` assume that it took that element.
+   * The row that `reason` is about, if that is not `blocked`: a dequeue that missed an element, and returned earlier.
+   * `blocked` may then be correct, and `prefixes` assume that it took a missed element.
    */
   readonly blamed?: number
   /** True if the search for the blocked row reached its limit. `blocked` is then only where it ended, and may be correct. */

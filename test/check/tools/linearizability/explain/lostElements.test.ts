@@ -93,6 +93,19 @@ test.for([
   expect(keyOf([...before, ...overlap]).explanation.reason).toBe(`client 1's deq() returned null, ${cause}`)
 })
 
+test("the empty dequeue is blamed if the dequeue that ends all orders was called after it", () => {
+  const history = [
+    call(0, "enq", 3, 0, 1),
+    call(1, "enq", 4, 2, 8),
+    call(2, "deq", null, 4, 10),
+    call(3, "deq", null, 5, 20),
+    call(4, "deq", null, 9, 13),
+    call(5, "enq", 9, 7, 15),
+    call(6, "deq", null, 12, 17, 9)
+  ]
+  expect(keyOf(history).explanation).toMatchObject({ blocked: 6, blamed: 2 })
+})
+
 test("neither the text nor the page presents the dequeue in flight as faulty", () => {
   const history = History.of([first, ...overlap])
   const result = checkLinearizable(history, unorderedQueue)
