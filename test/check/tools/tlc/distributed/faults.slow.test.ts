@@ -122,9 +122,12 @@ const lateAnswer = async (module) => {
   return server.ended
 }
 
-/** A worker stops with the only block, and never resumes while the server runs. */
+/**
+ * A worker stops with the only block, and never resumes while the server runs. That is not its first block: the server
+ * would then probe it within 10 s, perhaps over an idle connection, where Java has no timeout.
+ */
 const frozenWorker = async (module) => {
-  const [proxy, server] = [await proxied(QUESTION, 1, "hold"), await serve(module)]
+  const [proxy, server] = [await proxied(QUESTION, 3, "hold"), await serve(module)]
   const frozen = server.join(proxy.java)
   await proxy.reached
   frozen.signalJava("SIGSTOP")
