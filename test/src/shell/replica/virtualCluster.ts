@@ -18,6 +18,7 @@ import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { replicate } from "../../../../src/shell/replica/Replica.ts"
 import type { RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
+import type { StorageRecord } from "../../../../src/shell/Storage.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 import type { Letter, Parcel } from "../../../../src/shell/Transport.ts"
@@ -31,6 +32,8 @@ export interface Member<State> {
   readonly start: Effect.Effect<void>
   /** While it is closed, no write completes. */
   readonly disk: Latch.Latch
+  /** The saved records, which each start reads. */
+  readonly records: Array<StorageRecord>
   /** Milliseconds that each save takes. */
   saveMs: number
   /** Milliseconds that each staged snapshot takes. Absent: as long as a save. */
@@ -88,6 +91,7 @@ export const onVirtualCluster = <State, A>(
     const member = {
       id,
       disk: Latch.makeUnsafe(true),
+      records: [] as Array<StorageRecord>,
       saveMs: 1,
       budget: new ByteBudget(budgetBytes),
       onSave() {},
@@ -95,12 +99,19 @@ export const onVirtualCluster = <State, A>(
       loses: () => false,
       lines: [] as Array<string>
     }
-    const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
     const slowly = <E>(write: Effect.Effect<void, E>) =>
       member.disk.await.pipe(
         Effect.andThen(() => member.saveMs === 0 ? Effect.void : Effect.sleep(member.saveMs)),
         Effect.andThen(write)
       )
+    const openStorage = Effect.gen(function*() {
+      const storage = Context.get(yield* Layer.build(layerMemory(member.records)), Storage)
+      return {
+        ...storage,
+        save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
+        stage: (data) => member.stageMs === undefined ? slowly(storage.stage(data)) : Effect.sleep(member.stageMs)
+      }
+    })
     const deliver = (parcel: Parcel) => {
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
@@ -119,11 +130,7 @@ export const onVirtualCluster = <State, A>(
       const replica = yield* Scope.provide(replicate(machine, id, own), scope)
       return Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) })
     }).pipe(
-      Effect.provideService(Storage, {
-        ...storage,
-        save: (record) => Effect.andThen(Effect.sync(member.onSave), slowly(storage.save(record))),
-        stage: (data) => member.stageMs === undefined ? slowly(storage.stage(data)) : Effect.sleep(member.stageMs)
-      }),
+      Effect.provideServiceEffect(Storage, Scope.provide(openStorage, parent)),
       Effect.provideService(Budget, member.budget),
       Effect.provideService(Transport, {
         send: (parcels) => parcels.forEach(deliver),
