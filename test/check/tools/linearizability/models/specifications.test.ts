@@ -27,8 +27,11 @@ import type { Call, Hidden } from "./specifiedHistories.ts"
 
 const HISTORIES = sized(300, 5000)
 
+/** With the default memory, eight enqueues can leave a queue undecided. */
+const UNLIMITED = { memoryBytes: Infinity, timeoutMs: Infinity }
+
 const feedVerdict = (history: ReadonlyArray<Call>, model: Model) => {
-  const checker = new OnlineChecker(model, { timeoutMs: Infinity })
+  const checker = new OnlineChecker(model, UNLIMITED)
   const feed = new OnlineFeed(checker)
   for (const call of history) feed.add(operationOf(call))
   feed.end()
@@ -37,7 +40,7 @@ const feedVerdict = (history: ReadonlyArray<Call>, model: Model) => {
 
 /** The checker remembers few events, so that it also discards its past. */
 const onlineVerdict = (history: ReadonlyArray<Call>, model: Model) => {
-  const checker = new OnlineChecker(model, { timeoutMs: Infinity, remembered: 6 })
+  const checker = new OnlineChecker(model, { ...UNLIMITED, remembered: 6 })
   const tickets = new Map<Call, number>()
   const events = history.flatMap((call) => [{ call, time: call.start }, { call, time: call.end }])
   for (const { call, time } of events.sort((a, b) => a.time - b.time)) {
@@ -66,6 +69,19 @@ test("each built-in model has a specification that calls all of its operations",
   const called = Object.entries(specifications).map(([name, { calls }]) => [name, new Set(calls(1).map(([op]) => op))])
   expect(called).toEqual(Object.entries(models).map(([name, model]) => [name, new Set(Object.keys(model.operations!))]))
 })
+
+test.for([[1, 7, "ok"], [1, 8, "unknown"], [12, 2, "ok"], [13, 2, "unknown"]])(
+  "with the default memory, %i rounds of %i overlapping enqueues are %s online, as the manual says",
+  ([rounds, width, verdict]) => {
+    const checker = new OnlineChecker(models["queue"], { timeoutMs: Infinity })
+    for (let round = 0; round < rounds; round++) {
+      const enqueue = (_, client) =>
+        checker.invoke({ client, op: "enq", key: "k", value: width * round + client }, round)
+      for (const ticket of Array.from({ length: width }, enqueue)) checker.complete(ticket, round, null)
+    }
+    expect(checker.result().verdict).toBe(verdict)
+  }
+)
 
 /** Each model, and each that takes an initial value once more with one. */
 const variants = Object.entries(models).flatMap(([name, model]) => {
