@@ -92,3 +92,8 @@ describe("a recorded client", () => {
     expect(recorder.history().operation(0).return).not.toBeNull()
   })
 })
+
+test.for([Infinity, Number.MAX_SAFE_INTEGER])("A recorder with timeoutMs %d waits for the reply", async (timeoutMs) => {
+  const slow = { get: () => new Promise((resolve) => setTimeout(resolve, 20, "reply")) }
+  expect(await new Recorder({ timeoutMs }).wrap(slow, { get: () => ({ op: "get", key: "x" }) }).get()).toBe("reply")
+})
