@@ -275,7 +275,8 @@ Several files exit with the worst code: 2, then 1, then 3.
 
 The verdict's line counts the operations by outcome ("outcomes" in JSON; "operations" omits plain
 ones without effect). A cas that returned false counts as failed, and a :drain as its dequeues.
-Notes list ignored flags and ignored parts of the file.
+Notes list ignored flags and ignored parts of the file. If a flag is repeated, its last value wins,
+except that --key takes only one key.
 
 A hint ("hints" in JSON) names values of --init, --fail, --nil or --model that clear a violation.
 They are tried in the time that --timeout leaves, each for at most 2 s plus three times the check.
@@ -289,10 +290,11 @@ The text has the smallest examples; --html and --json have all. For a workload, 
 
 Files are UTF-8 or UTF-16. A directory is searched recursively, and must hold a history. Files are
 selected by name (.jsonl, .ndjson, .edn, .log) or by content (.txt, .json); with --format, any name
-counts. A Jepsen run is one history: history.edn, or else history.txt, or else jepsen.log. Its links
-latest and current add no verdict. These files are skipped, and --json lists them under "skipped":
-other types, results.edn, traces, the server logs of \`lockstep nemesis --data\`, and all other files
-beside or below a run's test.jepsen or test.fressian.
+counts. A .json file of JSON lines counts if its first operation has "op" and "call". A Jepsen run is
+one history: history.edn, or else history.txt, or else jepsen.log. Its links latest and current add
+no verdict. These files are skipped, and --json lists them under "skipped": other types, results.edn,
+traces, the server logs of \`lockstep nemesis --data\`, and all other files beside or below a run's
+test.jepsen or test.fressian.
 
 See docs/check/history-formats.md and docs/check/isolation.md.`,
 

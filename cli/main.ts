@@ -38,5 +38,6 @@ const quickly = async (): Promise<boolean> => {
 }
 
 if (command === "drive") process.argv.splice(3, Infinity, ...(await import("./drive/withSeparator.ts")).withSeparator(args))
+if (command === "verify") process.argv.splice(3, Infinity, ...(await import("./quickly.ts")).withLastValues(args))
 
 if (!(await quickly())) await import("./lockstep.ts")
