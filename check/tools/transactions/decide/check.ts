@@ -1,7 +1,7 @@
 // Checks a history of transactions for an isolation level, with projections where values are repeated or reads dirty.
 import { rungOf } from "./Decisions.ts"
 import { faultsIn, withDirtyReads } from "../graph/readAnomalies.ts"
-import { judge, undecided } from "./judge.ts"
+import { atLimit, judge, undecided } from "./judge.ts"
 import type { TransactionsResult } from "./judge.ts"
 import { definitionOf, includes, levelOf, mainLevels } from "../history/levels.ts"
 import type { Level } from "../history/levels.ts"
@@ -29,7 +29,7 @@ export const checkTransactions = (
   memory: number = Infinity
 ): TransactionsResult => {
   const shortage = shortageOf(history, REPLAYED, memory)
-  if (shortage !== undefined) return undecided(level, shortage)
+  if (shortage !== undefined) return atLimit(level, shortage)
   return inTime(() => {
     const start = performance.now()
     const patience = new Deadline(deadline)
@@ -40,7 +40,7 @@ export const checkTransactions = (
     if (result.verdict !== "unknown" || !("repeated" in placed)) return result
     const nothing = nothingIn(history)
     return nothing === undefined ? { ...result, isAmbiguous: true } : undecided(level, nothing)
-  }) ?? undecided(level, LATE)
+  }) ?? atLimit(level, LATE)
 }
 
 interface Task {
@@ -58,10 +58,12 @@ const checkCommitted = ({ history, limits, patience, placed }: Task, level: Leve
     return nothing === undefined ? judge(placed, faults, level, limits) : undecided(level, nothing)
   }
   const projections = new Projections(history, patience)
+  let limit: string | undefined
   for (const way of ["withoutElements", "withoutReads"] as const) {
     if (way === "withoutElements" && history.workload !== "append") continue
     const placement = placeAgain(projections[way](isRepeated), patience)
     const result = judge(placement, faultsIn(placement), level, limits)
+    limit ??= result.limit
     if (result.verdict !== "illegal") continue
     // A level that holds in the projection may not hold in the history.
     const { strongest, undecidedLevels } = result
@@ -74,7 +76,7 @@ const checkCommitted = ({ history, limits, patience, placed }: Task, level: Leve
     }
   }
   patience.look()
-  return undecided(level, `${repetition(history, placed)}: a read of it doesn't tell whose it was`)
+  return { ...undecided(level, `${repetition(history, placed)}: a read of it doesn't tell whose it was`), limit }
 }
 
 /** For read uncommitted: reads may see any write, but lists show the order of the committed ones. */

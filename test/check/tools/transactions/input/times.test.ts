@@ -137,9 +137,10 @@ test("a misspelt level is refused with the list of levels", () => {
 
 describe("in a file", () => {
   const file = join(temporaryDirectory(), "history.jsonl")
-  const verify = async (lines, level, asTransactions = true) => {
+  const verify = async (lines, level, asTransactions = true, { timeoutMs, memoryBytes } = {}) => {
     writeFileSync(file, lines.map((line) => JSON.stringify(line)).join("\n"))
-    return (await verifyFiles([file], { transactions: transactionsAt(level), asTransactions })).histories[0]
+    const transactions = transactionsAt(level, timeoutMs, undefined, memoryBytes)
+    return (await verifyFiles([file], { transactions, asTransactions })).histories[0]
   }
   const plain = (output) => [
     { client: 1, op: "write", key: "x", value: 1, call: 0, return: 10, output: null },
@@ -162,6 +163,43 @@ describe("in a file", () => {
     expect(verdict).toBe("ok")
     expect(notes).not.toContainEqual(UNCHECKED)
   })
+
+  /** A client writes `count` values and reads each, with a tie between any two calls. */
+  const tied = (count, valueOf = (n) => n) =>
+    Array.from({ length: count }, (_, n) => [
+      { client: 3, op: "write", key: "y", value: valueOf(n), call: 2 * n, return: 2 * n + 1, output: null },
+      { client: 3, op: "read", key: "y", value: null, call: 2 * n + 1, return: 2 * n + 2, output: valueOf(n) }
+    ]).flat()
+
+  test.for([
+    ["memory to read the history", tied(100), { memoryBytes: 1000 }, "MiB"],
+    ["memory for the graph", tied(100), { memoryBytes: 30_000 }, "MiB"],
+    ["memory, with repeated values", tied(100, (n) => n % 3), { memoryBytes: 25_000 }, "MiB"],
+    ["time", tied(5000), { timeoutMs: 0 }, "time ran out"]
+  ])("a missed own write is undecided without enough %s", async ([, others, limits, limit]) => {
+    const history = [...others, ...plain(null)]
+    expect((await verify(history, SESSION)).verdict).toBe("illegal")
+    const { nothing, verdict } = await verify(history, SESSION, true, limits)
+    expect([verdict, nothing]).toEqual(["unknown", UNCHECKED])
+    expect(nothing).toContain(limit)
+  })
+
+  test("a correct history with ties passes, also with repeated values", async () => {
+    for (const history of [tied(100), tied(100, (n) => n % 3)])
+      expect((await verify(history, SESSION)).verdict).toBe("ok")
+  })
+
+  test("strict serializability is linearizability, and needs no more memory", async () => {
+    expect((await verify(plain(null), STRICT, true, { memoryBytes: 1 })).verdict).toBe("ok")
+  })
+
+  test.for(["strong-snapshot-isolation", "strong-serializable"])(
+    "%s says that it does not check ties",
+    async (level) => {
+      expect(await verify(plain(null), level)).toMatchObject({ verdict: "ok", notes: [UNCHECKED] })
+      expect((await verify(plain(1).toSpliced(1, 1), level)).notes).not.toContainEqual(UNCHECKED)
+    }
+  )
 
   test("overlapping operations of a client have no order", async () => {
     expect((await verify(plain(null).with(1, { ...plain(null)[1], call: 9 }), SESSION)).verdict).toBe("ok")
