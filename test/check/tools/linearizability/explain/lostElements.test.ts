@@ -1,6 +1,6 @@
 // Goal: a report on a queue that loses elements blames no correct dequeue, and counts the loss. Method: a simulated queue
 // with concurrent consumers, which knows the dequeues that a loss made wrong; and the smallest histories.
-import { describe, expect, test } from "vitest"
+import { describe, expect, test, vi } from "vitest"
 import {
   checkLinearizable,
   explanationText,
@@ -104,6 +104,33 @@ test("the empty dequeue is blamed if the dequeue that ends all orders was called
     call(6, "deq", null, 12, 17, 9)
   ]
   expect(keyOf(history).explanation).toMatchObject({ blocked: 6, blamed: 2 })
+})
+
+test("a duplicate is blamed, and not an empty dequeue that had returned before it began", () => {
+  const history = [
+    call(0, "enq", 2, 0, 1),
+    call(1, "deq", null, 2, null),
+    call(2, "deq", null, 4, 5),
+    call(0, "enq", 2, 6, 7),
+    call(2, "deq", null, 8, 9, 2),
+    call(2, "deq", null, 10, 11, 2)
+  ]
+  const { blamed, reason } = keyOf(history, queue).explanation
+  expect(blamed).toBeUndefined()
+  expect(reason).toMatch(/^client 2's deq\(\) returned 2/)
+})
+
+test("the reports on many keys do not each pass over all failed calls", () => {
+  const operationsBuiltFor = (keys) => {
+    const calls = [first, call(1, "deq", null, 12, 13), { ...call(2, "enq", 2, 14, null), applied: false }]
+    const history = History.of(Array.from({ length: keys }, (_, n) => calls.map((x) => ({ ...x, key: `${n}` }))).flat())
+    const built = vi.spyOn(history, "operation")
+    // The partition needs whole operations, so every pass shows in the count.
+    const model = { ...unorderedQueue, partition: ({ key }) => key }
+    expect(checkLinearizable(history, model, { timeoutMs: Infinity }).verdict).toBe("illegal")
+    return built.mock.calls.length
+  }
+  expect(operationsBuiltFor(200)).toBe(4 * operationsBuiltFor(50))
 })
 
 test("neither the text nor the page presents the dequeue in flight as faulty", () => {

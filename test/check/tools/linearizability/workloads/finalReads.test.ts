@@ -103,6 +103,13 @@ test.for([
   expect(keys[0]!.notes).toContainEqual(expect.stringContaining("do not count as final"))
 })
 
+test.for([[[]], [finals(3)]])("an error reply excuses an old read, and the note calls it an error", ([later]) => {
+  const refusedRead = [1, "read", "b", null, { ...TIMEOUT, applied: false }]
+  const { keys, verdict } = checkWorkload(inTurn(addA, addB, oldRead, refusedRead, ...finals(0), ...later), gSet)
+  expect(verdict).toBe("ok")
+  expect(keys[0]!.notes).toContainEqual(expect.stringContaining("or ended with an error or a timeout"))
+})
+
 test.for([
   ["all true final reads of a key time out", "unknown", [addA, oldRead, lostAdd, finals(0)[1], [
     0,
