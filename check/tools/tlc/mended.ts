@@ -7,8 +7,8 @@ import { mendClass, patcherClass } from "./mendClass.ts"
 import { withoutStatistics } from "./withoutStatistics.ts"
 
 /**
- * Writes the classes into `classes`, a directory of the class path, and returns Java's arguments for `main`. `entry` is the
- * class that applies the patches.
+ * Writes the classes into `classes`, a directory of the class path, and returns Java's arguments for `main`. `entry` is
+ * the class that applies the patches.
  */
 export const mended = (
   jar: string,

@@ -34,7 +34,10 @@ public final class MendDistributed {
     return ((Value) function).toFcnRcd();
   }
 
-  /** TLC compares typed model values, such as c_1, and its mark for "not enumerated" by identity, so a copy would differ. */
+  /**
+   * TLC compares typed model values, such as c_1, and its mark for "not enumerated" by identity, so a copy would
+   * differ.
+   */
   public static Object readResolve(Object copy) throws ReflectiveOperationException {
     if (copy instanceof ModelValue) return ModelValue.make(copy.toString());
     if (copy instanceof SetEnumValue && ((SetEnumValue) copy).elems == null) return SetEnumValue.DummyEnum;
@@ -53,8 +56,8 @@ public final class MendDistributed {
   }
 
   /**
-   * Asks the server which fingerprints are new. If the connection fails, TLC's method says none, and the worker drops those
-   * states. To say all is safe, because the server looks again.
+   * Asks the server which fingerprints are new. If the connection fails, TLC's method says none, and the worker drops
+   * those states. To say all is safe, because the server looks again.
    */
   public static BitVector[] containsBlock(Object manager, LongVec[] blocks) throws ReflectiveOperationException {
     FPSetRMI server = (FPSetRMI) field(manager.getClass(), "fpSet").get(manager);
@@ -76,9 +79,10 @@ public final class MendDistributed {
   private static final Set<Object> asking = ConcurrentHashMap.newKeySet();
 
   /**
-   * A timer calls this too, if a worker does not respond. TLC then stops counting the thread, but lets it run on, so the
-   * search can end while another thread is at work. Here the timer drops only a thread that waits for an answer. Any other
-   * stays counted until its next block fails, and only leaves the list of workers that the server stops at the end.
+   * A timer calls this too, if a worker does not respond. TLC then stops counting the thread, but lets it run on, so
+   * the search can end while another thread is at work. Here the timer drops only a thread that waits for an answer.
+   * Any other stays counted until its next block fails, and only leaves the list of workers that the server stops at
+   * the end.
    */
   public static synchronized void handleRemoteWorkerLost(Object thread, IStateQueue queue) throws Throwable {
     if (thread == Thread.currentThread() || asking.remove(thread)) {
@@ -92,11 +96,13 @@ public final class MendDistributed {
   public static NextStateResult getNextStates(Object worker, TLCState[] states) throws Throwable {
     asking.add(Thread.currentThread());
     try {
-      return (NextStateResult) faulty(DISTRIBUTED + "TLCWorkerSmartProxy", "getNextStates", TLCState[].class).invoke(worker, states);
+      return (NextStateResult) faulty(DISTRIBUTED + "TLCWorkerSmartProxy", "getNextStates", TLCState[].class)
+        .invoke(worker, states);
     } catch (RemoteException failure) {
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
         if (cause instanceof NotSerializableException) {
-          throw new IllegalStateException("a state has a value that cannot be sent, such as an infinite set: check without --distributed");
+          throw new IllegalStateException(
+            "a state has a value that cannot be sent, such as an infinite set: check without --distributed");
         }
       }
       throw failure;
@@ -115,7 +121,8 @@ public final class MendDistributed {
     patcher.makeTransient("SubsetValue", UNSENT);
     patcher.redirect(Value.class, "FcnLambdaValue", here, "writeReplace");
     patcher.redirect(LongVec.class, "SimpleCache", here, "hit");
-    // A worker gets this object first. The hook changes its serialVersionUID, so a worker without the patches cannot join.
+    // A worker gets this object first. The hook changes its serialVersionUID, so a worker without the patches cannot
+    // join.
     patcher.redirect(FPSetRMI.class, "NonDistributedFPSetManager", here, "containsBlock", "readResolve");
     patcher.redirect(NextStateResult.class, "TLCWorkerSmartProxy", here, "getNextStates");
     patcher.redirect(NextStateResult.class, "TLCServerThread", here, "handleRemoteWorkerLost");

@@ -183,8 +183,8 @@ describe.skipIf(!hasJava)("distributed TLC", () => {
     const file = (): string => write("N", body.replace("x < 8", "x # 8"), "INIT Init NEXT Next INVARIANT Sound")
     let spec: Spec | undefined
     afterAll(() => spec?.close())
-    const stoppedAt = (x: number): Promise<Finding> => {
-      const counterexample = { states: [{ action: "Init", variables: { x } }] }
+    const stoppedAt = (...path: Array<number>): Promise<Finding> => {
+      const counterexample = { states: path.map((x) => ({ action: "Init", variables: { x } })) }
       const report: TlcReport = {
         outcome: "error",
         distinct: 1,
@@ -205,6 +205,14 @@ describe.skipIf(!hasJava)("distributed TLC", () => {
       ] as const
     )("with x = %i is %s", async ([x, verdict, title]) => {
       expect(await stoppedAt(x)).toMatchObject({ verdict, title: expect.stringMatching(title) })
+    })
+
+    test.for([
+      ["a state that the worker has refused", [0, 2, 30, 32], /^Assert at N.tla:12 fails/],
+      ["a deadlock", [0, 2, 4, 6, 8], /^deadlock/],
+      ["a state that does not follow", [0, 1, 8], /does not recur/]
+    ])("is found in a current TLC's whole path, which ends in %s", async ([, path, title]) => {
+      expect((await stoppedAt(...path)).title).toMatch(title)
     })
 
     test("reports an evaluation error with its line", async () => {

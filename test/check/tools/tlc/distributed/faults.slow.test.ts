@@ -4,6 +4,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { setTimeout } from "node:timers/promises"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../../check/tools/support/freePorts.ts"
@@ -11,7 +12,7 @@ import { withoutStatistics } from "../../../../../check/tools/tlc/withoutStatist
 import { hasJava } from "../../../../support/hasJava.ts"
 import { main } from "../../../../support/Program.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
-import { pinnedJar } from "../../protocol/spec/jars.ts"
+import { currentJar, pinnedJar } from "../../protocol/spec/jars.ts"
 import { moduleWriter } from "../../protocol/spec/modules.ts"
 import { ANSWER, HOST, QUESTION, startProxy } from "./Proxy.ts"
 
@@ -135,6 +136,19 @@ const frozenWorker = async (module) => {
   return server.ended.finally(() => frozen.signalJava("SIGCONT"))
 }
 
+/**
+ * A worker stops in a long block, after it has answered a probe. Frequent probes would keep an idle connection open.
+ */
+const frozenInLongBlock = async (module) => {
+  const [proxy, server] = [await proxied(QUESTION, 1, "hold"), await serve(module)]
+  const frozen = server.join(proxy.java)
+  await proxy.reached
+  await setTimeout(30_000)
+  frozen.signalJava("SIGSTOP")
+  server.join()
+  return server.ended.finally(() => frozen.signalJava("SIGCONT"))
+}
+
 /** Each block has one state, so the loss of any block shows. */
 const count = (bad: number) =>
   write(
@@ -201,7 +215,8 @@ CONSTANT Typed
 VARIABLES n, v
 Sum(k) == LET f[i \in 1..3] == IF i = 1 THEN k ELSE f[i - 1] + 1 IN f
 Small(k) == [
-  sets |-> <<SUBSET (1..k), UNION {SUBSET {k}, SUBSET {5}}, (SUBSET (1..2)) \ {{}}, (1..2) \X {k}, [1..2 -> 0..k], [a : 0..k]>>,
+  sets |-> <<SUBSET (1..k), UNION {SUBSET {k}, SUBSET {5}}, (SUBSET (1..2)) \ {{}},
+             (1..2) \X {k}, [1..2 -> 0..k], [a : 0..k]>>,
   inner |-> [i \in 1..2 |-> SUBSET {k}], sum |-> Sum(k), typed |-> Typed]
 Enumerate(x) == /\ \A i \in DOMAIN x.sets : Cardinality({e : e \in x.sets[i]}) = Cardinality(x.sets[i])
                 /\ {} \in x.inner[1] /\ Len(x.sum) = 3 /\ x.typed = Typed
@@ -229,6 +244,7 @@ describe.skipIf(!hasJava)("Distributed TLC (needs Java)", () => {
     ["an idle worker that leaves before a pass", HOLDS, () => count(10), idleWorkerLeaves],
     ["an answer of a dropped worker", HOLDS, () => count(10), lateAnswer],
     ["a frozen worker", HOLDS, () => count(10), frozenWorker],
+    ["a worker that freezes in a long block", HOLDS, () => count(10), frozenInLongBlock],
     ["new strings on two workers", HOLDS, words, twoWorkers],
     ["unexpanded values", HOLDS, () => values("Small", "Enumerate"), oneWorker()],
     ["unexpanded values outside the view", HOLDS, () => values("Small", "Enumerate", "VIEW OnlyN"), oneWorker()],
@@ -252,6 +268,13 @@ describe.skipIf(!hasJava)("Distributed TLC (needs Java)", () => {
     const worker = server.join()
     expect((await worker.ended).text).toMatch(/StackOverflow/)
     expect(await server.ended).toMatchObject({ status: BAD_INPUT, text: expect.stringMatching(/stack|recurs/i) })
+  })
+
+  // $CURRENT_TLA2TOOLS_JAR adds the second jar, which prints a whole path.
+  test.for(currentJar ? [undefined, currentJar] : [undefined])("reports a late violation's step: %s", async (jar) => {
+    const server = await serve(count(7), "", { TLA2TOOLS_JAR: jar })
+    server.join()
+    expect(await server.ended).toMatchObject({ status: VIOLATED, text: expect.stringMatching(/Reached[^]*6[^]*7/) })
   })
 
   test("is undecided if a state has an infinite set", async () => {
