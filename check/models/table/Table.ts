@@ -96,7 +96,8 @@ export const RaftSpec = Schema.Struct({
   large: Schema.optionalKey(Schema.Struct({ memory: Count, tlc: Schema.Boolean })),
   /**
    * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct` and `reads` are its `LivenessPin`, if it has one.
-   * The explorer does so for every model whose states are compared.
+   * The explorer does so for every model whose states are compared. A model of the zoo has no pin: `distinct` is the
+   * explorer's count, and lets `lockstep explore` check the model's progress after an edit.
    */
   liveness: Schema.optionalKey(Schema.Struct({
     scope: Schema.Literals(["check", "deep"]),

@@ -142,6 +142,22 @@ export const livenessMutants: ReadonlyArray<Mutant> = [
     ]
   },
   {
+    id: "M21",
+    rule: "diss. 4.1",
+    title: "a server that takes itself for a learner grants no vote",
+    edits: [{
+      file: election,
+      from: "termOk && voteFree && UpToDate(s, m)",
+      to: "termOk && voteFree && UpToDate(s, m) && !InForce(s).learners.includes(s.id)"
+    }],
+    spec: [{
+      file: specElection,
+      from: "termOk /\\ voteFree /\\ UpToDate(s, m)",
+      to: "termOk /\\ voteFree /\\ UpToDate(s, m) /\\ s.id \\notin InForce(s).learners"
+    }],
+    expected: [{ model: "zoo-promoted", name: "EventuallyLeader" }]
+  },
+  {
     id: "R13",
     rule: "Fig2.L3b",
     title: "a rejection names the end of the conflicting entries, so the leader retries the same index",

@@ -289,5 +289,22 @@ export const readMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: election, from: "RequestVote(c, j, transfer)", to: "RequestVote(c, j, true)" }],
     spec: [{ file: specElection, from: "RequestVote(c, j, transfer)", to: "RequestVote(c, j, TRUE)" }],
     expected: [{ model: "lease-late-answer", name: "LeasesAreFresh" }]
+  },
+  {
+    id: "Q22",
+    rule: "diss. 6.4",
+    title: "a leader that is the only member in its snapshot confirms a read alone",
+    edits: [{
+      file: read,
+      from: "IsQuorum(s, answering(s, (round) => round > read.round))",
+      to: "(s.snapshot.members.length === 1 || IsQuorum(s, answering(s, (round) => round > read.round)))"
+    }],
+    spec: [{
+      file: specRead,
+      from: "IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})",
+      to: "(Cardinality(Members(s.snapshot.configuration)) = 1"
+        + " \\/ IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round}))"
+    }],
+    expected: [{ model: "zoo-grown-read", name: "ReadsAreFresh" }]
   }
 ]

@@ -1,11 +1,13 @@
 /** Snapshots: of what, when one is sent, and what becomes of the log where one arrives. */
 import type { Mutant } from "./Mutant.ts"
 import {
+  election,
   newLog,
   raft,
   replication,
   server,
   snapshot,
+  specElection,
   specNewLog,
   specRaft,
   specReplication,
@@ -252,5 +254,21 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
       to: "IF index < s.partial.lastIncludedIndex"
     }],
     expected: [{ model: "chunks", name: "SnapshotIsFold" }]
+  },
+  {
+    id: "S19",
+    rule: "Fig2.RV2",
+    title: "a voter takes its last term for 0 once a snapshot has replaced its whole log",
+    edits: [{
+      file: election,
+      from: "m.lastLogTerm > lastTerm(s.log)",
+      to: "m.lastLogTerm > (lastIndex(s.log) === s.log.lastIncludedIndex ? 0 : lastTerm(s.log))"
+    }],
+    spec: [{
+      file: specElection,
+      from: "m.lastLogTerm > lastTerm(s.log)",
+      to: "m.lastLogTerm > IF lastIndex(s.log) = s.log.lastIncludedIndex THEN 0 ELSE lastTerm(s.log)"
+    }],
+    expected: [{ model: "zoo-compacted-rivals", name: "LeaderCompleteness" }]
   }
 ]

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest"
 import { editedLayers, isUnaffected } from "../../../../check/models/compare/editedLayers.ts"
 import { searchModels } from "../../../../check/models/compare/searchModels.ts"
+import { exploreLiveness } from "../../../../check/models/families/exploreLiveness.ts"
 import { specOfLine } from "../../../../check/models/scenarios/runner/ModelRunSetup.ts"
 import { everyModel, isLarge, knownStates, raftModels } from "../../../../check/models/table/load.ts"
 import type { ModelSpec, RaftSpec } from "../../../../check/models/table/Table.ts"
@@ -95,6 +96,16 @@ test("the zoo's models hold, and have the sizes that the table states", async ()
   const { search, verdict } = await searched(zoo)
   expect([verdict, zoo.length > 0]).toEqual(["holds", true])
   for (const { result, spec } of search.visits) expect(result?.distinct, spec.name).toBe(spec.states)
+})
+
+test("the zoo's models that state a size for liveness make progress, and have that size", async () => {
+  const zoo = table.filter(({ liveness, scope }) => scope === "zoo" && liveness !== undefined)
+  expect(zoo.length).toBeGreaterThan(0)
+  for (const spec of zoo) {
+    const { calm, chaos, complete, violations } = await exploreLiveness(spec)
+    expect({ complete, violations, distinct: chaos + calm }, spec.name)
+      .toEqual({ complete: true, violations: [], distinct: spec.liveness.distinct })
+  }
 })
 
 test("besides the large models, only three have no known size, as the manual says", () => {
