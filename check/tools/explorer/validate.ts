@@ -20,6 +20,14 @@ export const refuse = (problem: string | undefined): void => {
 export const refuseAsync = (name: string, holds: unknown): void =>
   refuse(tagOf(holds) === "AsyncFunction" ? `${name} is async: a predicate must return true or false` : undefined)
 
+/** A function that is not `async` can still return a promise, which only its result shows. */
+export const refusePromise = (result: unknown): void => {
+  if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== "function") return
+  // An unhandled rejection would end the process.
+  Promise.resolve(result).catch(() => {})
+  refuse("it returned a promise: a predicate must return true or false")
+}
+
 export const validate = <A, M, G>(model: Model<A, M, G>, options: object): void => {
   refuse(wrongField("explore", "option", options, optionKinds))
   refuse(misspeltField("model's field", model, { properties: object, mustReach: object, isKnownPure: boolean }))

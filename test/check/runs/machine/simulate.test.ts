@@ -1,6 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as HashMap from "effect/HashMap"
 import * as Option from "effect/Option"
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import fc from "fast-check"
@@ -219,6 +220,7 @@ describe("a violated invariant", () => {
     ["is violated by { total: 1 }", ({ total }: Total) => Number(total === 0)],
     ["returns a promise", ({ total }: Total) => total === 0 || runInNewContext("Promise.resolve(false)")],
     ["is violated by { total: 1 }", ({ total }: Total) => Option.liftPredicate(total, (n) => n === 0)],
+    ["is violated by { total: 1 }", ({ total }: Total) => total === 0 ? Result.succeed(undefined) : Result.fail(total)],
     ["returns an Effect", () => Effect.succeed(false)],
     ["returns a promise", (async () => false) as never]
   ])("is reported: %s", async (message, holds) => {

@@ -181,6 +181,15 @@ describe("crashes", () => {
     expect(violations).toMatchObject([{ kind: "crash", name: "Throws", error: "boom", trace: { length: 4 } }])
   })
 
+  test.for([
+    ["properties", () => Promise.resolve(false)],
+    ["properties", () => Promise.reject(new Error("late"))],
+    ["mustReach", () => Promise.resolve(false)]
+  ])("a predicate of %s that returns a promise is a crash", async ([list, holds]) => {
+    const { result } = await explore(lossyCounter(1, { [list]: [{ reads: "actors", name: "Later", holds }] }))
+    expect(result.violations).toContainEqual(expect.objectContaining({ kind: "crash", name: "Later", error: expect.stringContaining("promise") }))
+  })
+
   test("a handler that throws is a violation with the step that it happened in", async () => {
     const { violations } = await resultOf(lossyCounter(5, {
       handle: ({ count, id }, told) => told > 2 ? boom() : told > count ? { actor: { id, count: told }, sends: [] } : undefined
