@@ -5,7 +5,7 @@
  */
 import * as Effect from "effect/Effect"
 import { GoOnAlone } from "../../raft/Alone.ts"
-import { entriesFrom, InForce, InitServer, lastIndex } from "../../raft/Server.ts"
+import { entriesFrom, InForce, InitServer, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Server, ServerId, Settings } from "../../raft/Server.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
@@ -16,6 +16,12 @@ export interface Beginning {
   readonly settings: Settings
 }
 
+export interface SingleVoter {
+  readonly configuration: Configuration
+  /** The voter that has become a learner. The configuration may have other learners, which keep their disks. */
+  readonly demoted: ServerId
+}
+
 /**
  * Appends, in a new term, the configuration in which this server is the only voter. The other server stays as a
  * learner, so that it can be replaced. A string result is the reason for a refusal; nothing has changed then.
@@ -23,7 +29,7 @@ export interface Beginning {
 export const forceSingleVoter = Effect.fnUntraced(function*(
   id: ServerId,
   { first, settings }: Beginning
-): Effect.fn.Return<Configuration | string, StorageError, Storage> {
+): Effect.fn.Return<SingleVoter | string, StorageError, Storage> {
   const storage = yield* Storage
   const found = yield* storage.load
   if (found === undefined) return `${id} has no data`
@@ -44,5 +50,5 @@ export const forceSingleVoter = Effect.fnUntraced(function*(
     votedFor,
     log: { keep, append: entriesFrom(log, keep + 1, lastIndex(log)) }
   })
-  return InForce(step.server)
+  return { configuration: InForce(step.server), demoted: Voters(InForce(before)).find((j) => j !== id)! }
 })

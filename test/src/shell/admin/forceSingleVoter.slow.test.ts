@@ -5,6 +5,7 @@ import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
+import { administer } from "../wholeServer/restoreSteps.ts"
 
 test("the survivor of two servers continues alone, and then admits the other one again", async () => {
   const cluster = await ServedCluster.make()
@@ -15,6 +16,9 @@ test("the survivor of two servers continues alone, and then admits the other one
   const client = cluster.client()
   onTestFinished(() => client.close())
   for (let n = 0; n < 20; n++) await client.put("paid", `${n}`)
+  // The instruction must not name this healthy learner.
+  await cluster.join("s0")
+  await administer(cluster, "add", "s0", "--learner", ...cluster.placeOf("s0"))
   const gone = await cluster.leader(both)
   const left = both.find((id) => id !== gone)!
   const [lost, sound] = [gone, left].map((id) => cluster.processes[both.indexOf(id)]!) as [
@@ -58,7 +62,7 @@ test("the survivor of two servers continues alone, and then admits the other one
     for (let code = -1; code !== 0;) ({ code } = await cluster.admin(wish, gone))
   expect((await cluster.statusOf(left))!.configuration).toMatchObject({
     voters: [[`${gone}.2`, left].sort()],
-    learners: []
+    learners: ["s0"]
   })
   expect(await client.get("paid")).toBe("100")
 })
