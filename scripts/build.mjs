@@ -71,4 +71,4 @@ const digest = "(await import('./check/models/table/checkerDigest.ts')).checkerD
 run(node, "--input-type=module", "-e", `fs.writeFileSync("dist/sources/checker.sha256", ${digest})`)
 for (const name of readdirSync("check/tools/pages/browser"))
   if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
-for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)
+for (const name of ["README.md", "bundles", "etcd", "locks"]) copy(`check/runs/histories/${name}`)
