@@ -86,7 +86,8 @@ const candidates: ReadonlyArray<Rule> = [
   {
     id: "C3",
     title: "Concede to the winner",
-    sentence: "A candidate that hears from a leader of its own term has lost the election, and becomes a follower.",
+    sentence: "A candidate that hears from a leader of its own term has lost the election, and becomes a follower. "
+      + "It keeps its vote for itself, because the term has not changed.",
     places: [{ module: "Election", name: "Follow" }],
     without: "Progress suffers: the loser receives no entries, and its next election deposes a working leader. With "
       + "PreVote, it may never catch up.",

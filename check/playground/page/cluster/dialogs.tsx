@@ -70,7 +70,7 @@ export const MembersDialog = ({ m, onClose, s }: Props): JSX.Element => {
       {...{ m, onClose }}
       title="Change members"
       about={"The leader first appends a joint configuration, in which each decision needs a majority of the old "
-        + "voters and a majority of the new voters. A learner receives the log, but has no vote."}
+        + "voters and a majority of the new voters. A learner receives the log, but its vote does not count."}
       columns={["voter", "learner", "not a member"]}
       initial={(id) => voters.at(-1)!.includes(id) ? 0 : learners.includes(id) ? 1 : 2}
       commandOf={([voting = [], learning = []]) => ({

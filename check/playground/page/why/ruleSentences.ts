@@ -84,7 +84,8 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
       + "ignores a reply from an older term, and a late reply that newer ones have overtaken."
   },
   Server: {
-    Configuration: "A configuration has one group of voters, or two during a change, and learners without a vote.",
+    Configuration:
+      "A configuration has one group of voters, or two during a change, and learners, who count in no quorum.",
     forAll: "A table gives every member the same value.",
     InitServer: "A new server is a follower in term 0, with an unused vote and an empty log.",
     lastIndex: "The last index counts all entries, including those that a snapshot has replaced.",

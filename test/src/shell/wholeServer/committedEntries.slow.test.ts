@@ -68,8 +68,14 @@ test.for([
     })
   // A former leader also reports the shortened log of s2, which leaves no quorum.
   if (leader === "s2") expect(await withClient((client) => client.get("k"))).toBe("old")
+  const later = `${backupFileOf(cluster)}-later`
+  if (leader === "s1") await administer(cluster, "backup", later, "--from", "s3")
 
   await administer(cluster, "backup", backupFileOf(cluster), "--data", folder)
   await restoreEach(cluster, backupFileOf(cluster))
   expect(await withClient((client) => client.get("k"))).toBe("paid")
+
+  if (leader !== "s1") return
+  await restoreEach(cluster, later)
+  expect(await withClient((client) => client.get("other"))).toBe("new")
 })
