@@ -2,7 +2,9 @@
 import dns from "node:dns"
 import type { LookupFunction } from "node:net"
 
-/** Node's own lookup, for a socket's option `lookup`. It reports its start and its end. An IP address needs no lookup. */
+/**
+ * Node's own lookup, for a socket's option `lookup`. It reports its start and its end. An IP address needs no lookup.
+ */
 export const observedLookup = (onChange: (isPending: boolean) => void): LookupFunction => (host, options, done) => {
   onChange(true)
   dns.lookup(host, options, (...result) => {
@@ -13,6 +15,8 @@ export const observedLookup = (onChange: (isPending: boolean) => void): LookupFu
 
 export const pendingLookupText = (host: string): string => `the DNS lookup of ${host} has not finished`
 
-/** If all addresses of a name fail, Node gives an `AggregateError` with one error for each, and no message of its own. */
+/**
+ * If all addresses of a name fail, Node gives an `AggregateError` with one error for each, and no message of its own.
+ */
 export const networkErrorText = (error: Error): string =>
   error instanceof AggregateError ? error.errors.map(networkErrorText).join("; ") : error.message

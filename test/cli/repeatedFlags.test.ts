@@ -1,5 +1,5 @@
-// Goal: `verify` takes the last value of a repeated flag, and refuses a second key. Method: the command, with and without
-// `--html`, because the two have different parsers.
+// Goal: `verify` takes the last value of a repeated flag, and refuses a second key. Method: the command, with and
+// without `--html`, because the two have different parsers.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"

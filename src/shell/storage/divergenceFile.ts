@@ -1,6 +1,6 @@
 /**
- * The file that keeps a server from starting once its state or its committed entries have differed from its group's. Only
- * a person deletes it.
+ * The file that keeps a server from starting once its state or its committed entries have differed from its group's.
+ * Only a person deletes it.
  */
 import * as Effect from "effect/Effect"
 import * as path from "node:path"

@@ -21,8 +21,8 @@ export const lossNote = (history: History, model: Model): string | undefined => 
 }
 
 /**
- * For a pass. Many of Jepsen's clients log an empty dequeue as a failure, which the check drops. A client that has logged
- * an empty dequeue as a success is not one of those.
+ * For a pass. Many of Jepsen's clients log an empty dequeue as a failure, which the check drops. A client that has
+ * logged an empty dequeue as a success is not one of those.
  */
 export const hiddenLossNote = (history: History, model: Model): string | undefined => {
   if (!history.returns.includes(FAILED)) return undefined
@@ -54,7 +54,9 @@ const factsOf = ({ keyNames }: History, found: ReadonlyArray<Shortfall>): string
 const lossOf = ({ unanswered, unreturned }: Shortfall): string =>
   `at least ${were(unreturned - unanswered, "element")} lost`
 
-/** For each key, counts the elements that were acknowledged before the last of the dequeues that `endsAmong` selects. */
+/**
+ * For each key, counts the elements that were acknowledged before the last of the dequeues that `endsAmong` selects.
+ */
 const shortfalls = (
   history: History,
   model: Model,

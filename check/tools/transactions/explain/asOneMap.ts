@@ -10,8 +10,8 @@ import type { Transactions } from "../history/Transactions.ts"
 type Access = readonly [kind: number, key: number, text: string]
 
 /**
- * Two more kinds of access keep a process's order in a tie. The earlier transaction stores its number under a key of the
- * process, and the later one needs at least that number there.
+ * Two more kinds of access keep a process's order in a tie. The earlier transaction stores its number under a key of
+ * the process, and the later one needs at least that number there.
  */
 const [SIGNAL, WAIT] = [-1, -2]
 

@@ -1,6 +1,6 @@
-// Goal: no entry of the checker passes a faulty store because of a slip in the recording. Method: a seeded store has one
-// stale read, so that a slip which hides that read or its write makes the history pass. Each entry gets the history with
-// one slip, from a caller that ignores errors until it asks for the verdict.
+// Goal: no entry of the checker passes a faulty store because of a slip in the recording. Method: a seeded store has
+// one stale read, so that a slip which hides that read or its write makes the history pass. Each entry gets the history
+// with one slip, from a caller that ignores errors until it asks for the verdict.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setImmediate } from "node:timers/promises"

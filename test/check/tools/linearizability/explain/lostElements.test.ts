@@ -1,5 +1,5 @@
-// Goal: a report on a queue that loses elements blames no correct dequeue, and counts the loss. Method: a simulated queue
-// with concurrent consumers, which knows the dequeues that a loss made wrong; and the smallest histories.
+// Goal: a report on a queue that loses elements blames no correct dequeue, and counts the loss. Method: a simulated
+// queue with concurrent consumers, which knows the dequeues that a loss made wrong; and the smallest histories.
 import { describe, expect, test, vi } from "vitest"
 import {
   checkLinearizable,
@@ -28,7 +28,10 @@ const call = (client, op, value, start, end, output = null): Operation => ({
 const keyOf = (history, model: Model = unorderedQueue) =>
   checkLinearizable(history, model, { timeoutMs: Infinity }).keys[0]
 
-/** Call `n` takes effect at the time `100 * n`. `wrong` has the dequeues that a queue without the loss could not answer so. */
+/**
+ * Call `n` takes effect at the time `100 * n`. `wrong` has the dequeues that a queue without the loss could not answer
+ * so.
+ */
 const lossy = (random: Random, isFifo: boolean, timeouts: number) => {
   const history: Array<Operation> = []
   const wrong = new Set<number>()
@@ -152,6 +155,17 @@ test("a large loss gets a short report", () => {
   expect(explanationText(history, unorderedQueue, key).length).toBeLessThan(3000)
   expect(Math.max(...key.explanation.prefixes.flatMap(({ states }) => states.map(({ length }) => length))))
     .toBeLessThan(200)
+})
+
+test("the report on a large loss does not step through the whole queue, which each step would copy", () => {
+  const stepsFor = (elements) => {
+    const enqueues = Array.from({ length: elements }, (_, n) => call(0, "enq", n, 2 * n, 2 * n + 1))
+    using step = vi.spyOn(unorderedQueue, "step")
+    const { prefixes } = keyOf([...enqueues, call(2, "deq", null, 2 * elements, 2 * elements + 1)]).explanation
+    expect(prefixes[0].order).toHaveLength(elements)
+    return step.mock.calls.length
+  }
+  expect(stepsFor(20_000)).toBeLessThan(10_000)
 })
 
 test("stateAfter gives the state that step gives", () => {

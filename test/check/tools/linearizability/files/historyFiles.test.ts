@@ -1,5 +1,5 @@
-// Goal: the search of a directory checks a history that is saved as `.json`, and skips other JSON. Method: one such file
-// beside a correct history.
+// Goal: the search of a directory checks a history that is saved as `.json`, and skips other JSON. Method: one such
+// file beside a correct history.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

@@ -28,7 +28,8 @@ const verify = async (calls, options = {}) => {
 describe("an empty dequeue that is logged as a failure", () => {
   const losesMiddle = [...enqueues(3), deq(1), deq(3), failed]
   const NOTE = "1 acknowledged element was never returned. A later dequeue failed, and failures are not checked: if it "
-    + "found the queue empty, at least 1 element was lost. Record an empty dequeue as a success that returns nil (null in JSON)"
+    + "found the queue empty, at least 1 element was lost. "
+    + "Record an empty dequeue as a success that returns nil (null in JSON)"
 
   test("leaves the verdict ok, with a note that the summary of runs repeats", async () => {
     const report = await verify([...enqueues(2), deq(1), failed])
@@ -45,7 +46,10 @@ describe("an empty dequeue that is logged as a failure", () => {
   test("gets the note if the timeouts are too few to explain the loss", async () => {
     expect((await verify([...enqueues(4), deq(1), timedOut(2), failed])).caveat)
       .toMatch(
-        /^3 acknowledged elements were never returned, and only 1 dequeue had no reply\..* at least 2 elements were lost/
+        new RegExp(
+          "^3 acknowledged elements were never returned, and only 1 dequeue had no reply\\."
+            + ".* at least 2 elements were lost"
+        )
       )
   })
 
@@ -67,7 +71,8 @@ describe("an empty dequeue that is logged as a failure", () => {
 test.for(["queue", "unordered-queue"])("%s counts lost elements and dequeues without a reply", async (model) => {
   expect((await verify([...enqueues(13), ...[2, 3, 4, 5].map(timedOut), deq(13), deq("nil")], { model })).notes)
     .toContain(
-      "12 acknowledged elements were never returned, and only 4 dequeues had no reply. A later dequeue found the queue empty, "
+      "12 acknowledged elements were never returned, and only 4 dequeues had no reply. "
+        + "A later dequeue found the queue empty, "
         + "so at least 8 elements were lost"
     )
 })

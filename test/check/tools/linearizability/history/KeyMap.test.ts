@@ -1,5 +1,5 @@
-// Goal: operations on equal keys are checked together, also if the keys are no strings. Method: a write and a read, each
-// with a key of its own, offline and online.
+// Goal: operations on equal keys are checked together, also if the keys are no strings. Method: a write and a read,
+// each with a key of its own, offline and online.
 import { describe, expect, test } from "vitest"
 import {
   checkLinearizable,

@@ -1,5 +1,5 @@
-// Goal: `Recorder` with timeouts keeps the verdict of each built-in model. Method: clients call a service that follows the
-// model's specification. A call that times out takes effect before the timeout, later or never.
+// Goal: `Recorder` with timeouts keeps the verdict of each built-in model. Method: clients call a service that follows
+// the model's specification. A call that times out takes effect before the timeout, later or never.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, test, vi } from "vitest"

@@ -1,5 +1,5 @@
-// Goal: a correct lock passes with `keepsNumber`, and without it the report names the cause. Method: a lock service that
-// loses one reply, through the recorder and through the property.
+// Goal: a correct lock passes with `keepsNumber`, and without it the report names the cause. Method: a lock service
+// that loses one reply, through the recorder and through the property.
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import {

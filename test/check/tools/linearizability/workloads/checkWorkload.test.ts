@@ -179,7 +179,8 @@ test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
     inTurn(["read", null, [1]], ["add", 1, null])
   ],
   [
-    "the read of row 2 has no mark but counts as final, and lacks 1, which the broadcast of row 0 had added; it also lacks 2",
+    "the read of row 2 has no mark but counts as final, "
+    + "and lacks 1, which the broadcast of row 0 had added; it also lacks 2",
     broadcast,
     inTurn(["broadcast", 1, null], ["broadcast", 2, null], ["read", null, []])
   ],
@@ -235,7 +236,8 @@ describe("the bank without a stated total", () => {
 
   test("reports a wrong total behind an overdraft", () => {
     expect(judged([[100, 0], [104, -4], [101, -4]]).notes[1]).toBe(
-      "--model bank-overdraft allows negative balances, but the read of row 3 has a total of 97, not 100 like the read of row 1"
+      "--model bank-overdraft allows negative balances, "
+        + "but the read of row 3 has a total of 97, not 100 like the read of row 1"
     )
   })
 })

@@ -1,5 +1,5 @@
-// Goal: transactions get the right verdict as people record them. Method: a correct simulated database, with and without
-// an injected anomaly, is recorded in several styles, and checked through the function and through a file.
+// Goal: transactions get the right verdict as people record them. Method: a correct simulated database, with and
+// without an injected anomaly, is recorded in several styles, and checked through the function and through a file.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -57,6 +57,15 @@ const ofFile = async (events: ReadonlyArray<ClientEvent>, level: Level) => {
   return (await verifyFiles([file], { transactions: transactionsAt(level) })).verdict
 }
 
+/** A file of events has an order instead of a clock, so it has no style. */
+const entries = [
+  ["a file of events", ofFile],
+  ...Object.entries(styles).map(([name, style]) => [
+    `the function, with ${name},`,
+    (events, level) => verifyTransactions(recorded(events, style), level).verdict
+  ])
+]
+
 /** The anomaly, if any; the level; the verdict. */
 const cases = [
   [undefined, "strict-serializable", "ok"],
@@ -80,22 +89,19 @@ describe.for(["append", "register"] as const)("%s", (workload) => {
     })
   ]
 
-  test.for(Object.entries(styles))("with %s, the function and the file have the right verdict", async ([, style]) => {
+  test.for(entries)("%s has the right verdict", async ([, verdictOn]) => {
     for (let n = 0; n < sized(8, 200); n++) {
       for (const [plant, level, verdict] of cases) {
-        const events = run(n, plant)
-        const found = [verifyTransactions(recorded(events, style), level).verdict, await ofFile(events, level)]
-        expect(found, `run ${n} at ${level}`).toEqual([verdict, verdict])
+        expect(await verdictOn(run(n, plant), level), `run ${n} at ${level}`).toBe(verdict)
       }
     }
   })
 
-  test.for(Object.entries(styles))("with %s, a client that misses its own write is found", async ([, style]) => {
+  test.for(entries)("%s finds a client that misses its own write", async ([, verdictOn]) => {
     const isAdded = ({ client }: ClientEvent) => client >= 1_000_000
     const events = run(0, "G-single-realtime").map((event) => isAdded(event) ? { ...event, client: 1_000_000 } : event)
     for (const level of ["strict-serializable", "strong-session-serializable"] as const) {
-      expect([verifyTransactions(recorded(events, style), level).verdict, await ofFile(events, level)])
-        .toEqual(["illegal", "illegal"])
+      expect(await verdictOn(events, level)).toBe("illegal")
     }
   })
 })

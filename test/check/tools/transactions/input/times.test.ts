@@ -1,4 +1,5 @@
-// Goal: `verifyTransactions` reads times, aborts and unknown outcomes as the manual says. Method: the smallest histories.
+// Goal: `verifyTransactions` reads times, aborts and unknown outcomes as the manual says. Method: the smallest
+// histories.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
