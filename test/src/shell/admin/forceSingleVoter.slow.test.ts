@@ -17,8 +17,8 @@ test("the survivor of two servers continues alone, and then admits the other one
   onTestFinished(() => client.close())
   for (let n = 0; n < 20; n++) await client.put("paid", `${n}`)
   // The instruction must not name this healthy learner.
-  await cluster.join("s0")
-  await administer(cluster, "add", "s0", "--learner", ...cluster.placeOf("s0"))
+  await cluster.join("s4")
+  await administer(cluster, "add", "s4", "--learner", ...cluster.placeOf("s4"))
   const gone = await cluster.leader(both)
   const left = both.find((id) => id !== gone)!
   const [lost, sound] = [gone, left].map((id) => cluster.processes[both.indexOf(id)]!) as [
@@ -62,7 +62,7 @@ test("the survivor of two servers continues alone, and then admits the other one
     for (let code = -1; code !== 0;) ({ code } = await cluster.admin(wish, gone))
   expect((await cluster.statusOf(left))!.configuration).toMatchObject({
     voters: [[`${gone}.2`, left].sort()],
-    learners: ["s0"]
+    learners: ["s4"]
   })
   expect(await client.get("paid")).toBe("100")
 })
