@@ -36,6 +36,7 @@ const report = { histories: [{ verdict: "illegal", core: reading("z") }] }
 test.for(Object.entries({
   settings: '{"model":"kv","ops":["get","put"],"op":"put"}',
   "a log": lines([{ op: "put", ms: 3 }, { call: "get", ms: 1 }]),
+  "captured output that is longer than a block": lines([{ exitCode: 0, stdout: lines(reads) }]),
   "a saved report": lines([report]),
   "an indented report": lines([report], 2),
   "a report with one operation": lines([{ blocked: reading("z")[1] }])
