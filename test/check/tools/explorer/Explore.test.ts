@@ -187,7 +187,8 @@ describe("crashes", () => {
     ["mustReach", () => Promise.resolve(false)]
   ])("a predicate of %s that returns a promise is a crash", async ([list, holds]) => {
     const { result } = await explore(lossyCounter(1, { [list]: [{ reads: "actors", name: "Later", holds }] }))
-    expect(result.violations).toContainEqual(expect.objectContaining({ kind: "crash", name: "Later", error: expect.stringContaining("promise") }))
+    const crash = { kind: "crash", name: "Later", error: expect.stringContaining("promise") }
+    expect(result.violations).toContainEqual(expect.objectContaining(crash))
   })
 
   test("a handler that throws is a violation with the step that it happened in", async () => {

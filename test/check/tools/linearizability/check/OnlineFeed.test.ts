@@ -33,6 +33,7 @@ test.for([
   ["dates", (time) => new Date(time)],
   ["digits", (time) => String(time + 8)],
   ["ISO strings", (time) => new Date(time).toISOString()],
+  ["ISO strings with microseconds", (time) => `2027-01-01T00:00:00.00000${time}+01:00`],
   ["bigints that a number would round", (time) => 2n ** 70n + BigInt(time)]
 ])("times may be %s", ([, timeOf]) => {
   for (const marks of [[], [timeOf(2), timeOf(4)]]) {
@@ -44,6 +45,7 @@ test.for([
   [{ call: undefined }, "call must be a time"],
   [{ call: "noon" }, "call must be a time"],
   [{ call: Infinity }, "call must be a time"],
+  [{ call: Object.create(null) }, "Cannot convert object"],
   [{ return: 1 }, "return must be null or a time that is not before call"],
   [{ return: Number.NaN }, "return must be null or a time that is not before call"],
   [{ return: undefined }, "it has an output, but no return"]

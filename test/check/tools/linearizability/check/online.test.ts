@@ -152,11 +152,17 @@ describe("a sequential model", () => {
     ["an empty typed array", (all) => [Uint8Array.from(all), new Uint8Array(0)]]
   ])("judges an output with %s", ([, show]) => expect([listed(show, [1]), listed(show, [])]).toEqual(["ok", "illegal"]))
 
-  test("may ignore a signal, but gets no Set", () => {
-    const checker = new OnlineChecker(listing((all) => all))
-    const list = (value) => checker.invoke({ client: 0, op: "list", key: "k", value }, 0)
-    expect(checker.complete(list(new AbortController().signal), 0, [1])).toBeDefined()
-    expect(() => list(new Set([1]))).toThrow("the value of list must be JSON, and has an instance of Set")
+  describe.for([new AbortController().signal, new Set([1]), new Error("boom")])("with %o in an argument", (part) => {
+    test("is judged if it ignores that part", () => {
+      const ids = sequential([], { add: (all, { id }) => [[...all, id], all.length], list: (all) => [all, all] })
+      const calls = (listed) => [["add", { id: 1, part }, 0], ["list", part, listed]]
+      expect([[1], []].map((listed) => verdictOn(ids, calls(listed)))).toEqual(["ok", "illegal"])
+    })
+
+    test.for([(x) => x, (x) => x.size ?? 0])("has no verdict if it uses that part: %s", (use) => {
+      const cell = sequential(0, { write: (_, x) => [use(x), null], read: (x) => [x, x] })
+      expect(() => verdictOn(cell, [["write", part, null], ["read", null, use({})]])).toThrow(/not (plain )?JSON/)
+    })
   })
 })
 
