@@ -419,7 +419,10 @@ Exit codes:
 
   restore: `
 A truncated or corrupt file creates nothing. --check needs neither --cluster nor --data, and
-docs/run/backup.md has its exit codes.`,
+docs/run/backup.md has its exit codes.
+
+Start no server before the command has exited with 0. After an interruption, empty each directory
+that has the file unfinished-restore, and repeat the command.`,
 
   nemesis: `
 The clients' history must be linearizable, TLC must accept the servers' traces, and no acknowledged

@@ -10,7 +10,7 @@ import * as Flag from "effect/cli/Flag"
 import { epochAt } from "../../src/kv/Epochs.ts"
 import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
 import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../src/shell/backup/BackupCoordinator.ts"
-import { cutIn, restore as restoreOne } from "../../src/shell/backup/restore.ts"
+import { cutIn, restore as restoreDirectories } from "../../src/shell/backup/restore.ts"
 import { configsIn, whyMissing } from "../../src/shell/backup/cutCompleteness.ts"
 import { readClusterFile, readStoreFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
@@ -98,18 +98,13 @@ export const restore = Command.make(
       const folders = only === undefined
         ? servers.map((one) => [one, path.join(directory!, one)] as const)
         : [[only, directory!] as const]
-      for (const [one, folder] of folders) {
-        progress(`${folder}: writing`)
-        yield* Effect.scoped(
-          restoreOne({
-            file: flags.file,
-            about,
-            cluster: { cluster, storage, servers, ...groups === undefined ? {} : { groups } },
-            id: one,
-            folder
-          })
-        )
-      }
+      yield* restoreDirectories({
+        file: flags.file,
+        about,
+        cluster: { cluster, storage, servers, ...groups === undefined ? {} : { groups } },
+        folders: new Map(folders),
+        onWrite: (folder) => progress(`${folder}: writing`)
+      })
       progress("")
       const text = [
         `${flags.file}: ${originText(about)}`,

@@ -91,7 +91,7 @@ const stopped = async (root: string, isValid: boolean) => {
   const [file, folder] = [join(root, "source"), join(root, "s1")]
   fs.writeFileSync(file, bytesOf(isValid ? oneKey : undecodable))
   const cluster = { cluster: "c", storage: "file", servers: ["s1"] } as const
-  await Effect.runPromise(Effect.scoped(restore({ file, about, cluster, id: "s1", folder })))
+  await Effect.runPromise(restore({ file, about, cluster, folders: new Map([["s1", folder]]) }))
   return await unsharded("--data", folder)(root, true)
 }
 

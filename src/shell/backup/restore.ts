@@ -17,10 +17,11 @@ import { begin, finish } from "../storage/Checkpoint.ts"
 import { diskFailure, replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
 import { newFile } from "../storage/FileLog.ts"
-import { Files } from "../storage/Files.ts"
+import { Files, openDirectory } from "../storage/Files.ts"
 import type { Directory } from "../storage/Files.ts"
 import { advance, blank } from "../storage/Image.ts"
 import { inParts, pieceParts } from "../storage/Records.ts"
+import { addRestoreMark, refuseMarked, removeRestoreMark } from "../storage/restoreMark.ts"
 import { openSqlite, StoreFault } from "../storage/SqliteStore.ts"
 import { defaultGroup } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
@@ -39,9 +40,10 @@ export interface RestoreOptions {
     /** The groups of a sharded cluster, with their servers. The backup's groups must form a complete cut. */
     readonly groups?: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   }
-  readonly id: ServerId
-  /** The data directory, which must be empty or absent. */
-  readonly folder: string
+  /** The data directory of each server to restore, which must be empty or absent. */
+  readonly folders: ReadonlyMap<ServerId, string>
+  /** Called before a directory gets its data. */
+  readonly onWrite?: (folder: string) => void
 }
 
 /**
@@ -54,9 +56,9 @@ const markFor = ({ about, cluster }: RestoreOptions, id: ServerId): string =>
     markLength
   )
 
-const identityFor = (options: RestoreOptions): Folder => {
+const identityFor = (options: RestoreOptions, id: ServerId): Folder => {
   const started = (id: ServerId) => ({ starts: 1, marks: markFor(options, id) })
-  const { cluster: { servers }, id } = options
+  const { servers } = options.cluster
   return {
     ...Blank,
     ...started(id),
@@ -111,56 +113,48 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
 export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
   new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
 
-/** The root of a new ext4 volume has this directory, and counts as empty. */
-const fsckDirectory = "lost+found"
+/** The root of a new ext4 volume has `lost+found`, and a restore that ended before its mark has left the lock. */
+const namesWithoutData = ["lost+found", "lock", "lock-journal"]
 
-/** Locks the directory, and writes the data into it. */
-const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Directory, StorageError, Scope.Scope> {
-  const { claim, open } = yield* Files
-  yield* claim(part.folder, () => false)
-  const directory = yield* open(part.folder)
+const refuseUsed = Effect.fnUntraced(function*(folder: string): Effect.fn.Return<void, StorageError> {
+  const files = yield* Files
+  const found = yield* Effect.try({
+    try: () => files.exists(folder) ? files.list(folder).find((name) => !namesWithoutData.includes(name)) : undefined,
+    catch: (cause) => diskFailure(folder, "list", cause)
+  })
+  if (found === undefined) return
+  const reason = `isn't empty (it has ${found}): restore needs a new or empty directory`
+  return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason })
+})
+
+/** Writes one log into a directory that the caller has locked. */
+const writeLog = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Directory, StorageError, Scope.Scope> {
+  const directory = yield* openDirectory(part.folder)
   yield* part.storage === "file" ? restoreFiles(directory.disk, part) : makeDatabase(part)
   return directory
 })
 
-/**
- * Creates one server's data directory from these states. The directory gets its owner only once all of its content is
- * durable, so a directory left incomplete by a crash is rejected.
- */
-export const restoreCut = Effect.fnUntraced(
-  function*(options: RestoreOptions, cut: Cut): Effect.fn.Return<void, StorageError, Scope.Scope> {
-    const { about, cluster: { cluster, groups, servers, storage }, folder, id } = options
-    const files = yield* Files
-    const found = yield* Effect.try({
-      try: () => files.exists(folder) ? files.list(folder).filter((name) => name !== fsckDirectory) : [],
-      catch: (cause) => diskFailure(folder, "list", cause)
-    })
-    if (found.length > 0) {
-      return yield* new StorageError({
-        kind: "foreign",
-        file: path.resolve(folder),
-        reason: `isn't empty (it has ${found[0]}): restore needs a new or empty directory`
-      })
-    }
+/** Writes one server's logs and identities into its data directory, which the caller has locked. */
+const writeServer = Effect.fnUntraced(
+  function*(options: RestoreOptions, cut: Cut, id: ServerId, folder: string) {
+    const { about, cluster: { cluster, groups, servers, storage } } = options
     if (groups === undefined) {
-      const { disk, fileName } = yield* writeDirectory({ ...cut.get(defaultGroup)!, folder, storage, members: servers })
+      const { disk, fileName } = yield* writeLog({ ...cut.get(defaultGroup)!, folder, storage, members: servers })
       const owner = { cluster: qualifiedName(cluster, about.machine), id }
-      return yield* writeIdentity(disk, fileName, owner, identityFor(options))
+      return yield* writeIdentity(disk, fileName, owner, identityFor(options, id))
     }
-    yield* files.claim(folder, () => false)
+    const files = yield* Files
     const written: Array<readonly [GroupId, Directory]> = []
     for (const [group, members] of groups) {
       if (!members.includes(id)) continue
       const groupDirectory = path.join(folder, "groups", group)
       const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
-      written.push([
-        group,
-        yield* writeDirectory({ ...taken, folder: groupDirectory, storage, members })
-      ])
+      yield* files.claim(groupDirectory, () => false)
+      written.push([group, yield* writeLog({ ...taken, folder: groupDirectory, storage, members })])
     }
     // The top directory records the disk identity, and each group's directory records its owner.
     const top = yield* files.open(folder)
-    yield* writeIdentity(top.disk, top.fileName, {}, identityFor(options))
+    yield* writeIdentity(top.disk, top.fileName, {}, identityFor(options, id))
     for (const [group, { disk, fileName }] of written) {
       yield* writeIdentity(disk, fileName, {
         cluster,
@@ -169,7 +163,30 @@ export const restoreCut = Effect.fnUntraced(
         ...about.hashTags === true ? { hashTags: true } : {}
       })
     }
-  }
+  },
+  Effect.scoped
+)
+
+/**
+ * Creates the servers' data directories from these states. Every directory is marked before the first one gets data, and
+ * until the last one has it all. A refusal precedes the first mark, so it keeps no server from starting.
+ */
+export const restoreCut = Effect.fnUntraced(
+  function*(options: RestoreOptions, cut: Cut): Effect.fn.Return<void, StorageError, Scope.Scope> {
+    const { claim, open } = yield* Files
+    const folders = [...options.folders.values()]
+    for (const folder of folders) yield* refuseMarked(folder)
+    for (const folder of folders) yield* refuseUsed(folder)
+    for (const folder of folders) yield* claim(folder, () => false)
+    const directories = yield* Effect.forEach(folders, open)
+    for (const { disk } of directories) yield* addRestoreMark(disk)
+    for (const [id, folder] of options.folders) {
+      options.onWrite?.(folder)
+      yield* writeServer(options, cut, id, folder)
+    }
+    for (const { disk } of directories) yield* removeRestoreMark(disk)
+  },
+  Effect.scoped
 )
 
 /** `restoreCut` with the states in a verified backup file. */

@@ -22,6 +22,7 @@ import type { StorageError } from "../Storage.ts"
 import { diskFailure } from "../storage/Disk.ts"
 import { Files } from "../storage/Files.ts"
 import type { Directory } from "../storage/Files.ts"
+import { claimUnmarked } from "../storage/restoreMark.ts"
 import { isGroupId } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 import { folderOf, layerData } from "./DataDirectory.ts"
@@ -52,7 +53,7 @@ export const openFolder = Effect.fnUntraced(function*(
 ): Effect.fn.Return<ServerFolder, StorageError, Scope.Scope> {
   const files = yield* Files
   yield* isFor(folder, "several")
-  yield* files.claim(folder, () => false)
+  yield* claimUnmarked(folder, () => false)
   const groupsDirectory = path.join(folder, "groups")
   const groups = Effect.sync(() => files.exists(groupsDirectory) ? files.list(groupsDirectory).filter(isGroupId) : [])
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }

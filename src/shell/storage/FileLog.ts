@@ -31,6 +31,7 @@ import {
 import { type Backend, storageOf } from "./Backend.ts"
 import { advance, blank, type Image, isChanging } from "./Image.ts"
 import { packRecords, pieceParts, recordsIn } from "./Records.ts"
+import { claimUnmarked } from "./restoreMark.ts"
 import { Staging } from "./SnapshotStaging.ts"
 
 /** What a segment grows by for frames to come. More would hold up the frame that it grows with. */
@@ -39,8 +40,8 @@ const room = new Uint8Array(2 ** 16)
 /** Storage in a folder of its own. Fails with `locked`, `foreign`, `corrupt` or `failed`. */
 export const layerFile = (folder: string) =>
   Layer.effect(Storage, Effect.gen(function*() {
-    const [{ claim, open }, { segmentBytes }] = [yield* Files, yield* SliceSizes]
-    yield* claim(folder, (name) => name.endsWith(".sqlite"))
+    const [{ open }, { segmentBytes }] = [yield* Files, yield* SliceSizes]
+    yield* claimUnmarked(folder, (name) => name.endsWith(".sqlite"))
     return yield* fileLog((yield* open(folder)).disk, segmentBytes)
   }))
 

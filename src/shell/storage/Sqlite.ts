@@ -10,10 +10,10 @@ import * as Semaphore from "effect/Semaphore"
 import { Worker } from "node:worker_threads"
 import type { Entry } from "../../raft/Server.ts"
 import { type Fault, Storage, StorageError, type StorageRecord } from "../Storage.ts"
-import { claim } from "./Claim.ts"
 import { type Backend, storageOf } from "./Backend.ts"
 import type { Image } from "./Image.ts"
 import { inParts } from "./Records.ts"
+import { claimUnmarked } from "./restoreMark.ts"
 import { Staging } from "./SnapshotStaging.ts"
 
 export interface WorkerData {
@@ -39,7 +39,7 @@ const script = new URL(import.meta.url.endsWith(".ts") ? "./sqliteWorker.ts" : "
 
 /** Storage in a folder of its own. Fails with `locked`, `foreign`, `corrupt` or `failed`. */
 export const layerSqlite = (folder: string) =>
-  Layer.effect(Storage, claim(folder, (name) => name === "checkpoint" || name.startsWith("log-")).pipe(
+  Layer.effect(Storage, claimUnmarked(folder, (name) => name === "checkpoint" || name.startsWith("log-")).pipe(
     Effect.andThen(openInThread(folder)),
     Effect.flatMap(storageOf)
   ))

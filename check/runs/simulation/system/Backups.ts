@@ -186,8 +186,8 @@ export class Backups {
     const groups = world.sharing === undefined ? {} : { groups: world.logs }
     const cluster = { cluster: clusterName, storage: "file", servers, ...groups } as const
     for (const id of servers) {
-      const restored = restoreCut({ about, cluster, id, folder: dataFolder }, backup.cut)
-      yield* Effect.orDie(Effect.scoped(Effect.provideService(restored, Files, filesOn(disks.get(id)!))))
+      const restored = restoreCut({ about, cluster, folders: new Map([[id, dataFolder]]) }, backup.cut)
+      yield* Effect.orDie(Effect.provideService(restored, Files, filesOn(disks.get(id)!)))
     }
     world.tell("adm", `restores the backup of ${backup.to.toFixed(0)}`)
     world.happens(backup.restores.push(world.now) === 1 ? "restores" : "restoresAgain")

@@ -65,13 +65,9 @@ test.each(["file", "sqlite"] as const)(
     const data = newFolder()
     // The root of a new volume counts as empty.
     mkdirSync(join(data, "s1", "lost+found"), { recursive: true })
-    for (const id of servers) {
-      await Effect.runPromise(
-        Effect.scoped(
-          restore({ file, about, cluster: { cluster: "new", storage, servers }, id, folder: join(data, id) })
-        )
-      )
-    }
+    const folders = new Map(servers.map((id) => [id, join(data, id)]))
+    const restored = restore({ file, about, cluster: { cluster: "new", storage, servers }, folders })
+    await Effect.runPromise(restored)
     const identity = (id: string) =>
       Effect.runPromise(
         Effect.scoped(
@@ -93,14 +89,7 @@ test.each(["file", "sqlite"] as const)(
     expect(() => entryAt(log, 8)).toThrow()
     expect(mapMachine.fromPieces(snapshot!.data)).toEqual(stateOf(5000))
     // Nothing is put over what is there.
-    const again = restore({
-      file,
-      about,
-      cluster: { cluster: "new", storage, servers },
-      id: "s1",
-      folder: join(data, "s1")
-    })
-    await expect(Effect.runPromise(Effect.scoped(again))).rejects.toThrow(
+    await expect(Effect.runPromise(restored)).rejects.toThrow(
       /s1: isn't empty \(it has .*\): restore needs a new or empty directory$/
     )
   }
@@ -120,7 +109,7 @@ test.each(["file", "sqlite"] as const)(
     mkdirSync(join(data, "s2", "lost+found"), { recursive: true })
     for (const id of ["s1", "s2"]) {
       const cluster = { cluster: "new", storage, servers: ["s1", "s2"], groups: members }
-      await Effect.runPromise(Effect.scoped(restore({ file, about: all, cluster, id, folder: join(data, id) })))
+      await Effect.runPromise(restore({ file, about: all, cluster, folders: new Map([[id, join(data, id)]]) }))
     }
     const found = async (id: string, group: string) => {
       const { currentTerm, log, snapshot } = (await Effect.runPromise(
