@@ -2,12 +2,15 @@
 import * as Effect from "effect/Effect"
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
+import { whyNotReplaceable } from "../../src/shell/storage/whyNotReplaceable.ts"
 import { badInput } from "./Ending.ts"
 
 /** Under another name first, then in its place: nobody finds half a file, whatever the disk does. */
 export const replaceFile = (path: string, text: string) =>
   Effect.try({
     try: () => {
+      const reason = whyNotReplaceable(path)
+      if (reason !== undefined) throw new Error(reason)
       const dir = mkdtempSync(join(dirname(path), ".lockstep-"))
       try {
         const written = join(dir, basename(path))
