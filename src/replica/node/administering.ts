@@ -145,7 +145,9 @@ export const administering = (
     const health = yield* healthOf(latest, status)
     if (health === "responds") return resumed
     if (health === "has another disk" || force) return { type: "replace", by: successorOf(disks), place }
-    return yield* refuse(`${latest} does not respond: start it with an empty data directory, or pass force`)
+    return yield* refuse(
+      `${latest} does not respond: start it, or pass force. Give it an empty data directory only if its disk is lost`
+    )
   })
 
   const change = Effect.fnUntraced(function*(

@@ -51,7 +51,7 @@ it("a member that has lost its disk is not added again, but replaced", { timeout
   await expect(s1.replaceMember("s9")).rejects.toThrow("s9 is not a member")
   await s3.close()
   await s1.addMember("s3", addressOf("s3"))
-  await expect(s1.replaceMember("s3")).rejects.toThrow("s3 does not respond")
+  await expect(s1.replaceMember("s3")).rejects.toThrow(/s3 does not respond.* only if its disk is lost/)
   expect(await s1.status()).toMatchObject({ voters: ["s1", "s2", "s3"], learners: [] })
 
   const successor = await join("s3", "empty")

@@ -66,3 +66,39 @@ test("the survivor of two servers continues alone, and then admits the other one
   })
   expect(await client.get("paid")).toBe("100")
 })
+
+test("with shards, the advice keeps a group of which the other server has the only copy", async () => {
+  const cluster = await ServedCluster.make({ shards: 4, groups: { 1: ["s1", "s2"], 2: ["s2"] }, controller: ["s3"] })
+  onTestFinished(() => cluster.remove())
+  cluster.start()
+  await administer(cluster, "join", "1", "2")
+  const client = cluster.client()
+  onTestFinished(() => client.close())
+  const keys = [..."abcdef"]
+  for (const key of keys) await client.put(key, key)
+  await cluster.killAll()
+  rmSync(`${cluster.folderOf("s2")}/groups/1`, { recursive: true })
+
+  expect((await cluster.admin("alone", "s1", "--data", cluster.folderOf("s1"), "--group", "1")).stdout)
+    .toMatch(/^s1 votes alone: start it, and s2 with what is left of its data directory, .*admin replace s2/)
+  cluster.start()
+  const refusalOfReplace = async () => (await cluster.admin("replace", "s2")).stderr
+  await expect.poll(refusalOfReplace, { timeout: 300_000 }).toMatch(/^group 2: .* first add another server to it/)
+  await administer(cluster, "add", "s1", "--group", "2")
+  expect(await refusalOfReplace()).toContain("first lockstep admin remove s2 --group 2")
+  await administer(cluster, "remove", "s2", "--group", "2")
+  for (const change of ["replace", "promote"]) await administer(cluster, change, "s2")
+  expect(await Promise.all(keys.map((key) => client.get(key)))).toEqual(keys)
+})
+
+test("admin replace does not advise an empty directory for a server that is only stopped", async () => {
+  const cluster = await ServedCluster.make()
+  onTestFinished(() => cluster.remove())
+  cluster.start()
+  await cluster.leader()
+  await cluster.processes[2].end()
+  expect(await cluster.admin("replace", "s3")).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/^s3 can't be reached: .*Start it first\. .* only if its disk is lost: .*\n$/)
+  })
+})
