@@ -3,9 +3,12 @@
 import { describe, expect, test } from "vitest"
 import {
   checkLinearizable,
+  explanationText,
+  History,
   OnlineChecker,
   OnlineFeed,
-  register
+  register,
+  sequential
 } from "../../../../../check/tools/linearizability/index.ts"
 
 const checkers = {
@@ -58,4 +61,53 @@ describe.for(["offline", "online"])("%s", (name) => {
       expect(verdictsOn(["a", 1], ["a", 1], { ...register, partition })).toEqual(["ok", "illegal"])
     }
   )
+})
+
+const cellByStep = (more) => ({
+  name: "cell",
+  init: 0,
+  step: (n, x) => x.op === "write" ? x.value : x.return === null || x.output === n ? n : undefined,
+  ...more
+})
+
+describe.for([
+  ["sequential", () => sequential(0, { write: (_, n) => [n, null], read: (n) => [n, n] })],
+  ["a step", cellByStep],
+  ["a partition that returns the key", () => cellByStep({ partition: ({ key }) => key })]
+])("offline, a user's model with %s", ([_, modelOf]) => {
+  const historyOf = (keyOf, output) =>
+    History.of([
+      { client: 1, op: "write", key: keyOf(), value: 1, call: 0, return: 1, output: null },
+      { client: 1, op: "read", key: keyOf(), value: null, call: 2, return: 3, output }
+    ])
+  const check = (keyOf, output) => checkLinearizable(historyOf(keyOf, output), modelOf())
+
+  test.for([() => ["users", 7], () => Buffer.from("a"), () => ({ id: 7 })])("takes the key %s", (keyOf) => {
+    const stale = check(keyOf, 0)
+    expect([check(keyOf, 1).verdict, stale.verdict]).toEqual(["ok", "illegal"])
+    expect(explanationText(historyOf(keyOf, 0), modelOf(), stale.keys[0])).toContain("read()")
+  })
+
+  test("refuses a new instance as each key", () => {
+    expect(() => check(() => new Connection(), 0)).toThrow(/^partition of model \w+ must answer a string/)
+  })
+})
+
+test.for([async ({ key }) => key, (x) => x])(
+  "the partition %s would hide a stale read, and is refused",
+  (partition) => {
+    const history = [
+      { client: 1, op: "write", key: "a", value: 1, call: 0, return: 1, output: null },
+      { client: 1, op: "read", key: "a", value: null, call: 2, return: 3, output: 0 }
+    ]
+    expect(() => checkLinearizable(history, cellByStep({ partition }))).toThrow("partition of model cell must answer")
+  }
+)
+
+test("online, one object stays one key although a field changes", () => {
+  const [account, checker] = [{ id: 1, calls: 0 }, new OnlineChecker(register, { timeoutMs: Infinity })]
+  checker.complete(checker.invoke({ client: 1, op: "write", key: account, value: 1 }, 0), 1, null)
+  account.calls++
+  checker.complete(checker.invoke({ client: 1, op: "read", key: account, value: null }, 2), 3, null)
+  expect(checker.result().verdict).toBe("illegal")
 })
