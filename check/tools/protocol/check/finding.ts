@@ -6,7 +6,7 @@ import type { Progress, TlcReport } from "../../tlc/Report.ts"
 import type { SpecRefused } from "../../tlc/Tlc.ts"
 import { withoutViolation } from "../finding/index.ts"
 import type { Counts, Finding } from "../finding/index.ts"
-import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
+import { explained, originalPlace, placesOfName, withoutInstances } from "../spec/causes.ts"
 import { notesOf } from "../spec/hazards.ts"
 import { EvaluationError } from "../spec/index.ts"
 import { hasAssumption } from "../spec/readable.ts"
@@ -73,6 +73,17 @@ export function findingOfRefusal({ message, warnings }: SpecRefused, model: Mode
   return { ...violation, counts: {}, notes: notesOf(warnings, model) }
 }
 
+/**
+ * The definitions that TLC may mean by a name. TLC names a part of a property without its module, and an instantiated
+ * module often has an `Init` or a `TypeOK` too. A temporal property is always named as in the configuration.
+ */
+function placesOfProperty(name: string, model: Model, isTemporal: boolean): ReadonlyArray<string> {
+  const all = placesOfName(name, model.readable)
+  const mayBePart = !isTemporal && names(model, /^PROPERT/).some((property) => property !== name)
+  const configured = placesOfName(name, withoutInstances(model.readable)).filter((place) => all.includes(place))
+  return mayBePart || configured.length === 0 ? all : configured
+}
+
 export function violatedProperty(
   report: TlcReport,
   model: Model,
@@ -88,10 +99,12 @@ export function violatedProperty(
     ? "initial condition of the property"
     : "step property"
   const property = candidates.length === 1 ? candidates[0] : undefined
-  const place = violatedAt === undefined
-    ? property && placeOfName(property, model.readable)
-    : originalPlace(violatedAt, model.readable)
-  const at = place === undefined ? "" : ` at ${place}`
+  const places = violatedAt !== undefined
+    ? [originalPlace(violatedAt, model.readable)]
+    : property === undefined
+    ? []
+    : placesOfProperty(property, model, kind === "temporal property")
+  const at = places.length === 0 ? "" : ` at ${places.join(" or ")}`
   if (property !== undefined) return { title: `the ${kind} ${property}${at} is false`, property }
   return { title: `one of the properties ${candidates.join(", ")} is false${at}` }
 }

@@ -189,19 +189,31 @@ function untranslated(file: string, { files, translations }: Readable): string |
   return `${file}:${line}: the PlusCal algorithm is not translated: remove the module's own Init, Next and Spec`
 }
 
-/** The place of the first definition or declaration of a name. */
-export function placeOfName(name: string, { files, translations }: Readable): string | undefined {
+/** The root module and the modules that it extends, directly or not. The configuration names their definitions. */
+export function withoutInstances(readable: Readable): Readable {
+  const files = new Map([...readable.files].slice(0, 1))
+  for (const importer of files.values()) {
+    for (const { text } of importsOf(sourceOf(importer), { instances: false })) {
+      const file = readable.files.get(text)
+      if (file !== undefined) files.set(text, file)
+    }
+  }
+  return { ...readable, files }
+}
+
+/** The place of the first definition of a name in each module. If no module defines it, that of its first use. */
+export function placesOfName(name: string, { files, translations }: Readable): ReadonlyArray<string> {
   const modules = [...files].map(([module, file]) => {
     const translation = translations?.get(module)
     return { file, translation, tokens: tokensOfModule(translation?.lines.join("\n") ?? sourceOf(file)) }
   })
-  for (const isDefinition of [true, false]) {
-    for (const { file, tokens, translation } of modules) {
+  const places = (isDefinition: boolean): ReadonlyArray<string> =>
+    modules.flatMap(({ file, tokens, translation }) => {
       const found = tokens.find(({ text }, k) => text === name && (!isDefinition || tokens[k + 1]?.text === "=="))
-      if (found !== undefined) return `${file}:${originalLine(found.line, translation)}`
-    }
-  }
-  return undefined
+      return found === undefined ? [] : [`${file}:${originalLine(found.line, translation)}`]
+    })
+  const definitions = places(true)
+  return definitions.length > 0 ? [...new Set(definitions)] : places(false).slice(0, 1)
 }
 
 /** `M.tla:3` of the copy, as a place in the user's file. */
@@ -238,7 +250,7 @@ export function explained(message: string, readable: Readable, config: string): 
   const named =
     /Evaluating (?:invariant|action property) (\w+)|(?:constant parameter|The invariant(?= \w+ is not a state)) (\w+)/
       .exec(reason)
-  const defined = line === undefined && named !== null ? placeOfName(named[1] ?? named[2]!, readable) : undefined
+  const defined = line === undefined && named !== null ? placesOfName(named[1] ?? named[2]!, readable)[0] : undefined
   if (defined === undefined && file.endsWith(".cfg")) return inConfig(config, Number(line) || undefined, reason)
   // In an initial state, the place of this error would be that of the initial predicate.
   const value = /expected a boolean value.*? line (\d+),.*? of module (\w+)/.exec(reason)

@@ -121,6 +121,47 @@ describe.skipIf(!hasJava)("with Java", () => {
     expect(finding.title).toMatch(title)
   })
 
+  describe("a name that an instantiated module defines too", () => {
+    const module = (name, ...lines) => [`---- MODULE ${name} ----`, ...lines, "====", ""].join("\n")
+    const abstract = module(
+      "Abstract",
+      "EXTENDS Naturals VARIABLE x",
+      "Init == x = 1",
+      "TypeOK == x <= 1",
+      "Spec == Init /\\ [][x' = (x + 2) % 3]_x",
+      "Safe == []TypeOK",
+      "Steps == x = 0 /\\ [][x' = (x + 2) % 3]_x"
+    )
+    const concrete = counter(
+      "TypeOK == x <= 2\nA == INSTANCE Abstract\nRefines == A!Spec\nIsSafe == A!Safe\nFollows == A!Steps\n"
+        + "One == x = 1\nOwn == One /\\ [][Next]_x"
+    )
+    const titleOf = async (files, config) =>
+      relative((await run({ "Abstract.tla": abstract, "M.cfg": steps + config, ...files })).title)
+
+    test.for([
+      ["PROPERTY Refines", "the initial condition of the property Init at M.tla:4 or Abstract.tla:3 is false"],
+      ["PROPERTY IsSafe", "the invariant TypeOK at M.tla:6 or Abstract.tla:4 is false"],
+      ["INVARIANT TypeOK PROPERTY IsSafe", "the invariant TypeOK at M.tla:6 or Abstract.tla:4 is false"],
+      ["PROPERTY Follows", /^the step property \w+ at Abstract\.tla:7 is false$/],
+      ["PROPERTY Own", "the initial condition of the property One at M.tla:11 is false"]
+    ])("with %s, the title has each definition that may be the false one", async ([config, title]) => {
+      expect(await titleOf({ "M.tla": concrete }, config)).toMatch(title)
+    })
+
+    test("without a property, an invariant has one place, also in an extended module", async () => {
+      const [own, instance] = ["TypeOK == x = 0", "A == INSTANCE Abstract"]
+      expect(await titleOf({ "M.tla": counter(`${own}\n${instance}`) }, "INVARIANT TypeOK"))
+        .toBe("the invariant TypeOK at M.tla:6 is false")
+      const files = {
+        "M.tla": module("M", "EXTENDS Middle", instance),
+        "Middle.tla": module("Middle", "EXTENDS Base"),
+        "Base.tla": counter(own).replace("MODULE M", "MODULE Base")
+      }
+      expect(await titleOf(files, "INVARIANT TypeOK")).toBe("the invariant TypeOK at Base.tla:6 is false")
+    })
+  })
+
   test.for(
     [
       ["", `${steps}CHECK_DEADLOCK FALSE`, /^nothing was checked: M.cfg has no INVARIANT/],
