@@ -1,7 +1,7 @@
-/** Generates the models' part of docs/check/invariants.md: `node test/docs/invariants.ts` writes the page. */
+/** Generates the lists of docs/check/invariants.md: `node test/docs/invariants.ts` writes the page. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { invariantGroups } from "../../check/models/table/invariantTexts.ts"
+import { invariantGroups, randomRunTexts } from "../../check/models/table/invariantTexts.ts"
 
 export const file: string = fileURLToPath(new URL("../../docs/check/invariants.md", import.meta.url))
 
@@ -10,6 +10,15 @@ const item = (text: string): string => `- ${text}`.replace(/(?=.{119})(.{1,118})
 
 const groups = Object.entries(invariantGroups)
 const raftGroups = groups.findIndex(([heading]) => heading === "Storage")
+
+const randomRuns =
+  `The random runs of \`lockstep fuzz\` at the level \`core\`, which \`explore\` tries after an edit of Raft, also
+check the properties below. Both commands print the sentence of a violated property.
+
+**A safe edit can violate some of them.** Suppose that a follower ignores a reply to AppendEntries that has a later term.
+That is safe, because the network could have lost the reply, but it violates \`TermsAreLearnt\`. That property and
+\`LeadersAreKept\` restate a rule. To learn whether such an edit is safe, run \`lockstep prove\`.
+`
 
 const sections = [
   ...groups.slice(0, raftGroups).flatMap(([heading, sentences]) => [
@@ -22,6 +31,10 @@ const sections = [
   ...groups.slice(raftGroups).map(([heading, sentences]) =>
     item(`${heading}: ${Object.keys(sentences).map((name) => `\`${name}\``).join(", ")}`)
   ),
+  "",
+  "## Random runs\n",
+  randomRuns,
+  ...Object.entries(randomRunTexts).map(([name, sentence]) => item(`\`${name}\`: ${sentence}`)),
   ""
 ]
 

@@ -165,5 +165,40 @@ export const invariantGroups: Readonly<Record<string, Sentences>> = {
 /** The sentence of each property, by its name. */
 export const invariantTexts: Sentences = Object.assign({}, ...Object.values(invariantGroups))
 
+/** The properties that random runs of the rules (`check/runs/fuzz`) check beside those of the models. */
+export const randomRunTexts: Sentences = {
+  TermsAreLearnt: "A server adopts a later term from every message that reaches it, except from a request that "
+    + "LeadersAreKept makes it ignore.",
+  LeadersAreKept: "A leader, or a server in contact with one, ignores PreVote requests, and with CheckQuorum also the "
+    + "vote requests that no leadership transfer has caused.",
+  PromisesAreDurable: "A server's term, vote, log and snapshot are saved before its messages leave, except for a "
+    + "leader's new entries with sendWhileSaving.",
+  OneVotePerTerm: "In one term, the granted votes and the vote requests that a server sends are all for one candidate.",
+  VotesAreUpToDate: "A server grants a vote or a PreVote only to a candidate whose log is not behind its own.",
+  OneSourcePerTerm: "All AppendEntries requests of a term come from one server.",
+  EntriesAreUnique: "In all logs and at all times, an index and a term have one entry, and one term before that entry.",
+  AppliedInOrder: "A server applies its entries one at a time and in order, and continues from its snapshot after a "
+    + "restart or an InstallSnapshot.",
+  AppliedIsUnique: "All servers apply the same entry at an index, also after a restart.",
+  EffectOnce: "Apart from expiry, only the first accepted copy of a command changes a key.",
+  SameReply: "A later copy of a command gets the reply of the first accepted copy, unless it is refused.",
+  NeverStale: "No command that its client still awaits is refused as stale.",
+  AnswersFit: "Each reply has a form that its operation can return.",
+  Linearizability: "The history of the clients' operations is linearizable."
+}
+
+/** These properties prescribe which messages a server acts on, although Raft is safe with other choices too. */
+const stricterThanSafety: ReadonlyArray<string> = ["TermsAreLearnt", "LeadersAreKept"]
+
+/** The lines that explain a violated property of a random run. An exception or a missed gate has none. */
+export const explanationOf = (property: string): ReadonlyArray<string> => {
+  const sentence = invariantTexts[property] ?? randomRunTexts[property]
+  const caveat = "This property restates a rule, so an edit can violate it and still be safe."
+  return [
+    ...sentence === undefined ? [] : [`${property}: ${sentence}`],
+    ...stricterThanSafety.includes(property) ? [caveat] : []
+  ]
+}
+
 /** The names of the five properties in Figure 3 of the Raft paper, in its order. */
 export const figure3Invariants: ReadonlyArray<string> = Object.keys(figure3)

@@ -1,5 +1,7 @@
+import { globSync, readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { invariantGroups, invariantTexts } from "../../../../check/models/table/invariantTexts.ts"
+import { invariantGroups, invariantTexts, randomRunTexts } from "../../../../check/models/table/invariantTexts.ts"
+import { stateProperties, stepProperties } from "../../../../check/models/raft/Properties.ts"
 import { layerOf } from "../../../../check/models/compare/Layer.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 
@@ -8,6 +10,16 @@ test("exactly the properties of all models have a sentence, each in one group", 
   expect(Object.values(invariantGroups).flatMap(Object.keys).sort()).toEqual([...checked].sort())
 })
 
+test("exactly the further properties that a random run can name have a sentence for random runs", () => {
+  // Any capitalized word in quotes counts as a property, unless it names an action, a message or no violation.
+  const literals = globSync(`${import.meta.dirname}/../../../../check/runs/fuzz/*.ts`)
+    .flatMap((file) => readFileSync(file, "utf8").match(/(?<=")[A-Z][a-z]\w*(?=")/g) ?? [])
+    .filter((word) => !/(Action|Request|Response)$|^(Exception|Richness|LinearizabilityUndecided)$/.test(word))
+  const named = new Set([...literals, ...[...stateProperties, ...stepProperties].map(({ name }) => name)])
+  expect([...named].filter((name) => !(name in invariantTexts)).sort()).toEqual(Object.keys(randomRunTexts).sort())
+})
+
 test("each text is one sentence", () => {
-  expect(Object.values(invariantTexts).filter((text) => !/^[A-Z][^.]+\.$/.test(text))).toEqual([])
+  expect(Object.values({ ...invariantTexts, ...randomRunTexts }).filter((text) => !/^[A-Z][^.]+\.$/.test(text)))
+    .toEqual([])
 })
