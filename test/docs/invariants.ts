@@ -18,6 +18,10 @@ check the properties below. Both commands print the sentence of a violated prope
 **A safe edit can violate some of them.** Suppose that a follower ignores a reply to AppendEntries that has a later term.
 That is safe, because the network could have lost the reply, but it violates \`TermsAreLearnt\`. That property and
 \`LeadersAreKept\` restate a rule. To learn whether such an edit is safe, run \`lockstep prove\`.
+
+\`fuzz\` prints a failing run as a scenario, which \`lockstep fuzz --replay FILE\` checks again.
+\`lockstep scenario FILE --print\` shows its states, but ends with \`FAILED\`, because the file has no expected output. It also
+stops at a step that it does not accept, such as an ignored message, or a client's request to a follower.
 `
 
 const sections = [

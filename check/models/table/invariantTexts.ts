@@ -171,8 +171,7 @@ export const randomRunTexts: Sentences = {
     + "LeadersAreKept makes it ignore.",
   LeadersAreKept: "A leader, or a server in contact with one, ignores PreVote requests, and with CheckQuorum also the "
     + "vote requests that no leadership transfer has caused.",
-  PromisesAreDurable: "A server's term, vote, log and snapshot are saved before its messages leave, except for a "
-    + "leader's new entries with sendWhileSaving.",
+  PromisesAreDurable: "A server's term, vote, log and snapshot are saved before its messages leave.",
   OneVotePerTerm: "In one term, the granted votes and the vote requests that a server sends are all for one candidate.",
   VotesAreUpToDate: "A server grants a vote or a PreVote only to a candidate whose log is not behind its own.",
   OneSourcePerTerm: "All AppendEntries requests of a term come from one server.",

@@ -1,8 +1,10 @@
 // Goal: the store's operating tools work for a user's machine. Method: servers in this process, and the real commands.
-import { readFileSync } from "node:fs"
+import { readFileSync, rmSync } from "node:fs"
 import { expect, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { backUp } from "../../../../src/replica/server/backUp.ts"
 import { headerFault } from "../../../../src/shell/storage/Frame.ts"
+import { main } from "../../../support/Program.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }
@@ -73,5 +75,25 @@ test("a stopped server is backed up by its own program, and not by the store's c
   expect(headerFault(readFileSync(options.file), 2 ** 32 - 1)).toBeDefined()
   expect(site.contentOf("s1")).toEqual(before)
   expect(await site.lockstep("restore", "backup", "--cluster", cluster, "--data", "new")).toMatchObject({ code: 0 })
+  expect(await (await site.start({ cluster, data: "new/s1" })).read((sum) => sum)).toBe(7)
+})
+
+test("a machine refuses an interrupted restore, and starts after a finished one", patient, async () => {
+  const site = await Site.make()
+  const node = await site.start({ data: "old" })
+  await node.submit(7)
+  await node.close()
+  await backUp(counter, { data: site.path("old"), file: site.path("backup") })
+  const cluster = site.file("one.json", ["s1"])
+  const restore = ["restore", site.path("backup"), "--cluster", cluster, "--data", site.path("new")]
+  const preload = import.meta.resolve("../../shell/wholeServer/interruptAt.mjs")
+  const env = { ...process.env, INTERRUPT_BY: "SIGKILL", INTERRUPT_AT: "rename .*checkpoint" }
+  expect(spawnSync(process.execPath, ["--import", preload, main(), ...restore], { env }).signal).toBe("SIGKILL")
+  for (const options of [{ cluster }, {}]) {
+    await expect(site.start({ ...options, data: "new/s1" }))
+      .rejects.toMatchObject({ _tag: "StartError", message: expect.stringContaining("has not finished") })
+  }
+  rmSync(site.path("new"), { recursive: true })
+  expect(await site.lockstep(...restore)).toMatchObject({ code: 0 })
   expect(await (await site.start({ cluster, data: "new/s1" })).read((sum) => sum)).toBe(7)
 })

@@ -4,11 +4,9 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { dirname, join } from "node:path"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
-import { backUp } from "../../../../src/replica/server/backUp.ts"
 import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-import { counter, Site } from "../../replica/server/Site.ts"
 import { administer } from "./restoreSteps.ts"
 
 const keys = Array.from({ length: 40 }, (_, n) => `key-${n}`)
@@ -71,7 +69,7 @@ test.for([
   ["a full disk between the owners of two groups", shards, ["ENOSPC", "s1/groups/2/identity"]]
 ])(
   "no server starts after %s, and the advice restores all keys",
-  async ([_, fields, interruption, only]) => {
+  async ([, fields, interruption, only]) => {
     const { cluster, restore, serve } = await clusterWith(fields)
     const backup = backupFor(fields)
     expect(restore(backup, only, interruption).status).not.toBe(0)
@@ -88,24 +86,6 @@ test.for([
     expect(await readKeys(cluster)).toEqual(keys)
   }
 )
-
-test("a user's machine refuses an unfinished restore, and starts after a finished one", async () => {
-  const site = await Site.make()
-  const node = await site.start({ data: "old" })
-  await node.submit(7)
-  await node.close()
-  await backUp(counter, { data: site.path("old"), file: site.path("backup") })
-  const cluster = site.file("one.json", ["s1"])
-  const restore = ["restore", site.path("backup"), "--cluster", cluster, "--data", site.path("new")]
-  expect(lockstep(restore, ["SIGKILL", "rename .*checkpoint"]).signal).toBe("SIGKILL")
-  for (const options of [{ cluster }, {}]) {
-    await expect(site.start({ ...options, data: "new/s1" }))
-      .rejects.toMatchObject({ _tag: "StartError", message: expect.stringContaining("has not finished") })
-  }
-  rmSync(site.path("new"), { recursive: true })
-  expect(lockstep(restore).status).toBe(0)
-  expect(await (await site.start({ cluster, data: "new/s1" })).read((sum) => sum)).toBe(7)
-})
 
 test("a refused restore keeps no server from starting", async () => {
   const { cluster, restore } = await clusterWith({})

@@ -74,7 +74,7 @@ describe.for([
   ["sequential", () => sequential(0, { write: (_, n) => [n, null], read: (n) => [n, n] })],
   ["a step", cellByStep],
   ["a partition that returns the key", () => cellByStep({ partition: ({ key }) => key })]
-])("offline, a user's model with %s", ([_, modelOf]) => {
+])("offline, a user's model with %s", ([, modelOf]) => {
   const historyOf = (keyOf, output) =>
     History.of([
       { client: 1, op: "write", key: keyOf(), value: 1, call: 0, return: 1, output: null },
@@ -82,15 +82,22 @@ describe.for([
     ])
   const check = (keyOf, output) => checkLinearizable(historyOf(keyOf, output), modelOf())
 
-  test.for([() => ["users", 7], () => Buffer.from("a"), () => ({ id: 7 })])("takes the key %s", (keyOf) => {
+  test.for([
+    () => ["users", 7],
+    () => Buffer.from("a"),
+    () => ({ id: 7 })
+  ])("takes the key %s", (keyOf) => {
     const stale = check(keyOf, 0)
     expect([check(keyOf, 1).verdict, stale.verdict]).toEqual(["ok", "illegal"])
     expect(explanationText(historyOf(keyOf, 0), modelOf(), stale.keys[0])).toContain("read()")
   })
 
-  test("refuses a new instance as each key", () => {
-    expect(() => check(() => new Connection(), 0)).toThrow(/^partition of model \w+ must answer a string/)
-  })
+  test.for([() => new Connection(), () => [{ on: new Connection() }]])(
+    "refuses a new instance in the key %s",
+    (keyOf) => {
+      expect(() => check(keyOf, 0)).toThrow(/^partition of model \w+ must answer a string/)
+    }
+  )
 })
 
 test.for([async ({ key }) => key, (x) => x])(
