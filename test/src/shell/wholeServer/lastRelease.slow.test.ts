@@ -10,6 +10,7 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { Clients } from "../../../../check/runs/nemesis/Clients.ts"
 import type { Party } from "../../../../check/runs/nemesis/Clients.ts"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
+import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { TransactionClients } from "../../../../check/runs/nemesis/TransactionClients.ts"
 import type { Transact } from "../../../../check/runs/nemesis/TransactionClients.ts"
 import { workloads } from "../../../../check/runs/nemesis/workloads.ts"
@@ -27,6 +28,7 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { InterruptedMigrations } from "./InterruptedMigrations.ts"
 import { hasRelease, isLatest, lastReleases, lastReleaseFile, root } from "./OlderRelease.ts"
+import { administer, backupFileOf, restoreEach } from "./restoreSteps.ts"
 import { RollingUpgrade } from "./RollingUpgrade.ts"
 import type { Load } from "./RollingUpgrade.ts"
 import { joinGroups, layout, shards } from "./sharded.ts"
@@ -227,4 +229,31 @@ describe.for(lastReleases)("an upgrade from $version, and its rollback (needs th
     expect(recorder.history()).toBeLinearizable(set)
     await upgrade.expectAgreement()
   })
+})
+
+test.skipIf(!hasRelease(lastReleases[0]!.commit)).for([
+  { storage: "file" },
+  { storage: "sqlite" },
+  { storage: "file", ...layout }
+])("the last release serves a cluster that the checkout has restored (needs the git history): %j", async (fields) => {
+  const cluster = await ServedCluster.make(fields)
+  onTestFinished(() => cluster.remove())
+  cluster.start()
+  if ("shards" in fields) await joinGroups(cluster)
+  const keys = [1, 2, 3, 4].map((shard) => keyInShard(shard, shards))
+  const [writer, reader] = [cluster.client(), cluster.client()]
+  onTestFinished(() => reader.close())
+  for (const key of keys) await writer.put(key, key)
+  await writer.close()
+  await administer(cluster, "backup", backupFileOf(cluster))
+  const program = lastReleaseFile(lastReleases[0]!.commit, "joined/main.js")
+  await cluster.killAll()
+  for (const [n, id] of cluster.ids.entries()) {
+    const data = cluster.folderOf(id)
+    const command = [process.execPath, program, "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
+    cluster.processes[n] = new ServerProcess(id, command, `${data}.log`)
+  }
+  await restoreEach(cluster, backupFileOf(cluster))
+  expect(await Promise.all(keys.map((key) => reader.get(key)))).toEqual(keys)
+  expect(await administer(cluster, "status")).toContain(`versions: ${lastReleases[0]!.version} (s1 s2 s3)`)
 })
