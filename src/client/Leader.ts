@@ -156,6 +156,8 @@ export const leaderOf = <Op extends Operation | string>(
     let arrival: number | undefined
     /** Since when a key is locked. */
     let lockedSince: number | undefined
+    /** The last server that has replied `busy`, and so has shown that it leads. */
+    let busyLeader: ServerId | undefined
 
     /** To the next one, if there is time. */
     const attempt = (): Effect.Effect<Asked<R>> => {
@@ -207,7 +209,7 @@ export const leaderOf = <Op extends Operation | string>(
         case "busy":
           // The leader, but not now: the others can't help, and the next round begins with it.
           puts--
-          guess = server
+          guess = busyLeader = server
           asked.push(...servers.ids)
           failures.latest = trouble = answer.locked === true ? isLocked : `${server} is busy`
           if (answer.locked === true) {
@@ -225,7 +227,9 @@ export const leaderOf = <Op extends Operation | string>(
         case "unreachable":
           if (answer.type === "unsent") puts--
           else silences++
-          if (guess === server) guess = null
+          // The deadline may leave a busy leader too little time to reply. The shard's other requests share the guess, and
+          // without it they would try the servers in turn, also those of a group that is down.
+          if (guess === server && !(server === busyLeader && answer.reason === silenceText(left))) guess = null
           if (answer.reason !== silenceText(left)) failures.latest = `${server}: ${answer.reason}`
           else if (trouble === untried) outOfTime = `${server}: ${answer.reason}`
           // That others can't be reached may be why, and says less; so does a last attempt that had no time.

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import { leaders, transferTime } from "../../../src/client/Leader.ts"
 import type { Asked } from "../../../src/client/Leader.ts"
-import { Servers } from "../../../src/client/Servers.ts"
+import { Servers, silent } from "../../../src/client/Servers.ts"
 import type { Answer } from "../../../src/client/Servers.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
@@ -221,5 +221,47 @@ describe("The reason of a failure", () => {
     expect(reasonOf(elsewhere("s2"), unsent)).toMatch(/connection refused$/)
     expect(reasonOf(notLeader("s2"), "silence", { deadlineMs: 1_000 })).toBe("s2: silent for 1000 ms")
     expect(reasonOf("silence", "silence", { deadlineMs: 300 })).toBe("s1: silent for 300 ms")
+  })
+})
+
+describe("after a request that has timed out", () => {
+  const busy: Answer = { type: "busy", locked: true }
+
+  /** The first request has `deadlineMs`, and s1 is busy until `silentFromMs`. Returns whom the next request asks first. */
+  const askedNext = (silentFromMs: number, deadlineMs: number) =>
+    runVirtually(
+      Effect.gen(function*() {
+        const start = yield* nowMs
+        const servers = Servers.of({
+          ids,
+          ask: Effect.fnUntraced(function*(server, _, timeoutMs): Effect.fn.Return<Answer> {
+            if (server === "s1" && (yield* nowMs) - start < silentFromMs) return busy
+            yield* Effect.sleep(timeoutMs)
+            return silent(timeoutMs)
+          })
+        })
+        // Without a guess, a request begins with a random server, so each of several clients makes the two requests.
+        const clients = yield* Effect.provideService(leaders, Servers, servers)
+        return yield* Effect.forEach(
+          Array.from({ length: 20 }, () => clients("s1")),
+          Effect.fnUntraced(function*(leader) {
+            yield* leader.ask(() => open, start + deadlineMs)
+            const asked = yield* leader.find((reply) => Effect.succeed({ type: "replied", reply }), Infinity)
+            return asked.reply
+          }),
+          { concurrency: "unbounded" }
+        )
+      })
+    )
+
+  test("a busy leader is still asked first, if only the deadline has cut its last attempt short", async () => {
+    expect(new Set(await askedNext(1000, 1500))).toEqual(new Set(["s1"]))
+  })
+
+  test.for([
+    ["has never replied to it", 0, 500],
+    ["was busy, and then silent for a whole attempt", 100, 1500]
+  ])("a server that %s is no longer asked first", async ([, silentFromMs, deadlineMs]) => {
+    expect(new Set(await askedNext(silentFromMs, deadlineMs)).size).toBeGreaterThan(1)
   })
 })
