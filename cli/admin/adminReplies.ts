@@ -47,6 +47,7 @@ const replica = {
   sessions: Schema.Number,
   waiting: Schema.Number,
   configuration: Schema.optionalKey(Membership),
+  origin: Schema.optionalKey(Names),
   changing: Schema.optionalKey(Schema.Boolean),
   caughtUp: Schema.optionalKey(Names),
   unresponsive: Schema.optionalKey(Names),

@@ -9,7 +9,7 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
 import { badInput, Ending } from "../common/Ending.ts"
-import { findServers, placeOfReply } from "./discovery.ts"
+import { answersIn, findServers, findShardedServers, placeOfReply, splitsIn } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
 import { controllerReply } from "./adminReplies.ts"
@@ -58,8 +58,13 @@ const askLeader = Effect.fnUntraced(
   }
 )
 
-export const wishFor = (addresses: ClusterFile["addresses"], wish: Wish, force = false) =>
-  askLeader(addresses, { method: "POST", path: "/wish", body: force ? { ...wish, force } : wish })
+export const wishFor = Effect.fnUntraced(
+  function*(addresses: ClusterFile["addresses"], wish: Wish, force = false): Effect.fn.Return<Config, Ending> {
+    const splits = splitsIn(answersIn(yield* findShardedServers(addresses)))
+    if (splits !== undefined) return yield* badInput(`nothing has changed: ${splits.split("\n")[0]}`)
+    return yield* askLeader(addresses, { method: "POST", path: "/wish", body: force ? { ...wish, force } : wish })
+  }
+)
 
 /** `undefined`: the latest. */
 export const configOf = (addresses: ClusterFile["addresses"], num: number | undefined) =>

@@ -15,8 +15,7 @@ import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import type { Ending } from "../common/Ending.ts"
-import { nameOf } from "./membershipChanges.ts"
-import { configurationsIn, findShardedServers, pause } from "./discovery.ts"
+import { configurationsIn, findShardedServers, nameOf, pause, splitsIn } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
 import {
   awaitingText,
@@ -182,7 +181,8 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
 export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharding): Shown => {
   const answers = answersIn(servers)
   const latest = latestIn(servers)
-  const troubles = [...shardTroubles(servers, [...groups.keys()])]
+  const splits = splitsIn(answers)
+  const troubles = [...splits === undefined ? [] : [splits], ...shardTroubles(servers, [...groups.keys()])]
   const configurations = configurationsIn(answers)
   /** Who takes part, as text. `first`: by the cluster file. */
   const judge = (

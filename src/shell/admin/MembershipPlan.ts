@@ -20,7 +20,8 @@ export type Next =
   | { readonly type: "done" }
   /** `does` and `until` are descriptions for the operator. */
   | { readonly type: "change"; readonly wish: Wish; readonly does: string }
-  | { readonly type: "wait"; readonly until: string }
+  /** `learners`: those that must catch up first. */
+  | { readonly type: "wait"; readonly until: string; readonly learners?: ReadonlyArray<ServerId> }
   | { readonly type: "refused"; readonly reason: string }
 
 const done: Next = { type: "done" }
@@ -57,8 +58,8 @@ export const nextStep = (
    */
   const promote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
     const lagging = ids.filter((id) => !caughtUp.includes(id))
-    if (lagging.length > 0)
-      return { type: "wait", until: `${list(lagging)} ${lagging.length === 1 ? "has" : "have"} caught up` }
+    const until = `${list(lagging)} ${lagging.length === 1 ? "has" : "have"} caught up`
+    if (lagging.length > 0) return { type: "wait", until, learners: lagging }
     return change(
       `${list(ids)} ${ids.length === 1 ? "votes" : "vote"}${gone.length === 0 ? "" : ` instead of ${list(gone)}`}`,
       {

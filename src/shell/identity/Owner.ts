@@ -20,8 +20,6 @@ export interface Owner {
   readonly group?: GroupId
   /** Hash tags determine the shards of the stored keys, which would not be found under another rule. */
   readonly hashTags?: true
-  /** Recorded on a new disk, and never compared. */
-  readonly beganAlone?: true
 }
 
 const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>

@@ -7,6 +7,7 @@ import type { StorageError } from "../Storage.ts"
 import { openDirectory } from "../storage/Files.ts"
 import { keep } from "./IdentityStore.ts"
 import { Admission } from "./IdentityService.ts"
+import type { Participants } from "./IdentityService.ts"
 
 /**
  * Each build of the layer counts as a start. `first` has the initial members of the cluster, and is empty for a server
@@ -15,7 +16,8 @@ import { Admission } from "./IdentityService.ts"
 export const layerStanding = (
   directory: string,
   id: ServerId,
-  first: ReadonlyArray<ServerId>
+  first: ReadonlyArray<ServerId>,
+  confirmers?: Participants["voters"]
 ): Layer.Layer<Admission, StorageError, Storage> =>
   Layer.effect(
     Admission,
@@ -24,6 +26,6 @@ export const layerStanding = (
       const storage = yield* Storage
       const hasData = (yield* storage.load) !== undefined
       const { disk, fileName } = yield* openDirectory(directory)
-      return yield* keep(disk, fileName, { id, first, hasData, log: storage })
+      return yield* keep(disk, fileName, { id, first, confirmers, hasData, log: storage })
     })
   )

@@ -115,7 +115,8 @@ const keepsCommitted = ({ commitIndex, log }: Server, { log: next }: Server): bo
   next === log || commitIndex < next.lastIncludedIndex
   || (commitIndex <= lastIndex(next) && termAt(next, commitIndex) === termAt(log, commitIndex))
 
-const receive = ({ catchUp, contact, onDivergence, reads, replay, steps }: Group, parcel: Parcel): void => {
+const receive = ({ catchUp, contact, onDivergence, origin, reads, replay, steps }: Group, parcel: Parcel): void => {
+  if (!origin.accepts(parcel)) return
   const { message } = parcel
   const { server } = steps
   const handled = Handle(server, message)
@@ -123,6 +124,7 @@ const receive = ({ catchUp, contact, onDivergence, reads, replay, steps }: Group
     throw recorded(onDivergence, new CommitConflictError(server.id, message.source, server.commitIndex))
   }
   steps.take(receiveAction(message), handled, [], parcel)
+  origin.stepped(steps.server, steps.leader, parcel)
   contact.record(steps.server, message)
   catchUp.record(steps.server, message)
   replay.record(parcel)
@@ -140,10 +142,12 @@ const timeouts: Readonly<
 }
 
 const timeOut = (group: Group, timer: TimerName, epoch: number): void => {
-  const { disk, heartbeats, held, steps, timers, transport } = group
+  const { disk, heartbeats, held, origin, steps, timers, transport } = group
   if (!timers.ranOut(timer, epoch, steps.server)) return
+  if (timer === "election" && !origin.mayCampaign(steps.server)) return
   const [action, rule] = timeouts[timer]
   steps.take(action, rule(steps.server, group.elapsed()))
+  origin.stepped(steps.server, steps.leader)
   if (timer !== "heartbeat") return
   // Repeated heartbeats would keep a leader in office that can commit nothing.
   if (!disk.isStalled) transport.send(heartbeats.again(steps.server, held.isBlocked))
@@ -197,14 +201,14 @@ export const proposePulses = (group: Group, periodMs: number): void => {
 
 /** Stage 3: one record, with one fsync, saves all steps since the previous save. The turn goes on meanwhile. */
 const save = (group: Group): void => {
-  const { clock, disk, held, metrics, requests, storage } = group
+  const { clock, disk, held, metrics, origin, requests, storage } = group
   const { latest, saved } = held
   const record = group.isSaving ? undefined : recordBetween(saved.state, latest.state, latest.sequence)
   if (record === undefined) return
   held.observe()
   group.isSaving = true
   const startedAt = clock.now()
-  group.fork(Effect.map(disk.watch(held.bytesOf(record), storage.save(record)), () => {
+  group.fork(Effect.map(disk.watch(held.bytesOf(record), origin.before(() => storage.save(record))), () => {
     group.isSaving = false
     held.saved = latest
     metrics.saved(clock.now() - startedAt)

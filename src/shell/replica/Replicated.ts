@@ -22,6 +22,8 @@ export interface ReplicaStatus extends MembersStatus {
   readonly snapshotIndex: Index
   /** The size of the log in bytes. */
   readonly logBytes: number
+  /** The voters under which the log began. Absent if they are not known. */
+  readonly origin?: ReadonlyArray<ServerId>
   /** On a leader: the last index at which each server's log is known to match. */
   readonly matchIndex: Readonly<Record<ServerId, Index>>
   /** On a leader: the members without a recent response. Earlier versions omit the field. */

@@ -21,6 +21,7 @@ export const statusOf = (group: Group): ReplicaStatus => {
     logBytes: snapshots.logBytes(server),
     ...Object.fromEntries(Object.entries(machine.gauges).map(([name, { read }]) => [name, read(state)])),
     ...membersStatus(server),
+    ...group.origin.current.length === 0 ? {} : { origin: group.origin.current },
     unresponsive: server.role === "leader" ? contact.unresponsive(server) : [],
     matchIndex: server.role === "leader" ? server.matchIndex : {},
     ...catchUp.status(server),

@@ -30,14 +30,14 @@ export const folderOf = (folder: string, group: GroupId): string =>
  * has differed from a majority's.
  */
 export const layerData = (
-  { beganAlone, cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
+  { cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
 ): Layer.Layer<Storage, StorageError> => {
   const groupDirectory = folderOf(folder, group)
   return Layer.effectDiscard(
     identify(
       groupDirectory,
       group === defaultGroup
-        ? { cluster, id, ...beganAlone && { beganAlone } }
+        ? { cluster, id }
         : { cluster, id, group, ...hashTags === true ? { hashTags } : {} }
     )
   ).pipe(

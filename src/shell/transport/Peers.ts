@@ -54,7 +54,7 @@ export interface Caller {
   readonly address?: Address
 }
 
-interface ConfigurationAt {
+export interface ConfigurationAt {
   readonly configuration: Configuration
   readonly point: Point
 }

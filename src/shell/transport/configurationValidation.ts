@@ -7,7 +7,7 @@ import type { Named, Places, ServerId } from "../../raft/Server.ts"
 import { isServerId } from "../../wire/ServerAddresses.ts"
 
 /** Whether `x` is a list of ids, sorted and without duplicates, as the Raft core requires. */
-const areIds = (x: unknown): x is ReadonlyArray<ServerId> =>
+export const areIds = (x: unknown): x is ReadonlyArray<ServerId> =>
   Array.isArray(x) && x.every((id, n) => typeof id === "string" && isServerId(id) && (n === 0 || x[n - 1] < id))
 
 const arePlaces = (x: unknown, members: ReadonlyArray<ServerId>): x is Places =>
