@@ -43,17 +43,17 @@ const isRequest = ({ type }: Message): boolean => type.endsWith("Request")
 
 export class OriginKeeper {
   readonly #record: OriginRecord | undefined
-  readonly #warn: (line: string) => void
+  readonly #log: (line: Effect.Effect<void>) => void
   #origin: Origin
   #recorded: Origin
   /** The servers whose latest request was refused. */
   readonly #refused = new Set<ServerId>()
 
-  constructor(record: OriginRecord | undefined, { log }: Server, warn: (line: string) => void) {
+  constructor(record: OriginRecord | undefined, server: Server, log: (line: Effect.Effect<void>) => void) {
     this.#record = record
-    this.#warn = warn
+    this.#log = log
     this.#recorded = record?.atStart ?? NoOrigin
-    this.#origin = OriginAtStart(this.#recorded, lastIndex(log) === 0)
+    this.#origin = OriginAtStart(this.#recorded, lastIndex(server.log) === 0)
   }
 
   get current(): Origin {
@@ -86,10 +86,10 @@ export class OriginKeeper {
     }
     if (this.#refused.has(source)) return false
     this.#refused.add(source)
-    this.#warn(
+    this.#log(Effect.logWarning(
       `${dest} ignores ${source}, which has another log: that log began with ${theirs.join(", ")}, and this one with `
         + `${this.#origin.join(", ")}. See docs/run/members.md#separate-logs`
-    )
+    ))
     return false
   }
 

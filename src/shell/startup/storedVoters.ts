@@ -3,8 +3,8 @@
  * list counts only for a log that has none of its own.
  */
 import * as Effect from "effect/Effect"
-import { configurationIn, configurationIndex, entryAt, lastIndex, termAt, Voters } from "../../raft/Server.ts"
-import type { Configuration, ServerId } from "../../raft/Server.ts"
+import { configurationIndex, figure2, InForce, InitServer, lastIndex, termAt, Voters } from "../../raft/Server.ts"
+import type { ServerId } from "../../raft/Server.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { readIdentity } from "../identity/IdentityFile.ts"
 import type { Participants } from "../identity/IdentityService.ts"
@@ -29,9 +29,8 @@ export interface StoredVoters {
 
 const latestConfiguration = ({ log, snapshot }: Durable): ConfigurationAt => {
   const index = configurationIndex(log, lastIndex(log))
-  const configuration: Configuration = index > log.lastIncludedIndex
-    ? configurationIn(entryAt(log, index))
-    : snapshot!.configuration!
+  const blank = InitServer("", [], figure2)
+  const configuration = InForce({ ...blank, log, snapshot: snapshot ?? blank.snapshot })
   return { configuration, point: { index, term: termAt(log, index) } }
 }
 

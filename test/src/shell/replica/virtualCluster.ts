@@ -15,6 +15,7 @@ import type { Machine } from "../../../../src/raft/Machine.ts"
 import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { OriginRecord } from "../../../../src/shell/replica/OriginKeeper.ts"
 import { replicate } from "../../../../src/shell/replica/Replica.ts"
 import type { RunningReplica } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
@@ -46,6 +47,8 @@ export interface Member<State> {
   /** Whether a control message to this server is lost. */
   loses: (letter: Letter) => boolean
   readonly lines: Array<string>
+  /** The record of the log's origin, which each start reads. Absent: the replica keeps none. */
+  origin?: ReadonlyArray<string>
 }
 
 export interface VirtualCluster<State> {
@@ -57,12 +60,14 @@ export interface VirtualCluster<State> {
   readonly leader: (among?: ReadonlyArray<Member<State>>) => Effect.Effect<Member<State>>
 }
 
+type Changes = Partial<Configuration> & Pick<Member<unknown>, "origin">
+
 export const budgetBytes = 2 ** 25
 export const electionTimeout = { min: 300, max: 600 }
 
 export const onVirtualCluster = <State, A>(
   machine: Machine<State, number, number>,
-  changes: Partial<Configuration> | ((id: string) => Partial<Configuration>),
+  changes: Changes | ((id: string) => Changes),
   scenario: (cluster: VirtualCluster<State>) => Generator<Effect.Effect<unknown>, A, never>
 ): A => {
   const simulator = new Simulator(new Choices([]))
@@ -116,7 +121,9 @@ export const onVirtualCluster = <State, A>(
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => inboxes.get(dest)!.put(parcel))
     }
-    const own = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
+    const { origin, ...own } = { ...configuration, ...typeof changes === "function" ? changes(id) : changes }
+    member.origin = origin
+    const write = (next: ReadonlyArray<string>) => slowly(Effect.sync(() => void (member.origin = next)))
     const post = (to: string, text: string): void => {
       const letter = { source: id, text }
       if (members.find((one) => one.id === to)?.loses(letter) === true) return
@@ -131,6 +138,7 @@ export const onVirtualCluster = <State, A>(
       return Object.assign(member, { replica, stop: Scope.close(scope, Exit.void) })
     }).pipe(
       Effect.provideServiceEffect(Storage, Scope.provide(openStorage, parent)),
+      Effect.provideServiceEffect(OriginRecord, Effect.sync(() => member.origin && { atStart: member.origin, write })),
       Effect.provideService(Budget, member.budget),
       Effect.provideService(Transport, {
         send: (parcels) => parcels.forEach(deliver),

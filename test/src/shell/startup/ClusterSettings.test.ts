@@ -5,7 +5,7 @@ import { expect, test } from "vitest"
 import { agreementOf, differences, shardedAgreementOf } from "../../../../src/shell/ClusterSettings.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { readConfiguration } from "../../../../src/shell/Configuration.ts"
-import { shardingOf } from "../../../../src/shell/Sharding.ts"
+import { groupsOf, shardingOf } from "../../../../src/shell/Sharding.ts"
 import type { ShardingFields } from "../../../../src/shell/Sharding.ts"
 
 const configuration = Result.getOrThrow(readConfiguration({
@@ -16,7 +16,11 @@ const configuration = Result.getOrThrow(readConfiguration({
   settings: servedSettings
 }))
 
-const of = (id: string, fields: ShardingFields) => shardedAgreementOf(configuration, shardingOf(fields), id)
+const of = (id: string, fields: ShardingFields) => {
+  const sharding = shardingOf(fields)
+  const initial = new Map(groupsOf(sharding, id).map((g) => [String(g), sharding.groups.get(g)!]))
+  return shardedAgreementOf(configuration, sharding, initial)
+}
 const before = { groups: { 1: ["s1", "s2"] } }
 
 test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([

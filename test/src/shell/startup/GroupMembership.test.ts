@@ -95,4 +95,18 @@ describe("cluster files may differ", () => {
     const { "groups.1": _, ...rest } = agreement
     expect(lastingIn(roster, agreement)).toEqual(rest)
   })
+
+  test("but not after a mere snapshot", () => {
+    const roster = make()
+    roster.goBy("1", { index: 30, configuration: Configuration([first], []) }, true)
+    expect(lastingIn(roster, { "groups.1": first })).toEqual({ "groups.1": first })
+  })
+})
+
+test("a disk waits for the voters of a committed configuration that is later than its own", () => {
+  const roster = make()
+  roster.goBy("1", at(3, ["s1", "s2", "s3", "s4"]), false)
+  expect(roster.participantsOf(["1"]).voters).toEqual([["s1", "s2", "s3", "s4"]])
+  roster.learn("1", at(8, ["s1", "s4"]))
+  expect(roster.participantsOf(["1"]).voters).toEqual([["s1", "s4"]])
 })

@@ -31,6 +31,14 @@ const answer = (text: string) => decodeAnswer(Buffer.from(text))
 describe("the dialler's frame", () => {
   test("says who it is", () => expect(read(encodeHello(hello))).toEqual(hello))
 
+  test("fits however many groups the server has, and keeps all other fields of the agreement", () => {
+    const groups = Array.from({ length: 1000 }, (_, g) => [`groups.${g + 1}`, ["s1", "s2", "s3"]])
+    const text = encodeHello({ ...hello, agreement: { shards: 8, ...Object.fromEntries(groups), controller: ["s1"] } })
+    expect(text.length).toBeLessThanOrEqual(longestHello)
+    expect(text.length).toBeGreaterThan(longestHello - 40)
+    expect(read(text)).toMatchObject({ agreement: { shards: 8, "groups.1": ["s1", "s2", "s3"], controller: ["s1"] } })
+  })
+
   test("in another version says its version, and its id if it is where ours is", () => {
     const other = { protocol: "lockstep-peer", version: another, id: "s2", cluster: { new: true } }
     expect(read(JSON.stringify(other))).toMatchObject({ version: another, id: "s2", cluster: "" })

@@ -267,3 +267,15 @@ describe("not parcels", () => {
     expect(decodeParcels(way, bytes)).toBe("unknown character width")
   })
 })
+
+describe("the origin of a request", () => {
+  test.each([append, vote, install])("arrives with its $type, also in a group", (message) => {
+    const parcel = { number: 1, position: 1, message, origin: members }
+    for (const sent of [parcel, { ...parcel, group: "7" }]) expect(decodeParcels(way, encodeParcels([sent]))).toEqual([sent])
+  })
+
+  test.each([["s1"], [["s2", "s1"]], [["s1\nx"]], [null]])("is refused if it is %j", (origin) => {
+    expect(letIn({ ...vote, origin: members })).toBe(true)
+    expect(letIn({ ...vote, origin })).toBe(false)
+  })
+})
