@@ -123,7 +123,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
 
 /** Those of the TypeScript and of the specification, by name. */
 const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...readsProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
-const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "rehearsals", "digests", "transactions", "watch"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
+const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "rehearsals", "digests", "transactions", "watch", "origins-stray"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
 const properties = [...new Set([...usual, ...ofShards, ...livenessNames])]
 
 /** Those that must each be violated by a mutant, and by a pair in TLC. */
@@ -173,13 +173,13 @@ const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title,
 /** The ids that `only` may name. */
 export const zooIds: ReadonlyArray<string> = [...allMutants, ...allWatchers, vacuous.code, vacuous.spec].map(({ id }) => id)
 
-/** Or about locks, log time or digests: models of their own, too. */
-const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations|Rehearsals)|shell\/digests\/Round)/.test(file))
+/** Or about locks, log time, digests or origins: models of their own, too. */
+const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations|Rehearsals)|shell\/digests\/Round|shell\/identity\/LogOrigin)/.test(file))
 
 const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src\/kv|check\/models\/kv|check\/runs\/fuzz)\//.test(file))
 
 /** What runs a server, or asks one: only those who run it, too, can notice. */
-const isAtWork = (file: string): boolean => /^src\/(shell\/(identity|replica)|wire|client)\//.test(file) && !file.endsWith("/Perform.ts")
+const isAtWork = (file: string): boolean => /^src\/(shell\/(identity|replica)|wire|client)\//.test(file) && !/\/(Perform|LogOrigin)\.ts$/.test(file)
 
 class Zoo {
   readonly #options: ZooOptions

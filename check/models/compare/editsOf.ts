@@ -115,6 +115,8 @@ export const editsOf = (spec: ModelSpec): Edits => {
         ranges: { Server: serverIds(spec.servers) },
         conditions: [["Restless \\subseteq Server", "Restless must be a subset of Server."]]
       }
+    case "origins":
+      return { free: ["Old", "Founders", "Target", "Patient"], ranges: { Servers: Object.keys(spec.lists) } }
     case "controller":
       return {
         free: ["Shards", "Admin", "Changes"],

@@ -7,6 +7,7 @@ import { digestsExplainer } from "./digests.ts"
 import type { Explainer } from "./Explainer.ts"
 import { epochsExplainer, locksExplainer } from "./locks.ts"
 import { logTimeExplainer } from "./logTime.ts"
+import { originsExplainer } from "./origins.ts"
 import { clocksExplainer, raftExplainer, readsExplainer, savingExplainer } from "./raft.ts"
 import { shardsExplainer } from "./shards.ts"
 import { diskExplainer, identityExplainer } from "./storage.ts"
@@ -38,6 +39,8 @@ const typedExplainerOf = (spec: ModelSpec): object => {
       return diskExplainer
     case "identity":
       return identityExplainer
+    case "origins":
+      return originsExplainer(spec)
     case "controller":
       return controllerExplainer
     case "watch":

@@ -22,6 +22,7 @@ import type { Family } from "./Family.ts"
 import { identity } from "./IdentityFamily.ts"
 import { locks } from "./LocksFamily.ts"
 import { logTime } from "./LogTimeFamily.ts"
+import { origins } from "./OriginsFamily.ts"
 import { reads } from "./ReadsFamily.ts"
 import { rehearsals } from "./RehearsalsFamily.ts"
 import { saving } from "./SavingFamily.ts"
@@ -38,6 +39,7 @@ const families = {
   locks,
   "log-time": logTime,
   migrations,
+  origins,
   reads,
   rehearsals,
   saving,

@@ -202,6 +202,23 @@ export const IdentitySpec = Schema.Struct({
 })
 export type IdentitySpec = typeof IdentitySpec.Type
 
+/** A model of spec/Origins.tla, whose constants these are. It starts with empty directories. */
+export const OriginsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("origins"),
+  /** By server: the lists of voters with which it may start. An empty list stands for `--join`. */
+  lists: Schema.Record(Schema.String, Schema.Array(Ids)),
+  /** The servers that may also start with version 0.9.2. */
+  old: Ids,
+  /** The intended first voters, and the voters after the membership change. */
+  founders: Ids,
+  target: Ids,
+  /** Whether no file lists `target` before that change has committed. */
+  patient: Schema.Boolean,
+  left: Schema.Struct({ changes: Count })
+})
+export type OriginsSpec = typeof OriginsSpec.Type
+
 /** A model of spec/ShardedKV.tla. `root`: labels of edges, and `lose` (`shardsRootOf`). */
 export const ShardsSpec = Schema.Struct({
   ...common,
@@ -354,7 +371,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = typeof LogTimeSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, OriginsSpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

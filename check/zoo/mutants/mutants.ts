@@ -9,6 +9,7 @@ import { epochsMutants } from "./epochs.ts"
 import { kvMutants } from "./kv.ts"
 import { locksMutants } from "./locks.ts"
 import { membershipMutants } from "./membership.ts"
+import { originsMutants } from "./origins.ts"
 import { preVoteMutants } from "./preVote.ts"
 import { readMutants } from "./reads.ts"
 import { replicationMutants } from "./replication.ts"
@@ -45,6 +46,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...versionsMutants,
   ...digestsMutants,
   ...watchMutants,
+  ...originsMutants,
   ...runtimeMutants
 ]
 

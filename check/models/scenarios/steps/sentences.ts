@@ -88,6 +88,18 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     PutBack: "The data directory of % is replaced by the copy",
     Replace: "% rejoins under a new id"
   },
+  origins: {
+    Start: "% starts with the new version",
+    StartOld: "% starts with version 0.9.2",
+    Stop: "% stops or crashes",
+    Elect: "% wins an election, and saves an entry",
+    ElectAndCrash: "% wins an election, and crashes between its record and its entry",
+    Follow: "% follows a leader, and saves nothing",
+    Append: "% saves entries from a leader",
+    FollowAndCrash: "% follows a leader, and crashes between its record and the entries",
+    Change: "% appends a new configuration",
+    Commit: "% commits the configuration"
+  },
   controller: {
     Wish: "% requests a change of the shard configuration",
     Reply: "An operation of % takes effect, and its reply arrives",

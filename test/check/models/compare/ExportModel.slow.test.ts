@@ -69,6 +69,7 @@ const edits: ReadonlyArray<readonly [ModelSpec, constants: Readonly<Record<strin
     shards: 2
   }],
   [model("identity", { starts: 3 }), { Server: `{"s1", "s2"}` }, { servers: 2 }],
+  [model("origins-stray"), { Old: "{}" }, { old: [] }],
   [model("time-failover"), { Horizon: "2", Rates: "{1, 2}", TTL: "1" }, { horizon: 2, rates: [1, 2], ttl: 1 }],
   [model("locks", { takes: 1, writes: 1, passes: 1 }), { Client: `{"c1", "c2", "c3"}`, Pause: "{3}" }, {
     clients: ["c1", "c2", "c3"],
