@@ -79,6 +79,18 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
   ["DG3", "OnlyFaultyStop", [
     "s1 has stopped, although only s2 had a wrong state."
   ]],
+  ["OR1", "NoMemberIsRefused", [
+    "The cluster is healthy, but s1, with the origin {s1}, refuses s2, with the origin {s2}.",
+    "The cluster is healthy, but s2, with the origin {s2}, refuses s1, with the origin {s1}."
+  ]],
+  ["OR3", "StartKeepsVoters", ["s1 starts with the initial voters {s1, s2, s3}, but its log began under {s1}."]],
+  ["OR4", "OriginsNeverMix", ["The log of s1 mixes entries that began under {s1} and {s2}."]],
+  ["OR9", "OriginDecidesVoters", [
+    "s2 leads under the voters {s1, s2, s3}, but it has the origin {s1}, and its log began under {s1}."
+  ]],
+  ["OR10", "MembersMayCampaign", [
+    "The cluster is healthy, but s1 may not campaign: it has the origin {s1}, and its log has a configuration."
+  ]],
   ["WA2", "ViewIsReal", [
     "The client sees an empty shard, a state that the shard never had."
   ]],
