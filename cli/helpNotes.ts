@@ -202,6 +202,10 @@ The runs of level system take these fault profiles in turn:
               cluster may crash. Later, a leader that is cut off is asked for a backup
   outage      One group has no quorum for 8 s: it is killed or paused, a majority loses power, or its
               log hangs. Clients use both groups, and the operator moves a shard to the dead one
+  edit        The cluster file's list of voters shrinks to a server that lags, or gains two empty
+              servers, with or without shards. All servers restart, and later the edit is undone
+  stray       A server begins a log alone, and is added to a cluster with or without shards. The
+              operator then empties its directory, and replaces it
 
 Each run of level system ends with one of these final faults, in turn:
   uploadSlowly    Slow uploads fill a server's memory budget

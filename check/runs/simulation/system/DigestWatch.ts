@@ -13,6 +13,8 @@ export type Origin = "restart" | "install"
 interface Reports {
   readonly happens: (what: string) => void
   readonly violate: (property: string, detail: string) => void
+  /** A server that only an edited cluster file lists may have another log under the same name. */
+  readonly isMember: (log: string, id: ServerId) => boolean
 }
 
 const kindOf = (log: string): string => log === defaultGroup ? "store" : log === controllerName ? log : "group"
@@ -42,7 +44,7 @@ export class DigestWatch {
   see(id: ServerId, text: string, circumstances: () => ReadonlyArray<string>): void {
     const [head = "", log = defaultGroup] = /^@(\S+) /.exec(text) ?? []
     const letter = decodeDigestLetter(text.slice(head.length))
-    if (letter?.digest === undefined) return
+    if (letter?.digest === undefined || !this.#reports.isMember(log, id)) return
     const { digest, index } = letter
     const indexes = this.#logs.get(log) ?? new Map<Index, Map<ServerId, string>>()
     const known = indexes.get(index) ?? new Map<ServerId, string>()

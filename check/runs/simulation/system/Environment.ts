@@ -57,6 +57,7 @@ export const environmentOf = (
   const logger = Logger.make(({ logLevel, message }) => {
     if (life.over || (logLevel !== "Warn" && logLevel !== "Error")) return
     world.tell(id, `logs: ${String(message)}`)
+    world.origins.see(id, String(message))
     if (defects.test(String(message))) world.violate("Exception", `${id} logs: ${String(message)}`)
   })
   const process = Process.of({

@@ -95,6 +95,8 @@ export const gates: ReadonlyArray<string> = [
   "addedServersLead",
   "groupsRecreated",
   "recreatedGroupsJoined",
+  ...["edits.shrink", "edits.grow", "strays.refused", "strays.replaced"]
+    .flatMap((name) => [`${name}.sharded`, `${name}.unsharded`]),
   "salvages.migration",
   "salvages.failover",
   "salvages.sameTerm",

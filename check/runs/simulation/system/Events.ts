@@ -4,6 +4,7 @@ import { carryOut } from "../replicas/Faults.ts"
 import { vanishTogether } from "./Blackout.ts"
 import { stallDisk } from "./DiskStall.ts"
 import { readFromAfar } from "./DistantServer.ts"
+import { editVoters } from "./EditedFile.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
@@ -18,6 +19,7 @@ import { salvageDisks } from "./Salvage.ts"
 import { slowDisks } from "./SlowDisks.ts"
 import { uploadSlowly } from "./SlowUploads.ts"
 import type { Stage } from "./Stage.ts"
+import { addStray } from "./StrayServer.ts"
 import { fallBehind, flood, readSlowly, strand } from "./WatchFaults.ts"
 import type { Workload } from "./Workload.ts"
 
@@ -144,6 +146,12 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       return wasFault()
     case "outage":
       yield* outage(stage, event.group, event.cause)
+      return wasFault()
+    case "edit":
+      for (const edit of event.edits) yield* editVoters(stage, edit)
+      return wasFault()
+    case "stray":
+      yield* addStray(stage)
       return wasFault()
     case "uploadSlowly":
       return yield* uploadSlowly(stage)

@@ -4,17 +4,14 @@
  * After a crash the disk has not recorded its end, so only a leader that keeps running can notice the loss.
  */
 import * as Effect from "effect/Effect"
-import { Members } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { meant, successorOf } from "../../../../src/shell/admin/MembershipPlan.ts"
 import type { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { insist } from "./FinalAudit.ts"
 import type { Outcome } from "./History.ts"
-import { changeMembers, placeOf } from "./Operator.ts"
+import { replaceServer } from "./Operator.ts"
 import { folderOfLog } from "./SimulatedFiles.ts"
 import type { Stage } from "./Stage.ts"
-import type { SystemWorld } from "./SystemWorld.ts"
 
 /** Long enough for an election among servers that should not have a quorum. */
 const withoutOthersMs = 1000
@@ -27,17 +24,6 @@ const rollBack = (disk: ForgetfulDisk, earlier: ForgetfulDisk, log: string): voi
   for (const name of disk.files.filter(isOfLog)) disk.lose(name)
   for (const name of earlier.files.filter(isOfLog)) disk.put(name, earlier.get(name))
 }
-
-/** As `lockstep admin replace`: the server gets a new id in all of its groups. */
-const replace = Effect.fnUntraced(function*(world: SystemWorld, log: string, id: ServerId) {
-  yield* world.until(() => world.leaderOf(log) !== undefined)
-  const by = successorOf(meant(id, Members(world.statusesOf(log)[0]!.configuration)))
-  for (const [name, members] of world.logs) {
-    if (!members.includes(id) || (yield* changeMembers(world, name, { type: "replace", by, place: placeOf(id) })))
-      continue
-    world.violate("Progress", `${by} does not replace ${id} in log ${name}`)
-  }
-})
 
 const loseOnce = Effect.fnUntraced(function*(stage: Stage, crashes: boolean) {
   const { clients, workload, world } = stage
@@ -79,7 +65,7 @@ const loseOnce = Effect.fnUntraced(function*(stage: Stage, crashes: boolean) {
   yield* Effect.sleep(withoutOthersMs)
   yield* clients.withRedis((client) => client.perform({ commands: [["GET", key]] }), minority)
   for (const id of others) world.start(id)
-  yield* replace(world, log, victim)
+  yield* replaceServer(world, log, victim)
   yield* perform("GET", key)
   world.happens("logEndsLost")
 })

@@ -7,6 +7,7 @@ import type { Fault, FaultType } from "../replicas/Faults.ts"
 import { calm } from "../replicas/Network.ts"
 import type { Conditions } from "../replicas/Network.ts"
 import type { Chance } from "../rules/Chance.ts"
+import type { VotersEdit } from "./EditedFile.ts"
 import type { Cause } from "./Outage.ts"
 import type { Moment } from "./Salvage.ts"
 import type { Trouble } from "./WatchFaults.ts"
@@ -69,6 +70,10 @@ export type Event =
     | { readonly type: "reload" }
     /** The group has no quorum for some seconds, while clients use both groups. */
     | { readonly type: "outage"; readonly group: GroupId; readonly cause: Cause }
+    /** One after the other, each edit is made in the cluster file and undone, with restarts of all servers. */
+    | { readonly type: "edit"; readonly edits: ReadonlyArray<VotersEdit> }
+    /** A spare machine begins a log alone, and is added to the cluster. Then it is emptied, and replaced. */
+    | { readonly type: "stray" }
     | { readonly type: Epilogue }
   )
 
@@ -103,6 +108,8 @@ export interface SystemPlan {
   readonly firstGroups?: ReadonlyArray<GroupId>
   /** Whether each log begins with one of its servers. */
   readonly startsAlone?: boolean
+  /** Whether group 1 has only the first of its servers. The controller still has all of them. */
+  readonly hasGroupOfOne?: boolean
   /** Whether clients watch and list prefixes. */
   readonly hasWatchers: boolean
   readonly network: Conditions
@@ -406,7 +413,36 @@ const variations = {
     // Group 1 has the controller's servers.
     const group = round % 3 === 2 ? 1 : 2
     return { shards: 4, areDisjoint: cause !== "hang", events: [{ at: 0, type: "outage", group, cause }] }
-  }
+  },
+
+  /** The list of voters in the cluster file shrinks, and grows. */
+  edit: (_, __, round) => {
+    const [shrink, grow] = [{ change: "shrink", group: 1 }, { change: "grow", group: 1 }] as const
+    const [cluster, ...edits] = ([
+      [{ shards: 0, spares: 2 }, shrink, grow],
+      // The two servers that group 1 gets are a majority, and their disks are admitted, so they begin a second log.
+      [{ hasGroupOfOne: true }, { ...shrink, group: 2 }, grow],
+      [{ shards: 0, servers: 1, spares: 2 }, grow],
+      [{ spares: 2 }, grow, shrink]
+    ] as const)[round % 4]!
+    return {
+      ...cluster,
+      areDisjoint: false,
+      // A snapshot has a configuration, which takes the place of the first voters. Most runs therefore have none.
+      ...round % 3 === 2 ? {} : { maxRaftStateBytes: -1 },
+      events: [work(0, 300), { at: 200, type: "edit", edits }]
+    }
+  },
+
+  /** A watcher might connect to the stray server while it runs alone, and a snapshot would replace its entries. */
+  stray: (_, __, round) => ({
+    ...round % 2 === 0 ? { shards: 0 } : {},
+    areDisjoint: false,
+    spares: 1,
+    hasWatchers: false,
+    maxRaftStateBytes: -1,
+    events: [{ at: 0, type: "stray" }]
+  })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 
 export type Profile = keyof typeof variations

@@ -14,9 +14,12 @@ const intervalMs = 100
 /** A silent connection is given up after 3 s, and dialled again within 1 s. Loss may take several such attempts. */
 const limitMs = { lossless: 4500, lossy: 15_000 }
 
-/** Slow disks take about an election timeout for each fsync, and Raft then promises no progress. */
+/**
+ * Slow disks take about an election timeout for each fsync, and Raft then promises no progress. A server with an edited
+ * cluster file may lack a voter's address, or be refused by its peers.
+ */
 const works = (world: SystemWorld, log: string, id: ServerId): boolean =>
-  world.extraSyncMs === 0 && !world.hostOf(id).isPaused && !world.stalled.has(id)
+  world.extraSyncMs === 0 && !world.hostOf(id).isPaused && !world.stalled.has(id) && !world.editedFiles.has(id)
   && !world.hungFiles.get(id)?.startsWith(`${folderOfLog(log)}/`)
 
 /** The working servers that reach each other, if they are a majority of the voters. */

@@ -1,4 +1,5 @@
 /** A cluster of whole servers on simulated machines. Raft's own properties are left to the other simulations. */
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
@@ -11,6 +12,7 @@ import type { GroupCommand, GroupReply, GroupState } from "../../../../src/shard
 import type { ByteBudget } from "../../../../src/shell/Budget.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controlMessages } from "../../../../src/shell/control/ControlMessages.ts"
+import { DivergenceError } from "../../../../src/shell/digests/DivergenceError.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import type { Watching } from "../../../../src/shell/replica/Observer.ts"
 import type { ReplicaStatus, RunningReplica } from "../../../../src/shell/replica/Replica.ts"
@@ -32,6 +34,7 @@ import type { ReplicaState } from "./AppliedStates.ts"
 import { Deadlines } from "./Deadlines.ts"
 import { DigestWatch } from "./DigestWatch.ts"
 import { environmentOf } from "./Environment.ts"
+import { OriginWatch } from "./OriginWatch.ts"
 import { peerTap } from "./PeerTap.ts"
 import { Proposals } from "./Proposals.ts"
 import { clusterFileOf, serve } from "./Server.ts"
@@ -56,6 +59,8 @@ export interface SystemOptions extends MachinesOptions {
   readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
   readonly startsAlone?: boolean | undefined
+  /** So many of the last machines are in no log at first. */
+  readonly spares?: number
   /** Whether `applied` and `newest` have the states. */
   readonly recordsStates?: boolean
 }
@@ -65,6 +70,15 @@ export interface Served {
   readonly group: GroupId
   readonly content: Content
 }
+
+/** The cluster file of one server. If it omits that server, the server starts with `--join`. */
+export interface EditedFile {
+  readonly logs: Logs
+  /** Whether the election timeout is so long that the server never starts an election. */
+  readonly isPassive: boolean
+}
+
+const passiveTimeout = { min: 100_000, max: 101_000 }
 
 export type LogReplica = Omit<RunningReplica<ReplicaState, never, unknown>, "ask">
 
@@ -90,6 +104,11 @@ export class SystemWorld extends Machines<Program> {
   readonly logs: Map<string, ReadonlyArray<ServerId>>
   /** The servers with which each log began. */
   founders: Logs
+  /** The machines that are in no log at first. */
+  readonly spares: ReadonlyArray<ServerId>
+  /** The servers that an event starts with a cluster file of its choice. The others have the founders in theirs. */
+  readonly editedFiles = new Map<ServerId, EditedFile>()
+  readonly origins = new OriginWatch((property, detail) => this.violate(property, detail))
   /** The servers whose fsyncs hang. */
   readonly stalled = new Set<ServerId>()
   /** For each server, the prefix of the paths of single files whose fsyncs hang. */
@@ -121,7 +140,8 @@ export class SystemWorld extends Machines<Program> {
   readonly #migrations = new MigrationWatch(this)
   readonly #digests = new DigestWatch({
     happens: (what) => this.happens(what),
-    violate: (property, detail) => this.violate(property, detail)
+    violate: (property, detail) => this.violate(property, detail),
+    isMember: (log, id) => this.#isMember(log, id)
   })
   /** The latest applied states that any replica has shown since the last restore. */
   readonly #groups = new Map<GroupId, { readonly index: number; readonly state: GroupState }>()
@@ -136,8 +156,9 @@ export class SystemWorld extends Machines<Program> {
     this.shards = sharing?.shards ?? 1
     this.converts = options.isConverted
     this.hasUsedLocks = sharing !== undefined && !options.isConverted
+    this.spares = this.ids.slice(this.ids.length - (options.spares ?? 0))
     this.logs = sharing === undefined
-      ? new Map([[defaultGroup, this.ids]])
+      ? new Map([[defaultGroup, this.ids.filter((id) => !this.spares.includes(id))]])
       : new Map([...sharing.groups].map(([g, ids]) => [`${g}`, ids])).set(controllerName, sharing.controller)
     // Group 2 has the last server to itself.
     const alone = (log: string, ids: ReadonlyArray<ServerId>) => log === "2" ? ids.slice(-1) : ids.slice(0, 1)
@@ -274,13 +295,17 @@ export class SystemWorld extends Machines<Program> {
     this.#trueStates.forget(log)
   }
 
+  #isMember(log: string, id: ServerId): boolean {
+    return this.logs.get(log)!.includes(id)
+  }
+
   #isListed(id: ServerId): boolean {
     return [...this.logs.values()].some((ids) => ids.includes(id))
   }
 
-  /** A machine that is in no group stays off. */
+  /** A machine that is in no group stays off, unless an edited file lists it. */
   override start(id: ServerId): void {
-    if (this.#isListed(id)) super.start(id)
+    if (this.#isListed(id) || this.editedFiles.has(id)) super.start(id)
   }
 
   override pause(id: ServerId): void {
@@ -306,8 +331,10 @@ export class SystemWorld extends Machines<Program> {
     const { configuration, memory, sharing } = this.#options
     this.#lastApplied.set(id, new Map())
     const replicas = new Map<string, LogReplica>()
-    const file = clusterFileOf(id, this.founders, sharing?.shards, {
+    const edited = this.editedFiles.get(id)
+    const file = clusterFileOf(id, edited?.logs ?? this.founders, sharing?.shards, {
       ...configuration,
+      ...edited?.isPassive === true && { electionTimeout: passiveTimeout },
       heapBytes: memory.groupHeapBytes
     })
     const onChange = (server: Server | undefined): void => {
@@ -321,6 +348,16 @@ export class SystemWorld extends Machines<Program> {
       }
     }
     return serve(file, id, (log) => this.#observer(id, life, log), onChange).pipe(
+      Effect.tapCause((cause) =>
+        Effect.sync(() => {
+          const error = Cause.squash(cause)
+          if (error instanceof DivergenceError && !life.over) this.violate("NoDivergence", error.message)
+        })
+      ),
+      // The stop of a server that awaits its admission interrupts the wait for its replica.
+      Effect.catchCause((cause) =>
+        life.stopping && Cause.hasInterruptsOnly(cause) ? Effect.never : Effect.failCause(cause)
+      ),
       // A server that is stopped during its start finds its storage closed.
       Effect.catch((error) => life.stopping ? Effect.never : Effect.fail(error as StorageError)),
       Effect.provideService(InspectReplica, this.#inspector(id, life, replicas)),
@@ -350,6 +387,8 @@ export class SystemWorld extends Machines<Program> {
     const { applyMs = 0, recordsStates } = this.#options
     return (log, started, machine) =>
       Effect.gen({ self: this }, function*() {
+        // A replica outside the log's servers may have another log. Only its replies to clients are judged.
+        if (!this.#isMember(log, id)) return started
         const assumptions = this.#assumptionsOf(log)
         const replica = this.#trueStates.watch(log, started, machine, {
           happens: (what) => this.happens(what),

@@ -25,7 +25,11 @@ describe("A known bug", () => {
     "dropped-ttl",
     "torn-watch",
     "digest-too-early",
-    "oversized-entry"
+    "oversized-entry",
+    "listed-voters",
+    "mixed-logs",
+    "no-origins",
+    "refused-joiner"
   ]
 
   it.each(searched)("is found, and replays: %s", { timeout: 600_000 }, (name) => {

@@ -35,14 +35,20 @@ const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
 const survivor = "src/shell/replica/survivorState.ts"
 const diskIdentity = "src/shell/identity/DiskIdentity.ts"
+const logOrigin = "src/shell/identity/LogOrigin.ts"
 const prefixView = "src/client/PrefixView.ts"
 const backlog = "src/shell/watch/Backlog.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
 const wrongReply = ["Linearizability", "NeverEarly"]
+/** A server that lacks acknowledged entries gives wrong replies, repeats session ids, or has another state than its peers. */
+const lostLog = [...wrongReply, "NeverAgain", "TrueStates", "NoDivergence"]
 const late = ["NeverLate", "EventuallyGone"]
 
 const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
+
+const listedVoters = edit(logOrigin, "origin.length === 0 ? listed : origin", "listed")
+const acceptsAll = edit(logOrigin, "origin.length === 0 || theirs.length === 0 || isSame(origin, theirs)", "true")
 
 const ofBudget = (title: string, property: string, ...edits: ReadonlyArray<Edit>): Mistake => ({
   title,
@@ -666,5 +672,32 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     "a subscriber's connection stays open when its watch ends",
     ["NoEventIsMissed"],
     edit("src/shell/resp/Subscriptions.ts", "end: () => this.#connection.pushes.close()", "end: () => {}")
-  )
+  ),
+  "listed-voters": {
+    title: "a log takes its first voters from the cluster file at each start",
+    profile: "edit",
+    // `MayCampaign` still keeps a server with a record from asking those voters, so the cluster may only lack a leader.
+    properties: [...lostLog, "Available"],
+    edits: [listedVoters]
+  },
+  "mixed-logs": {
+    title: "a log takes entries from a log that began elsewhere",
+    profile: "stray",
+    properties: lostLog,
+    edits: [acceptsAll]
+  },
+  "no-origins": {
+    title: "an edit of the cluster file lets servers that lack acknowledged writes elect a leader",
+    profile: "edit",
+    properties: lostLog,
+    edits: [listedVoters, acceptsAll]
+  },
+  "refused-joiner": {
+    title: "an empty log refuses the leader that adds it",
+    profile: "growth",
+    properties: ["NoFalseRefusal"],
+    edits: [
+      edit("src/shell/replica/OriginKeeper.ts", "Accepts(this.#origin, theirs)", "`${this.#origin}` === `${theirs}`")
+    ]
+  }
 }

@@ -2,8 +2,11 @@
 // Mutation testing uses this file to kill mutants, so it has only runs of the unchanged code.
 import * as net from "node:net"
 import { describe, expect, it } from "vitest"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { fuzzSystem } from "../../../../../check/runs/simulation/system/Fuzz.ts"
 import { gates, missedGates } from "../../../../../check/runs/simulation/system/EventCoverage.ts"
+import { planOf } from "../../../../../check/runs/simulation/system/Plan.ts"
+import { runSystemPlan } from "../../../../../check/runs/simulation/system/Run.ts"
 import type { SystemRun } from "../../../../../check/runs/simulation/system/Run.ts"
 
 describe("The whole system in a simulation", () => {
@@ -27,14 +30,15 @@ describe("The whole system in a simulation", () => {
     expect(failure?.detail).toContain("in 2 of 2 runs")
   })
 
-  it.each([
-    ["counts the keys only after the last slow upload has taken effect", 1, "466"],
-    ["lets a group join again after both have left at once", 20_270_101, "1"],
-    ["allows for a slow clock at a server that measures a dead group's silence", 1, "2519"],
-    ["delivers the reset of a closed connection although its sender has died", 1, "2665"]
-  ])("%s", async (_, seed, path) => {
-    const { failure } = await fuzzSystem({ servers: 3, runs: 1, seed, path })
-    expect(failure).toBeUndefined()
+  it.each(
+    [
+      ["counts the keys only after the last slow upload has taken effect", "pressure", 25, 1, 466],
+      ["lets a group join again after both have left at once", "faults", 0, 20_270_101, 1],
+      ["allows for a slow clock at a server that measures a dead group's silence", "outage", 139, 1, 2519],
+      ["delivers the reset of a closed connection although its sender has died", "faults", 148, 1, 2665]
+    ] as const
+  )("%s", (_, profile, round, seed, run) => {
+    expect(runSystemPlan(planOf(profile, round, 3, new Chance(seed, run))).violation).toBeUndefined()
   })
 
   it("names each coverage gate that a batch has missed", () => {

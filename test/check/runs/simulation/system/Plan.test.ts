@@ -15,11 +15,11 @@ describe("The plans of the level system", () => {
     expect([...starts]).toEqual([profile !== "conversion"])
   })
 
-  it("give the lock protocol every event of a sharded cluster, except an outage", () => {
+  it("give the lock protocol every event of a sharded cluster, except an outage and those about origins", () => {
     const withLocks = plansOf("conversion", 120)
     expect(withLocks.filter(({ shards }) => shards === 0)).toEqual([])
     const sharded = profiles.flatMap((profile) => plansOf(profile, 12)).filter(({ shards }) => shards > 0)
-    expect([...typesOf(sharded).difference(typesOf(withLocks))]).toEqual(["outage"])
+    expect([...typesOf(sharded).difference(typesOf(withLocks))]).toEqual(["outage", "edit", "stray"])
   })
 
   it.each(epilogues)("end with the final fault that was selected: %s", (epilogue) => {
