@@ -119,6 +119,7 @@ const receive = ({ catchUp, contact, onDivergence, origin, reads, replay, steps 
   if (!origin.accepts(parcel)) return
   const { message } = parcel
   const { server } = steps
+  if (message.type === "TimeoutNowRequest" && !origin.mayCampaign(server)) return
   const handled = Handle(server, message)
   if (handled !== undefined && !keepsCommitted(server, handled.server)) {
     throw recorded(onDivergence, new CommitConflictError(server.id, message.source, server.commitIndex))

@@ -82,7 +82,9 @@ test("a peer with another machine is refused, and refuses", patient, async () =>
 
 test("a longer cluster file adds no member to a server that began alone", patient, async () => {
   const site = await Site.make()
-  await (await site.start({ cluster: site.file("one.json", ["s1"]), data: "s1" })).close()
+  const first = await site.start({ cluster: site.file("one.json", ["s1"]), data: "s1" })
+  await first.submit(1)
+  await first.close()
   const options = { cluster: site.file("all.json", ["s1", "s2", "s3"]), id: "s1", data: site.path("s1") }
   const { configuration } = await Effect.flatMap(openServer(counter, options), ({ replica }) => replica.status)
     .pipe(Effect.scoped, Effect.provide(logInto([])), Effect.runPromise)

@@ -63,6 +63,9 @@ test("an added server inherits the leader's origin, and does not campaign under 
     s2!.delay = () => Infinity
     s3!.delay = ({ message }) => (asked.push(message.type), Infinity)
     yield* Effect.sleep(5000)
+    const { term } = yield* s1!.replica.status
+    s2!.receive({ number: 1, position: 1, message: { type: "TimeoutNowRequest", source: "s1", dest: "s2", term } })
+    yield* Effect.sleep(100)
     expect(asked).toEqual([])
 
     s2!.delay = ({ message }) => message.source === "s1" ? 1 : Infinity

@@ -44,6 +44,8 @@ export interface Member<State> {
   onSave: () => void
   /** Milliseconds that a message takes to this server. `Infinity` loses it, and with 0 it needs no virtual time. */
   delay: (parcel: Parcel) => number
+  /** Delivers a message that no replica has sent. */
+  readonly receive: (parcel: Parcel) => void
   /** Whether a control message to this server is lost. */
   loses: (letter: Letter) => boolean
   readonly lines: Array<string>
@@ -102,6 +104,7 @@ export const onVirtualCluster = <State, A>(
       onSave() {},
       delay: () => 1,
       loses: () => false,
+      receive: (parcel: Parcel) => inboxes.get(id)!.put(parcel),
       lines: [] as Array<string>
     }
     const slowly = <E>(write: Effect.Effect<void, E>) =>
