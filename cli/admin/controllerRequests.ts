@@ -9,10 +9,11 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
 import { badInput, Ending } from "../common/Ending.ts"
-import { answersIn, findServers, findShardedServers, placeOfReply, splitsIn } from "./discovery.ts"
+import { findServers, placeOfReply } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
 import { controllerReply } from "./adminReplies.ts"
+import { refuseSplit } from "./separateLogs.ts"
 
 /** Milliseconds to find a server that takes the question, between two attempts, and for the answer. */
 const findingTime = 10_000
@@ -26,7 +27,8 @@ const askLeader = Effect.fnUntraced(
       return yield* badInput("no server in the cluster file has an http address")
     const deadline = (yield* Clock.currentTimeMillis) + findingTime
     for (let trouble = "the controller has no leader";;) {
-      const { leader, servers } = yield* findServers(addresses, controllerName)
+      const { leader, servers, split } = yield* findServers(addresses, controllerName)
+      if (question.method === "POST") yield* refuseSplit(split)
       if (leader !== undefined) {
         const place = placeOfReply(leader.id, servers) ?? {}
         const outcome = yield* request(place, { ...question, patience: answerTime }, controllerReply).pipe(
@@ -58,13 +60,8 @@ const askLeader = Effect.fnUntraced(
   }
 )
 
-export const wishFor = Effect.fnUntraced(
-  function*(addresses: ClusterFile["addresses"], wish: Wish, force = false): Effect.fn.Return<Config, Ending> {
-    const splits = splitsIn(answersIn(yield* findShardedServers(addresses)))
-    if (splits !== undefined) return yield* badInput(`nothing has changed: ${splits.split("\n")[0]}`)
-    return yield* askLeader(addresses, { method: "POST", path: "/wish", body: force ? { ...wish, force } : wish })
-  }
-)
+export const wishFor = (addresses: ClusterFile["addresses"], wish: Wish, force = false) =>
+  askLeader(addresses, { method: "POST", path: "/wish", body: force ? { ...wish, force } : wish })
 
 /** `undefined`: the latest. */
 export const configOf = (addresses: ClusterFile["addresses"], num: number | undefined) =>

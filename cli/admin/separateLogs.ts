@@ -1,8 +1,11 @@
 /** Finds servers that should share a log, and have separate ones. An edit of the cluster file's list can cause that. */
+import * as Effect from "effect/Effect"
 import type { ServerId } from "../../src/raft/Server.ts"
 import { Accepts, NoOrigin } from "../../src/shell/identity/LogOrigin.ts"
 import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
+import { badInput } from "../common/Ending.ts"
+import type { Ending } from "../common/Ending.ts"
 
 const manual = "See docs/run/members.md#separate-logs"
 
@@ -31,6 +34,10 @@ export const splitIn = (answers: ReadonlyArray<ReplicaStatus>): string | undefin
   return `the servers have separate logs: ${[...new Set(texts)].sort().join(", and ")}. `
     + `Was the list in the cluster file edited? ${manual}`
 }
+
+/** A change could reach the wrong leader, or rely on the wrong members. */
+export const refuseSplit = (split: string | undefined): Effect.Effect<void, Ending> =>
+  split === undefined ? Effect.void : badInput(`nothing has changed: ${split}`)
 
 /** Says why a member takes no entries from the leader, and what to do; `undefined` if their logs may have one origin. */
 export const otherLogOf = (member: ReplicaStatus, leader: ReplicaStatus, group?: string): string | undefined => {

@@ -181,8 +181,7 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
 export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharding): Shown => {
   const answers = answersIn(servers)
   const latest = latestIn(servers)
-  const splits = splitsIn(answers)
-  const troubles = [...splits === undefined ? [] : [splits], ...shardTroubles(servers, [...groups.keys()])]
+  const troubles = [...splitsIn(answers), ...shardTroubles(servers, [...groups.keys()])]
   const configurations = configurationsIn(answers)
   /** Who takes part, as text. `first`: by the cluster file. */
   const judge = (

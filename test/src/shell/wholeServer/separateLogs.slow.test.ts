@@ -175,12 +175,8 @@ describe("two logs of one group do not mix", () => {
   })
 })
 
-test.for([
-  { log: "without a snapshot", hasSnapshot: false },
-  { log: "with a snapshot", hasSnapshot: true }
-])("a server that the file omits from a group does not serve its log $log", async ({ hasSnapshot }) => {
+test("a server that the file omits from a group does not serve its log without a snapshot", async () => {
   const cluster = await widenedGroup()
-  if (hasSnapshot) await snapshotNewLog(cluster)
   await cluster.stop()
   await cluster.list(three, withController).start(["s2", "s3"])
   await cluster.leader(["s2", "s3"], 2)
@@ -188,6 +184,22 @@ test.for([
 })
 
 describe("the way out", () => {
+  test("a separate log with a snapshot outlives the old list, and ends with the next membership change", async () => {
+    const cluster = await widenedGroup()
+    await snapshotNewLog(cluster)
+    await cluster.stop()
+    await cluster.list(three, withController).start(three)
+    await cluster.leader(["s1"], 1)
+    await cluster.leader(["s2", "s3"], 1)
+    await cluster.stop(["s2", "s3"])
+    await cluster.startUnlisted("s4")
+    await cluster.admin("add", "s4", "--group", "1", ...cluster.addressFlagsOf("s4"))
+    await cluster.start(["s2", "s3"])
+    for (const id of ["s2", "s3"]) await cluster.logged(id, `${id} is no longer a member of group 1`)
+    await cluster.admin("status")
+    await cluster.expectKeys([...three, "s4"])
+  })
+
   test("after an edit from one server to five, the four start empty with --join, and are added", async () => {
     const cluster = await fiveFromOne()
     const added = five.slice(1)
