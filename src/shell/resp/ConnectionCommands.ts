@@ -113,6 +113,8 @@ const sections = (status: Status, server: Surroundings): ReadonlyArray<readonly 
     lockstep_version: packageJson.version,
     lockstep_build: build,
     ...server.cluster === undefined ? {} : { lockstep_cluster: encodeName(server.cluster) },
+    lockstep_shards: server.front.shards ?? 0,
+    lockstep_hash_tags: server.front.hashTags === true ? 1 : 0,
     process_id: process.pid,
     uptime_in_seconds: Math.floor((server.now() - server.startedAt) / 1000)
   }],

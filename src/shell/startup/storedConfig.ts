@@ -6,6 +6,7 @@ import { entryAt, lastIndex } from "../../raft/Server.ts"
 import type { Log } from "../../raft/Server.ts"
 import type { Config } from "../../shards/Configs.ts"
 import { configIn } from "../../shards/Controller.ts"
+import { configOfPieces, decodeRequest } from "../../shards/Encoding.ts"
 import type { Durable } from "../Storage.ts"
 
 const firstIn = (log: Log, configOf: (command: string) => Config | undefined): Config | undefined => {
@@ -24,5 +25,14 @@ export const configOfController = ({ log, snapshot }: Durable): Config | undefin
     const request = decode(command)?.request
     const operation = request?.type === "command" ? request.operation : undefined
     return operation?.op === "cas" && operation.key === "1" ? configIn(operation.to!) : undefined
+  })
+}
+
+/** A configuration that the group has reached, or is about to. Configuration 0 is in no log, and does not count. */
+export const configOfGroup = ({ log, snapshot }: Durable): Config | undefined => {
+  const stored = snapshot?.data.length ? configOfPieces(snapshot.data) : undefined
+  return stored !== undefined && stored.num > 0 ? stored : firstIn(log, (command) => {
+    const request = decodeRequest(command)?.request
+    return request?.type === "reconfigure" ? request.config : undefined
   })
 }
