@@ -53,14 +53,14 @@ const clientOf = ({ address }, patience) => {
 }
 
 /** A server s1, which is no leader, forwards to the stand-in. */
-const forwarded = ({ address }, patience, work) => {
+const forwarded = ({ address }, patience, work, sharding = {}) => {
   const notLeader = Effect.succeed({ type: "notLeader", leader: "s2" })
   const routing = layerLocalRouting({ servers: new Map([["s1", address], ["s2", address]]), cluster: "ours" })
   return Effect.runPromise(Effect.provide(
     Gateway.use(work),
     layerClerks("s1", { patience }).pipe(
       Layer.provide(routing),
-      Layer.provide(Layer.succeed(Frontend, { id: "s1", ask: () => notLeader }))
+      Layer.provide(Layer.succeed(Frontend, { id: "s1", ask: () => notLeader, ...sharding }))
     )
   ))
 }
@@ -81,6 +81,73 @@ test.each(Object.entries({
   const server = await standIn("theirs")
   await expect(call(server, 500)).rejects.toBeDefined()
   expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
+})
+
+describe("the sharding of a server", () => {
+  const info = (shards, hashTags = 0) => bulk(`lockstep_shards:${shards}\r\nlockstep_hash_tags:${hashTags}\r\n`)
+  const count = ({ commands }, name) => commands.filter((one) => one === name).length
+  const forward = (server, patience, work = (gateway) => gateway.execute(put)) =>
+    forwarded(server, patience, work, { shards: 8 })
+  /** A client that names no cluster. */
+  const plainClient = ({ address }, patience) => {
+    const client = connect({ servers: [`127.0.0.1:${address.port}`], patience })
+    onTestFinished(() => client.close())
+    return client
+  }
+  /** The first session is asked for without a shard. */
+  const openings = (refusal) => {
+    let isFirst = true
+    return () => isFirst ? (isFirst = false, refusal) : ":7"
+  }
+
+  test.each([
+    ["10 shards", { INFO: info(10) }],
+    ["8 shards with hash tags", { INFO: info(8, 1) }],
+    ["no shards", { INFO: info(0) }],
+    ["10 shards", { "LOCKSTEP.OPEN": "-SHARDED 10 shards: say which" }],
+    ["8 shards with hash tags", { "LOCKSTEP.OPEN": "-TAGGED 8 shards: say which" }],
+    ["no shards", {}]
+  ])("a server with 8 shards forwards nothing to one with %s, by %j", async (theirs, replies) => {
+    const server = await standIn("ours", replies)
+    // A slow machine may end a call before the check.
+    await expect.poll(() => forward(server, 300).then(() => "done", ({ message }) => message), { timeout: 60_000 })
+      .toContain(`the server has ${theirs}, but the sender has 8 shards`)
+    expect(count(server, "LOCKSTEP.DO")).toBe(0)
+  })
+
+  test.each([
+    ["by INFO", { INFO: info(8) }, 0],
+    [
+      "by the refusal of a session, in an older version",
+      { "LOCKSTEP.OPEN": openings("-SHARDED 8 shards: say which") },
+      1
+    ]
+  ])("concurrent requests share one question: %s", async (_, replies, refusals) => {
+    const server = await standIn("ours", replies)
+    await forward(server, 60_000, (gateway) => Effect.all(Array(20).fill(gateway.execute(put)), { concurrency: 20 }))
+    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([server.sockets.length, 20 + refusals])
+  })
+
+  test("a client checks the connection on which it has learnt the sharding, once", async () => {
+    const server = await standIn("ours", { INFO: info(8), "LOCKSTEP.OPEN": openings("-SHARDED 8 shards: say which") })
+    const client = plainClient(server, 60_000)
+    await Promise.all(Array.from({ length: 20 }, (_, n) => client.put(`k${n}`, "v")))
+    expect(count(server, "INFO")).toBe(server.sockets.length)
+    expect(server.commands.indexOf("INFO")).toBeLessThan(server.commands.indexOf("LOCKSTEP.DO"))
+  })
+
+  test("a client asks nothing without shards", async () => {
+    const server = await standIn("ours")
+    await plainClient(server, 60_000).put("k", "v")
+    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([0, 1])
+  })
+
+  test("a read-only client reads from an older server, which does not tell it the sharding", async () => {
+    const server = await standIn("ours", { "LOCKSTEP.OPEN": "-NOPERM read-only" })
+    const options = { servers: new Map([["s1", server.address]]), sharding: { shards: 8, hashTags: false } }
+    const read = Servers.use((servers) => servers.look("s1", ["k"], "linearizable", 60_000))
+    expect(await Effect.runPromise(Effect.provide(read, layer(options)))).toEqual({ type: "replied", reply: ["v"] })
+  })
 })
 
 describe("a connection that falls silent", () => {

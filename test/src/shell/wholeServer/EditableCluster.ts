@@ -28,6 +28,8 @@ export interface StartOptions {
   readonly fields?: object
   /** Further flags of `serve`. */
   readonly flags?: ReadonlyArray<string>
+  /** The data directory, if not the server's usual one. */
+  readonly data?: string
   /** The file that Node runs, if not the cluster's program. */
   readonly program?: string
 }
@@ -129,10 +131,13 @@ export class EditableCluster {
   }
 
   /** Starts a server, and does not wait for it. */
-  spawn(id: string, { fields, flags = [], program = this.#program }: StartOptions = {}): ServerProcess {
+  spawn(
+    id: string,
+    { data = this.dataOf(id), fields, flags = [], program = this.#program }: StartOptions = {}
+  ): ServerProcess {
     const name = this.pathOf(`${id}-${this.#starts.length}`)
     writeFileSync(`${name}.json`, JSON.stringify({ ...this.#file, ...fields }))
-    const args = ["serve", "--cluster", `${name}.json`, "--id", id, "--data", this.dataOf(id), ...flags]
+    const args = ["serve", "--cluster", `${name}.json`, "--id", id, "--data", data, ...flags]
     const server = new ServerProcess(id, [process.execPath, program, ...args], `${name}.log`)
     this.#starts.push({ server, log: `${name}.log` })
     server.start()
@@ -143,6 +148,14 @@ export class EditableCluster {
   async start(ids: Ids, options?: StartOptions): Promise<void> {
     for (const id of ids) this.spawn(id, options)
     for (const id of ids) await this.logged(id, "serves clients")
+  }
+
+  /** Starts a server that must refuse to start, with exit code 2, and returns its last line. */
+  async refusalOf(id: string, options?: StartOptions): Promise<string> {
+    const server = this.spawn(id, options)
+    await until(`${id} to exit or serve`, () => server.ended !== undefined || this.logOf(id).includes("serves clients"))
+    expect(server.ended).toContain("(exit code 2)")
+    return this.logOf(id).trimEnd().split("\n").at(-1)!
   }
 
   /** Starts a server that the cluster file does not list. */

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as RemoteServers from "../../../../../src/client/RemoteServers.ts"
+import { ConnectionLost } from "../../../../../src/client/RespConnection.ts"
 import { makeWatchingClerk } from "../../../../../src/client/WatchingClerk.ts"
 import type { ServerId } from "../../../../../src/raft/Server.ts"
 import type { Words } from "../../../../../check/runs/simulation/system/Model.ts"
@@ -83,14 +84,21 @@ const keepBusy = Effect.fnUntraced(
   }
 )
 
-const probeServer = Effect.fnUntraced(function*(judge: Judge, server: ServerId) {
+/** A server disconnects a subscriber whose shard migrates, because it may miss an event. The client then reconnects once. */
+const reconnecting = (server: ServerId): Send => (...pipeline) => {
+  const attempt = Effect.scoped(Effect.flatMap(connectTo(server), (send) => send(...pipeline)))
+  return Effect.catchDefect(attempt, (defect) => defect instanceof ConnectionLost ? attempt : Effect.die(defect))
+}
+
+const probeServer = Effect.fnUntraced(function*(judge: Judge, server: ServerId, load: Load) {
   const send = yield* connectTo(server)
   const table = yield* send(["COMMAND", "LIST"])
   const names = table.type === "array" ? table.items.flatMap((name) => name.type === "bulk" ? [name.value] : []) : []
   if (names.length === 0) judge.failures.push(`${server} lists no commands`)
   for (const name of unprobed(names)) judge.failures.push(`${name} has no probe`)
   for (const pipeline of probes) {
-    yield* judge.send(server, send, pipeline)
+    const mayDisconnect = load === "migration" && pipeline[0]![0]!.endsWith("SUBSCRIBE")
+    yield* judge.send(server, mayDisconnect ? reconnecting(server) : send, pipeline)
     judge.world.happens("probes")
   }
 })
@@ -127,7 +135,7 @@ const scenario = Effect.fnUntraced(function*(judge: Judge, load: Load) {
   ], { concurrency: "unbounded" }))
   yield* Effect.sleep(warmUpMs)
   const probing = Effect.all([
-    ...world.ids.map((server) => inProcess(`probe-${server}`, probeServer(judge, server))),
+    ...world.ids.map((server) => inProcess(`probe-${server}`, probeServer(judge, server, load))),
     inProcess("library", probeLibrary(judge))
   ], { concurrency: "unbounded" })
   const flushing = Effect.forEach(
