@@ -20,6 +20,7 @@ import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { restore } from "../../src/shell/backup/restore.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { recordDirectorySyncs } from "../support/directorySyncs.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 import { shardedStatus } from "./shardedStatusReply.ts"
 import { lockstep } from "../support/Program.ts"
@@ -178,4 +179,12 @@ test("a backup that exceeds the heap is undecided and kept aside; a large one th
   expect(await backUp()).toEqual([0, expect.stringContaining(`"keys": 40`)])
   state = bytesOf(inPieces(["0 2 ", netstring("k") + netstring("v".repeat(4_000_000))], 65_536))
   expect(await backUp()).toEqual([2, expect.stringContaining("a state cannot be decoded")])
+})
+
+test("the directory is synced after the backup has got its name", async () => {
+  const { file, root } = withEarlierFile()
+  const flags = await unsharded()(root, true)
+  const calls = recordDirectorySyncs()
+  expect(await run(file, ...flags)).toMatchObject({ code: 0 })
+  expect(calls.slice(-2)).toEqual([`rename ${file}`, `fsync ${root}`])
 })

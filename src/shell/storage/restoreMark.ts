@@ -22,8 +22,8 @@ export const removeRestoreMark = (disk: Disk): Effect.Effect<void, StorageError>
 /** Fails with `foreign` if the directory has the mark. */
 export const refuseMarked = Effect.fnUntraced(function*(folder: string): Effect.fn.Return<void, StorageError> {
   if (!(yield* Files).exists(path.join(folder, name))) return
-  const reason = "a restore into this directory has not finished. If it is no longer running, empty each directory "
-    + `that has the file ${name}, and run lockstep restore again, with --id if other directories are finished`
+  const reason = "a restore into this directory has not finished. If it is no longer running, first stop any service "
+    + `that restarts the servers. Then empty each directory that has the file ${name}, and run lockstep restore again, with --id if other directories are finished`
   return yield* new StorageError({ kind: "foreign", file: folder, reason })
 })
 

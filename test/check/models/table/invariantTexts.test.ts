@@ -1,6 +1,12 @@
 import { globSync, readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { invariantGroups, invariantTexts, randomRunTexts } from "../../../../check/models/table/invariantTexts.ts"
+import {
+  explanationOf,
+  invariantGroups,
+  invariantTexts,
+  randomRunTexts,
+  stricterThanSafety
+} from "../../../../check/models/table/invariantTexts.ts"
 import { stateProperties, stepProperties } from "../../../../check/models/raft/Properties.ts"
 import { layerOf } from "../../../../check/models/compare/Layer.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
@@ -22,4 +28,14 @@ test("exactly the further properties that a random run can name have a sentence 
 test("each text is one sentence", () => {
   expect(Object.values({ ...invariantTexts, ...randomRunTexts }).filter((text) => !/^[A-Z][^.]+\.$/.test(text)))
     .toEqual([])
+})
+
+test("a property that a safe edit can violate has a sentence and a caveat, and a guarantee has no caveat", () => {
+  for (const name of [...stricterThanSafety, "VotesAreUpToDate"]) {
+    expect(explanationOf(name)).toEqual([
+      expect.stringContaining(`${name}: `),
+      expect.stringContaining("still be safe")
+    ])
+  }
+  for (const name of ["ElectionSafety", "Linearizability"]) expect(explanationOf(name)).toHaveLength(1)
 })

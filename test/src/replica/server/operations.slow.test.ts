@@ -1,9 +1,11 @@
 // Goal: the store's operating tools work for a user's machine. Method: servers in this process, and the real commands.
 import { readFileSync, rmSync } from "node:fs"
+import { dirname } from "node:path"
 import { expect, test } from "vitest"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { backUp } from "../../../../src/replica/server/backUp.ts"
 import { headerFault } from "../../../../src/shell/storage/Frame.ts"
+import { recordDirectorySyncs } from "../../../support/directorySyncs.ts"
 import { main } from "../../../support/Program.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
@@ -96,4 +98,14 @@ test("a machine refuses an interrupted restore, and starts after a finished one"
   rmSync(site.path("new"), { recursive: true })
   expect(await site.lockstep(...restore)).toMatchObject({ code: 0 })
   expect(await (await site.start({ cluster, data: "new/s1" })).read((sum) => sum)).toBe(7)
+})
+
+test("backUp syncs the directory after the backup has got its name", patient, async () => {
+  const site = await Site.make()
+  const node = await site.start({ data: "s1" })
+  await node.submit(1)
+  await node.close()
+  const [file, calls] = [site.path("backup"), recordDirectorySyncs()]
+  await backUp(counter, { data: site.path("s1"), file })
+  expect(calls.slice(-2)).toEqual([`rename ${file}`, `fsync ${dirname(file)}`])
 })

@@ -13,7 +13,7 @@ const keys = Array.from({ length: 40 }, (_, n) => `key-${n}`)
 const shards = { shards: 4, groups: { 1: ["s1", "s2"], 2: ["s1", "s3"] }, controller: ["s2"] }
 const backups = temporaryDirectory()
 const backupFor = (fields) => join(backups, fields.shards === undefined ? "plain" : "sharded")
-const refusal = /^\S+: a restore into this directory has not finished\. .*empty each directory .*\n$/
+const refusal = /^\S+: a restore into this directory has not finished\. .*stop any service .*empty each directory .*\n$/
 
 /** `interruption` is the cause and the place, as `interruptAt.mjs` takes them. */
 const lockstep = (args, interruption) => {
