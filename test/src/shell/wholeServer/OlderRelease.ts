@@ -22,6 +22,7 @@ export const firstRelease = (): string => {
 
 /** The releases from which lastRelease.slow.test.ts upgrades, latest first. Each release adds itself (CONTRIBUTING.md). */
 export const lastReleases: ReadonlyArray<{ readonly version: string; readonly commit: string }> = [
+  { version: "0.9.2", commit: "d8a00155" },
   { version: "0.9.1", commit: "4cbfd5d7" },
   { version: "0.9.0", commit: "d89a25fd" },
   { version: "0.8.1", commit: "32b014f6" },
