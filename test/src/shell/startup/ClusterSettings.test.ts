@@ -5,7 +5,7 @@ import { expect, test } from "vitest"
 import { agreementOf, differences, shardedAgreementOf } from "../../../../src/shell/ClusterSettings.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { readConfiguration } from "../../../../src/shell/Configuration.ts"
-import { groupsOf, shardingOf } from "../../../../src/shell/Sharding.ts"
+import { shardingOf } from "../../../../src/shell/Sharding.ts"
 import type { ShardingFields } from "../../../../src/shell/Sharding.ts"
 
 const configuration = Result.getOrThrow(readConfiguration({
@@ -16,11 +16,7 @@ const configuration = Result.getOrThrow(readConfiguration({
   settings: servedSettings
 }))
 
-const of = (id: string, fields: ShardingFields) => {
-  const sharding = shardingOf(fields)
-  const initial = new Map(groupsOf(sharding, id).map((g) => [String(g), sharding.groups.get(g)!]))
-  return shardedAgreementOf(configuration, sharding, initial)
-}
+const of = (id: string, fields: ShardingFields) => shardedAgreementOf(configuration, shardingOf(fields), id)
 const before = { groups: { 1: ["s1", "s2"] } }
 
 test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([
@@ -40,4 +36,11 @@ test("an unsharded server refuses a sharded one, and names the difference", () =
   expect(differences(agreementOf(configuration), of("s2", before))).toEqual([
     { field: "servers", theirs: "in groups", ourField: "servers", ours: configuration.servers }
   ])
+})
+
+test("a server offers the voters under which a group's log began, whatever its file lists", () => {
+  const edited = { groups: { 1: ["s1", "s2", "s3"] }, controller: ["s1", "s2"] }
+  const kept = shardedAgreementOf(configuration, shardingOf(edited), "s1", new Map([["1", ["s1", "s2"]]]))
+  expect(differences(kept, of("s2", before))).toEqual([])
+  expect(differences(kept, of("s3", edited)).map(({ field }) => field)).toEqual(["groups.1"])
 })

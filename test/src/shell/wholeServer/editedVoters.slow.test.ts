@@ -329,3 +329,21 @@ withHistory.for([
   }
   cluster.expectNoFailure()
 })
+
+test.for(["no snapshot", "a snapshot"])(
+  "a server of group 2 is added to group 1, whose list is the controller's default, and the file is updated: %s",
+  async (state) => {
+    const cluster = await runningCluster(three, { groups: { 1: two, 2: ["s3"] } })
+    await cluster.admin("add", "s3", "--group", "1")
+    if (state === "a snapshot") await cluster.admin("snapshot")
+    cluster.list(three, { groups: { 1: three, 2: ["s3"] } })
+    for (const id of three) {
+      await cluster.stop([id])
+      await cluster.start([id])
+    }
+    await cluster.healthy(three)
+    await cluster.admin("leave", "2")
+    await cluster.expectKeys(three)
+    expect((await cluster.statusOf("s1", "controller"))!.configuration.voters).toEqual([two])
+  }
+)

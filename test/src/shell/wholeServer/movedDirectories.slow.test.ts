@@ -87,3 +87,16 @@ test("the moved directory of an added server waits for a member that is down", a
   await cluster.healthy(four)
   await cluster.expectKeys(["s4"])
 })
+
+test("a moved directory does not wait for the retired servers of a group that it has left", async () => {
+  const cluster = await runningCluster(["s1", "s2"], { groups: { 1: ["s1"], 2: ["s1", "s2"] } })
+  await cluster.startUnlisted("s3")
+  await cluster.admin("add", "s3", "--group", "2", ...cluster.addressFlagsOf("s3"))
+  await cluster.admin("leave", "2")
+  await cluster.until("s1", "to serve all shards", async () => (await cluster.statusOf("s1", 1))?.has.length === 10)
+  await cluster.stop()
+  await cluster.changeAddresses()
+  cluster.copyData("s1")
+  await cluster.list(["s1"], { groups: { 1: ["s1"] }, overrideAddresses: true }).start(["s1"])
+  await cluster.expectKeys(["s1"])
+})
