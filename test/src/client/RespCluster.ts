@@ -138,7 +138,7 @@ export class RespCluster {
           }
           // As in an earlier version, the reply names no cluster.
           if (command[0] === "INFO") {
-            socket.write(encode(bulk("# Server\r\n"), 2), "latin1")
+            socket.write(encode(bulk(`# Server\r\nlockstep_shards:${this.shards ?? 0}\r\n`), 2), "latin1")
             continue
           }
           if (command[0] === "LOCKSTEP.READ") {
