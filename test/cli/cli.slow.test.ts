@@ -164,7 +164,7 @@ describe("Results", () => {
     const late = { NODE_OPTIONS: "--import data:text/javascript,let%20time=0;performance.now=()=>time+=1e6" }
     const { status, stdout } = lockstep(["fuzz", "--runs", "1"], late)
     expect({ status, stdout }).toEqual({ status: 3, stdout: expect.stringMatching(/^undecided: the search ran out of time or memory\nagain: /) })
-    const run = file("late.txt", stdout.slice(stdout.indexOf("\nservers 3\n"), stdout.lastIndexOf("\n")))
+    const run = file("late.txt", stdout.slice(stdout.indexOf("\nservers 3\n")))
     expect(lockstep(["fuzz", "--replay", run], late)).toMatchObject({ status: 3, stdout: `${run}: undecided: the search ran out of time or memory` })
     expect(lockstep(["fuzz", "--replay", run])).toMatchObject({ status: 0, stdout: `${run}: nothing is violated` })
   })

@@ -162,7 +162,7 @@ test("a server whose disk is wiped, or older, or another one's, is refused by na
   const { felt, violations } = reportOf(run, validated, asked, 18)
   expect(violations).toEqual([])
   for (const { name } of asked) {
-    const why = name === "swap" ? /^refused: the data of s\d.*, not of (s\d).*; \1\.\d votes instead$/ : /^refused: s\d has recorded a different disk of (s\d)\S*: .*; \1\.\d votes instead$/
+    const why = name === "swap" ? /^refused: the data of s\d.*, not of (s\d).*; \1\.\d votes instead$/ : /^refused: s\d(?:\.\d)? has recorded a different disk of (s\d)\S*: .*; \1\.\d votes instead$/
     expect(run.struck.find((one) => one.name === name)?.evidence).toMatch(why)
     expect(felt[name]).toBeGreaterThan(0)
   }
