@@ -11,7 +11,8 @@ import { runMutated } from "./runMutated.ts"
 import { mistakes } from "./systemMutants.ts"
 import type { Mistake } from "./systemMutants.ts"
 
-const mostRuns = 30
+/** Any change to the server shifts the schedules, and a rare bug may then need about 40 runs. */
+const mostRuns = 60
 
 const allMistakes = { ...mistakes, ...assumptionMistakes, ...replicaMistakes }
 
