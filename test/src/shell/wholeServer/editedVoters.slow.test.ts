@@ -22,6 +22,7 @@ const three = [...two, "s3"]
 const four = [...three, "s4"]
 const five = [...four, "s5"]
 
+/** Release 0.9.2 is built from the git history, which a shallow clone lacks. */
 const withHistory = test.skipIf(!hasRelease(withoutOrigins))
 
 const keptVoters = "and keeps those voters"

@@ -344,6 +344,7 @@ describe("a member of the same log is not refused", () => {
     expectNoRefusal(cluster, three)
   })
 
+  // Release 0.9.2 is built from the git history, which a shallow clone lacks.
   test.skipIf(!hasRelease(withoutOrigins))(
     "after it missed the addition of s4 during an upgrade from 0.9.2, and returns with the new file",
     async () => {
