@@ -1,0 +1,95 @@
+// Goal: directories of 0.9.2, whose logs have no origin, keep their keys and members. Method: real processes, on the samples
+// in `release-0.9.2`, which must never be regenerated, and beside servers of that release from the git history.
+import { mkdirSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { main } from "../../../support/Program.ts"
+import { EditableCluster, joining, olderProgram, runningCluster, withoutOrigins } from "./EditableCluster.ts"
+import { hasRelease } from "./OlderRelease.ts"
+
+const two = ["s1", "s2"]
+const three = [...two, "s3"]
+const four = [...three, "s4"]
+
+/** A stopped cluster with the directories of a sample. */
+const sample = async (name) => {
+  const cluster = await EditableCluster.make()
+  const packed = join(import.meta.dirname, "release-0.9.2", `${name}.tgz`)
+  mkdirSync(cluster.pathOf("data"))
+  expect(spawnSync("tar", ["xzf", packed, "-C", cluster.pathOf("data")]).status).toBe(0)
+  return cluster
+}
+
+/** A sample has the keys from `key0` on, each with its name as its value. */
+const expectSampleKeys = async (cluster, id, count) => {
+  await cluster.healthy([id])
+  for (const key of Array.from({ length: count }, (_, n) => `key${n}`)) {
+    let reply
+    await cluster.until(id, `to serve ${key}`, async () => (reply = await cluster.ask(id, "GET", key))?.startsWith("$"))
+    expect(reply).toBe(`$${key.length}\r\n${key}\r\n`)
+  }
+}
+
+/** `voters` has the voters of each group, which each of them must report. */
+const expectMembers = async (cluster, voters) => {
+  for (const [group, ids] of Object.entries(voters)) {
+    for (const id of ids) {
+      await cluster.until(id, `to follow in ${group}`, async () => Boolean((await cluster.statusOf(id, group))?.leader))
+      expect((await cluster.statusOf(id, group)).configuration.voters, `${group} on ${id}`).toEqual([ids])
+    }
+  }
+}
+
+test("the sample of a single server without a snapshot serves, and gets its origin", async () => {
+  const cluster = await sample("single")
+  await cluster.list(["s1"]).start(["s1"])
+  await expectSampleKeys(cluster, "s1", 12)
+  expect(await cluster.statusOf("s1")).toMatchObject({ origin: ["s1"], snapshotIndex: 0 })
+})
+
+// In the sample, s3 was added to group 1. Each log has a snapshot, and the last six keys are in the entries after it.
+test("the sample of a sharded cluster with an added server serves at new addresses, with its members", async () => {
+  const cluster = await sample("sharded")
+  cluster.list(three, { shards: 2, groups: { 1: three, 2: ["s2"] }, controller: two, overrideAddresses: true })
+  await Promise.all([cluster.start(two), cluster.start(["s3"], joining)])
+  for (const id of three) await expectSampleKeys(cluster, id, 18)
+  await expectMembers(cluster, { 1: three, 2: ["s2"], controller: two })
+})
+
+// Release 0.9.2 is built from the git history, which a shallow clone lacks.
+test.skipIf(!hasRelease(withoutOrigins)).for([
+  { storage: "file", added: "its file still omits that server" },
+  { storage: "sqlite", added: "its file lists that server" }
+])(
+  "a sharded cluster with snapshots and an added server is upgraded and rolled back, one server at a time: $added",
+  async ({ added, storage }) => {
+    const fields = { storage, shards: 4, groups: { 1: three, 2: three }, controller: three }
+    const cluster = await runningCluster(three, fields, olderProgram())
+    await cluster.admin("snapshot")
+    await cluster.startUnlisted("s4")
+    await cluster.admin("add", "s4", "--group", "1", ...cluster.addressFlagsOf("s4"))
+    const isListed = added === "its file lists that server"
+    if (isListed) cluster.list(four, { ...fields, groups: { 1: four, 2: three } })
+    const flagsOfAdded = ["--join", ...isListed ? [] : cluster.addressFlagsOf("s4")]
+
+    for (const program of [main(), olderProgram(), main()]) {
+      for (const [n, id] of four.entries()) {
+        await cluster.stop([id])
+        await cluster.write(four[(n + 1) % four.length], 4)
+        await cluster.start([id], { program, flags: id === "s4" ? flagsOfAdded : [] })
+        await cluster.healthy(four)
+        // The restarted server leads, so each release leads the other, on its own snapshots and on the other's.
+        await cluster.admin("transfer", id)
+        await cluster.admin("snapshot")
+        await cluster.write(id, 4)
+      }
+      await cluster.expectKeys(four)
+      await expectMembers(cluster, { 1: four, 2: three, controller: three })
+    }
+    // Group 1 has had a membership change under 0.9.2, so it gets no origin.
+    expect(await cluster.statusOf("s4", 1)).not.toHaveProperty("origin")
+    expect(await cluster.statusOf("s1", 2)).toMatchObject({ origin: three })
+    cluster.expectNoFailure()
+  }
+)
