@@ -5,12 +5,15 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
-import { EditableCluster, joining, olderProgram, runningCluster, withoutOrigins } from "./EditableCluster.ts"
+import { EditableCluster, joining, olderProgram, passive, runningCluster, withoutOrigins } from "./EditableCluster.ts"
 import { hasRelease } from "./OlderRelease.ts"
 
 const two = ["s1", "s2"]
 const three = [...two, "s3"]
 const four = [...three, "s4"]
+
+/** Release 0.9.2 is built from the git history, which a shallow clone lacks. */
+const withHistory = test.skipIf(!hasRelease(withoutOrigins))
 
 /** A stopped cluster with the directories of a sample. */
 const sample = async (name) => {
@@ -57,8 +60,7 @@ test("the sample of a sharded cluster with an added server serves at new address
   await expectMembers(cluster, { 1: three, 2: ["s2"], controller: two })
 })
 
-// Release 0.9.2 is built from the git history, which a shallow clone lacks.
-test.skipIf(!hasRelease(withoutOrigins)).for([
+withHistory.for([
   { storage: "file", added: "its file still omits that server" },
   { storage: "sqlite", added: "its file lists that server" }
 ])(
@@ -93,3 +95,60 @@ test.skipIf(!hasRelease(withoutOrigins)).for([
     cluster.expectNoFailure()
   }
 )
+
+/** Under 0.9.2, the list is edited, and s1 wins the election, so no key is lost. */
+const editList = async (cluster, ids, fields, group) => {
+  const program = olderProgram()
+  await cluster.stop()
+  cluster.list(ids, fields)
+  await Promise.all([cluster.start(["s1"], { program }), cluster.start(ids.slice(1), { ...passive, program })])
+  await cluster.leader(["s1"], group)
+  await cluster.write("s1")
+  await cluster.healthy(ids)
+}
+
+const upgrade = async (cluster, ids) => {
+  for (const id of ids) {
+    await cluster.stop([id])
+    await cluster.start([id], { program: main() })
+  }
+}
+
+withHistory.for([
+  { kind: "unsharded", hasSnapshot: false },
+  { kind: "unsharded", hasSnapshot: true },
+  { kind: "sharded", hasSnapshot: false },
+  { kind: "sharded", hasSnapshot: true }
+])("a cluster that has grown by an edit under 0.9.2 keeps its new members: %j", async ({ hasSnapshot, kind }) => {
+  const group = kind === "sharded" ? 1 : undefined
+  const fieldsOf = (ids) => group === undefined ? {} : { shards: 2, groups: { 1: ids } }
+  const cluster = await runningCluster(["s1"], fieldsOf(["s1"]), olderProgram())
+  await editList(cluster, three, fieldsOf(three), group)
+  if (hasSnapshot) await cluster.admin("snapshot")
+  await upgrade(cluster, three)
+  await cluster.write("s1")
+  await cluster.healthy(three)
+  for (const id of three) {
+    expect(await cluster.statusOf(id, group)).toMatchObject({ origin: three, configuration: { voters: [three] } })
+  }
+  await cluster.stop(["s1"])
+  await cluster.expectKeys(["s2", "s3"])
+})
+
+withHistory("a server whose snapshot precedes an edit under 0.9.2 is refused, until its disk is replaced", async () => {
+  const cluster = await runningCluster(four, {}, olderProgram())
+  await fetch(`http://${cluster.addressesOf("s3").http}/snapshot`, { method: "POST" })
+  await cluster.until("s3", "to have a snapshot", async () => (await cluster.statusOf("s3")).snapshotIndex > 0)
+  await editList(cluster, three)
+  expect((await cluster.statusOf("s3")).configuration.voters).toEqual([four])
+  await upgrade(cluster, three)
+  await cluster.logged("s3", "configuration mismatch")
+  await cluster.expectKeys(two)
+
+  await cluster.stop(["s3"])
+  cluster.moveDataAway("s3")
+  await cluster.start(["s3"], { program: main() })
+  await cluster.admin("replace", "s3")
+  await cluster.healthy(three)
+  await cluster.expectKeys(three)
+})
