@@ -37,28 +37,34 @@ export const repaired = defineMachine({
   apply: (seats, n) => [HashSet.add(seats, { n }), null]
 })
 
-class Row {
-  readonly n: number
+/** Each call gives a new class, whose method has a hash of its own. */
+const rowKind = () => {
+  class Row {
+    readonly n: number
 
-  constructor(n: number) {
-    this.n = n
-  }
+    constructor(n: number) {
+      this.n = n
+    }
 
-  next(): Row {
-    return new Row(this.n + 1)
+    next(): Row {
+      return new Row(this.n + 1)
+    }
   }
+  const fromNumber = Schema.Number.pipe(Schema.decodeTo(Schema.instanceOf(Row), {
+    decode: SchemaGetter.transform((n) => new Row(n)),
+    encode: SchemaGetter.transform(({ n }) => n)
+  }))
+  return { Row, fromNumber }
 }
 
-const RowFromNumber = Schema.Number.pipe(Schema.decodeTo(Schema.instanceOf(Row), {
-  decode: SchemaGetter.transform((n) => new Row(n)),
-  encode: SchemaGetter.transform(({ n }) => n)
-}))
+/** One small set has the same order in about 1 of 100 pairs of processes, so the state has five independent sets. */
+const kinds = Array.from({ length: 5 }, rowKind)
 
 /** The Schema does not show that the keys have a method. */
 export const declaredKeys = defineMachine({
   ...base,
   name: "declaredKeys",
-  state: Schema.HashSet(RowFromNumber),
-  initial: HashSet.empty(),
-  apply: (rows, n) => [HashSet.add(rows, new Row(n)), null]
+  state: Schema.Tuple(kinds.map(({ fromNumber }) => Schema.HashSet(fromNumber))),
+  initial: kinds.map(() => HashSet.empty()),
+  apply: (sets, n) => [kinds.map(({ Row }, k) => HashSet.add(sets[k], new Row(n))), null]
 })
