@@ -32,16 +32,6 @@ export class BruteForce {
 
   /** An order of `rows` (one object's, at most 20) that the model and the clock allow, or `undefined`: there is none. */
   order(history: History, rows: ReadonlyArray<number>): ReadonlyArray<number> | undefined {
-    return this.#search(history, rows, (isComplete) => isComplete)
-  }
-
-  /** Whether the allowed orders of `rows` pass through more than `limit` pairs of placed operations and a state. */
-  exceeds(history: History, rows: ReadonlyArray<number>, limit: number): boolean {
-    return this.#search(history, rows, () => this.#visited.size > limit) !== undefined
-  }
-
-  /** Extends orders until `isFound` accepts one. A complete order has every operation that must take effect. */
-  #search(history: History, rows: ReadonlyArray<number>, isFound: (isComplete: boolean) => boolean): ReadonlyArray<number> | undefined {
     if (this.#next.size > maxAnswers) {
       this.#states.length = 0
       this.#stateNumbers.clear()
@@ -58,7 +48,7 @@ export class BruteForce {
     const visited = this.#visited
     visited.clear()
     const from = (placed: number, state: number): boolean => {
-      if (isFound((placed & required) === required)) return true
+      if ((placed & required) === required) return true
       const here = state * 0x100000 + placed
       if (visited.has(here)) return false
       visited.add(here)

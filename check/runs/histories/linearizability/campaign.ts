@@ -14,7 +14,7 @@ import type { Model } from "../../../tools/linearizability/history/Model.ts"
 import { objectsIn, partMaker } from "../../../tools/linearizability/history/parts.ts"
 import type { Found, Part } from "../../../tools/linearizability/history/Procedure.ts"
 import type { Json } from "../../../tools/linearizability/history/Texts.ts"
-import { isSlow, modelOf, ofModel, proceduresOf } from "./procedures.ts"
+import { modelOf, ofModel, proceduresOf } from "./procedures.ts"
 import type { Attempt } from "./procedures.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { randomHistories } from "./randomHistories.ts"
@@ -53,8 +53,6 @@ export interface CampaignReport {
   /** Histories with operations of unknown outcome, and with equal times. */
   readonly withUnknown: number
   readonly withTies: number
-  /** Histories with so many states that a general search ran out of memory, and gave no verdict. */
-  readonly tooLarge: number
   readonly procedures: Readonly<Record<string, Verdicts>>
   readonly disagreement?: Disagreement
 }
@@ -70,11 +68,6 @@ const batch = 500
 /** Evidence is put to the test where no more operations than these are weakened. */
 const mostWeakened = 5
 const unlimited = { deadline: Infinity, bytes: 2 ** 30 }
-/**
- * Ten concurrent appends give millions of strings, and a general search may have to keep them all. Such a search may run
- * out of memory only if brute force finds more states than these, which leaves it 2 KiB for each.
- */
-const mostStates = unlimited.bytes / 2048
 
 /** Compares procedures for a model with brute force, until all histories are done or one shows that they disagree. */
 export const campaign = (options: CampaignOptions): CampaignReport => {
@@ -85,7 +78,7 @@ export const campaign = (options: CampaignOptions): CampaignReport => {
   const bruteForce = new BruteForce(model)
   const random = new Random(seed)
   const verdicts = Object.fromEntries(Object.keys(procedures).map((p) => [p, { ok: 0, illegal: 0, none: 0, evidence: 0 }]))
-  const counts = { histories: 0, operations: 0, ok: 0, illegal: 0, withUnknown: 0, withTies: 0, tooLarge: 0 }
+  const counts = { histories: 0, operations: 0, ok: 0, illegal: 0, withUnknown: 0, withTies: 0 }
   const report = () => ({ model: name, ...counts, procedures: verdicts })
 
   while (counts.histories < histories && signal?.aborted !== true) {
@@ -103,13 +96,8 @@ export const campaign = (options: CampaignOptions): CampaignReport => {
       counts[isOk ? "ok" : "illegal"]++
       if (rows.some((row) => history.returns[row] === UNKNOWN)) counts.withUnknown++
       if (hasTies(history, rows)) counts.withTies++
-      let isTooLarge = false
       for (const [p, decide] of compiled) {
         const found = decide(part, unlimited)
-        if (found?.verdict === "unknown" && found.reason === "memory" && isSlow(p) && bruteForce.exceeds(history, rows, mostStates)) {
-          isTooLarge = true
-          continue
-        }
         const count = verdicts[p]!
         if (found === undefined) count.none++
         else if (found.verdict !== "unknown") count[found.verdict]++
@@ -117,7 +105,6 @@ export const campaign = (options: CampaignOptions): CampaignReport => {
         const small = shrink(rows.map((row) => history.operation(row)), vocabulary, procedures[p]!)
         return { ...report(), disagreement: { procedure: p, ...small } }
       }
-      if (isTooLarge) counts.tooLarge++
     }
   }
   return report()
