@@ -1,4 +1,4 @@
-// Notes that count the elements which a queue acknowledged and never returned. Each dequeue without a reply may have
+// Counts the elements which a queue acknowledged and never returned. Each dequeue without a reply may have
 // taken one of them.
 import { amount } from "../../pages/text.ts"
 import { isQueue } from "../explain/contents.ts"
@@ -21,10 +21,10 @@ export const lossNote = (history: History, model: Model): string | undefined => 
 }
 
 /**
- * For a pass. Many of Jepsen's clients log an empty dequeue as a failure, which the check drops. A client that has
- * logged an empty dequeue as a success is not one of those.
+ * The reason to doubt a pass. Many of Jepsen's clients log an empty dequeue as a failure, which the check drops. A client
+ * that has logged an empty dequeue as a success is not one of those.
  */
-export const hiddenLossNote = (history: History, model: Model): string | undefined => {
+export const hiddenLoss = (history: History, model: Model): string | undefined => {
   if (!history.returns.includes(FAILED)) return undefined
   const found = shortfalls(
     history,

@@ -31,20 +31,20 @@ describe("an empty dequeue that is logged as a failure", () => {
     + "found the queue empty, at least 1 element was lost. "
     + "Record an empty dequeue as a success that returns nil (null in JSON)"
 
-  test("leaves the verdict ok, with a note that the summary of runs repeats", async () => {
+  test("makes the verdict unknown, with a reason that the summary of runs repeats", async () => {
     const report = await verify([...enqueues(2), deq(1), failed])
-    expect(report).toMatchObject({ verdict: "ok", notes: [NOTE], caveat: NOTE })
+    expect(report).toMatchObject({ verdict: "unknown", nothing: NOTE })
     expect(runLine(report)).toContain(NOTE)
-    expect((await verify(losesMiddle, { model: "unordered-queue" })).notes).toEqual([NOTE])
+    expect((await verify(losesMiddle, { model: "unordered-queue" })).nothing).toBe(NOTE)
   })
 
   test("is part of the hint to use unordered-queue", async () => {
     expect((await verify(losesMiddle)).hints)
-      .toEqual([`with --model unordered-queue (elements may leave in any order), the verdict is ok, but ${NOTE}`])
+      .toEqual([`with --model unordered-queue (elements may leave in any order), the verdict is unknown: ${NOTE}`])
   })
 
-  test("gets the note if the timeouts are too few to explain the loss", async () => {
-    expect((await verify([...enqueues(4), deq(1), timedOut(2), failed])).caveat)
+  test("is undecided if the timeouts are too few to explain the loss", async () => {
+    expect((await verify([...enqueues(4), deq(1), timedOut(2), failed])).nothing)
       .toMatch(
         new RegExp(
           "^3 acknowledged elements were never returned, and only 1 dequeue had no reply\\."
@@ -62,7 +62,7 @@ describe("an empty dequeue that is logged as a failure", () => {
     "the client logs empty dequeues as successes": [deq("nil"), ...enqueues(3), deq(1), failed],
     "values repeat": [enq(1), enq(1), deq(1), deq(1), failed, enq(1)],
     "a drain follows": [...enqueues(2), failed, call(1, "drain", "nil", "ok", "[1 2]")]
-  }))("gets no note if %s", async ([, calls]) => {
+  }))("passes without a note if %s", async ([, calls]) => {
     const { notes = [], verdict } = await verify(calls)
     expect([verdict, notes.filter((note) => note.includes("lost"))]).toEqual(["ok", []])
   })

@@ -79,12 +79,24 @@ describe("without usable times", () => {
 describe("at equal times", () => {
   const ownRead = (list) => [fresh[0], txn(1, 10, 20, read(list)), txn(2, 30, 40, read([1]))]
 
-  test("different clients are concurrent", () => {
+  test("busy clients are concurrent", () => {
     expect([
-      [fresh[0], txn(2, 10, 20, read([]))],
       [txn(1, 0, 5, append(1)), txn(2, 0, 5, append(1, "y")), txn(1, 5, 5, read([], "y"))],
       [txn(1, 0, 5, append(1)), txn(2, 0, 5, read([], "y")), txn(1, 5, 9, append(2)), txn(2, 5, 9, read([]))]
-    ].flatMap((history) => verdicts(history, STRICT))).toEqual(["ok", "ok", "ok"])
+    ].flatMap((history) => verdicts(history, STRICT))).toEqual(["ok", "ok"])
+  })
+
+  test("a script's stale read leaves the levels with real time undecided", () => {
+    const script = (list) => [fresh[0], txn(2, 10, 20, read(list))]
+    expect(verdicts(script([]), STRICT, "strong-snapshot-isolation", SESSION)).toEqual(["unknown", "unknown", "ok"])
+    expect(verifyTransactions(script([])).reason).toContain("finer clock")
+    expect(verifyTransactions(script([]), SERIAL))
+      .toMatchObject({ verdict: "ok", strongest: SERIAL, undecidedLevels: [STRICT] })
+    expect(verifyTransactions(script([1]))).toMatchObject({ verdict: "ok", strongest: STRICT, undecidedLevels: [] })
+  })
+
+  test("a script may read a transaction without a reply that began during the read", () => {
+    expect(verdicts([fresh[0], txn(2, 10, 20, read([1, 2])), txn(3, 15, null, append(2))], STRICT)).toEqual(["ok"])
   })
 
   test("a client must see its own write", () => {
@@ -148,16 +160,17 @@ describe("in a file", () => {
     { client: 1, op: "read", key: "x", value: null, call: 10, return: 20, output },
     { client: 2, op: "read", key: "x", value: null, call: 30, return: 40, output: 1 }
   ]
-  const UNCHECKED = expect.stringContaining("a client's order at equal times was not checked")
+  const UNCHECKED = expect.stringContaining("the clients' orders at equal times were not checked together")
 
   test("completions without invocations have no real time", async () => {
     const lines = stale.map(({ client, operations }) => ({ process: client, type: "ok", f: "txn", value: operations }))
     expect((await verify(lines, STRICT, false)).verdict).toBe("unknown")
   })
 
-  test("linearizability ignores a client's order at equal times, and a session level does not", async () => {
-    expect(checkLinearizable(plain(null), register).verdict).toBe("ok")
-    expect((await verify(plain(null), STRICT)).verdict).toBe("ok")
+  test("a missed own write at equal times leaves linearizability undecided, and violates a session level", async () => {
+    expect(checkLinearizable(plain(null), register).verdict).toBe("unknown")
+    expect((await verify(plain(null), STRICT)).verdict).toBe("unknown")
+    expect((await verify(plain(null), SERIAL)).verdict).toBe("ok")
     expect((await verify(plain(null), SESSION)).verdict).toBe("illegal")
     expect((await verifyFiles([file], { consistency: "sequential" })).verdict).toBe("illegal")
     const { notes, verdict } = await verify(plain(1), SESSION)
@@ -191,13 +204,14 @@ describe("in a file", () => {
   })
 
   test("strict serializability is linearizability, and needs no more memory", async () => {
-    expect((await verify(plain(null), STRICT, true, { memoryBytes: 1 })).verdict).toBe("ok")
+    expect((await verify(plain(1), STRICT, true, { memoryBytes: 1 })).verdict).toBe("ok")
   })
 
   test.for(["strong-snapshot-isolation", "strong-serializable"])(
-    "%s says that it does not check ties",
+    "%s checks the ties of one client at a time, and says so",
     async (level) => {
-      expect(await verify(plain(null), level)).toMatchObject({ verdict: "ok", notes: [UNCHECKED] })
+      expect((await verify(plain(null), level)).verdict).toBe("unknown")
+      expect(await verify(plain(1), level)).toMatchObject({ verdict: "ok", notes: [UNCHECKED] })
       expect((await verify(plain(1).toSpliced(1, 1), level)).notes).not.toContainEqual(UNCHECKED)
     }
   )
