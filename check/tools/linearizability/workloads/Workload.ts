@@ -1,4 +1,5 @@
 // Workloads of Jepsen and Maelstrom: histories that are checked for one property, without a search for an order.
+import { isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Budget } from "../history/Procedure.ts"
@@ -38,6 +39,10 @@ export const isWorkload = (model: Model): model is Workload => "judge" in model 
 /** Those of `rows` that are operations of this name. */
 export const named = ({ opNames, ops }: History, rows: ReadonlyArray<number>, op: string): ReadonlyArray<number> =>
   rows.filter((row) => opNames[ops[row]!] === op)
+
+/** The time of an operation's reply or, without one, of its call. */
+export const endOf = (history: History, row: number): number =>
+  isAnswered(history, row) ? history.returns[row]! : history.calls[row]!
 
 /** `the read of line 7`, by the line of its call; `the read of row 6` where the history is not from a file. */
 export const mention = ({ lines, opNames, ops }: History, row: number): string =>

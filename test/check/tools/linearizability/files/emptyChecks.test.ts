@@ -109,7 +109,7 @@ describe("integers beyond 2^53", () => {
 
   test("a bank's total is exact", async () => {
     const reads = (last: number) =>
-      `transfer; {}; ok | read; nil; ok; [${most} ${most} 6] | read; nil; ok; [${most} ${last} ${most}]`
+      `read; nil; ok; [${most} ${most} 6] | transfer; {}; ok | read; nil; ok; [${most} ${last} ${most}]`
     expect((await verify(reads(6))).verdict).toBe("ok")
     expect((await verify(reads(5))).bad[0]!.reason).toContain(
       "18014398509481987 in the read of line 5, 18014398509481988"

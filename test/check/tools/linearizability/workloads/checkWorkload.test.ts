@@ -219,6 +219,29 @@ describe("the bank without a stated total", () => {
     expect(withTotals(totals).rows?.[0]).toBe(row)
   })
 
+  const transfer = ["transfer", { from: "a", to: "b", amount: 5 }, null] as const
+  const [timedOut, refused] = [[...transfer, { return: null }], [...transfer, { return: null, applied: false }]]
+  const read = (a: number, b: number) => ["read", null, { a, b }] as const
+
+  test.for([
+    ["all transfers precede the reads", "unknown", [transfer, read(45, 50), read(45, 50)]],
+    ["most transfers precede the reads", "unknown", [transfer, transfer, read(40, 55), transfer, read(35, 60)]],
+    ["most transfers time out before the reads", "unknown", [timedOut, timedOut, read(45, 50), transfer, read(40, 55)]],
+    ["only failed transfers precede the reads", "ok", [refused, refused, read(50, 50), transfer, read(45, 55)]],
+    ["transfers and reads alternate", "ok", [transfer, read(45, 55), transfer, read(40, 60)]],
+    ["money is lost between two reads", "illegal", [transfer, read(45, 55), transfer, read(40, 55)]],
+    ["money is lost between two late reads", "illegal", [transfer, read(45, 55), read(40, 55)]]
+  ])("if %s, the verdict is %s", ([, verdict, calls]) => {
+    expect(checkWorkload(inTurn(...calls), bank).verdict).toBe(verdict)
+  })
+
+  test("asks for the total if the first read is late, and that total decides", () => {
+    const history = inTurn(transfer, read(45, 50), read(45, 50))
+    expect(checkWorkload(history, bank).keys[0].reason).toMatch(/^the reads agree on a total of 95, .*--init TOTAL/)
+    expect([95, 100].map((total) => checkWorkload(history, beginningWith(bank, total)!).verdict))
+      .toEqual(["ok", "illegal"])
+  })
+
   test("lists five totals with their counts", () => {
     expect(withTotals([100, 100, 96, 96, 96, 92, 91, 91, 90, 89, 88])).toMatchObject({
       rows: [3, 1, 6, 7, 9],

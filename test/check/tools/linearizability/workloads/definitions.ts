@@ -44,7 +44,10 @@ export const bankDefinition =
     const states = [...reads, ...initial ? [Object.entries(initial)] : []]
     const isSeen = new Set(states.map((state) => String(state.filter(([, balance]) => balance !== 0)))).size > 1
     const isEmpty = states.length < 2 || !(isSeen || updatesOf(history).some(isAnswered))
-    return !isRight ? "illegal" : isEmpty ? "unknown" : "ok"
+    const transfers = updatesOf(history)
+    const early = transfers.filter((x) => readsOf(history).every((read) => (x.return ?? x.call) < read.return!))
+    const isReadLate = initial === undefined && early.length > transfers.length / 2
+    return !isRight ? "illegal" : isEmpty || isReadLate ? "unknown" : "ok"
   }
 
 const isFinal = (read: Operation, history: ReadonlyArray<Operation>): boolean => {
@@ -53,33 +56,44 @@ const isFinal = (read: Operation, history: ReadonlyArray<Operation>): boolean =>
   return isMeant && updatesOf(history).every((x) => (x.return ?? x.call) < read.call)
 }
 
-/** `explains` gets a read, and every choice of updates that it may have seen. */
+const isSurelyFinal: typeof isFinal = (read, history) =>
+  isFinal(read, history) && (read.final === true || !history.some((x) => x.op === "read" && precedes(read, x)))
+
+/** `explains` gets a read, every choice of updates that it may have seen, and whether it must have converged. */
 const convergence = (
   explains: (
     read: Operation,
     choices: ReadonlyArray<ReadonlyArray<Operation>>,
+    mustConverge: boolean,
     history: ReadonlyArray<Operation>
   ) => boolean
 ): Definition =>
 (history) => {
-  const isRight = readsOf(history).every((read) => {
-    const possible = updatesOf(history).filter((x) => !precedes(read, x))
-    const required = isFinal(read, history) ? possible.filter(isAnswered) : []
-    return explains(read, subsets(possible).filter((seen) => required.every((x) => seen.includes(x))), history)
-  })
+  const isRight = (counts: typeof isFinal) =>
+    readsOf(history).every((read) => {
+      const possible = updatesOf(history).filter((x) => !precedes(read, x))
+      const required = counts(read, history) ? possible.filter(isAnswered) : []
+      return explains(
+        read,
+        subsets(possible).filter((seen) => required.every((x) => seen.includes(x))),
+        counts(read, history),
+        history
+      )
+    })
   const isSeen = readsOf(history).some(({ output }) => !["0", "[]"].includes(JSON.stringify(output)))
   const hasUpdate = isSeen || updatesOf(history).some(isAnswered)
-  return !isRight ? "illegal" : hasUpdate && readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
+  if (!isRight(isSurelyFinal)) return "illegal"
+  return isRight(isFinal) && hasUpdate && readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
 }
 
-export const setDefinition: Definition = convergence((read, choices, history) => {
+export const setDefinition: Definition = convergence((read, choices, mustConverge, history) => {
   const elements = new Set(read.output as ReadonlyArray<Json>)
-  const earlier = isFinal(read, history) ? readsOf(history).filter((x) => precedes(x, read)) : []
+  const earlier = mustConverge ? readsOf(history).filter((x) => precedes(x, read)) : []
   return choices.some((seen) => new Set(seen.map((x) => x.value)).symmetricDifference(elements).size === 0)
     && earlier.every((x) => elements.isSupersetOf(new Set(x.output as ReadonlyArray<Json>)))
 })
 
-export const counterDefinition: Definition = convergence((read, choices, history) => {
+export const counterDefinition: Definition = convergence((read, choices, mustConverge) => {
   const [value, sums] = [read.output as number, choices.map((seen) => sum(seen.map((x) => x.value)))]
-  return isFinal(read, history) ? sums.includes(value) : Math.min(...sums) <= value && value <= Math.max(...sums)
+  return mustConverge ? sums.includes(value) : Math.min(...sums) <= value && value <= Math.max(...sums)
 })

@@ -63,12 +63,12 @@ test("only marked reads are final where a file has marks, in EDN, JSON and JSON 
   )
   for (const text of [edn.join("\n"), JSON.stringify(events), lines.join("\n")]) {
     expect((await verify(text, { model: "g-counter" })).verdict).toBe("ok")
-    expect((await verify(text.replace(/true/g, "false"), { model: "g-counter" })).verdict).toBe("illegal")
+    expect((await verify(text.replace(/true/g, "false"), { model: "g-counter" })).verdict).toBe("unknown")
   }
 })
 
 test("in a log, the last read of each process is final", async () => {
-  const text = log([0, "add", "1", "ok", "1"], [1, "read", "nil", "ok", "[]"], [0, "read", "nil", "ok", "[1]"])
+  const text = log([0, "add", "1", "ok", "1"], [0, "read", "nil", "ok", "[1]"], [1, "read", "nil", "ok", "[]"])
   expect((await verify(text, { model: "g-set" })).verdict).toBe("illegal")
   expect((await verify(text + log([1, "read", "nil", "ok", "#{1}"]), { model: "g-set" })).verdict).toBe("ok")
 })

@@ -1,5 +1,5 @@
-// Goal: without marks, a correct set or counter with several keys passes, and a diverged replica fails. Method: a
-// simulated service with crashing processes, through the function and through a file; and the smallest histories.
+// Goal: without marks, a correct set or counter never fails, and a diverged replica never passes. Method: a simulated
+// service with crashing processes, through the function and through a file; and the smallest histories.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -30,6 +30,7 @@ const inTurn = (...calls): ReadonlyArray<Operation> =>
 /**
  * Three threads use the keys of each phase, and then each reads all of them. Earlier reads are stale. A process crashes
  * at a timeout, and its thread gets a new one. With `isDiverged`, one final read misses an acknowledged add.
+ * The final reads of a key are concurrent.
  */
 const simulated = (random: Random, workload: Workload, phases: Array<Array<string>>, isDiverged: boolean) => {
   const processes = [0, 1, 2]
@@ -47,10 +48,11 @@ const simulated = (random: Random, workload: Workload, phases: Array<Array<strin
       calls.push([processes[thread], isAdd ? "add" : "read", key, x, isLost ? TIMEOUT : {}])
       if (isLost) processes[thread] += 3
     }
-    for (const process of processes) {
-      for (const [key, all] of added) {
+    for (const [key, all] of added) {
+      const times = { call: 2 * calls.length, return: 2 * calls.length + 1 }
+      for (const process of processes) {
         finals.push([calls.length, all])
-        calls.push([process, "read", key, outputOf(all)])
+        calls.push([process, "read", key, outputOf(all), times])
       }
     }
   }
@@ -67,24 +69,22 @@ const verdicts = async (history: ReadonlyArray<Operation>, workload: Workload) =
 describe.for([gSet, pnCounter])("$name", (workload) => {
   const RUNS = sized(60, 1000)
 
-  test("passes a correct service whose keys share one final phase, and fails a diverged one", async () => {
+  test.for([
+    ["share one final phase", [["a", "b", "c"]]],
+    ["are independent", [["a"], ["b"], ["c"]]]
+  ])("never fails a correct service whose keys %s, and fails a diverged one", async ([, phases]) => {
     const random = new Random(seed)
+    const correct = []
     for (let n = 0; n < RUNS; n++) {
-      for (const [isDiverged, verdict] of [[false, "ok"], [true, "illegal"]] as const) {
-        const history = simulated(random, workload, [["a", "b", "c"]], isDiverged)
-        expect(await verdicts(history, workload), JSON.stringify(history)).toEqual([verdict, verdict])
-      }
+      const history = simulated(random, workload, phases, false)
+      const [verdict, ofFile] = await verdicts(history, workload)
+      expect(verdict, JSON.stringify(history)).not.toBe("illegal")
+      expect(ofFile).toBe(verdict)
+      correct.push(verdict)
+      const diverged = simulated(random, workload, phases, true)
+      expect(await verdicts(diverged, workload), JSON.stringify(diverged)).toEqual(["illegal", "illegal"])
     }
-  })
-
-  test("fails a diverged key among independent ones, and decides every run", async () => {
-    const random = new Random(seed)
-    for (let n = 0; n < RUNS; n++) {
-      for (const [isDiverged, verdict] of [[false, "ok"], [true, "illegal"]] as const) {
-        const history = simulated(random, workload, [["a"], ["b"], ["c"]], isDiverged)
-        expect(await verdicts(history, workload), JSON.stringify(history)).toEqual([verdict, verdict])
-      }
-    }
+    expect(correct.filter((verdict) => verdict === "ok").length).toBeGreaterThan(RUNS / 2)
   })
 })
 
@@ -92,22 +92,21 @@ const [addA, addB] = [[0, "add", "a", 1], [0, "add", "b", 2]]
 const finals = (client, a = [1], b = [2]) => [[client, "read", "a", a], [client, "read", "b", b]]
 const oldRead = [1, "read", "a", []]
 const [lostAdd, lostRead] = [[1, "add", "b", 2, TIMEOUT], [1, "read", "b", null, TIMEOUT]]
+const refusedRead = [1, "read", "b", null, { ...TIMEOUT, applied: false }]
 
 test.for([
   ["its process crashed in an update of another key", [addA, oldRead, lostAdd, ...finals(0), ...finals(3)]],
   ["its process crashed in a read of another key", [addA, addB, oldRead, lostRead, ...finals(0)]],
+  ["its process stopped early", [addA, oldRead, finals(0)[0]]],
+  ["its process got an error", [addA, addB, oldRead, refusedRead, ...finals(0)]],
+  ["the next process reads only afterwards", [addA, addB, ...finals(1, []), ...finals(2)]],
   ["its process updated another key", [addA, oldRead, [1, "add", "b", 2], ...finals(2), ...finals(3)]]
-])("an old read is not final if %s, and a note says so", ([, calls]) => {
+])("a read that lacks an element before another read is undecided if %s", ([, calls]) => {
   const { keys, verdict } = checkWorkload(inTurn(...calls), gSet)
-  expect(verdict).toBe("ok")
-  expect(keys[0]!.notes).toContainEqual(expect.stringContaining("do not count as final"))
-})
-
-test.for([[[]], [finals(3)]])("an error reply excuses an old read, and the note calls it an error", ([later]) => {
-  const refusedRead = [1, "read", "b", null, { ...TIMEOUT, applied: false }]
-  const { keys, verdict } = checkWorkload(inTurn(addA, addB, oldRead, refusedRead, ...finals(0), ...later), gSet)
-  expect(verdict).toBe("ok")
-  expect(keys[0]!.notes).toContainEqual(expect.stringContaining("or ended with an error or a timeout"))
+  expect(verdict).toBe("unknown")
+  expect(keys[0]!.reason).toMatch(
+    /^the read of row \d has no mark .* lacks 1, .* read again later.* mark the final reads/
+  )
 })
 
 test.for([
@@ -118,8 +117,11 @@ test.for([
     null,
     TIMEOUT
   ]]],
-  ["the first client's first final read is wrong", "illegal", [addA, addB, ...finals(1, []), ...finals(2)]],
-  ["the first client's last final read is wrong", "illegal", [addA, addB, ...finals(1, [1], []), ...finals(2)]],
+  ["all replicas have converged", "ok", [addA, addB, finals(1)[0], lostRead, ...finals(0)]],
+  ["a process reads again, and has then converged", "ok", [addA, oldRead, finals(1)[0]]],
+  ["the last read is wrong", "illegal", [addA, finals(0)[0], oldRead]],
+  ["one of two concurrent last reads is wrong", "illegal", [addA, [...oldRead, { return: 9 }], finals(0)[0]]],
+  ["an earlier read has an element that nobody added", "illegal", [addA, [1, "read", "a", [1, 7]], finals(0)[0]]],
   ["each client times out after a right final read", "ok", [addA, addB, finals(1)[0], lostRead, finals(2)[1], [
     2,
     "read",
@@ -129,7 +131,7 @@ test.for([
   ]]],
   ["a process crashes on the key after a right one", "ok", [addA, finals(1)[0], lostAdd, addB, finals(0)[1]]],
   ["a process crashes on the key after a wrong one", "illegal", [addA, oldRead, lostAdd, addB, finals(0)[1]]],
-  ["the first of two replicas has diverged on an earlier key", "illegal", [
+  ["the first of two replicas has diverged on an earlier key", "unknown", [
     addA,
     oldRead,
     finals(0)[0],
