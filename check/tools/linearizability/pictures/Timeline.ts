@@ -1,4 +1,6 @@
 /** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
+import type { Citations } from "../explain/explain.ts"
+import { describeState } from "../history/describe.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Explanation } from "../history/Result.ts"
@@ -26,7 +28,7 @@ const labelLength = 100
 export interface Explainable {
   readonly key: string
   readonly operations: number
-  readonly explanation: Explanation
+  readonly explanation: Explanation & Partial<Citations>
 }
 
 /**
@@ -42,7 +44,7 @@ export const explanationText = (
 ): string => {
   const core = new Set(explanation.core)
   const rows = rowsOf(history, explanation)
-  const others = operations - rows.length
+  const others = operations - rows.filter((row) => outcomeOf(history, row) !== "failed").length
   const words: Words = {
     of: (row) => shortened(printable(operationWords(history, row, model)), labelLength),
     byClient: (row) => `${words.of(row)} by ${clientWords(history, history.clients[row]!)}`,
@@ -69,20 +71,21 @@ export const explanationText = (
     ...rows.map((row, n) => `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`),
     "",
     ...(explanation.isMinimal ? [] : words.paragraph("The search for a smaller core reached its limit.", "")),
-    ...words.paragraph(closing(explanation, words.byClient(explanation.blocked)), "")
+    ...words.paragraph(closing(explanation, words.byClient(explanation.blocked), describeState(model, model.init, history.clientNames)), "")
   ]
   return lines.map((line) => line.trimEnd()).join("\n")
 }
 
-/** Where the history stopped having an order. `call` is the blocked operation in words. */
-const closing = ({ before, blamed, blocked, isUndetermined, prefixes }: Explanation, call: string): string => {
+/** Where the history stopped having an order. `call` is the blocked operation in words, and `init` the initial state. */
+const closing = ({ before, blamed, blocked, isUndetermined, prefixes: [prefix] }: Explanation, call: string, init: string): string => {
   if (blamed !== undefined) return `The call ${call} may be correct: until it returned, it could have taken a missed element.`
-  const why = prefixes[0]?.next.find(({ row }) => row === blocked)?.why
-  return (isUndetermined === true
-    ? `The search for the faulty call reached its limit at the return of ${call}; `
-    : `With the return of ${call} there is no order any more; `)
-    + `${amount(before, "operation")} had returned before.`
-    + (why === undefined ? "" : ` After one of the longest orders: ${why}.`)
+  const earlier = `${amount(before, "operation")} had returned before.`
+  if (isUndetermined === true) return `The search for the faulty call reached its limit at the return of ${call}; ${earlier}`
+  const end = `The history is linearizable until ${call} returns; ${earlier}`
+  if (prefix === undefined) return end
+  return prefix.order.includes(blocked)
+    ? `${end} One valid order up to that point includes this call, but the model does not allow its result there.`
+    : `${end} One valid order up to that point ends in the state ${prefix.states.at(-1) ?? init}, in which the model does not allow this call.`
 }
 
 interface Words {
@@ -94,16 +97,26 @@ interface Words {
 
 const clientWords = (history: History, client: number): string => printable(`client ${history.clientName(client)}`)
 
-const isOpen = (history: History, row: number) => outcomeOf(history, row) !== "returned"
+const isOpen = (history: History, row: number) => ["unknown", "applied"].includes(outcomeOf(history, row))
 
-/** What the timeline shows, in the order of the calls: of a core that is large, the end before the blocked return. */
-const rowsOf = (history: History, { blamed, blocked, context, core, isMinimal }: Explanation): ReadonlyArray<number> =>
-  [...new Set([...core, ...context.slice(-mostContext), blocked])].sort((a, b) => history.calls[a]! - history.calls[b]! || a - b)
+/** Where a bar ends. A history has no time for a failure, so that bar ends at its call. */
+const endOf = (history: History, row: number): number =>
+  isOpen(history, row) ? Infinity : outcomeOf(history, row) === "failed" ? history.calls[row]! : history.returns[row]!
+
+/**
+ * What the timeline shows, in the order of the calls: all that the reason names, and of a core that is large, the end
+ * before the blocked return.
+ */
+const rowsOf = (history: History, { blamed, blocked, cited = [], context, core, isMinimal }: Explainable["explanation"]): ReadonlyArray<number> => {
+  const byCall = (a: number, b: number): number => history.calls[a]! - history.calls[b]! || a - b
+  const latest = [...new Set([...core, ...context.slice(-mostContext), blocked])].sort(byCall)
     .filter((row) => core.length <= mostRows || history.calls[row]! <= history.returns[blocked]!)
-    .filter((row, n, all) => row === blocked || row === blamed || n >= all.length - (isMinimal || core.length <= mostRows ? mostRows : fewRows))
+    .slice(isMinimal || core.length <= mostRows ? -mostRows : -fewRows)
+  return [...new Set([...latest, ...cited, blocked, blamed ?? blocked])].sort(byCall)
+}
 
 const timesOf = (history: History, row: number): string => {
-  const returned = isOpen(history, row) ? "" : String(history.returns[row]!)
+  const returned = outcomeOf(history, row) === "returned" ? String(history.returns[row]!) : ""
   const line = history.lines[row] === 0 ? "" : `, line ${history.lines[row]!}`
   return `${history.calls[row]!}..${returned}${line}`
 }
@@ -120,7 +133,7 @@ const bars = (
   const gutter = Math.max(...clients.map((client) => clientWords(history, client).length)) + 2
   const { ends, starts, times } = columnsOf(
     rows.map((row) => history.calls[row]!),
-    rows.map((row) => isOpen(history, row) ? Infinity : history.returns[row]!)
+    rows.map((row) => endOf(history, row))
   )
   // An open bar goes to the end, a column further than all others.
   const columns = ends.map((end) => end === Infinity ? times.length : end)

@@ -78,7 +78,7 @@ test("the text and the page say so if a burst is too large to determine the call
   expect(result.keys[0].explanation).toMatchObject({ blocked: 60, before: 60, isUndetermined: true, isMinimal: false })
   const text = explanationText(history, document, result.keys[0], { width: 400 })
   expect(text).toMatch(/the faulty call could not be determined, .* client 0's save\(60\) returned 0/)
-  expect(text).not.toMatch(/no order any more|save\(119\)/)
+  expect(text).not.toMatch(/is linearizable until|save\(119\)/)
   expect(historyPicture(history, document, result, { title: "" }).sheets[0])
     .toMatchObject({ isUndetermined: true, reason: expect.stringContaining("could not be determined") })
 })

@@ -141,7 +141,7 @@ test("neither the text nor the page presents the dequeue in flight as faulty", (
   const result = checkLinearizable(history, unorderedQueue)
   expect(result.keys[0].explanation).toMatchObject({ blocked: 1, blamed: 2 })
   const text = explanationText(history, unorderedQueue, result.keys[0], { width: 500 })
-  expect(text).not.toMatch(/With the return of|no place|not allowed/)
+  expect(text).not.toMatch(/is linearizable until|no place|not allow/)
   expect(text).toContain("deq() -> 9 by client 2 may be correct")
   const [sheet] = historyPicture(history, unorderedQueue, result, { title: "" }).sheets
   expect(sheet).toMatchObject({ core: [0, 2], blocked: 2, orders: [] })

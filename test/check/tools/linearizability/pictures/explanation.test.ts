@@ -29,8 +29,9 @@ again.
   = 2 put("b") by client 1 @ 30..40
   = 3 get() -> "a" by client 3 @ 50..60
 
-With the return of get() -> "a" by client 3 there is no order any more; 4 operations had returned
-before. After one of the longest orders: the state is "b", not "a".`)
+The history is linearizable until get() -> "a" by client 3 returns; 4 operations had returned
+before. One valid order up to that point ends in the state "b", in which the model does not allow
+this call.`)
   })
 
   test("operations that overlap are drawn so, also if they only touch; an unknown end is open", () => {
@@ -74,9 +75,10 @@ before. After one of the longest orders: the state is "b", not "a".`)
   = 4 get() -> "aaaaaaaaaaaaaaaaaaaaaaa … aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 @ 7..8
 
 The search for a smaller core reached its limit.
-With the return of get() -> "aaaaaaaaaaaaaaaaaaaaaaa …
-aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 there is no
-order any more; 3 operations had returned before.`)
+The history is linearizable until get() ->
+"aaaaaaaaaaaaaaaaaaaaaaa …
+aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 returns; 3
+operations had returned before.`)
   })
 
   test("colour adds nothing that isn't there without it", () => {
