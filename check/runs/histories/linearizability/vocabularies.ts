@@ -33,6 +33,7 @@ const registerWords = (model: Model<string>, hasCas: boolean): Vocabulary<string
 /** Styles: appends or not, deletes or not, compare-and-sets or not; strings of which one begins with another. */
 const kvWords = (model: Model<string>): Vocabulary<string> => ({
   model,
+  accumulating: ["append"],
   call: (state, _, random, value, style) => {
     const there = JSON.parse(state) as string | null
     const string = () => (style === 5 ? random.of(["", "a", "aa", "ab"]) : `${value()}${style % 2 === 0 ? ";" : ""}`)
@@ -57,6 +58,7 @@ const kvWords = (model: Model<string>): Vocabulary<string> => ({
 
 const queueWords: Vocabulary<ReadonlyArray<Json>> = {
   model: queue,
+  accumulating: ["enq"],
   call: (elements, _, random, value, style) =>
     random.percent(style < 3 ? 52 : 40) ? silent("enq", value()) : { op: "deq", value: null, output: elements[0] ?? null },
   wrong: (call, random) => (call.op === "enq" ? null : random.of([null, 1, 2, 3, 4, 5, 6]))
@@ -191,6 +193,7 @@ const fencedLockWords: Vocabulary<Fence> = {
 
 const shardWords: Vocabulary<Configurations> = {
   model: shard,
+  accumulating: ["join", "leave", "move"],
   call: (state, _, random, value, style) => {
     if (random.percent(style < 3 ? 60 : 40)) {
       const wanted = random.of([-1, -1, -1, 0, 1, 2, 3])
