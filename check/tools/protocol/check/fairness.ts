@@ -1,5 +1,4 @@
-// A specification whose fairness no behaviour satisfies has every temporal property. The usual cause is a fair action
-// that Next lacks or guards. Fairness of Next's own disjuncts is always satisfiable, and needs no further run.
+// What the fairness of a specification means for a verdict on a temporal property.
 import type { TlcReport } from "../../tlc/Report.ts"
 import type { Gap, Watch } from "../finding/index.ts"
 import { names } from "../spec/Model.ts"
@@ -35,7 +34,11 @@ function mayBeUnsatisfiable(model: Model): boolean {
   return [...reached(specification, others)].flatMap(others).some((formula) => Restriction.test(formula))
 }
 
-/** `report` is that of a complete search without a violation. Only a fair behaviour removes the doubt. */
+/**
+ * A specification whose fairness no behaviour satisfies has every temporal property. The usual cause is a fair action
+ * that Next lacks or guards. Fairness of Next's own disjuncts is always satisfiable, and needs no further run. `report`
+ * is that of a complete search without a violation. Only a fair behaviour removes the doubt.
+ */
 export async function fairnessDoubts(
   report: TlcReport,
   model: Model,
@@ -53,3 +56,19 @@ export async function fairnessDoubts(
   const limit = watch.reached({})?.limit
   return [{ reason: "the search for a behaviour that satisfies the fairness did not finish", ...limit && { limit } }]
 }
+
+/** A refined module often has a Spec too. So a name stands for its first definition, unless it follows a `!`. */
+function hasFairness(model: Model): boolean {
+  const { definitions } = model
+  const words = reached(names(model, /^SPECIFICATION$/), (name) => {
+    const [body = []] = definitions.bodies(name)
+    return body.flatMap((word, k) => body[k - 1] === "!" ? [...definitions.reachedFrom([word])] : [word])
+  })
+  return words.values().some((word) => /^[WS]F_/.test(word))
+}
+
+/** Why a counterexample may stay in its last state forever. */
+export const stutteringNote = (model: Model): string =>
+  hasFairness(model)
+    ? "No fair action can take a step in the last state, so the behaviour may stop there."
+    : "Only a fairness condition, such as WF_vars(Next), forces an enabled action to happen."

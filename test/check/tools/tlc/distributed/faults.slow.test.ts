@@ -282,11 +282,26 @@ describe.skipIf(!hasJava)("Distributed TLC (needs Java)", () => {
       .toMatchObject({ status: UNDECIDED, text: expect.stringContaining("cannot be sent") })
   })
 
-  test("passes a VIEW with a CONSTRAINT only with a note", async () => {
-    const NOTE = "the CONSTRAINT must depend only on the VIEW"
-    expect(await oneWorker()(values("Small", "Enumerate", "VIEW OnlyN CONSTRAINT Usable")))
-      .toMatchObject({ status: HOLDS, text: expect.stringContaining(NOTE) })
-    expect((await oneWorker()(values("Small", "Enumerate", "CONSTRAINT Usable"))).text).not.toContain(NOTE)
+  test.each([
+    // A local search violates Safe, beyond the states that the second look at a VIEW covers.
+    ["Costly", UNDECIDED, "each variable of the CONSTRAINT: add cost,"],
+    ["Near", HOLDS, "holds"]
+  ])("a VIEW without the variable cost, and the CONSTRAINT %s", async (constraint, status, words) => {
+    const module = write(
+      "Viewed",
+      String.raw`
+EXTENDS Naturals
+VARIABLES x, y, cost
+Init == x = 0 /\ y = 0 /\ cost = 0
+Next == x' = x + 1 /\ y' = y /\ cost' \in IF x < 2100 THEN {0} ELSE IF x = 2100 THEN {0, 1} ELSE {1}
+position == <<x, y>>
+View == <<position>>
+Costly == x < 2101 \/ cost = 1
+Near == x < 5
+Safe == x < 2102`,
+      `INIT Init NEXT Next VIEW View CONSTRAINT ${constraint} INVARIANT Safe`
+    )
+    expect(await oneWorker()(module)).toMatchObject({ status, text: expect.stringContaining(words) })
   })
 
   test.skipIf(spawnSync("jar", ["--version"]).status !== 0)(
