@@ -29,10 +29,11 @@ test("what clients do is recorded, and linearizable", async () => {
   const history = recorder.history()
   expect(history).toBeLinearizable(kv)
   expect(history.operations()).toMatchObject([
-    { client: 0, op: "put", value: "a" },
-    { client: 1, op: "get" },
-    { client: 0, op: "put", value: "", return: null, applied: false },
-    { client: 0, op: "put", value: "lost", return: null },
-    { client: 2, op: "get", output: "lost" } // who goes on after an unknown outcome is another
+    { op: "put", value: "a" },
+    { op: "get" },
+    { op: "put", value: "", return: null, applied: false },
+    { op: "put", value: "lost", return: null },
+    { op: "get", output: "lost" }
   ])
+  expect([...history.clients]).toEqual([0, 1, 0, 0, 2]) // Alice gets a new number after an unknown outcome.
 })

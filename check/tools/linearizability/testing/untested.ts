@@ -4,6 +4,7 @@ import type { CheckOptions } from "../check/check.ts"
 import { isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
+import { operationsOf } from "./RecordedHistory.ts"
 
 /**
  * The names of the operations that never returned, and that no other result was shown to need. `history` must be
@@ -17,7 +18,7 @@ export const untestedIn = (
 ): ReadonlyArray<string> => {
   const returned = new Set(history.ops.filter((_, row) => isAnswered(history, row)))
   const isNeeded = (name: string): boolean => {
-    const others = history.operations().filter(({ op }) => op !== name)
+    const others = operationsOf(history).filter(({ op }) => op !== name)
     const timeoutMs = deadline - performance.now()
     return checkLinearizable(others, model, { ...options, explanations: false, timeoutMs }).verdict === "illegal"
   }

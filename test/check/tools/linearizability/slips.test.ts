@@ -110,6 +110,9 @@ const slips = {
   "a get has a Buffer as its output": where(isGet, () => ({ output: Buffer.alloc(0) })),
   "a get has a Map as its output": where(isGet, () => ({ output: new Map() })),
   "a get has a bigint as its output": where(isGet, () => ({ output: 0n })),
+  "a get has no output": where(isGet, () => ({ output: undefined })),
+  "a get has its key as a number": where(isGet, () => ({ key: 7 })),
+  "a get has no key": where(isGet, () => ({ key: undefined })),
   "a key is an array": ofLastKey((key) => ["table", key]),
   "a key is a Buffer": ofLastKey((key) => Buffer.from(key)),
   "a key is an object with a bigint": ofLastKey((key) => ({ id: BigInt(key) })),
@@ -126,12 +129,9 @@ const slips = {
 
 /** These slips can pass, in the entries named. docs/check/history-library.md lists them under "What is not checked". */
 const documented = {
-  "a get has no output": [where(isGet, () => ({ output: undefined })), ["recorder", "feed"]],
   "a get has no return, and a null output": [where(isGet, () => ({ return: undefined })), ["feed"]],
   "a get has the return null": [where(isGet, () => ({ return: null })), ["function", "file", "feed"]],
   "a get returns at NaN, which JSON writes as null": [where(isGet, () => ({ return: Number.NaN })), ["file"]],
-  "a get has its key as a number": [where(isGet, () => ({ key: 7 })), ["function", "recorder", "feed"]],
-  "a get has no key": [where(isGet, () => ({ key: undefined })), ["recorder", "feed"]],
   "the clock is coarse": [withTimes((time) => Math.floor(time / 1000)), ["function", "file", "feed"]]
 }
 

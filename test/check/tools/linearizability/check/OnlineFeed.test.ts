@@ -126,3 +126,65 @@ test("an operation that the partition refuses leaves no verdict", () => {
   expect(() => feed.end()).toThrow("toString")
   expect(() => checker.result()).toThrow("toString")
 })
+
+describe("after a late or refused call", () => {
+  /** Each step is an operation or a watermark. The program ignores errors, and gets these violations and this result. */
+  const outcomeOf = (...steps) => {
+    const { checker, feed } = feeding([])
+    const violations = [...steps, undefined].flatMap((step) => {
+      try {
+        return step === undefined ? feed.end() : typeof step === "number" ? feed.watermark(step) : feed.add(step) ?? []
+      } catch {
+        return []
+      }
+    })
+    try {
+      return [violations.length, checker.result().verdict]
+    } catch (error) {
+      return [violations.length, error.message]
+    }
+  }
+  const get = (output, call = 10, key = "x") => row(2, "get", key, null, call, call + 10, output)
+  const slowPut = (key = "x") => row(1, "put", key, "a", 0, 50)
+  const LATE = expect.stringContaining(
+    "put of client 1, called at 0: it was added after a watermark had passed its call"
+  )
+
+  test("an error replaces the violation of a read that saw the late write", () => {
+    expect(outcomeOf(get("a"), 30, slowPut(), get("a", 60))).toEqual([1, LATE])
+  })
+
+  test("an error replaces the violation of a late read, and no watermark returns that violation", () => {
+    const [count, message] = outcomeOf(row(1, "put", "x", "a", 5, 15), 30, row(2, "get", "x", null, 0, 50, null))
+    expect([count, message]).toEqual([0, expect.stringContaining("get of client 2, called at 0: it was added after")])
+  })
+
+  test("a late write that does no harm passes", () => {
+    expect(outcomeOf(get(null), 30, slowPut(), get("a", 60))).toEqual([0, "ok"])
+  })
+
+  test("a violation of another key stays", () => {
+    expect(outcomeOf(get("a"), 30, slowPut("y"), get("a", 60, "y"))).toEqual([1, "illegal"])
+  })
+
+  test.for([
+    [{ call: undefined }, "call must be a time"],
+    [{ op: "set" }, 'operation "set" is unknown'],
+    [{ key: undefined }, "some operations have a key"],
+    [{ key: 7 }, "have the same text"]
+  ])("an error replaces the violation of a read that saw a write with %o", ([fields, reason]) => {
+    const put = { ...row(1, "put", "7", "a", 20, 25), ...fields }
+    expect(outcomeOf(get(null, 0, "7"), put, get("a", 30, "7"))).toEqual([0, expect.stringContaining(reason)])
+  })
+
+  test("a violation stays if only a write's output is refused", () => {
+    expect(outcomeOf(row(1, "put", "x", "a", 0, 5, "OK"), get("z"))[1]).toBe("illegal")
+  })
+
+  test.for([{ op: "set" }, {}])("a violation stays if it precedes the call of a late write with %o", (fields) => {
+    expect(outcomeOf(get("z"), get(null, 40), 60, { ...row(1, "put", "x", "a", 45, 70), ...fields })).toEqual([
+      1,
+      "illegal"
+    ])
+  })
+})

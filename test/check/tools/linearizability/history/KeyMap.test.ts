@@ -23,6 +23,11 @@ const checkers = {
 }
 
 class Connection {}
+class Id {
+  constructor(n) {
+    this.n = n
+  }
+}
 const [connection, buffer] = [new Connection(), Buffer.from("a")]
 
 describe.for(["offline", "online"])("%s", (name) => {
@@ -47,13 +52,35 @@ describe.for(["offline", "online"])("%s", (name) => {
   ])("%o and %o are one key", ([a, b]) => expect(verdictsOn(a, b)).toEqual(["ok", "illegal"]))
 
   test.for([
-    [7, "7"],
-    [["a", 1], ["a", "1"]],
+    ["total", 7],
+    ["config", ["users", 7]],
     [["a", 1], '["a",1]'],
     [["a", ["b"]], [["a"], "b"]],
     [Buffer.of(1, 23), Buffer.of(12, 3)],
-    [new Connection(), new Connection()]
+    [Buffer.of(254), Buffer.of(255)],
+    [new Id(1), new Id(2)]
   ])("%o and %o are two keys", ([a, b]) => expect(verdictsOn(a, b)).toEqual(["illegal", "ok"]))
+
+  test.for([
+    [7, "7"],
+    [7, 7n],
+    [["a", 1], ["a", "1"]],
+    [{ id: 1, table: "a" }, { table: "a", id: "1" }],
+    [Buffer.from("é"), "é"],
+    [new Date(5), new Date(5).toISOString()],
+    [new Id(7), new Id(7)],
+    [new Connection(), new Connection()]
+  ])("%o beside %o is refused", ([a, b]) => expect(() => verdictsOn(a, b)).toThrow("have the same text"))
+
+  test.for([["k", undefined], [undefined, "k"]])("%o beside %o is refused", ([a, b]) => {
+    expect(() => verdictsOn(a, b)).toThrow("some operations have a key, and others have none")
+  })
+
+  test("all operations may omit the key", () => expect(verdictsOn(undefined, undefined)).toEqual(["ok", "illegal"]))
+
+  test("a partition may join two forms of a key", () => {
+    expect(verdictsOn(7, "7", { ...register, partition: ({ key }) => String(key) })).toEqual(["ok", "illegal"])
+  })
 
   test.for([({ key }) => key.join("/"), ({ key }) => [key[0]]])(
     "a partition gets the key as it is: %s",

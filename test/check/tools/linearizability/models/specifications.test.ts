@@ -48,7 +48,7 @@ const onlineVerdict = (history: ReadonlyArray<Call>, model: Model) => {
     if (time === start) tickets.set(call, checker.invoke({ client, op, key: "k", value }, time))
     const ticket = tickets.get(call)!
     if (time === start && hidden === "timeout") checker.unknown(ticket)
-    if (time !== start && hidden !== "timeout") checker.complete(ticket, time, hidden ? undefined : output)
+    if (time !== start && hidden !== "timeout") checker.complete(ticket, time, ...hidden ? [] : [output])
   }
   return checker.result().verdict
 }

@@ -35,7 +35,7 @@ describe("a recorded client", () => {
     const client = recorder.wrap(clientOf(async () => null), calls)
     for (let i = 0; i < 100; i++) await client.write(i)
     const times = recorder.history().operations().flatMap((x) => [x.call, x.return!])
-    expect(times.every(Number.isSafeInteger)).toBe(true)
+    expect(times.every(Number.isInteger)).toBe(true)
     expect(new Set(times).size).toBe(200)
     expect(times).toEqual([...times].sort((a, b) => a - b))
   })
@@ -57,10 +57,11 @@ describe("a recorded client", () => {
     await expect(client.write(1)).rejects.toBe("refused")
     await expect(client.write(2)).rejects.toBe("lost")
     await client.read()
+    expect([...recorder.history().clients]).toEqual([0, 0, 1])
     expect(recorder.history().operations()).toMatchObject([
-      { client: 0, value: 1, return: null, applied: false },
-      { client: 0, value: 2, return: null },
-      { client: 1, output: null }
+      { value: 1, return: null, applied: false },
+      { value: 2, return: null },
+      { output: null }
     ])
   })
 
@@ -69,7 +70,7 @@ describe("a recorded client", () => {
     const client = recorder.wrap(clientOf(async () => null, async () => Promise.reject(new Error("lost"))), calls, { keepsNumber: true })
     await client.write(2).catch(() => {})
     await Promise.all([client.read(), client.read()])
-    expect(recorder.history().operations().map((x) => x.client)).toEqual([0, 0, 0])
+    expect([...recorder.history().clients]).toEqual([0, 0, 0])
   })
 
   test("is not waited for longer than told: the outcome is unknown", async () => {

@@ -1,4 +1,4 @@
-// Goal: a correct lock passes with `keepsNumber`, and without it the report names the cause. Method: a lock service
+// Goal: a correct lock passes with `keepsNumber`, and is undecided without it. Method: a lock service
 // that loses one reply, through the recorder and through the property.
 import fc from "fast-check"
 import { expect, test } from "vitest"
@@ -6,6 +6,7 @@ import {
   assertLinearizable,
   checkSequential,
   lock,
+  OnlineChecker,
   Recorder,
   register
 } from "../../../../../check/tools/linearizability/index.ts"
@@ -63,6 +64,54 @@ test("a lock that a stranger releases fails without that note", async () => {
   })
   expect(message).toContain("not linearizable")
   expect(message).not.toContain(NOTE)
+})
+
+/** The assertion's outcome, the online verdict and the number of calls of `onViolation`. */
+const verdictsOn = async (service, options, program) => {
+  const [checker, violations] = [new OnlineChecker(lock, { timeoutMs: Infinity }), []]
+  const recorder = new Recorder({ online: { checker, onViolation: (violation) => violations.push(violation) } })
+  await program(recorder.wrap(service, calls, options), recorder.wrap(service, calls, options))
+  const asserted = await Promise.try(() => assertLinearizable(recorder.history(), lock)).then(
+    () => "ok",
+    ({ name }) => name
+  )
+  return [asserted, checker.result().verdict, violations.length]
+}
+
+/** The owner is a connection, so after the error the client releases as a stranger. */
+const afterReconnect = async (a, b) => {
+  await a.tryacquire("a", "x").catch(() => {})
+  await b.tryacquire("b", "x")
+  await a.release("a again", "x")
+  await b.tryacquire("b", "x")
+}
+
+test.for([
+  ["an owner that outlives an error", undefined, ["Undecided", "unknown", 0], afterTimeout],
+  ["an owner that outlives an error", true, ["ok", "ok", 0], afterTimeout],
+  ["an owner that outlives an error", false, ["NotLinearizable", "illegal", 1], afterTimeout],
+  ["an owner that an error ends", undefined, ["ok", "ok", 0], afterReconnect],
+  ["an owner that an error ends", true, ["NotLinearizable", "illegal", 1], afterReconnect]
+])("%s, with keepsNumber %s, gives %j", async ([, keepsNumber, verdicts, program]) => {
+  expect(await verdictsOn(lockService(), { keepsNumber }, program)).toEqual(verdicts)
+})
+
+test("online, a key is undecided with the remedy, and a real violation of another key is reported", async () => {
+  const [checker, violations] = [new OnlineChecker(lock, { timeoutMs: Infinity }), []]
+  const online = { checker, onViolation: ({ key }) => violations.push(key) }
+  const service = lockService({ faulty: true })
+  const [a, b] = [new Recorder({ online }).wrap(service, calls), new Recorder({ online }).wrap(service, calls)]
+  await b.release("b", "y")
+  await a.tryacquire("a", "x").catch(() => {})
+  await a.release("a", "x")
+  expect(checker.result()).toMatchObject({
+    verdict: "unknown",
+    reason: expect.stringContaining(NOTE),
+    keys: [{ key: "y", verdict: "ok" }, { key: "x", verdict: "unknown", reason: "clients" }]
+  })
+  await a.tryacquire("a", "y")
+  await b.release("b", "y")
+  expect([checker.result().verdict, violations]).toEqual(["illegal", ["y"]])
 })
 
 /** If the clients `reconnect`, the owner is a connection, and an error ends it. */
