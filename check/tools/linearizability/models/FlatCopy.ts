@@ -33,6 +33,10 @@ export class FlatCopy<State> implements Copy<State> {
     this.#keys = keys
   }
 
+  get objects(): ReadonlyArray<object> {
+    return [this.state as object]
+  }
+
   isChanged(): boolean {
     const keys = this.#keys
     const values = this.#values

@@ -4,6 +4,11 @@ import { StateCopy } from "./StateCopy.ts"
 
 const setters = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
+/** Makes each setter of the date call `refuse`. */
+export const readOnlyDate = (date: Date, refuse: () => never): void => {
+  for (const name of setters) Object.defineProperty(date, name, { value: refuse })
+}
+
 export class SharedDates {
   isSharing = true
   /** A date's identity matters only while a state has it. */
@@ -22,7 +27,7 @@ export class SharedDates {
     const known = this.isSharing ? this.#known.get(text)?.deref() : new Date(text)
     if (known !== undefined) return known
     const date = new Date(text)
-    for (const name of setters) Object.defineProperty(date, name, { value: this.#refuse })
+    readOnlyDate(date, this.#refuse)
     this.#known.set(text, new WeakRef(date))
     this.#collected.register(date, text)
     return date
