@@ -120,7 +120,8 @@ describe("a step that compares JSON texts", () => {
   test.each([["in the service's order", idFirst], ["in the order of the call", asGiven]])("%s", (_, model) => {
     const { keys: [{ witness }], verdict } = checkLinearizable(profile(1), model)
     expect([verdict, refute(witness, profile(1), model)]).toEqual(["ok", undefined])
-    expect(checkLinearizable(profile(2), model).verdict).toBe("illegal")
+    const faulty = serial(...profile(1).operations().map((x) => [x.op, x.value, x.output]), ["load", null, { id: 2 }])
+    expect(checkLinearizable(faulty, model).keys).toMatchObject([{ verdict: "illegal", explanation: { blocked: 2 } }])
   })
 
   test("gets the recorded order also from one key, and from a saved history", () => {
