@@ -17,7 +17,10 @@ export interface Driver<Instance> {
   readonly observe: (it: Instance) => Seen | PromiseLike<Seen>
   /** Called once for each instance, also after a failure. */
   readonly stop?: (it: Instance) => unknown
-  /** Actions that are also called where the specification forbids them. There they may throw, but change nothing. */
+  /**
+   * Actions that are also called where the specification forbids them. There they may throw, but change nothing. If an
+   * action has a guard, a pass needs this list, which may be empty.
+   */
   readonly refuses?: ReadonlyArray<string>
   /** Actions with several outcomes in the specification, of which the implementation need not show all. */
   readonly chooses?: ReadonlyArray<string>

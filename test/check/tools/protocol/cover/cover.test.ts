@@ -208,7 +208,8 @@ test("the implementation may change its initial state and its arguments", async 
     steps: ({ rows }) => rows.length > 0 ? [] : [["Put", [[1]], { rows: [1] }]]
   })
   const Put = (it, items) => it.rows.push(items.pop())
-  expect((await cover(spec, { start: (state) => state, actions: { Put }, observe: (it) => it })).verdict).toBe("holds")
+  const driver = { start: (state) => state, actions: { Put }, observe: (it) => it, refuses: [] }
+  expect((await cover(spec, driver)).verdict).toBe("holds")
 })
 
 test.each([

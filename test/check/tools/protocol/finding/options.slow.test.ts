@@ -25,7 +25,12 @@ const twin = {
   actions: { Raise: ({ count }) => count < 2 && { count: count + 1 } },
   always: { Small: ({ count }) => count < 3 }
 }
-const driver = { start: () => ({ count: 0 }), actions: { Raise: (it) => it.count++ }, observe: (it) => it }
+const driver = {
+  start: () => ({ count: 0 }),
+  actions: { Raise: (it) => it.count++ },
+  observe: (it) => it,
+  refuses: []
+}
 
 const tools = {
   explore: (options) => explore(twin, options),

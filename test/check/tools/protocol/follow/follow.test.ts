@@ -48,9 +48,9 @@ const bruteForce = (table, init, bad, unlogged, lines) => {
     if (paths.every((path) => path.includes(bad)))
       return { verdict: "violated", lines: k + 1, isSafe: paths.length === 0 }
   }
-  const says = lines.some(({ action, args, state }) => action ?? args ?? Object.keys(state).length > 0)
+  const showsStep = paths.every((path) => path.length > 1)
   return {
-    verdict: says && !paths.some((path) => path.includes(bad)) ? "holds" : "undecided",
+    verdict: showsStep && !paths.some((path) => path.includes(bad)) ? "holds" : "undecided",
     lines: lines.length,
     isSafe: true
   }
@@ -96,7 +96,7 @@ const spec = fakeSpec({
 
 test.each([
   [[], "undecided", /the log is empty/],
-  [[{ action: "Init" }, {}, { state: {} }], "undecided", /no line of the log names/],
+  [[{ action: "Init" }, {}, { state: {} }], "undecided", /no line shows a step/],
   [
     [{ action: "Init", state: { clock: 1 } }],
     "violated",
