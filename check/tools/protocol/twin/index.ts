@@ -2,7 +2,7 @@
 export { isOutOfMemory, Thrown } from "./Machine.ts"
 export type { Machine } from "./Machine.ts"
 export { NumberedTwin } from "./NumberedTwin.ts"
-export type { Check } from "./NumberedTwin.ts"
+export type { AuditedFinding, Check } from "./NumberedTwin.ts"
 export type { Observer } from "./Observer.ts"
 export { each } from "./Protocol.ts"
 export type { Action, Domain, Each, Outcome, Predicate, Protocol } from "./Protocol.ts"
