@@ -20,8 +20,10 @@ const stepsPerLook = 32
 export interface AfterSearch {
   /** The counts of that search. */
   readonly counts: Counts
-  /** No walk begins after so many steps. */
+  /** No random walk begins after so many steps. */
   readonly steps: number
+  /** Paths of that search. Further walks take their moves in other orders. */
+  readonly plans: Iterable<Plan>
   /** No walk enters a state that has more duplicates in a Set. */
   readonly duplicates: number
 }

@@ -67,8 +67,10 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
       }, { deadlock: kind === "deadlock" })
       seen.add(`${kind} ${verdict}`)
       const unreached = [...found.values()].every(({ s }) => within(s)) ? "violated" : "undecided"
+      const isStill = init.filter(within).every((s) => stepsFrom(s).every(({ state: to }) => text(to) === text(s)))
+      const pass = isStill ? "undecided" : "holds"
       expect(verdict).toBe(
-        shortest < Infinity ? "violated" : kind === "sometimes" && !found.has(text(marked)) ? unreached : "holds"
+        shortest < Infinity ? "violated" : kind === "sometimes" && !found.has(text(marked)) ? unreached : pass
       )
       expect(behaviour?.length ?? Infinity).toBe(shortest)
       if (behaviour === undefined) {
@@ -83,7 +85,7 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
     }),
     { seed: 36, numRuns: 200 }
   )
-  expect(seen.size).toBe(9)
+  expect(seen.size).toBe(10)
 })
 
 const size = 5
@@ -130,7 +132,7 @@ test("leadsTo agrees with brute force over all sets of edges, and its lasso is a
         fair: (_, k: number) => all[k]!.weak,
         stronglyFair: (_, k: number) => all[k]!.strong
       })
-      expect(verdict).toBe(violated ? "violated" : "holds")
+      expect(verdict).toBe(violated ? "violated" : edges.some(({ from }) => from === 0) ? "holds" : "undecided")
       if (!violated) return void (seen.holds += Number(waiting.length > 0))
       const path = behaviour!.map(({ state }: any) => state.at)
       const steps = behaviour!.map(({ args }) => all[args[0] as number])

@@ -109,7 +109,7 @@ test.each<[string, unknown]>([
 
 test("a record may be added again to a copy of its Set", async () => {
   const Resend = (s) => ({ set: new Set(s.set).add({ id: 1 }) })
-  expect(await explore(twin({ actions: { Resend } }))).toMatchObject({ verdict: "holds", counts: { states: 1 } })
+  expect(await explore(twin({ actions: { Count, Resend } }))).toMatchObject({ verdict: "holds", counts: { states: 4 } })
 })
 
 test("a counter that takes effect after some calls is refused", async () => {
@@ -172,7 +172,7 @@ test.each([
   ["sorting a sorted list", (s) => ({ n: s.list.sort((a, b) => b - a)[0] })],
   ["a write that is undone", (s) => ({ n: s.list.push(1) && s.list.pop() })]
 ])("a write that changes nothing has its meaning in Node: %s", async (_, Harmless) => {
-  expect(await explore(twin({ actions: { Harmless } }))).toMatchObject({ verdict: "holds" })
+  expect(await explore(twin({ actions: { Count, Harmless } }))).toMatchObject({ verdict: "holds" })
 })
 
 test.each([
