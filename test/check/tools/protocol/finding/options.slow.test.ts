@@ -25,12 +25,7 @@ const twin = {
   actions: { Raise: ({ count }) => count < 2 && { count: count + 1 } },
   always: { Small: ({ count }) => count < 3 }
 }
-const driver = {
-  start: () => ({ count: 0 }),
-  actions: { Raise: (it) => it.count++ },
-  observe: (it) => it,
-  refuses: []
-}
+const driver = { start: () => ({ count: 0 }), actions: { Raise: (it) => it.count++ }, observe: (it) => it }
 
 const tools = {
   explore: (options) => explore(twin, options),
@@ -38,7 +33,7 @@ const tools = {
   tla: (options) => tla("Absent.tla", options),
   tlc: (options) => tlc("Absent.tla", options),
   equal: (options) => equal(spec, twin, options),
-  cover: (options) => cover(spec, driver, options),
+  cover: (options) => cover(spec, { ...driver, refuses: [] }, options),
   follow: (options) => follow(spec, [{ action: "Raise" }], options),
   skeleton: (options) => skeleton(spec, options)
 }
@@ -128,7 +123,7 @@ describe("a driver", () => {
   })
 
   test("may have fields of its own, which a note names", async () => {
-    const { notes, verdict } = await cover(spec, { ...driver, step: () => {}, forbids: ["Raise"] })
+    const { notes, verdict } = await cover(spec, { ...driver, refuses: [], step: () => {}, forbids: ["Raise"] })
     expect(verdict).toBe("holds")
     expect(notes).toContain("fields of the driver that cover does not read: step, forbids")
   })
