@@ -2,7 +2,7 @@
 import { readSync, writeSync } from "node:fs"
 import type { Reply, Request } from "../check/tools/driver/adapter/protocol.ts"
 
-const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "datagrams" } as const
+const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "datagrams", restart: false } as const
 const state = { term: 0, leader: false, commit: 0, log: [] }
 let id = 0
 

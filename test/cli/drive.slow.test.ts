@@ -26,7 +26,7 @@ const scripted = (code: string): ReadonlyArray<string> => [
   "-e",
   `
   require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
-    if (line.includes("reset")) console.log('{"traits":{"electionTimeoutMs":9,"heartbeatMs":1,"transport":"calls"}}')
+    if (line.includes("reset")) console.log('{"traits":{"electionTimeoutMs":9,"heartbeatMs":1,"transport":"calls","restart":false}}')
     else { ${code} }
   })`
 ]

@@ -30,7 +30,7 @@ const Raft = require("@markwylde/liferaft")
 const Log = require("@markwylde/liferaft/log")
 const memdown = require("memdown")
 
-const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls" }
+const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls", restart: false }
 
 /** The current run, the server that takes the current step, and the reply to that step. */
 let run, server, reply

@@ -2,7 +2,7 @@ import { expect, test } from "vitest"
 import { parseOutcome, parseTraits } from "../../../../../check/tools/driver/adapter/parseReply.ts"
 
 const state = { term: 1, leader: false, commit: 0, log: [] }
-const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls" }
+const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls", restart: false }
 
 test.for(
   [
@@ -39,7 +39,7 @@ test("an outcome keeps its log when the adapter reuses its arrays", () => {
 
 test("traits have defaults, and wrong ones are named", () => {
   expect(parseTraits({ traits }))
-    .toEqual({ ...traits, stickyMs: 0, restart: false, compact: false, deterministic: true })
+    .toEqual({ ...traits, stickyMs: 0, compact: false, deterministic: true })
   expect(() => parseTraits({ state })).toThrow("traits is missing")
   expect(() => parseTraits({ error: "no disk" })).toThrow("no disk")
   expect(() => parseTraits({ traits: { ...traits, transport: "tcp" } })).toThrow("one of datagrams, connections, calls")

@@ -6,7 +6,8 @@ import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../../check/tools/support/until.ts"
 
-const traits = `{"traits":{"electionTimeoutMs":300,"heartbeatMs":50,"transport":"datagrams","runsPerProcess":2}}`
+const traits =
+  `{"traits":{"electionTimeoutMs":300,"heartbeatMs":50,"transport":"datagrams","restart":false,"runsPerProcess":2}}`
 const state = `{"state":{"term":0,"leader":false,"commit":0,"log":[]}}`
 
 const adapters: Array<Adapter> = []

@@ -112,7 +112,7 @@ test.for([7, [7], [[7]], [[0, 1]], [[1, -1]], [[1, "2"]]].map((reads) => ({ read
 test.for([{ reads: true }, { reads: "lease" }, { transfer: 1 }, { recoveryMs: -1 }])(
   "the trait %j is refused",
   (it) => {
-    const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls", ...it }
+    const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls", restart: true, ...it }
     expect(() => parseTraits({ traits })).toThrow(`traits.${Object.keys(it)[0]} is`)
   }
 )
