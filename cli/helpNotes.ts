@@ -92,8 +92,9 @@ Without a model, the command searches all of Lockstep's models, the smallest fir
 first counterexample. It prefers a stale read, or a violation of Figure 3 or RefinesKV, to a
 violation of a helper invariant. With correct rules it takes minutes, and visits only the first
 states of the large models. After an edit of Raft, it also tries 200 random runs, and checks liveness
-in small models. Finding nothing does not show that an edit is safe. It takes --timeout, --memory,
---json and --html.
+in small models. If nothing fails after an edit of code that the proof reads, it proves that code as
+\`lockstep prove\` does, and is undecided (exit code 3) unless the proof succeeds. Finding nothing does
+not show that any other edit is safe. It takes --timeout, --memory, --json and --html.
 
 \`lockstep explore twin.ts\` checks your protocol's own properties in every reachable state, without
 Java. The search knows a state by a 96-bit hash; docs/check/protocol-rules.md has its assumptions.

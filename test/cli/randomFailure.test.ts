@@ -23,13 +23,13 @@ test.for([
   ["Exception", "A random run throws Error: boom."]
 ])("%s is a violation, even if the search then runs out of time", async ([property, sentence]) => {
   const random = await after({ property, detail: "Error: boom" })
-  const { json, text, verdict } = searchReport([], nothingFound, "timeout", undefined, random)
+  const { json, text, verdict } = searchReport([], { search: nothingFound, random }, "timeout")
   expect(verdict).toBe("violated")
   expect(text.split("\n").slice(0, 2)).toEqual([sentence, "To see the run: lockstep fuzz --runs 200"])
   expect(json["random"]).toMatchObject({ property })
 })
 
 test.for([undefined, "timeout"])("a search that finds nothing does not call an edit safe (stopped: %s)", (stopped) => {
-  expect(searchReport([], nothingFound, stopped).text.replaceAll("\n", " "))
+  expect(searchReport([], { search: nothingFound }, stopped).text.replaceAll("\n", " "))
     .toMatch(/does not show that the edit is safe.* lockstep fuzz.* lockstep prove\.$/)
 })

@@ -23,7 +23,7 @@ const searched = async (
     processMemory,
     onProgress: ({ pass, spec }) => started.add(`${pass} ${spec.name}`)
   })
-  return { started: [...started], search, ...searchReport(specs, search, signal.aborted ? "timeout" : undefined) }
+  return { started: [...started], search, ...searchReport(specs, { search }, signal.aborted ? "timeout" : undefined) }
 }
 
 test("small models come first, and a model of unknown size gets only the small budget", async () => {
@@ -68,7 +68,7 @@ test("only the models of Raft count as unaffected, because the proof reads only 
 
 test("a stall is a violation, and its command asks for liveness", () => {
   const stall = { model: "one-server", summary: "violates EventuallyLeader" }
-  const { text, verdict } = searchReport([], { counterexample: undefined, visits: [] }, undefined, stall)
+  const { text, verdict } = searchReport([], { search: { counterexample: undefined, visits: [] }, stall })
   expect([verdict, text]).toEqual(["violated", expect.stringContaining("lockstep explore one-server --liveness")])
 })
 
