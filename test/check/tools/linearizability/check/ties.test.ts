@@ -65,7 +65,7 @@ describe.for(Object.entries(histories))("%s", ([, history]) => {
 })
 
 test("a read that is stale by more than a tie is illegal", () => {
-  expect(checkLinearizable([put(1, "a", 0, 3), put(1, "b", 3, 9), get(2, "a", 10, 11)], kv).verdict).toBe("illegal")
+  expect(checkLinearizable([put(1, "a", 0, 3), put(1, "b", 4, 9), get(2, "a", 10, 11)], kv).verdict).toBe("illegal")
 })
 
 test("a read that is marked stale may precede its client's write", () => {

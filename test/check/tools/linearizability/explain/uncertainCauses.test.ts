@@ -30,6 +30,6 @@ test("an append that appears again after a put is not called out of order", () =
 
 test("a linearization does not excuse a client whose call has the time of its last reply", async () => {
   const history = History.of(inTurn([["write", 1], ["read", null, null]], 10))
-  expect(checkLinearizable(history, models.register).verdict).toBe("ok")
+  expect(checkLinearizable(history, models.register).keys[0].verdict).toBe("ok")
   expect((await checkPromise(history, models.register, { consistency: "sequential" })).report.verdict).toBe("illegal")
 })

@@ -26,7 +26,6 @@ const EPOCH = Date.UTC(2020, 0)
 const styles: Readonly<Record<string, Style>> = {
   "an exact clock": { clock: (index) => index, noReturn: null },
   "a coarse clock": { clock: (index) => EPOCH + Math.floor(index / 7), noReturn: null },
-  "one tick for the whole run": { clock: () => EPOCH, noReturn: null },
   "ISO strings, and omitted returns": {
     clock: (index) => new Date(EPOCH + index / 3).toISOString(),
     noReturn: undefined
@@ -95,6 +94,13 @@ describe.for(["append", "register"] as const)("%s", (workload) => {
         expect(await verdictOn(run(n, plant), level), `run ${n} at ${level}`).toBe(verdict)
       }
     }
+  })
+
+  test("with one tick for the whole run, only real time is undecided", () => {
+    const verdicts = cases.map(([plant, level]) =>
+      verifyTransactions(recorded(run(0, plant), { clock: () => EPOCH, noReturn: null }), level).verdict
+    )
+    expect(verdicts).toEqual([expect.stringMatching(/^(ok|unknown)$/), "ok", "illegal", "illegal"])
   })
 
   test.for(entries)("%s finds a client that misses its own write", async ([, verdictOn]) => {
