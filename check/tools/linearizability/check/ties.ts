@@ -10,7 +10,8 @@ import type { CheckOptions } from "./check.ts"
 
 const FINER = "Use a finer clock, such as Number(process.hrtime.bigint())"
 
-export const TIES = "the history passes only if a call takes effect before an earlier one that returned at the same time. "
+export const TIES =
+  "the history passes only if a call takes effect before an earlier one that returned at the same time. "
   + `Such a clock hides stale reads. ${FINER}`
 
 const outOf = (limit: "time" | "memory"): string =>
@@ -32,7 +33,8 @@ const needsTie = ({ calls, returns }: History, order: Int32Array): boolean => {
 /** The whole history if it is a sequence, or else each client that is one. Calls within one tick keep the order of their rows. */
 const sequencesOf = (history: History, exempt: ReadonlySet<number>): ReadonlyArray<Sequence> => {
   const { calls, clients, returns } = history
-  const isSequence = (rows: Sequence): boolean => rows.every((row, n) => n === 0 || returns[rows[n - 1]!]! <= calls[row]!)
+  const isSequence = (rows: Sequence): boolean =>
+    rows.every((row, n) => n === 0 || returns[rows[n - 1]!]! <= calls[row]!)
   const all = [...calls.keys()].filter((row) => isAnswered(history, row) && !exempt.has(row))
     .sort((a, b) => calls[a]! - calls[b]! || returns[a]! - returns[b]!)
   return isSequence(all) ? [all] : [...Map.groupBy(all, (row) => clients[row]).values()].filter(isSequence)
@@ -72,7 +74,9 @@ const onFinerClock = (history: History, width: number): History => {
   times.set(history.returns, history.length)
   times.sort()
   const calls = history.calls.map((time) => width * positionOf(times, time))
-  const returns = history.returns.map((time, row) => isAnswered(history, row) ? width * (positionOf(times, time) + 1) - 1 : time)
+  const returns = history.returns.map((time, row) =>
+    isAnswered(history, row) ? width * (positionOf(times, time) + 1) - 1 : time
+  )
   return new History({ ...history, calls, returns })
 }
 
@@ -99,7 +103,9 @@ export const tieDoubt = (
   { memoryBytes = 2 ** 30, timeoutMs = 10_000 }: CheckOptions = {},
   exempt: ReadonlySet<number> = new Set()
 ): string | undefined => {
-  const tied = keys.flatMap((key, object) => key.verdict === "ok" && needsTie(history, key.witness) ? [{ object, ...key }] : [])
+  const tied = keys.flatMap((key, object) =>
+    key.verdict === "ok" && needsTie(history, key.witness) ? [{ object, ...key }] : []
+  )
   if (tied.length === 0) return undefined
   const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes }
   const reversedBy = reversalsOf(history, sequencesOf(history, exempt))

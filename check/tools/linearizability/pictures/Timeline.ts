@@ -1,5 +1,4 @@
 /** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
-import type { Citations } from "../explain/explain.ts"
 import { describeState } from "../history/describe.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -28,7 +27,7 @@ const labelLength = 100
 export interface Explainable {
   readonly key: string
   readonly operations: number
-  readonly explanation: Explanation & Partial<Citations>
+  readonly explanation: Explanation
 }
 
 /**

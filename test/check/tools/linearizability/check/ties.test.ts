@@ -54,7 +54,10 @@ const entries = {
 
 describe.for(Object.entries(histories))("%s", ([, history]) => {
   test.for(Object.entries(entries))("is undecided in %s if a stale read passes by a tie", async ([, check]) => {
-    expect(await check(history("a"))).toMatchObject({ verdict: "unknown", reason: expect.stringContaining("finer clock") })
+    expect(await check(history("a"))).toMatchObject({
+      verdict: "unknown",
+      reason: expect.stringContaining("finer clock")
+    })
     expect((await check(history("b"))).verdict).toBe("ok")
   })
 
@@ -81,7 +84,10 @@ test("a pass is undecided if no time is left to order its ties", () => {
 /** Each client makes its calls one after the other, with `[gap, delay of the effect, delay of the reply, is a put]`. */
 const tenths = fc.nat(12)
 const scripts = (maxLength) =>
-  fc.array(fc.array(fc.tuple(tenths, tenths, tenths, fc.boolean()), { minLength: 1, maxLength }), { minLength: 2, maxLength: 3 })
+  fc.array(fc.array(fc.tuple(tenths, tenths, tenths, fc.boolean()), { minLength: 1, maxLength }), {
+    minLength: 2,
+    maxLength: 3
+  })
 
 /** The history of a correct store on a coarse clock, in the order of the replies. */
 const recorded = (clients) => {
@@ -101,7 +107,8 @@ const recorded = (clients) => {
   return calls.sort((a, b) => a.end - b.end).map(({ x }) => x)
 }
 
-const overlaps = (history) => history.some((a) => history.some((b) => a.call < b.return && b.call < a.return && a !== b))
+const overlaps = (history) =>
+  history.some((a) => history.some((b) => a.call < b.return && b.call < a.return && a !== b))
 
 test("busy clients of a correct store pass, also with one number for all", () => {
   fc.assert(fc.property(scripts(30), (clients) => {
@@ -114,7 +121,8 @@ test("busy clients of a correct store pass, also with one number for all", () =>
 
 /** Whether some order keeps the clock and the order of `client`. */
 const hasOrder = (left, client, value = null) =>
-  left.length === 0 || left.some((x, n) =>
+  left.length === 0
+  || left.some((x, n) =>
     left.every((other, m) => other.return >= x.call && !(m < n && other.client === client && x.client === client))
     && (x.op === "put" || x.output === value)
     && hasOrder(left.toSpliced(n, 1), client, x.op === "put" ? x.value : value)

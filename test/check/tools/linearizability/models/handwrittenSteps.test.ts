@@ -124,6 +124,10 @@ describe("a step that compares JSON texts", () => {
     expect(checkLinearizable(faulty, model).keys).toMatchObject([{ verdict: "illegal", explanation: { blocked: 2 } }])
   })
 
+  test.for(Object.keys(entries))("gets the recorded order in %s", (entry) => {
+    expect([1, 2].map((id) => entries[entry](profile(id).operations(), idFirst))).toEqual(["ok", "illegal"])
+  })
+
   test("gets the recorded order also from one key, and from a saved history", () => {
     for (const history of [profile(1).onKey("k"), profile(1).operations()])
       expect(checkLinearizable(history, idFirst).verdict).toBe("ok")

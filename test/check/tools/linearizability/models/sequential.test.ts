@@ -55,7 +55,9 @@ describe("Equal calls", () => {
           ? { return: null, output: null }
           : { return: call + time, output: op === "incr" ? output : null }
       }))
-      const [found, expected] = [ring, plain].map((m) => checkLinearizable(history, m, { explanations: false }).keys[0].verdict)
+      const [found, expected] = [ring, plain].map((m) =>
+        checkLinearizable(history, m, { explanations: false }).keys[0].verdict
+      )
       expect(found).toBe(expected)
       return found
     })

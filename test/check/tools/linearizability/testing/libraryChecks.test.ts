@@ -42,7 +42,10 @@ describe.for(Object.entries({
 test("a queue is undecided if a failed dequeue may hide a loss", () => {
   const failed = { op: "deq", return: null, applied: false }
   const history = inTurn([{ op: "enq", value: 1 }, { op: "enq", value: 2 }, { op: "deq", output: 1 }, failed])
-  expect(checkLinearizable(history, queue)).toMatchObject({ verdict: "unknown", reason: expect.stringContaining("lost") })
+  expect(checkLinearizable(history, queue)).toMatchObject({
+    verdict: "unknown",
+    reason: expect.stringContaining("lost")
+  })
 })
 
 test.for([[undefined, "unknown"], [true, "ok"], [false, "illegal"]])(
