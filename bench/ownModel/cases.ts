@@ -1,13 +1,14 @@
 /** The histories of the benchmark. */
-import { globSync } from "node:fs"
+import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { gunzipSync } from "node:zlib"
 import { fileOf, manyKeys } from "../../check/runs/histories/shapes.ts"
 import { blocksOf, readHistories } from "../../check/tools/linearizability/index.ts"
 import type { Operation } from "../../check/tools/linearizability/index.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import type { ModelName } from "./models.ts"
 import { simulate } from "./simulate.ts"
-import type { Load } from "./simulate.ts"
+import type { Load, SimulatedModel } from "./simulate.ts"
 
 export interface OwnCase {
   readonly name: string
@@ -18,6 +19,8 @@ export interface OwnCase {
   readonly histories: (testData: string) => Promise<ReadonlyArray<ReadonlyArray<Operation>>>
 }
 
+export const recordingOf = (name: string): string => join(import.meta.dirname, "recordings", `${name}.jsonl.gz`)
+
 const read = async (file: string): Promise<ReadonlyArray<Operation>> =>
   (await readHistories(blocksOf(file), { file }).next()).value!.history.operations()
 
@@ -25,7 +28,7 @@ const logs = (pattern: string): OwnCase["histories"] => (testData) =>
   Promise.all(globSync(join(testData, pattern)).sort().map(read))
 
 /** The last completed call of the operation `wrong` returns -1, which no state explains. */
-export const simulated = (name: string, model: ModelName, load: Load, wrong?: string): OwnCase => ({
+export const simulated = (name: string, model: SimulatedModel, load: Load, wrong?: string): OwnCase => ({
   name,
   description: `${grouped(load.calls)} calls, ${load.clients} clients${
     load.timeouts ? `, ${100 * load.timeouts}% timeouts` : ""
@@ -36,6 +39,18 @@ export const simulated = (name: string, model: ModelName, load: Load, wrong?: st
     const history = simulate(model, load)
     const last = history.findLast((x) => x.op === wrong && x.return !== null)
     return [history.map((x) => x === last ? { ...x, output: -1 } : x)]
+  }
+})
+
+/** A history that record.ts has recorded on Redis. */
+const recorded = (name: string, model: ModelName, description: string): OwnCase => ({
+  name,
+  description,
+  model,
+  verdict: name.endsWith("-bad") ? "illegal" : "ok",
+  histories: async () => {
+    const lines = gunzipSync(readFileSync(recordingOf(name))).toString().trim().split("\n")
+    return [lines.map((line) => JSON.parse(line) as Operation)]
   }
 })
 
@@ -77,5 +92,9 @@ export const cases: ReadonlyArray<OwnCase> = [
   simulated("queue", "queue", { calls: 5000, clients: 4, seed: 17 }),
   simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue"),
   simulated("orders", "orders", { calls: 10_000, clients: 8, seed: 19 }),
-  simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get")
+  simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get"),
+  recorded("redis-queue", "queue", "900 calls, 6 clients with pauses, 1% lost replies"),
+  recorded("redis-stack", "stack", "800 calls, 8 clients in rounds"),
+  recorded("redis-priorities", "priorities", "600 calls, 4 clients in loops"),
+  recorded("redis-capped-bad", "capped", "1,200 calls, 12 clients with pauses")
 ]

@@ -1,4 +1,5 @@
 /** Models as a user writes them, in both forms and without hints. bench/porcupine/own.go has the same models in Go. */
+import { isDeepStrictEqual } from "node:util"
 import type { Model, Operation, Program } from "../../check/tools/linearizability/index.ts"
 
 export interface OwnModel<State> extends Pick<Model<State>, "init" | "step"> {
@@ -97,6 +98,45 @@ const queue: OwnModel<Numbers> = {
   }
 }
 
+const stack: OwnModel<Numbers> = {
+  init: [],
+  step: (state, x) => {
+    if (x.op === "push") return [...state, x.value as number]
+    return mayReturn(x, state.at(-1) ?? null) ? state.slice(0, -1) : undefined
+  },
+  program: {
+    push: (state, n: number) => [[...state, n], null],
+    pop: (state) => [state.slice(0, -1), state.at(-1) ?? null]
+  }
+}
+
+export const priorityOf = (job: number): number => job % 3
+const scheduled = (state: Numbers, job: number): Numbers =>
+  [...state, job].sort((a, b) => priorityOf(a) - priorityOf(b))
+
+/** A queue in which priority 0 comes first. Jobs of one priority keep their order. */
+const priorities: OwnModel<Numbers> = {
+  init: [],
+  step: (state, x) => x.op === "enqueue" ? scheduled(state, x.value as number) : queue.step(state, x),
+  program: { ...queue.program, enqueue: (state, job: number) => [scheduled(state, job), null] }
+}
+
+export const CAPACITY = 10
+const appended = (state: Numbers, n: number): Numbers => [...state, n].slice(-CAPACITY)
+
+/** A list that keeps its latest elements. */
+const capped: OwnModel<Numbers> = {
+  init: [],
+  step: (state, x) => {
+    if (x.op === "append") return appended(state, x.value as number)
+    return x.return === null || isDeepStrictEqual(x.output, state) ? state : undefined
+  },
+  program: {
+    append: (state, n: number) => [appended(state, n), null],
+    read: (state) => [state, state]
+  }
+}
+
 const twice = (state: Article): readonly [Article, Article] => [state, state]
 const sold = (state: Article, count: number): Article =>
   state.stock < count ? state : { stock: state.stock - count, version: state.version + 1 }
@@ -116,7 +156,7 @@ const orders: OwnModel<Article> = {
   }
 }
 
-const models = { register, appends, bank, set, queue, orders }
+const models = { register, appends, bank, set, queue, stack, priorities, capped, orders }
 
 export type ModelName = keyof typeof models
 

@@ -15,7 +15,7 @@ export interface Load {
 /** Chooses the call with this index. `below` returns a random whole number under its argument. */
 type Draw = (below: (limit: number) => number, index: number) => readonly [op: string, value: Json]
 
-const draws: Readonly<Record<ModelName, Draw>> = {
+const draws = {
   register: (below) => below(2) === 0 ? ["read", null] : ["write", below(2)],
   appends: (below, index) => below(2) === 0 ? ["get", null] : [below(8) === 0 ? "put" : "append", `v${index} `],
   bank: (below) => {
@@ -28,10 +28,12 @@ const draws: Readonly<Record<ModelName, Draw>> = {
   orders: (below) => below(2) === 0 ? ["get", null] : [below(3) === 0 ? "restock" : "order", 1 + below(5)],
   // More dequeues keep the queue short. The orders of a long queue are too many for any general search.
   queue: (below, index) => below(5) < 2 ? ["enqueue", index] : ["dequeue", null]
-}
+} satisfies Partial<Record<ModelName, Draw>>
+
+export type SimulatedModel = keyof typeof draws
 
 export const simulate = (
-  model: ModelName,
+  model: SimulatedModel,
   { calls, clients, keys = 1, seed, timeouts = 0 }: Load
 ): ReadonlyArray<Operation> => {
   // Park and Miller's generator.

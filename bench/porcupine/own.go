@@ -12,12 +12,15 @@ import (
 
 // The models of bench/ownModel/models.ts, each with a hash.
 var ownModels = map[string]porcupine.Model{
-	"register": typed(absent, stepRegister, same[int], func(n int) uint64 { return mix(0, n) }),
-	"appends":  typed("", stepAppends, same[string], hashText),
-	"bank":     typed(accounts{"a": 20, "b": 20, "c": 20, "d": 20, "e": 20}, stepBank, maps.Equal[accounts, accounts], hashAccounts),
-	"set":      typed([]int{}, stepSet, slices.Equal[[]int], hashNumbers),
-	"queue":    typed([]int{}, stepQueue, slices.Equal[[]int], hashNumbers),
-	"orders":   typed(article{}, stepOrders, same[article], func(a article) uint64 { return mix(mix(0, a.Stock), a.Version) }),
+	"register":   typed(absent, stepRegister, same[int], func(n int) uint64 { return mix(0, n) }),
+	"appends":    typed("", stepAppends, same[string], hashText),
+	"bank":       typed(accounts{"a": 20, "b": 20, "c": 20, "d": 20, "e": 20}, stepBank, maps.Equal[accounts, accounts], hashAccounts),
+	"set":        typed([]int{}, stepSet, slices.Equal[[]int], hashNumbers),
+	"queue":      typed([]int{}, stepQueue, slices.Equal[[]int], hashNumbers),
+	"stack":      typed([]int{}, stepStack, slices.Equal[[]int], hashNumbers),
+	"priorities": typed([]int{}, stepPriorities, slices.Equal[[]int], hashNumbers),
+	"capped":     typed([]int{}, stepCapped, slices.Equal[[]int], hashNumbers),
+	"orders":     typed(article{}, stepOrders, same[article], func(a article) uint64 { return mix(mix(0, a.Stock), a.Version) }),
 }
 
 type article struct{ Stock, Version int }
@@ -29,7 +32,7 @@ type datum struct {
 	number int
 	text   string
 	yes    bool
-	pair   [2]int
+	list   []int
 	object struct {
 		article
 		From, To string
@@ -44,7 +47,7 @@ func (d *datum) UnmarshalJSON(text []byte) error {
 	case 't', 'f':
 		return json.Unmarshal(text, &d.yes)
 	case '[':
-		return json.Unmarshal(text, &d.pair)
+		return json.Unmarshal(text, &d.list)
 	case '{':
 		return json.Unmarshal(text, &d.object)
 	}
@@ -105,8 +108,8 @@ func stepRegister(state int, c *ownCall) (bool, any) {
 		return c.mayReturn(state), nil
 	case c.Op == "write":
 		return true, c.Value.number
-	case state == c.Value.pair[0]:
-		return c.mayReport(true), c.Value.pair[1]
+	case state == c.Value.list[0]:
+		return c.mayReport(true), c.Value.list[1]
 	}
 	return c.mayReport(false), nil
 }
@@ -162,6 +165,37 @@ func stepQueue(state []int, c *ownCall) (bool, any) {
 		return false, nil
 	}
 	return true, state[1:]
+}
+
+func stepStack(state []int, c *ownCall) (bool, any) {
+	switch {
+	case c.Op == "push":
+		return true, append(slices.Clip(state), c.Value.number)
+	case len(state) == 0:
+		return c.mayReturn(absent), nil
+	case !c.mayReturn(state[len(state)-1]):
+		return false, nil
+	}
+	return true, state[:len(state)-1]
+}
+
+func stepPriorities(state []int, c *ownCall) (bool, any) {
+	if c.Op != "enqueue" {
+		return stepQueue(state, c)
+	}
+	job, i := c.Value.number, len(state)
+	for i > 0 && state[i-1]%3 > job%3 {
+		i--
+	}
+	return true, slices.Insert(slices.Clip(state), i, job)
+}
+
+func stepCapped(state []int, c *ownCall) (bool, any) {
+	const capacity = 10
+	if c.Op == "read" {
+		return c.Return == nil || slices.Equal(c.Output.list, state), nil
+	}
+	return true, append(slices.Clip(state[max(0, len(state)+1-capacity):]), c.Value.number)
 }
 
 func stepOrders(state article, c *ownCall) (bool, any) {
