@@ -19,7 +19,7 @@ export class States<S> {
   bytes = 0
   readonly #model: Model<S>
   readonly #index = new HashIndex()
-  /** A number for each string that is a state, and for each result of the model's `hash`. A Map hashes natively. */
+  /** A number for each result of the model's `hash`. */
   readonly #keys = new Map<unknown, number>()
   /** The bytes of the state that is being hashed. */
   #size = 0
@@ -49,8 +49,8 @@ export class States<S> {
 
   #hashOf(state: S): number {
     const { hash } = this.#model
-    if (hash === undefined && typeof state !== "string") return this.#hashOfJson(state)
-    const key = hash === undefined ? state : hash(state)
+    if (hash === undefined) return this.#hashOfJson(state)
+    const key = hash(state)
     // A text from `hash` stands for a state of about its size.
     if (typeof key === "string") this.#size += (key === state ? 1 : 2) * CHARACTER_BYTES * key.length
     const known = this.#keys.get(key)
@@ -69,8 +69,10 @@ export class States<S> {
 
   #hashOfText(text: string): number {
     this.#size += CHARACTER_BYTES * text.length
-    let hash = 0
-    for (let i = 0; i < text.length; i++) hash = Math.imul(hash + text.charCodeAt(i) + 1, 0x01000193)
+    const odd = text.length & 1
+    // Each multiplication waits for the one before, so it takes two characters.
+    let hash = odd === 0 ? 0 : text.charCodeAt(0) + 1
+    for (let i = odd; i < text.length; i += 2) hash = mix(hash, text.charCodeAt(i) | text.charCodeAt(i + 1) << 16)
     return hash
   }
 
