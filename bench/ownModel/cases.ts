@@ -93,8 +93,8 @@ export const cases: ReadonlyArray<OwnCase> = [
   simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue"),
   simulated("orders", "orders", { calls: 10_000, clients: 8, seed: 19 }),
   simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get"),
-  recorded("redis-queue", "queue", "900 calls, 6 clients with pauses, 1% lost replies"),
-  recorded("redis-stack", "stack", "800 calls, 8 clients in rounds"),
-  recorded("redis-priorities", "priorities", "600 calls, 4 clients in loops"),
-  recorded("redis-capped-bad", "capped", "1,200 calls, 12 clients with pauses")
+  recorded("redis-queue", "queue", "900 calls, 6 clients, 1% timeouts"),
+  recorded("redis-stack", "stack", "800 calls, 8 clients"),
+  recorded("redis-priorities", "priorities", "600 calls, 4 clients"),
+  recorded("redis-capped-bad", "capped", "1,200 calls, 12 clients")
 ]

@@ -1,12 +1,15 @@
 // Goal: the three versions of each model agree, and the benchmark fails if the checkers do not.
 import { beforeEach, describe, expect, test } from "vitest"
-import { simulated } from "../../../bench/ownModel/cases.ts"
+import { cases, simulated } from "../../../bench/ownModel/cases.ts"
 import { measure, sidesOf } from "../../../bench/ownModel/measure.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
 import { download } from "../../support/compile.ts"
 
 const hasGo = findProgram(["go"]) !== undefined
 const load = { calls: 150, clients: 3, keys: 3, seed: 1, timeouts: 0.03 }
+const replying = (
+  reply
+) => [process.execPath, "-e", `process.stdin.on("data", () => console.log('${JSON.stringify(reply)}'))`]
 
 describe.skipIf(!hasGo)(`the benchmark of a user's models${hasGo ? "" : " (not run: no Go on the PATH)"}`, () => {
   beforeEach(({ skip }) => void download("go", `${import.meta.dirname}/../../../bench/porcupine`, skip))
@@ -18,11 +21,29 @@ describe.skipIf(!hasGo)(`the benchmark of a user's models${hasGo ? "" : " (not r
     expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(["illegal", "illegal", "illegal"])
   })
 
+  test.each(cases.filter(({ name }) => name.startsWith("redis")))(
+    "all sides accept the start of $name, and reject it with a wrong output",
+    async (recording) => {
+      const [whole] = await recording.histories("")
+      const end = 100
+      const start = whole.filter((x) => x.call < end).map((x) =>
+        x.return < end ? x : { ...x, return: null, output: null }
+      )
+      const first = start.find((x) => x.output !== null)
+      const impossible = Array.isArray(first.output) ? [-1] : -1
+      const wrong = start.map((x) => ({ ...x, key: "wrong", output: x === first ? impossible : x.output }))
+      const both = { ...recording, name: "test", verdict: "illegal", histories: async () => [start, wrong] }
+      const expected = { name: "expected", command: replying({ verdict: "illegal", bad: ["1/wrong"] }) }
+      const [{ ours, theirs }] = await measure([both], [...sidesOf(), expected], 100_000)
+      expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(Array(4).fill("illegal"))
+    }
+  )
+
   test.each([
     [{ verdict: "ok" }, /fake: expected illegal, and found ok/],
     [{ verdict: "illegal", bad: ["other"] }, /fake: expected the illegal keys 0\/k\d, and found other/]
   ])("fails if a side replies %j", async (reply, message) => {
-    const command = [process.execPath, "-e", `process.stdin.on("data", () => console.log('${JSON.stringify(reply)}'))`]
+    const command = replying(reply)
     await expect(measure([simulated("test", "set", load, "size")], [{ name: "fake", command }], 100_000)).rejects
       .toThrow(message)
   })
