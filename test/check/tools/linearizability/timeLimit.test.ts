@@ -64,7 +64,7 @@ test("an assertion has one limit, also for the operations that never returned", 
 
 test("an undecided test is advised to read after each round", () => {
   expect(() => assertLinearizable([...adds(500, 1), oddRead], withStepClock(sum, 1), { timeoutMs }))
-    .toThrow("a read of the whole state after each round")
+    .toThrow("read the whole state after each round")
 })
 
 test("a search that was terminated, as by Ctrl-C in a REPL, does not limit the next check", () => {

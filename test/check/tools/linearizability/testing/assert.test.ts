@@ -72,11 +72,6 @@ test("a search that gives up does not claim that an operation is not needed", ()
     .toThrow("gift never returned, and no other result was shown to need it")
 })
 
-test("a search that gives up advises fewer overlapping calls", async () => {
-  expect(errorOf(await record({}, [["deposit", 5]]), { timeoutMs: -1 }).message)
-    .toMatch(/out of time[^]*fewer calls overlap, or use a built-in model/)
-})
-
 test("a property fails if an operation returns in no program, and passes if it throws now and then", async () => {
   const check = (isDown) => {
     const commands = fc.constantFrom(

@@ -31,7 +31,7 @@ test("undecided is neither", () => {
     ...Array.from({ length: 60 }, (_, i) => ({ ...op("enq", i % 7, 0), client: i, return: 100 })),
     ...Array.from({ length: 60 }, (_, i) => op("deq", null, 200 + 2 * i, (i * i) % 7))
   ]
-  const undecided = '"x" is undecided: out of time\n\nNote: a read of the whole state after each round of concurrent calls leaves far fewer orders to search'
+  const undecided = '"x" is undecided: out of time\n\nNote: up to 60 calls overlap, and the search may try each of their orders: let at most 6 overlap, and read the whole state after each round of concurrent calls'
   expect(message(() => expect(puzzle).toBeLinearizable(queue, { timeoutMs: 1 }))).toBe(undecided)
   expect(message(() => expect(puzzle).not.toBeLinearizable(queue, { timeoutMs: 1 }))).toBe(undecided)
 })
