@@ -57,6 +57,16 @@ export async function fairnessDoubts(
   return [{ reason: "the search for a behaviour that satisfies the fairness did not finish", ...limit && { limit } }]
 }
 
+/** Why a counterexample with a loop may not exist, if the file's PlusCal translation is fairer than TLC's copy. */
+export function lostFairness(model: Model): string | undefined {
+  const { fairer = [] } = model.readable
+  // A translation has its fairness in the definition Spec.
+  if (fairer.length === 0 || !model.definitions.reachedFrom(names(model, /^SPECIFICATION$/)).has("Spec"))
+    return undefined
+  return `TLC's counterexample may not exist with the fairness of the PlusCal translation at ${fairer.join(", ")}: `
+    + 'translate again, or state its options in a comment such as "PlusCal options (-wf)"'
+}
+
 /** A refined module often has a Spec too. So a name stands for its first definition, unless it follows a `!`. */
 function hasFairness(model: Model): boolean {
   const { definitions } = model

@@ -1,4 +1,4 @@
-// Goal: the faults of TLC that Mend.java patches hide no violation.
+// Goal: the faults of TLC that Mend.java patches change no verdict.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -72,6 +72,31 @@ describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
     const { notes, property, verdict } = await tlc(module, { jar: await pinnedJar(), brief })
     expect([verdict, property]).toEqual(["violated", "Wrong"])
     expect(notes!.at(-1)).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\) has known faults/)
+  })
+})
+
+describe.skipIf(!hasJava)("A temporal property in the pinned TLC (needs Java)", () => {
+  test.each([
+    [String.raw`\A p \in {3, 9} : (p \in 1..3) ~> (x = p)`, "holds"],
+    [String.raw`<>(1 < 2) /\ <>(x = 3) /\ ((x = 0) ~> (1 < 2)) /\ [](x = 1 => <>(1 < 2 \/ x = 9))`, "holds"],
+    [String.raw`\A p \in {3, 9} : (p \in 1..9) ~> (x = p)`, "violated"],
+    ["(x = 1) ~> (1 > 2)", "violated"],
+    [String.raw`<>(1 < 2) /\ <>(x = 9)`, "violated"],
+    [String.raw`(<>(1 > 2) \/ <>(x = 9)) /\ ((1 > 2) ~> (x = 8))`, "violated"],
+    // The manual says that this jar lacks the false alarm of tlaplus issue 1348.
+    ["(x = 1) => <>[](x = 3)", "holds"]
+  ])("%s: %s", async (property, verdict) => {
+    const counter = write(
+      "Counter",
+      String.raw`
+EXTENDS Naturals
+VARIABLE x
+Next == x' = IF x < 3 THEN x + 1 ELSE x
+Spec == x \in {0, 1} /\ [][Next]_x /\ WF_x(Next)
+Live == ${property}`,
+      "SPECIFICATION Spec PROPERTY Live"
+    )
+    expect(await tlc(counter, { jar: await pinnedJar() })).toMatchObject({ verdict })
   })
 })
 

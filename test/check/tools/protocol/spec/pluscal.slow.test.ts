@@ -54,6 +54,46 @@ describe.skipIf(!hasJava)("PlusCal", () => {
     expect((await spec.describe()).notes).toEqual(note(/other fairness .*PlusCal options \(-wf\)/))
   })
 
+  describe("a translation without checksums", () => {
+    const plain = "--algorithm Fill { variable level = 0; { Pour: level := 1 } }"
+    const fair = plain.replace("--", "--fair ")
+    const processes = (first: string, second: string) =>
+      `--algorithm Fill { variable level = 0; ${first} process (P = 1) { Pour: level := 1 }`
+      + ` ${second} process (Q = 2) { Wait: skip } }`
+    const ends = "SPECIFICATION Spec PROPERTY Termination"
+    const old = async (text: string, ...flags: Array<string>) =>
+      (await translatedBody(`(* ${text} *)\n${small}\nEmpty == level = 0`, ...flags)).replace(/\(chksum.*/, "")
+
+    test.for([
+      ["-wf", plain, ends, "undecided"],
+      ["-wf", processes("fair", ""), ends, "undecided"],
+      ["-wf", plain, "SPECIFICATION Unfair PROPERTY Termination", "violated"],
+      ["-wf", plain, "SPECIFICATION Spec INVARIANT Small", "holds"],
+      ["-wf", plain, "SPECIFICATION Spec INVARIANT Empty", "violated"],
+      ["-nof", plain, ends, "violated"]
+    ])("made with %s from %s, under %s: %s", async ([flag, text, config, verdict]) => {
+      const more = "\nUnfair == Init /\\ [][Next]_vars"
+      const finding = await check(await old(text, flag) + more, config)
+      expect(finding.verdict).toBe(verdict)
+      if (verdict === "undecided") expect(finding.title).toMatch(/translation at .*M.tla:4: .*PlusCal options/)
+    })
+
+    test("gets the fairness that was added to its algorithm later", async () => {
+      expect(await check((await old(plain)).replace(plain, fair), ends)).toMatchObject({ verdict: "holds" })
+    })
+
+    test("made with -sf leaves a loop undecided if its algorithm got only weak fairness later", async () => {
+      const body = (await old(processes("", ""), "-sf")).replace(processes("", ""), processes("fair", "fair"))
+      expect(await check(`${body}\nOverflows == <>(level = 2)`, "SPECIFICATION Spec PROPERTY Overflows"))
+        .toMatchObject({ verdict: "undecided", title: expect.stringContaining("PlusCal options") })
+    })
+
+    test("keeps the fairness of options in a comment", async () => {
+      expect(await check(`(* PlusCal options (-wf) *)\n${await old(plain, "-wf")}`, ends))
+        .toMatchObject({ verdict: "holds" })
+    })
+  })
+
   test("a stale translation is replaced in the copy, and lines keep their numbers", async () => {
     const body = algorithm("2") + block(1, sums("0", 1)) + small
     const finding = await check(body)
