@@ -35,6 +35,7 @@ export class Trail {
   /** In the order of their first calls. */
   readonly unknown: ReadonlyArray<Unknown>
   spent: Spent | undefined
+  readonly #groups = new Map<number, Unknown>()
   readonly #part: Part
   readonly #preceding: Int32Array
   readonly #changes: Array<number> = []
@@ -59,11 +60,14 @@ export class Trail {
     }
     following[last] = end
     preceding[end] = last
-    this.unknown = [...Map.groupBy(unknown, (i) => kinds[i]!)].map(([kind, operations]) => ({
-      kind,
-      operations,
-      spent: 0
-    }))
+    for (const [kind, operations] of Map.groupBy(unknown, (i) => kinds[i]!))
+      this.#groups.set(kind, { kind, operations, spent: 0 })
+    this.unknown = [...this.#groups.values()]
+  }
+
+  /** The operations of unknown outcome that are of this kind. */
+  groupOf(kind: number): Unknown {
+    return this.#groups.get(kind)!
   }
 
   /** The rank of the first event that is left. */
