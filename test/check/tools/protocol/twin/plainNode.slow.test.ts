@@ -111,6 +111,21 @@ test("Immer may remove a record from a Set or an array", async () => {
   expect(finding).toMatchObject({ verdict: "holds", counts: { states: 12 } })
 })
 
+test("two equal records that one recipe of Immer adds must pass through same", async () => {
+  const sending = (make: (message: object) => object): object => ({
+    init: [{ p: [], q: [] }],
+    actions: {
+      Send: (s) =>
+        s.p.length === 0 && produce(s, (draft: any) => {
+          for (const to of ["p", "q"]) draft[to].push(make({ id: 1 }))
+        })
+    },
+    always: { Level: (s) => s.p.length === s.q.length }
+  })
+  const outcomes = [await explored(sending((message) => message)), await explored(sending(same))]
+  expect(outcomes).toEqual([expect.stringContaining("pass both through same()"), "holds"])
+})
+
 test("Immer may change a Set of records", async () => {
   const Add = each(
     [1, 2],
