@@ -1,5 +1,5 @@
 /**
- * Benchmark of `explore` and `equal` beside TLC, on four models. The figures are CPU times, with child processes.
+ * Benchmark of `explore` and `equal` beside TLC, on six models. The figures are CPU times, with child processes.
  * Run `node bench/protocol.ts [--quick] [--json]`.
  */
 import { fileURLToPath } from "node:url"
@@ -25,6 +25,8 @@ export interface ProtocolFigures {
   readonly commandSeconds: number
   /** The same with `--audit quick`. */
   readonly quickSeconds: number
+  /** The command on the same model with spreads, if the model uses `structuredClone` or Immer. */
+  readonly spreadSeconds?: number
   readonly bytesPerState: number
   /** The command `lockstep equal`, which is measured on two-phase commit only. */
   readonly equalSeconds?: number
@@ -43,7 +45,7 @@ export const measureProtocols = (quick: boolean): Promise<ReadonlyArray<Protocol
   withJar((directory, jar) => {
     // The first command fills Node's compile cache.
     if (!quick) byLockstep(directory, ["explore", smallTwin])
-    return Object.entries(modelsOf(quick)).map(([module, { shape, title }]) => {
+    return Object.entries(modelsOf(quick)).map(([module, { shape, title, withSpreads }]) => {
       console.error(`measuring ${title}`)
       writeModel(directory, module, quick)
       const tlc = byTlc(directory, jar, module)
@@ -60,6 +62,7 @@ export const measureProtocols = (quick: boolean): Promise<ReadonlyArray<Protocol
         callSeconds: secondsOf(call),
         commandSeconds: secondsOf(byLockstep(directory, ["explore", "twin.mjs"])),
         quickSeconds: secondsOf(byLockstep(directory, ["explore", "twin.mjs", "--audit", "quick"])),
+        ...withSpreads && { spreadSeconds: secondsOf(byLockstep(directory, ["explore", "spreads.mjs"])) },
         bytesPerState: call.bytesPerState,
         ...module === "Commit"
           && { equalSeconds: secondsOf(byLockstep(directory, ["equal", "Commit.tla", "twin.mjs"])) }
@@ -81,6 +84,7 @@ const textOf = (figures: ProtocolFigures): string => {
     line("explore(), without startup", callSeconds),
     line("lockstep explore", commandSeconds),
     line("with --audit quick", figures.quickSeconds),
+    ...figures.spreadSeconds === undefined ? [] : [line("with spreads", figures.spreadSeconds)],
     ...equalSeconds === undefined ? [] : [line("lockstep equal", equalSeconds)]
   ].join("\n")
 }

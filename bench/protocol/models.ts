@@ -1,5 +1,7 @@
 /** The models of the benchmark. Each has a twin, and a TLA+ module with the same states. */
 import type { Protocol } from "../../check/tools/protocol/twin/index.ts"
+import { broadcast } from "./broadcast.ts"
+import { mutex } from "./mutex.ts"
 import { paxos } from "./paxos.ts"
 import { reconfiguration } from "./reconfiguration.ts"
 import { names } from "./subsets.ts"
@@ -12,6 +14,8 @@ export interface Model {
   /** The module's configuration, without `INIT` and `NEXT`. */
   readonly config: string
   readonly twin: Protocol<object>
+  /** A twin that copies only what changes, if `twin` hands the whole state to `structuredClone` or Immer. */
+  readonly withSpreads?: Protocol<object>
 }
 
 const set = (elements: ReadonlyArray<string>): string => `{${elements.join(", ")}}`
@@ -30,6 +34,9 @@ export const modelsOf = (quick: boolean): Readonly<Record<string, Model>> => {
     names("k", 2)
   ]
   const [maxTerm, maxVersion, maxBallot] = [2, 2, quick ? 1 : 3]
+  const [contenders, maxClock] = quick ? [2, 2] : [3, 22]
+  const [senders, maxMessages] = quick ? [3, 2] : [4, 3]
+  const [mutexes, broadcasts] = [mutex(contenders, maxClock), broadcast(senders, maxMessages)]
   return {
     Commit: {
       title: "Two-phase commit",
@@ -57,6 +64,20 @@ export const modelsOf = (quick: boolean): Readonly<Record<string, Model>> => {
       config: `CONSTANTS Client = ${set(clients)} Key = ${set(keys)} Nil = Nil\n`
         + "INVARIANTS NoOverlap Atomic\nSYMMETRY Symmetry",
       twin: erased(transactions(clients, keys))
+    },
+    Mutex: {
+      title: "Mutex with structuredClone",
+      shape: "queues of messages",
+      config: `CONSTANTS Nodes = ${contenders} MaxClock = ${maxClock}\nINVARIANT Exclusion`,
+      twin: erased(mutexes.withClones),
+      withSpreads: erased(mutexes.withSpreads)
+    },
+    Broadcast: {
+      title: "Broadcast with Immer",
+      shape: "vector clocks",
+      config: `CONSTANTS Nodes = ${senders} MaxMessages = ${maxMessages}\nINVARIANT Causality`,
+      twin: erased(broadcasts.withImmer),
+      withSpreads: erased(broadcasts.withSpreads)
     }
   }
 }

@@ -45,19 +45,25 @@ export const byLockstep = (directory: string, args: ReadonlyArray<string>, clone
   return { states: (JSON.parse(stdout) as Finding).counts["states"]!, ...times }
 }
 
+/** The source of an expression for the models of a clone. */
+const modelsIn = (clone: string, quick: boolean): string =>
+  `(await import(${JSON.stringify(pathToFileURL(join(clone, "bench/protocol/models.ts")).href)})).modelsOf(${quick})`
+
+/** A clone that lacks the model gets it from this clone. */
 export const writeTwin = (file: string, module: string, quick: boolean, clone = thisClone): void =>
   writeFileSync(
     file,
-    `import { modelsOf } from ${JSON.stringify(pathToFileURL(join(clone, "bench/protocol/models.ts")).href)}\n`
-      + `export default modelsOf(${quick}).${module}.twin\n`
+    `export default (${modelsIn(clone, quick)}.${module} ?? ${modelsIn(thisClone, quick)}.${module}).twin\n`
   )
 
-/** Writes the module, its configuration and `twin.mjs`. */
+/** Writes the module, its configuration, `twin.mjs`, and `spreads.mjs` if the model has that twin. */
 export const writeModel = (directory: string, module: string, quick: boolean): void => {
-  const { config } = modelsOf(quick)[module]!
+  const { config, withSpreads } = modelsOf(quick)[module]!
   copyFileSync(join(import.meta.dirname, `${module}.tla`), join(directory, `${module}.tla`))
   writeFileSync(join(directory, `${module}.cfg`), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}\n`)
   writeTwin(join(directory, "twin.mjs"), module, quick)
+  if (withSpreads === undefined) return
+  writeFileSync(join(directory, "spreads.mjs"), `export default ${modelsIn(thisClone, quick)}.${module}.withSpreads\n`)
 }
 
 /** Calls `work` with a temporary directory and TLC's jar. */

@@ -1,5 +1,5 @@
 /**
- * Wall times of `lockstep explore` with one and two threads, beside TLC with two workers, on the four models.
+ * Wall times of `lockstep explore` with one and two threads, beside TLC with two workers, on all models.
  * Run `node bench/protocol/threads.ts [--quick] [--rounds N] [--beside CLONE]`. `--beside` adds the command of another
  * clone, such as that of a release, on the same models.
  */

@@ -4,10 +4,15 @@ import { measureProtocols } from "../../protocol.ts"
 import { compareTimes, duration, figure, tableOf, times } from "./cells.ts"
 import type { Section } from "./Section.ts"
 
+/** A time, and its ratio to TLC's. */
+const beside = (tlcSeconds: number, seconds: number | undefined): string =>
+  seconds === undefined ? "" : `${duration(seconds)}, ${times({ ratio: tlcSeconds / seconds })}`
+
 export const protocols: Section = {
   name: "protocols",
+  headline: { what: "Exploring your protocol, by CPU time", peer: "TLC" },
   tools: ["Java"],
-  seconds: 170,
+  seconds: 240,
   measure: async (quick) =>
     tableOf(
       [
@@ -16,6 +21,7 @@ export const protocols: Section = {
         "`lockstep explore`",
         "ratio",
         "with `--audit quick`",
+        "with spreads",
         "states",
         "bytes a state",
         "state"
@@ -24,7 +30,8 @@ export const protocols: Section = {
         compareTimes(
           one.model,
           { theirs: [one.tlcSeconds], ours: [one.commandSeconds] },
-          `${duration(one.quickSeconds)}, ${times({ ratio: one.tlcSeconds / one.quickSeconds })}`,
+          beside(one.tlcSeconds, one.quickSeconds),
+          beside(one.tlcSeconds, one.spreadSeconds),
           grouped(one.states),
           figure(one.bytesPerState),
           one.shape
