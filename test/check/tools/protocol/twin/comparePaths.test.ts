@@ -61,7 +61,7 @@ test.each(["state", "step"] as const)("a predicate of a %s that differs on the s
 })
 
 test("an action that changes its state only on the second path is refused", async () => {
-  const Clear = (s) => void (isBackward(s) && s.seen.clear()) ?? false
+  const Clear = (s) => isBackward(s) && s.seen.delete("a") && { n: 2 }
   await expect(audit({ Clear })).rejects.toThrow("changed in place")
 })
 
