@@ -3,6 +3,8 @@ import { expect, test } from "vitest"
 import { correctCase, manyKeyCases } from "../../../../../bench/compare/corpora/cases.ts"
 import { modelOf, services } from "../../../../../bench/compare/corpora/services.ts"
 import { shapes } from "../../../../../bench/compare/corpora/shapes.ts"
+import { cases as benchmarkCases } from "../../../../../bench/ownModel/cases.ts"
+import { modelOf as ownModelOf } from "../../../../../bench/ownModel/models.ts"
 import { checkLinearizable, set } from "../../../../../check/tools/linearizability/index.ts"
 import { withStepClock } from "../stepClock.ts"
 
@@ -19,6 +21,33 @@ test.for(Object.keys(services))("each shape passes on a %s that acts at its call
   )
   expect(undecided(service, cases)).toEqual([])
 })
+
+test.for(["workers-write", "workers-mixed", "produce-consume", "retries"])(
+  "a queue that acts nearly in the order of calls passes: %s",
+  (shape) => {
+    const size = shape === "workers-write" ? 48 : 160
+    expect(undecided("queue", [correctCase("queue", shape, "near-call", size, 1)])).toEqual([])
+  }
+)
+
+test.for(["queue", "map"])("a %s passes if equal calls are lost, and only some of them take effect", (service) => {
+  const cases = ["retries", "pairs-retry"].flatMap((shape) =>
+    [2, 3, 4].map((seed) => correctCase(service, shape, "pipeline", service === "map" ? 160 : 400, seed))
+  )
+  expect(undecided(service, cases)).toEqual([])
+})
+
+test.for(["redis-queue", "redis-stack", "redis-priorities"])(
+  "%s takes at most five steps for each call",
+  async (name) => {
+    const { histories, model } = benchmarkCases.find((one) => one.name === name)
+    const [history] = await histories("")
+    const { init, step } = ownModelOf(model)
+    const counted = withStepClock({ name, init, step }, 2 ** -10)
+    expect(checkLinearizable(history, counted, { timeoutMs: Infinity }).verdict).toBe("ok")
+    expect(performance.now() * 2 ** 10).toBeLessThan(5 * history.length)
+  }
+)
 
 test("many keys pass, also if their timings alternate", () => {
   const cases = manyKeyCases(30, 1)
