@@ -9,14 +9,14 @@ import { withoutTypes } from "./withoutTypes.ts"
 import type { Picture } from "./Picture.ts"
 
 /** The script's modules, each after those that it imports. */
-const modules = ["../Picture", "../Columns", "Scene", "ObjectScene", "StoryScene", "CourseScene", "CycleScene", "Shapes", "Viewport", "TimeAxis", "CycleLayout", "CycleShapes", "Labels", "View", "Overview", "Details", "Legend", "Gestures", "main"]
+const modules = ["../Picture", "../Columns", "Scene", "ObjectScene", "StoryScene", "CourseScene", "CycleScene", "Shapes", "Viewport", "TimeAxis", "CycleLayout", "CycleShapes", "Labels", "View", "Overview", "Details", "Legend", "Report", "Gestures", "main"]
 
 const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
 const source = (name: string) => readFileSync(new URL(`./browser/${name}`, import.meta.url), "utf8")
 
 /** The page of a picture. */
 export const page = (picture: Picture): string => {
-  const [style, script] = [source("page.css"), code()]
+  const [style, script] = [source("page.css") + source("report.css"), code()]
   const policy = `default-src 'none'; style-src '${digest(style)}'; script-src '${digest(script)}'`
   const parts: Readonly<Record<string, string>> = {
     title: escaped(picture.title),

@@ -7,6 +7,7 @@ import { listenToGestures } from "./Gestures.ts"
 import { legendElements } from "./Legend.ts"
 import { objectDrawing } from "./ObjectScene.ts"
 import { Overview } from "./Overview.ts"
+import { noteOf, reasonOf, showReport } from "./Report.ts"
 import type { Drawing, Scene } from "./Scene.ts"
 import { storyDrawing } from "./StoryScene.ts"
 import { View } from "./View.ts"
@@ -338,34 +339,8 @@ class Page {
   }
 }
 
-const noteOf = (sheet: Sheet): string => {
-  switch (sheet.kind) {
-    case "object":
-      return sheet.reason || `${sheet.count + sheet.left} ${sheet.count + sheet.left === 1 ? "operation" : "operations"}`
-    case "story":
-      return `${sheet.steps.length} ${sheet.steps.length === 1 ? "step" : "steps"}`
-    case "course":
-      return `${Math.round(sheet.duration / 1000)} s`
-    case "circle":
-      return `${sheet.transactions.length} ${sheet.transactions.length === 1 ? "transaction" : "transactions"}`
-  }
-}
-
-const reasonOf = (sheet: Sheet): string => {
-  if (sheet.kind !== "object") return sheet.reason
-  const left = sheet.left === 0 ? "" : ` ${sheet.left.toLocaleString("en")} of its operations are not in this page, for want of room.`
-  switch (sheet.verdict) {
-    case "illegal":
-      return `${sheet.name} is not linearizable: ${sheet.reason}.${left}`
-    case "unknown":
-      return `${sheet.name} is undecided: ${sheet.reason}.${left}`
-    case "ok":
-      return `${sheet.name} is linearizable.${left}`
-  }
-}
-
 read().then((picture) => {
-  $("about").textContent = picture.about
+  showReport(picture, $("report"))
   if (picture.sheets.length > 0) new Page(picture)
   else {
     document.body.classList.add("empty")
