@@ -16,7 +16,7 @@ const source = (name: string) => readFileSync(new URL(`./browser/${name}`, impor
 
 /** The page of a picture. */
 export const page = (picture: Picture): string => {
-  const [style, script] = [source("page.css") + source("report.css"), code()]
+  const [style, script] = [source("page.css") + source("page.report.css"), code()]
   const policy = `default-src 'none'; style-src '${digest(style)}'; script-src '${digest(script)}'`
   const parts: Readonly<Record<string, string>> = {
     title: escaped(picture.title),
