@@ -19,7 +19,7 @@ work, and do not call process.exit. A call that does not return is ended 4 s aft
 --timeout, and the result is undecided.
 
 The text has a counterexample's last 50 steps. The page has all, with large states whole for the
-first and the last 200. --html and --itf replace no input or source file.`
+first and the last 200. --html and --itf replace only an earlier page or ITF trace.`
 
 const timeline = `
 The timeline of --html has a column for each instant with an event, so short operations stay visible

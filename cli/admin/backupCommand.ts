@@ -46,7 +46,7 @@ const without = Flag.String("without").pipe(
   Flag.atLeast(0)
 )
 const file = Argument.String("file").pipe(
-  Argument.withDescription("backup file to write; an existing file is replaced only once the backup was read back")
+  Argument.withDescription("backup file to write; an earlier backup is replaced only once the new one was read back")
 )
 
 /** A description of how much of the cluster's history the backup covers. */

@@ -11,6 +11,7 @@ import type { Verdict } from "../../check/tools/conformance/judge.ts"
 import { nameOfAll, verdictData, verdictPicture, verdictText } from "../../check/tools/conformance/report.ts"
 import { HistoryError } from "../../check/tools/linearizability/history/History.ts"
 import { amount, printable, printableText } from "../../check/tools/pages/text.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput, Ending, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"
 import { progress } from "../common/progress.ts"
@@ -64,6 +65,7 @@ const verified = (path: string, asJson: boolean, signal: AbortSignal): Effect.Ef
 
 export const conform = Command.make("conform", { files, history, html, json }, (flags) =>
   Effect.gen(function*() {
+    yield* claimReports(flags)
     const { value: verdict } = yield* honouringInterrupts((signal) => judged(flags.files, signal))
     progress("")
     if (verdict === undefined) return yield* interrupted

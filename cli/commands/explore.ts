@@ -11,6 +11,7 @@ import { exploreModelInParallel } from "../../check/models/compare/checkModel.ts
 import { boundsOf } from "../../check/models/compare/Bounds.ts"
 import { brokenOpening } from "../../check/models/families/brokenOpening.ts"
 import { modelOf } from "../../check/models/compare/Layer.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreAll } from "../common/exploreAll.ts"
@@ -78,6 +79,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
     const timeout = Option.getOrUndefined(flags.timeout)
     if (timeout !== undefined && timeout <= 0) return yield* badInput(`--timeout ${timeout}: expected more than 0`)
+    yield* claimReports(flags)
     if (name === undefined) {
       yield* onlyFor("a named model, as in `lockstep explore election`", { ...forOneModel, workers: flags.workers })
       return yield* exploreAll(flags, memory, timeLimit(timeout))

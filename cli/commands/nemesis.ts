@@ -27,6 +27,7 @@ import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { isReadMode, readModes } from "../../src/client/ReadMode.ts"
 import { kv } from "../../check/tools/linearizability/models/kv.ts"
 import { explanationText } from "../../check/tools/linearizability/pictures/Timeline.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"
 import { json, result } from "../common/results.ts"
@@ -166,6 +167,7 @@ export const nemesis = Command.make("nemesis", { seconds, servers, seed, faults:
       ? [yield* readsNamed(flags.reads), undefined]
       : [undefined, yield* readsOfOthers(Option.getOrElse(flags.reads, () => "serializable"))]
     if (other !== undefined) yield* withProgram(other)
+    yield* claimReports(flags)
     const folder = yield* folderFor(flags.data)
     const { clients, seconds, seed, servers, sharded } = flags
     const options = { servers, seconds, seed, thorough: true, faults: asked, folder, onProgress: progress }

@@ -17,6 +17,7 @@ import { lessonIds } from "../../check/playground/lessonIds.ts"
 import { lessonName, lessonNamed } from "../../check/playground/lessonNames.ts"
 import { playgroundPage } from "../../check/playground/playgroundPage.ts"
 import { site } from "../../check/playground/site.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput } from "../common/Ending.ts"
 import { readFile } from "../common/readFile.ts"
 import { replaceFile } from "../common/replaceFile.ts"
@@ -135,6 +136,7 @@ export const playground = Command.make(
       if (Option.isSome(flags.scenario) && Option.isSome(flags.lesson)) {
         return yield* badInput("give a scenario or --lesson, not both")
       }
+      yield* claimReports(flags)
       const opened = {
         ...Option.isSome(flags.scenario) && { scenario: yield* readScenario(flags.scenario.value) },
         ...Option.isSome(flags.lesson) && { lesson: yield* findLesson(flags.lesson.value) }

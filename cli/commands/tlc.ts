@@ -22,6 +22,7 @@ import type { DistributedResult } from "../../check/tools/tlc/distributed/Serve.
 import type { Progress } from "../../check/tools/tlc/Report.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
 import type { Bounded } from "../common/bounds.ts"
@@ -136,6 +137,7 @@ export const tlc = Command.make(
       const bounded = yield* boundedModel(flags.model.value, flags.bounds)
       const { spec } = bounded
       if (Option.isSome(flags.save)) return yield* saveFiles(bounded, flags.save.value, flags.json)
+      yield* claimReports(flags)
       if (Option.isSome(flags.listen) && !flags.distributed) return yield* badInput("--listen goes with --distributed")
       if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, each worker sets its own number of threads")
       const address = yield* addressIn("listen", Option.getOrElse(flags.listen, () => "127.0.0.1"))

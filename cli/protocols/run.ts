@@ -6,13 +6,15 @@ import { lstatSync, writeFileSync } from "node:fs"
 import { printable } from "../../check/tools/pages/text.ts"
 import { countsText, itfTrace, jsonOf, pageOf, textOf } from "../../check/tools/protocol/finding/index.ts"
 import type { Finding } from "../../check/tools/protocol/finding/index.ts"
+import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { exitCodeOf } from "../common/exitCodeOf.ts"
 import { progress } from "../common/progress.ts"
+import { outputProblem } from "../common/outputs.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { result } from "../common/results.ts"
 import { handleSignals } from "../common/signals.ts"
-import { inputProblem, isScript, outputProblem, writeProblem } from "./files.ts"
+import { inputProblem, isScript, sameFileProblem } from "./files.ts"
 import type { FindingFlags } from "./flags.ts"
 import { inThread } from "./inThread.ts"
 import { subjectOf } from "./Task.ts"
@@ -60,8 +62,10 @@ const withAdvice = (finding: Finding, { tool }: Task, { memoryMb = Infinity }: T
 
 export const check = Effect.fnUntraced(function*(task: Task, flags: FindingFlags) {
   const [html, itf] = [Option.getOrUndefined(flags.html), Option.getOrUndefined(flags.itf)]
-  yield* refuse(inputProblem(task) ?? outputProblem(task, html, itf))
+  yield* refuse(sameFileProblem(task, html, itf))
   const limits = yield* limitsOf(flags)
+  yield* claimReports(flags)
+  yield* refuse(inputProblem(task))
   const { outcome, wasInterrupted } = yield* outcomeOf(task, limits)
   if (outcome.kind !== "finding") return yield* Effect.die(`${task.tool} gave no finding`)
   const finding = withAdvice(outcome.finding, task, limits)
@@ -91,7 +95,7 @@ const equalCommand = ({ config, library, module, nil }: ModuleFiles, file: strin
 
 export const writeTwin = Effect.fnUntraced(function*(spec: ModuleFiles, file: string, asJson: boolean) {
   const task = { tool: "twin", spec } as const
-  yield* refuse(inputProblem(task) ?? writeProblem(file))
+  yield* refuse(inputProblem(task) ?? outputProblem(file))
   if (!isScript(file) || !file.endsWith("ts")) yield* refuse(`${file}: expected a .ts or .mts file`)
   if (lstatSync(file, { throwIfNoEntry: false })) yield* refuse(`${file} exists: name another file after the module`)
   const limits = { timeoutMs: undefined, memoryMb: undefined, maxStates: undefined }

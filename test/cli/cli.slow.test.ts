@@ -120,10 +120,10 @@ describe("Results", () => {
     expect(stdout).toMatch(/^not reached within these bounds: .*LeadersInTwoTerms/m)
   })
 
-  it("are printed even if the page of --html cannot be written", () => {
+  it("are not searched if the page of --html cannot be written", () => {
     const { status, stderr, stdout } = lockstep(["explore", "one-server", "--html", join(dir, "no-folder/x.html")])
     expect({ status, stderr }).toEqual({ status: 2, stderr: expect.stringMatching(/no-folder\/x.html: cannot be written/) })
-    expect(stdout).toMatch(/^one-server: 20 distinct states/)
+    expect(stdout).toBe("")
   })
 
   it("violated: exit code 1", () => {

@@ -171,7 +171,7 @@ it.for(
     ["tlc Counter.tla --servers 3", /^--servers applies only to a model/],
     ["tlc Counter.tla --max-depth 3", /^--max-depth applies only to --walks/],
     ["tlc election --walks 3", /^--walks applies only to a .tla file/],
-    ["tlc Counter.tla --html lib/Limit.tla", /must not replace an input/],
+    ["tlc Counter.tla --html lib/Limit.tla", /is not a page of Lockstep/],
     ["follow Counter.tla link.json --itf log.ndjson", /must not replace an input/],
     ["twin Counter.tla seen.ts", /^seen.ts exists/]
   ] as const

@@ -32,11 +32,13 @@ const undecodable = ["0 2 1:k 1:v "]
 const bytesOf = (pieces: Iterable<string>, more?: Partial<BackupMetadata>): Buffer =>
   Buffer.concat([...framesOfState(() => pieces, { ...about, ...more })])
 
-/** A directory with the file `backup`, which has the text `earlier`. */
+const earlier = bytesOf(oneKey, { index: 1 })
+
+/** A directory in which the file `backup` is the earlier one. */
 const withEarlierFile = () => {
   const root = temporaryDirectory()
   const file = join(root, "backup")
-  fs.writeFileSync(file, "earlier")
+  fs.writeFileSync(file, earlier)
   return { root, file, names: () => fs.readdirSync(root).filter((name) => name.startsWith("backup")) }
 }
 
@@ -109,7 +111,7 @@ describe.each([
     const { file, names, root } = withEarlierFile()
     const stderr = expect.stringMatching(/^.*a state cannot be decoded: .*$/)
     expect(await run(file, ...await flagsFor(root, false))).toEqual({ code: 2, stdout: "", stderr })
-    expect([names(), fs.readFileSync(file, "utf8")]).toEqual([["backup"], "earlier"])
+    expect([names(), fs.readFileSync(file)]).toEqual([["backup"], earlier])
   })
 
   test("says that it replaces the earlier file", async () => {
@@ -139,7 +141,7 @@ test.each([
   const { file, names } = withEarlierFile()
   const saving = saveBackup(file, (draft) => Effect.sync(() => fs.writeFileSync(draft, bytes)))
   await expect(Effect.runPromise(saving)).rejects.toThrow(reason)
-  expect([names(), fs.readFileSync(file, "utf8")]).toEqual([["backup"], "earlier"])
+  expect([names(), fs.readFileSync(file)]).toEqual([["backup"], earlier])
 })
 
 test("a backup that fails does not disturb another one to the same file", async () => {
@@ -173,7 +175,7 @@ test("a backup that exceeds the heap is undecided and kept aside; a large one th
     3,
     expect.stringMatching(/^\S+unverified: written, but not read back: the heap.*\n$/)
   ])
-  expect([names(), fs.readFileSync(file, "utf8")]).toEqual([["backup", "backup.unverified"], "earlier"])
+  expect([names(), fs.readFileSync(file)]).toEqual([["backup", "backup.unverified"], earlier])
   expect(fs.readFileSync(`${file}.unverified`).equals(state)).toBe(true)
   state = stateOf(40)
   expect(await backUp()).toEqual([0, expect.stringContaining(`"keys": 40`)])

@@ -65,12 +65,20 @@ describe.each([
   test("replaces a link but not its target, and a file in a linked directory", async () => {
     const directory = temporaryDirectory()
     const [latest, linked, monday] = ["latest", "linked", "monday"].map((name) => join(directory, name))
-    fs.writeFileSync(monday, "older")
+    await writeTo(monday)
+    const older = fs.statSync(monday).ino
     fs.symlinkSync("monday", latest)
     await writeTo(latest)
-    expect([fs.lstatSync(latest).isFile(), fs.readFileSync(monday, "utf8")]).toEqual([true, "older"])
+    expect([fs.lstatSync(latest).isFile(), fs.statSync(monday).ino]).toEqual([true, older])
     fs.symlinkSync(".", linked)
     await writeTo(join(linked, "monday"))
-    expect(fs.statSync(monday).size).toBeGreaterThan(100)
+    expect(fs.statSync(monday).ino).not.toBe(older)
+  })
+
+  test("refuses a file of another kind", async () => {
+    const notes = join(temporaryDirectory(), "notes")
+    fs.writeFileSync(notes, "mine")
+    await expect(writeTo(notes)).rejects.toThrow("the file exists, and is not a")
+    expect(fs.readFileSync(notes, "utf8")).toBe("mine")
   })
 })

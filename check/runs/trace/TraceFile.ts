@@ -29,6 +29,8 @@ export class TraceFileError extends Data.TaggedError("TraceFileError")<{
 /** A line may hold the whole state once so many are written since the last that did. */
 const keyframeEvery = 500
 
+const headerStart = '{"format":"lockstep-trace"'
+
 /** Writes the server's trace to `file`, a new one or the one of its earlier lives, for as long as the scope is open. */
 export const layerTraceFile = (file: string, header: Header): Layer.Layer<never, TraceFileError> =>
   Layer.effect(Observer, Effect.gen(function*() {
@@ -100,14 +102,16 @@ interface Found {
 const open = (descriptor: number, file: string, header: Header): Found => {
   const bytes = fs.readFileSync(descriptor)
   const end = bytes.lastIndexOf(10) + 1
-  fs.ftruncateSync(descriptor, end)
+  const refuse = (reason: string): never => {
+    throw new TraceFileError({ file, reason })
+  }
   if (end === 0) {
+    // Only a torn header may be replaced.
+    if (!headerStart.startsWith(bytes.toString("utf8", 0, headerStart.length))) refuse("the file exists, and is not a trace")
+    fs.ftruncateSync(descriptor, 0)
     const text = Buffer.from(`${JSON.stringify(header)}\n`)
     fs.writeSync(descriptor, text, 0, text.length, 0)
     return { begin: text.length, end: text.length, lines: () => [] }
-  }
-  const refuse = (reason: string): never => {
-    throw new TraceFileError({ file, reason })
   }
   const decode = <A>(text: string, decoder: (json: unknown) => Result.Result<A, { readonly message: string }>): A => {
     let json: unknown
@@ -124,6 +128,7 @@ const open = (descriptor: number, file: string, header: Header): Found => {
   for (const field of ["servers", "settings"] as const) {
     if (JSON.stringify(old[field]) !== JSON.stringify(header[field])) refuse(`a trace of other ${field}`)
   }
+  fs.ftruncateSync(descriptor, end)
   // The new lines may be ones that an older version does not allow.
   if (old.version < header.version) fs.writeSync(descriptor, withCurrentVersion(bytes.toString("utf8", 0, begin)), 0)
   const lines = function*() {

@@ -26,12 +26,19 @@ import {
 } from "../storage/Frame.ts"
 import type { FileFault, FileId } from "../storage/Frame.ts"
 import { pieceParts, piecesIn } from "../storage/Records.ts"
+import type { FileKind } from "../storage/whyNotReplaceable.ts"
 
 /** The file id of a backup. Other framed files are log segments, and have their segment number here. */
 const backup: FileId = { number: 2 ** 32 - 1, salt: 0 }
 
 /** The backup of a user's machine has another number, so that releases which know only the store refuse it. */
 const machineBackup: FileId = { number: 2 ** 32 - 2, salt: 0 }
+
+const faultOfHeader = (header: Buffer): FileFault | undefined =>
+  headerFault(header, machineBackup.number) && headerFault(header, backup.number)
+
+/** A truncated backup is of this kind too. */
+export const backupKind: FileKind = { name: "a backup", begins: (head) => faultOfHeader(head) === undefined }
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
@@ -166,7 +173,7 @@ function* payloadsOf(handle: number): Generator<{ readonly at: number; readonly 
     return bytes.subarray(0, done)
   }
   const header = read(0, fileHeaderLength)
-  const fault = headerFault(header, machineBackup.number) && headerFault(header, backup.number)
+  const fault = faultOfHeader(header)
   if (fault !== undefined) {
     throw new BackupFault(
       fault.kind === "foreign" || fault.offset === 12

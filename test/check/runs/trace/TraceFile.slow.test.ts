@@ -66,6 +66,13 @@ test("only the owner can read a new trace file, which contains stored values", a
   expect(fs.statSync(file).mode & 0o777).toBe(0o600)
 })
 
+test.for(["One line", "Two\nlines"])("the file %j is no trace, and stays as it is", async (text) => {
+  const file = path.join(newFolder(), "notes")
+  fs.writeFileSync(file, text)
+  expect(await live(file, 0)).toMatch(/not a trace|not JSON/)
+  expect(fs.readFileSync(file, "utf8")).toBe(text)
+})
+
 describe("a trace file goes on after a crash from the last step that happened", () => {
   const run = ["elect s1 by s2", "replicate s1 to s2", "apply s1", "propose s1 x", "heartbeat s1"]
   const steps = stepsOf("s1", run)
