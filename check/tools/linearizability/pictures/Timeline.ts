@@ -1,4 +1,5 @@
 /** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
+import { withDistinctTexts } from "../history/abridge.ts"
 import { describeState } from "../history/describe.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -22,6 +23,8 @@ const fewRows = 6
 const mostContext = 3
 
 const labelLength = 100
+/** A line break within several spaces would hide how many a value has. */
+const LONE_SPACE = /(?<! ) (?! )/
 
 /** A `KeyResult` with an explanation. */
 export interface Explainable {
@@ -35,11 +38,14 @@ export interface Explainable {
  * and what lies between two moments is as wide as its words need; `|== 1 get ==|` belongs to the core, `|-- 2 put --|` is
  * its context, and `>` stands for an end that nobody knows. Where there is no room for words there are the numbers.
  */
-export const explanationText = (
+export const explanationText = (history: History, model: Model, explained: Explainable, options: TimelineOptions = {}): string =>
+  withDistinctTexts(() => timelineText(history, model, explained, options))
+
+const timelineText = (
   history: History,
   model: Model,
   { explanation, key, operations }: Explainable,
-  { colour = false, width = 100 }: TimelineOptions = {}
+  { colour = false, width = 100 }: TimelineOptions
 ): string => {
   const core = new Set(explanation.core)
   const rows = rowsOf(history, explanation)
@@ -47,7 +53,7 @@ export const explanationText = (
   const words: Words = {
     of: (row) => shortened(printable(operationWords(history, row, model)), labelLength),
     byClient: (row) => `${words.of(row)} by ${clientWords(history, history.clients[row]!)}`,
-    paragraph: (text, indent) => wrap(printable(text).split(" "), width - indent.length).map((line) => indent + line),
+    paragraph: (text, indent) => wrap(printable(text).split(LONE_SPACE), width - indent.length).map((line) => indent + line),
     width
   }
   const numberWidth = String(rows.length).length

@@ -1,4 +1,5 @@
 /** What explanations and pictures of histories say alike. */
+import { withoutMiddle } from "../history/abridge.ts"
 import { describeCall } from "../history/describe.ts"
 import { APPLIED, FAILED, isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
@@ -18,6 +19,5 @@ export const operationWords = (history: History, i: number, model: Model): strin
 export const shortened = (text: string, length: number): string => {
   if (text.length <= length) return text
   const head = Math.floor(length / 3)
-  // A cut may halve a character; the halves are made good.
-  return `${text.slice(0, head).toWellFormed()} … ${text.slice(head - length).toWellFormed()} (${text.length} characters)`
+  return `${withoutMiddle(text, head, length - head)} (${text.length} characters)`
 }

@@ -10,7 +10,8 @@ export const showReport = (picture: Picture, parent: HTMLElement): void => {
 export const noteOf = (sheet: Sheet): string => {
   switch (sheet.kind) {
     case "object":
-      return sheet.reason || `${sheet.count + sheet.left} ${sheet.count + sheet.left === 1 ? "operation" : "operations"}`
+      return sheet.reason
+        || `${sheet.count + sheet.left} ${sheet.count + sheet.left === 1 ? "operation" : "operations"}`
     case "story":
       return `${sheet.steps.length} ${sheet.steps.length === 1 ? "step" : "steps"}`
     case "course":
@@ -23,7 +24,9 @@ export const noteOf = (sheet: Sheet): string => {
 /** The headline of a sheet. */
 export const reasonOf = (sheet: Sheet): string => {
   if (sheet.kind !== "object") return sheet.reason
-  const left = sheet.left === 0 ? "" : ` ${sheet.left.toLocaleString("en")} of its operations are not in this page, for want of room.`
+  const left = sheet.left === 0
+    ? ""
+    : ` ${sheet.left.toLocaleString("en")} of its operations are not in this page, for want of room.`
   switch (sheet.verdict) {
     case "illegal":
       return `${sheet.name} is not linearizable: ${sheet.reason}.${left}`
