@@ -15,8 +15,8 @@ const MAX_VALUES = 1000
 /** The steps that need no further guard. */
 export const guardedSteps = new WeakSet<Step>()
 
-/** The steps that have changed a state. That may be a part of `init`, which all keys and all later checks share. */
-const refusedSteps = new WeakSet<Step>()
+/** Whether a step has changed a state. That may be a part of `init`, which all keys and all later checks share. */
+const statuses = new WeakMap<Step, { isRefused: boolean }>()
 
 /** Ends the parts of each object. */
 const END = Symbol("end")
@@ -71,7 +71,8 @@ class Contents {
 
   #add(value: unknown): void {
     const i = this.#length++
-    if (i < this.#list.length && Object.is(this.#list[i], value)) return
+    // The first comparison is faster, and the second knows NaN.
+    if (i < this.#list.length && (this.#list[i] === value || Object.is(this.#list[i], value))) return
     this.#list[i] = value
     this.#isChanged = true
   }
@@ -82,13 +83,15 @@ export const guardedStep = (model: Model): Step => {
   const { step } = model
   if (guardedSteps.has(step)) return step
   const contents = new Contents(model)
+  const status = statuses.get(step) ?? { isRefused: false }
+  statuses.set(step, status)
   const refuse = (): never => {
-    refusedSteps.add(step)
+    status.isRefused = true
     throw new TypeError(`the step of model ${model.name} changes a state in place: it must answer a new one`)
   }
   const guarded = (state: unknown, x: Operation): unknown => {
     if (!isObject(state)) return step.call(model, state, x)
-    if (refusedSteps.has(step)) refuse()
+    if (status.isRefused) refuse()
     // A search tries several calls in one state.
     if (contents.state !== state) contents.update(state)
     try {
