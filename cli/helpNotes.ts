@@ -293,7 +293,7 @@ The report explains the first violation on each key. A read is stale if the hist
 would be linearizable had the read begun earlier; the report names the old value and the missed
 write. The axis of --html counts Jepsen's events, or else clock ticks since the first call.
 The text has the smallest examples; --html and --json have all. For a workload, --stale-bound or
---consistency sequential, the page has only the verdict.
+--consistency sequential, the page has the report without a drawing.
 
 Files are UTF-8 or UTF-16. A directory is searched recursively, and must hold a history. Files are
 selected by name (.jsonl, .ndjson, .edn, .log) or by content (.txt, .json); with --format, any name

@@ -10,12 +10,14 @@ import { judge } from "../../check/tools/conformance/judge.ts"
 import type { Verdict } from "../../check/tools/conformance/judge.ts"
 import { nameOfAll, verdictData, verdictPicture, verdictText } from "../../check/tools/conformance/report.ts"
 import { HistoryError } from "../../check/tools/linearizability/history/History.ts"
+import type { Picture } from "../../check/tools/pages/Picture.ts"
 import { amount, printable, printableText } from "../../check/tools/pages/text.ts"
 import { claimReports } from "../common/claimReports.ts"
 import { badInput, Ending, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { html, writePage } from "../common/html.ts"
 import { progress } from "../common/progress.ts"
 import { json } from "../common/results.ts"
+import { verifiedPicture } from "../common/verifiedPicture.ts"
 import { defaults, verifyHistories } from "../common/verifying.ts"
 import type { Verified } from "../common/verifying.ts"
 
@@ -63,6 +65,28 @@ const verified = (path: string, asJson: boolean, signal: AbortSignal): Effect.Ef
     }, signal)
   )
 
+/** The page has the results of the logs and of the history. It begins with the history if that decides the exit code. */
+const pageContent = async (
+  paths: ReadonlyArray<string>,
+  verdict: Verdict,
+  beside: Verified | undefined
+): Promise<{ readonly picture: Picture; readonly report: string }> => {
+  const logs = { picture: verdictPicture(nameOfAll(paths), verdict), report: verdictText(paths, verdict) }
+  if (beside === undefined) return logs
+  const picture = verifiedPicture(beside)
+  const text = await beside.plainText?.() ?? `not checked: ${beside.message}`
+  const isHistoryFirst = beside.ending !== undefined && verdict.status !== "rejected"
+  const sheets = isHistoryFirst
+    ? [...picture.sheets, ...logs.picture.sheets]
+    : [...logs.picture.sheets, ...picture.sheets]
+  const [summary, ...rest] = text.split("\n\n")
+  const summaries = isHistoryFirst ? [summary, logs.report] : [logs.report, summary]
+  return {
+    picture: { ...picture, title: logs.picture.title, sheets },
+    report: [summaries.join("\n"), ...rest].join("\n\n")
+  }
+}
+
 export const conform = Command.make("conform", { files, history, html, json }, (flags) =>
   Effect.gen(function*() {
     yield* claimReports(flags)
@@ -83,7 +107,10 @@ export const conform = Command.make("conform", { files, history, html, json }, (
         [verdictText(flags.files, verdict), ...beside?.text === undefined ? [] : [beside.text]].join("\n")
       )
     }
-    yield* writePage(flags.html, () => verdictPicture(nameOfAll(flags.files), verdict))
+    if (Option.isSome(flags.html)) {
+      const { picture, report } = yield* Effect.promise(() => pageContent(flags.files, verdict, beside))
+      yield* writePage(flags.html, () => picture, report)
+    }
     if (beside?.ending === "badInput" || beside?.ending === "interrupted")
       return yield* new Ending({ ending: beside.ending, message: beside.message })
     if (verdict.status === "rejected" || beside?.ending === "violated")

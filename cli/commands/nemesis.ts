@@ -186,23 +186,25 @@ export const nemesis = Command.make("nemesis", { seconds, servers, seed, faults:
     const { duration, leaders, linearizable, started, struck, wrong } = run
     const facts = { seed, servers: run.servers, started, duration, struck, leaders, wrong }
     const what = other === undefined ? {} : { target: other.name, reads: kind }
+    const { details, failures, summary } = linesOf(run, validated, report)
     yield* result(
       flags.json,
       { ...what, ...facts, linearizable: linearizable.verdict, ...run.transactions && { transactions: run.transactions }, ...validated === undefined ? {} : { trace: validated }, ...report },
-      text(run, validated, report)
+      [...details, ...summary, ...failures].join("\n")
     )
-    yield* writePage(flags.html, () => nemesisPicture(run, report))
+    // A terminal shows the end of a text, and a page its start.
+    yield* writePage(flags.html, () => nemesisPicture(run, report), [...failures, ...summary, "", ...details].join("\n"))
     if (report.violations.length > 0) return yield* violated
     if (report.gaps.length > 0) return yield* undecided
   })))
 
 const verdictWords = { ok: "linearizable", illegal: "NOT LINEARIZABLE", unknown: "undecided" } as const
 
-const text = (run: Tormented, validated: Validated | undefined, { failovers, felt, gaps, migrations, operations, violations }: Report): string => {
+const linesOf = (run: Tormented, validated: Validated | undefined, { failovers, felt, gaps, migrations, operations, violations }: Report): Record<"details" | "summary" | "failures", ReadonlyArray<string>> => {
   const seconds = (ms: number) => (ms / 1000).toFixed(1)
   const { all, answered, median, overlap, refused, slow, unknown } = operations
   const { keys, verdict } = run.linearizable
-  return [
+  const details = [
     table(
       ["from s", "to s", "recovered s", "fault", "detail", "observed effect"],
       run.struck.map(({ bit, evidence, from, label, name, recovered, to }) => [
@@ -215,7 +217,9 @@ const text = (run: Tormented, validated: Validated | undefined, { failovers, fel
       ])
     ),
     "",
-    ...firstViolation(run),
+    ...firstViolation(run)
+  ]
+  const summary = [
     `${amount(run.servers.length, "server")}, ${seconds(run.duration)} s, seed ${run.seed}: `
     + `${amount(run.struck.length, "fault")}, ${amount(failovers, "failover")}`,
     `faults with an effect: ${Object.entries(felt).map(([name, times]) => `${name} ${times}`).join(", ") || "nothing"}`,
@@ -226,10 +230,10 @@ const text = (run: Tormented, validated: Validated | undefined, { failovers, fel
     ...run.reads === undefined ? [] : [`reads: ${run.reads.map(([mode, count]) => `${grouped(count)} ${mode}`).join(", ")}`],
     ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, because another client had taken the lock`],
     ...run.transactions === undefined ? [] : transactionLines(run.transactions),
-    ...validated === undefined ? [] : [`traces: ${validated.text}`],
-    ...violations.map((line) => `VIOLATED  ${line}`),
-    ...gaps.map((line) => `TOO LITTLE  ${line}`)
-  ].join("\n")
+    ...validated === undefined ? [] : [`traces: ${validated.text}`]
+  ]
+  const failures = [...violations.map((line) => `VIOLATED  ${line}`), ...gaps.map((line) => `TOO LITTLE  ${line}`)]
+  return { details, summary, failures }
 }
 
 /** Of the keys that are not linearizable the first one is explained. */

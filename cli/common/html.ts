@@ -11,6 +11,6 @@ export const html = Flag.String("html").pipe(
   Flag.optional
 )
 
-/** Writes the page, if one is asked for. */
-export const writePage = (file: Option.Option<string>, picture: () => Picture) =>
-  Option.match(file, { onNone: () => Effect.void, onSome: (path) => replaceFile(path, page(picture())) })
+/** Writes the page, if one is asked for. `report` is the command's result as text. */
+export const writePage = (file: Option.Option<string>, picture: () => Picture, report: string) =>
+  Option.match(file, { onNone: () => Effect.void, onSome: (path) => replaceFile(path, page(picture(), report)) })

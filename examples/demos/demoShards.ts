@@ -9,7 +9,7 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import { page } from "../../check/tools/pages/Page.ts"
-import { noOperations } from "../../check/tools/pages/noOperations.ts"
+import { emptyPicture } from "../../check/tools/pages/emptyPicture.ts"
 import type { CourseBar, Picture } from "../../check/tools/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
@@ -126,7 +126,8 @@ const demo = async (cluster: ShardedProcesses): Promise<void> => {
   tell("client", `reads ${writes.length} numbers back: ${lost} of the acknowledged are lost, ${twice} are there twice`)
   console.log(`\n${timeline(course)}\n`)
   const file = join(tmpdir(), "lockstep-demo-shards.html")
-  writeFileSync(file, page(pictureOf(course, changes, writes)))
+  const summary = `${grouped(writes.length)} writes to ${shards} shards, ${changes.length} changes`
+  writeFileSync(file, page(pictureOf(course, changes, writes), summary))
   console.log(`The same as a page: ${file}`)
   if (lost + twice > 0) process.exitCode = 1
 }
@@ -145,10 +146,7 @@ const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, wri
     (_, n) => writes.filter(({ to }) => Math.floor(to / 1000) === n)
   )
   return {
-    title: "shards move while a client writes",
-    about: `${grouped(writes.length)} writes to ${shards} shards, ${changes.length} changes`,
-    texts: [],
-    operations: noOperations,
+    ...emptyPicture("shards move while a client writes"),
     annotations: changes.map(({ from, label, to }) => ({
       group: "migration",
       label,

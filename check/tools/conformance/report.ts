@@ -1,7 +1,7 @@
 /** The output of `lockstep conform`, as text and as a picture. */
 import { basename } from "node:path"
 import { nameOf } from "../linearizability/files/blocks.ts"
-import { noOperations } from "../pages/noOperations.ts"
+import { emptyPicture } from "../pages/emptyPicture.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
 import { amount, printable } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
@@ -98,7 +98,7 @@ const roleOf = ({ leader, node, vote }: Observation): string =>
   leader ? "leader" : vote === node ? "candidate" : "follower"
 
 /** The lines around the one that can't be, as steps on the lanes of their servers; the line against it is marked. */
-export const verdictPicture = (title: string, { broken, lines, others, recent, servers, status }: Verdict): Picture => {
+export const verdictPicture = (title: string, { broken, recent, servers }: Verdict): Picture => {
   const looks = recent.filter((look) => look !== broken?.look && look !== broken?.against)
   if (broken?.against !== undefined) {
     const at = recent.indexOf(broken.against)
@@ -118,16 +118,11 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
       role: roleOf(look)
     }
   })
-  const reason = broken === undefined ? `${title}: ${status}` : [
-    `${broken.look.node} ${broken.why}. ${ruleText(broken)}`,
-    ...others.map((other) => `. Or the mistake is ${wrongWords(other)}`)
-  ].join("")
+  const reason = broken === undefined
+    ? "The last lines of the state logs."
+    : `${wrongWords(broken)}. ${ruleText(broken)}`
   return {
-    title,
-    about: `${status} · ${amount(servers.length, "server")} · ${amount(lines, "line")}`,
-    texts: [],
-    operations: noOperations,
-    annotations: [],
+    ...emptyPicture(title),
     sheets: [{
       kind: "story",
       name: title,

@@ -14,8 +14,11 @@ const modules = ["../Picture", "../Columns", "Scene", "ObjectScene", "StoryScene
 const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
 const source = (name: string) => readFileSync(new URL(`./browser/${name}`, import.meta.url), "utf8")
 
-/** The page of a picture. */
-export const page = (picture: Picture): string => {
+/**
+ * The page of a picture, under the report that the terminal has for the same result. The report's first paragraph is
+ * open, so it must have the verdicts and hints. The rest opens on a click.
+ */
+export const page = (picture: Picture, report: string): string => {
   const [style, script] = [source("page.css") + source("page.report.css"), code()]
   const policy = `default-src 'none'; style-src '${digest(style)}'; script-src '${digest(script)}'`
   const parts: Readonly<Record<string, string>> = {
@@ -24,7 +27,7 @@ export const page = (picture: Picture): string => {
     style,
     script,
     // Compressed, and in letters that mean nothing in HTML: what a client has written cannot become a part of the page.
-    data: gzipSync(JSON.stringify(picture)).toString("base64")
+    data: gzipSync(JSON.stringify({ ...picture, report } satisfies Picture)).toString("base64")
   }
   return source("page.html").replaceAll(/<!--(\w+)-->|\{\{(\w+)\}\}/g, (_, a: string, b: string) => parts[a ?? b]!)
 }

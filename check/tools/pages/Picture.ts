@@ -6,8 +6,8 @@
 
 export interface Picture {
   readonly title: string
-  /** One line: what was checked, and what came of it. */
-  readonly about: string
+  /** The terminal's text for the same result, which `page` adds. */
+  readonly report?: string
   readonly texts: ReadonlyArray<string>
   readonly operations: Operations
   /** The file's name for each client that is not called by its number. */
@@ -66,7 +66,9 @@ export interface ObjectSheet {
   readonly kind: "object"
   readonly name: string
   readonly verdict: "ok" | "illegal" | "unknown"
-  /** Why it isn't linearizable, or why that is unknown; of a linearizable object nothing is to be said. */
+  /** The verdict as a sentence, with its reason. */
+  readonly headline: string
+  /** The line under the name in the list of sheets. A linearizable object has none. */
   readonly reason: string
   readonly first: number
   readonly count: number
@@ -148,6 +150,8 @@ export interface CircleSheet {
   readonly kind: "circle"
   readonly name: string
   readonly reason: string
+  /** The line under the name: how often this kind was found. */
+  readonly found: string
   /** Further sentences of the explanation. */
   readonly notes?: ReadonlyArray<string>
   readonly transactions: ReadonlyArray<{
@@ -159,6 +163,7 @@ export interface CircleSheet {
     readonly return: number | null
     readonly operations: ReadonlyArray<string>
     readonly isRead: boolean
+    readonly outcome: "committed" | "aborted" | "unknown"
   }>
   /** Positions in `transactions`, and why one comes before the other. */
   readonly steps: ReadonlyArray<{

@@ -1,33 +1,20 @@
 /** The visualization of a history of transactions, with one sheet for each anomaly. */
-import { verdictPicture, verdictWords } from "../linearizability/pictures/verdictPicture.ts"
+import { emptyPicture } from "../pages/emptyPicture.ts"
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
-import { amount } from "../pages/text.ts"
-import { closingLines, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
+import { closingLines, counted, heading, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
-import { breakAll } from "./history/levels.ts"
 import { abbreviated } from "./explain/abbreviated.ts"
 import type { TransactionsReport } from "./verify.ts"
 
-const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {
-  if (strongest !== undefined) return `${strongest} holds`
-  return breakAll(anomalies) ? "so is read-committed" : "which weaker level holds is undecided"
-}
-
-export const transactionsPicture = (report: TransactionsReport): Picture => ({
-  ...verdictPicture(report),
-  about: [
-    `${report.promise} ${verdictWords[report.verdict]}`,
-    ...(report.verdict === "illegal" ? [weakerLevels(report)] : []),
-    amount(report.operations, "transaction"),
-    amount(report.keys, "key")
-  ].join(" · "),
-  sheets: smallestFirst(report.anomalies).map(sheetOf)
+export const transactionsPicture = ({ anomalies, file }: TransactionsReport): Picture => ({
+  ...emptyPicture(file),
+  sheets: smallestFirst(anomalies).map(sheetOf)
 })
 
 const CYCLE = "each transaction must come before the next, and the last one before the first, so no order exists"
 
 export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
-  const { meaning, name, reason, steps, transactions } = anomaly
+  const { name, reason, steps, transactions } = anomaly
   const at = (called: string) => transactions.findIndex((transaction) => transaction.name === called)
   /** The position of an operation among those that are shown. */
   const shownAt = (called: string, operation: number): number => {
@@ -37,7 +24,8 @@ export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
   return {
     kind: "circle",
     name,
-    reason: reason ?? `${meaning}: ${CYCLE}`,
+    reason: `${heading(anomaly)}: ${reason ?? CYCLE}`,
+    found: `an example of ${counted(anomaly)}`,
     notes: closingLines(anomaly),
     transactions: transactions.map((t) => ({
       ...t,

@@ -17,27 +17,34 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
     const { return: returned } = transactions[item]!
     return returned === null ? columns : times.indexOf(returned)
   }
-  const titleOf = (item: number) => `${transactions[item]!.name}: ${transactions[item]!.operations.join(", ")}`
+  const labelOf = (item: number): string => {
+    const { name, outcome } = transactions[item]!
+    return outcome === "aborted" ? `${name} aborted` : name
+  }
+  const titleOf = (item: number) => `${labelOf(item)}: ${transactions[item]!.operations.join(", ")}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
-    const { line, process } = transactions[item]!
+    const { line, outcome, process } = transactions[item]!
     const reasons = steps.flatMap(
       (
         step
       ): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : [])
     )
-    return [["process", String(process)], ["line", String(line)], ...reasons]
+    return [["process", String(process)], ["line", String(line)], ["outcome", outcome], ...reasons]
   }
   const items = transactions.map((_, item) => item)
   const scene: Scene = {
-    lanes: transactions.map(({ name, process }) => ({ name, hint: `${name}, of process ${process}` })),
-    bars: transactions.map(({ call, isRead, operations, return: returned }, item) => ({
+    lanes: transactions.map(({ name, process }, item) => ({
+      name: labelOf(item),
+      hint: `${name}, of process ${process}`
+    })),
+    bars: transactions.map(({ call, isRead, operations, outcome, return: returned }, item) => ({
       item,
       lane: item,
       from: times.indexOf(call),
       to: returned === null ? Infinity : endOf(item),
       drawnTo: endOf(item),
       label: operations.join(", "),
-      look: isRead ? "read" : "change",
+      look: outcome === "aborted" ? "failed" : isRead ? "read" : "change",
       mark: "none",
       steps: operations
     })),
@@ -80,7 +87,7 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
         entries: steps.length === 0
           ? items.map((item) => ({
             item,
-            sign: transactions[item]!.name,
+            sign: labelOf(item),
             text: transactions[item]!.operations.join(", "),
             hint: ""
           }))

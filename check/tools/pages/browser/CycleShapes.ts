@@ -23,7 +23,9 @@ export const paintCycle = (
     c.beginPath()
     if (to === Infinity) outlineOpen(c, x, y, width, height)
     else c.roundRect(x, y, width, height, 4)
+    c.setLineDash(look === "failed" ? [4, 3] : [])
     paint(`--look-${look}`, isChosen(item) ? "--selected" : `--edge-${look}`, isChosen(item))
+    c.setLineDash([])
   }
   // Arrows pass behind the steps of other transactions.
   for (const { item, line } of arrows) {

@@ -2,8 +2,21 @@
 import type { Picture, Sheet } from "../Picture.ts"
 import { element } from "./Details.ts"
 
-export const showReport = (picture: Picture, parent: HTMLElement): void => {
-  parent.replaceChildren(element("p", { id: "about" }, picture.about))
+/** The first paragraph wraps to the window. The rest has tables and timelines, so it keeps its lines. */
+export const showReport = ({ report = "", sheets }: Picture, parent: HTMLElement): void => {
+  const [summary = "", ...rest] = report.split("\n\n")
+  const lines = summary.split("\n").map((line) =>
+    element("p", line.startsWith(" ") ? { class: "indented" } : {}, line.trimStart())
+  )
+  const details = element(
+    "details",
+    {},
+    element("summary", {}, "Rest of the report"),
+    element("pre", {}, rest.join("\n\n"))
+  )
+  details.open = sheets.length === 0
+  parent.replaceChildren(...lines, ...rest.length === 0 ? [] : [details])
+  parent.tabIndex = 0
 }
 
 /** The line under the name of a sheet in the list. */
@@ -17,7 +30,7 @@ export const noteOf = (sheet: Sheet): string => {
     case "course":
       return `${Math.round(sheet.duration / 1000)} s`
     case "circle":
-      return `${sheet.transactions.length} ${sheet.transactions.length === 1 ? "transaction" : "transactions"}`
+      return sheet.found
   }
 }
 
@@ -27,12 +40,5 @@ export const reasonOf = (sheet: Sheet): string => {
   const left = sheet.left === 0
     ? ""
     : ` ${sheet.left.toLocaleString("en")} of its operations are not in this page, for want of room.`
-  switch (sheet.verdict) {
-    case "illegal":
-      return `${sheet.name} is not linearizable: ${sheet.reason}.${left}`
-    case "unknown":
-      return `${sheet.name} is undecided: ${sheet.reason}.${left}`
-    case "ok":
-      return `${sheet.name} is linearizable.${left}`
-  }
+  return `${sheet.headline}.${left}`
 }

@@ -26,7 +26,8 @@ export const closingLines = ({ alternative, isOneOfMany, notes }: ExplainedAnoma
   ...[...notes, ...(isOneOfMany && alternative === undefined ? [ASSUMPTION] : [])].map((note) => `Note: ${note}`)
 ]
 
-const counted = ({ count = 1, name, unit = "examples" }: ExplainedAnomaly): string =>
+/** The kind of an anomaly, and how often it was found. */
+export const counted = ({ count = 1, name, unit = "examples" }: ExplainedAnomaly): string =>
   `${name} (${unit === "examples" ? "not counted" : amount(count, unit.slice(0, -1))})`
 
 /** The kinds of anomalies with their counts, and the reasons why there may be more. */
@@ -38,9 +39,11 @@ export const summaryLines = (
   ...incomplete.map((reason) => `there may be more: ${reason}`)
 ]
 
+export const heading = ({ meaning, name }: ExplainedAnomaly): string => `${name} (${meaning})`
+
 export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> => [
   "",
-  `${anomaly.name} (${anomaly.meaning})`,
+  heading(anomaly),
   ...[
     ...anomaly.transactions.map((t) =>
       `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`

@@ -85,7 +85,7 @@ describe("a leader that is killed while its clients write, and another that is c
   test("make a page that shows the run first", () => {
     const picture = nemesisPicture(run, report())
     expect(picture.sheets[0]).toMatchObject({ kind: "course", lanes: [{ name: "faults" }, { name: "s1" }, { name: "s2" }, { name: "s3" }, {}, {}] })
-    expect(page(picture)).toContain("<title>nemesis, seed 1: ")
+    expect(page(picture, "")).toContain("<title>nemesis, seed 1: ")
   })
 
   test("an acknowledged write that is lost is a violation", () => {

@@ -61,7 +61,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
   let pages = 0
   const open = async (picture: Picture): Promise<Page> => {
     const file = join(folder, `${pages++}.html`)
-    writeFileSync(file, pageOf(picture))
+    writeFileSync(file, pageOf(picture, "the report"))
     const page = await browser.context.newPage()
     const url = pathToFileURL(file).href
     page.on("console", (message) => trouble.push(`${message.type()}: ${message.text()}`))
@@ -101,7 +101,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
   it("opens from a disk without trouble, and asks for nothing", async () => {
     const page = await open(small())
     expect(await page.title()).toBe("small.jsonl")
-    expect(await page.textContent("#about")).toBe("not linearizable · model kv-empty · 9 operations · 6 clients")
+    expect(await page.textContent("#report")).toBe("the report")
     expect(await page.textContent("#reason")).toContain("get() -> \"a\" was called after put(\"b\") had returned")
     await page.close()
     expect(trouble).toEqual([])
@@ -119,7 +119,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       const { history, result } = simulated({ operations: 10_000, clients, unknown, bad: 1 })
       const picture = historyPicture(history, kv, result, { title: "many" })
       const { context, core } = firstBad(result).explanation
-      expect(pageOf(picture).length).toBeLessThan(1_000_000)
+      expect(pageOf(picture, "").length).toBeLessThan(1_000_000)
       const page = await open(picture)
       const { width, height } = (await page.locator("#view").boundingBox())!
       const shown = (await drawn(page)).filter(({ x, y }) => x > 96 && x < width && y < height + 200)
@@ -354,9 +354,9 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       ]
     }
     const page = await open(historyPicture(history, kv, result, { title: "two" }))
-    expect(await page.textContent("#reason")).toBe("y is undecided: the memory did not suffice to decide.")
+    expect(await page.textContent("#reason")).toBe("key y is undecided: memory.")
     await press(page, "Shift+N")
-    expect(await page.textContent("#reason")).toBe("x is linearizable.")
+    expect(await page.textContent("#reason")).toBe("key x is linearizable.")
     expect(await numbers(page)).toEqual([1, 2])
     expect(await page.locator("#details section").nth(1).innerText()).toMatch(/An order that works: 2 operations[^]*1\s+put\("a"\) by client 1\s+"a"[^]*2\s+get\(\) -> "a" by client 2\s+"a"/)
     await page.close()

@@ -56,7 +56,7 @@ const shoot = async (file: string, name: string, keys: ReadonlyArray<string>, co
 
 for (const [name, picture, keys, colorScheme] of shots) {
   const file = join(folder, `${name}.html`)
-  writeFileSync(file, pageOf(picture))
+  writeFileSync(file, pageOf(picture, name))
   await shoot(file, name, keys, colorScheme)
 }
 for (const file of written) await shoot(resolve(file), basename(file, ".html"), [], "light")

@@ -22,12 +22,7 @@ test("the requested level decides the exit code", async () => {
 
 test("the page has a sheet for each anomaly, with an arrow for each step", async () => {
   const { report } = await verify(example, "serializable")
-  const { about, sheets: [sheet] } = transactionsPicture(report)
-  // As where time ran out before weaker levels were decided.
-  expect(transactionsPicture({ ...report, strongest: undefined }).about).toContain(
-    "which weaker level holds is undecided"
-  )
-  expect(about).toBe("serializability is broken · snapshot-isolation holds · 2 transactions · 2 keys")
+  const { sheets: [sheet] } = transactionsPicture(report)
   if (sheet?.kind !== "circle") throw new Error("no circle")
   expect(sheet.steps.map(({ from, to }) => [from, to])).toEqual([[0, 1], [1, 0]])
   expect(sheet.transactions.map(({ call, return: returned }) => [call, returned])).toEqual([[1, 3], [2, 4]])
