@@ -23,7 +23,8 @@ first and the last 200. --html and --itf replace only an earlier page or ITF tra
 
 const timeline = `
 The timeline of --html has a column for each instant with an event, so short operations stay visible
-and those that touch overlap. Press t for real time. From 25 clients on, clients share lanes.`
+and those that touch overlap. Press t for real time. From 25 clients on, clients share lanes.
+A large core opens on its last few operations. Find searches all keys.`
 
 const operation = (negative?: string): string => `
 The operation takes effect only once, however often the command retries it.

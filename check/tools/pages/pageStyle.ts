@@ -32,9 +32,11 @@ p { margin: 6px 0; color: var(--muted); }
 a { color: var(--link); }
 pre, table { font: 13px/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
 pre { margin: 10px 0; padding: 8px 12px; border-left: 4px solid var(--verdict); background: var(--panel); }
-pre, td { white-space: pre-wrap; }
+h1, p, pre, th, td { white-space: pre-wrap; }
 table { margin-top: 12px; border-spacing: 0; }
 table.variables { overflow-wrap: normal; }
+table.variables .long { min-width: 10ch; overflow-wrap: anywhere; }
+table.variables th .long { max-width: 48ch; }
 table.changes { width: 100%; table-layout: fixed; }
 table.changes thead th:nth-child(1) { width: 5em; }
 table.changes thead th:nth-child(2) { width: 26%; }

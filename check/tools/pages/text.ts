@@ -48,3 +48,11 @@ export const printable = (line: string): string =>
 
 /** Like `printable`, but line breaks and tabs stay. A JSON document keeps its values, because the escapes are JSON's. */
 export const printableText = (text: string): string => text.replaceAll(/[^\t\n -~]+/g, printable)
+
+const rightToLeft = String.raw`\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}`
+
+/**
+ * Words in a right-to-left script, such as Hebrew. A browser reverses the numbers and punctuation that follow them,
+ * and shows `[1 3 2]` as `[2 3 1]`, unless the words are isolated.
+ */
+export const rightToLeftWords = new RegExp(String.raw`([${rightToLeft}](?:[ \p{M}\p{Join_C}]*[${rightToLeft}])*)`, "gu")

@@ -8,7 +8,7 @@ import type { Event } from "./story.ts"
 export const rowHeight = 62
 export const headHeight = 30
 /** Five lanes and the list of events fit a window of 1,366 pixels. */
-const laneWidth = 196
+export const laneWidth = 196
 const boxWidth = 172
 const boxHeight = 54
 const cellWidth = 27
@@ -51,23 +51,21 @@ export const diagram = (
   servers: ReadonlyArray<ServerId>,
   marks: ReadonlyMap<number, string>
 ): string => {
-  const [width, height] = [servers.length * laneWidth, headHeight + events.length * rowHeight]
-  const rowY = (row: number): number => headHeight + (row + 0.5) * rowHeight
+  const [width, height] = [servers.length * laneWidth, events.length * rowHeight]
+  const rowY = (row: number): number => (row + 0.5) * rowHeight
   const rows = new Map(events.map(({ number }, row) => [number, row]))
   const hasBox = (event: Event | undefined): boolean =>
     event?.state !== undefined && (event.isChanged || event.op === "restart" || marks.has(event.number))
   const reach = (event: Event | undefined): number => hasBox(event) ? boxWidth / 2 : 5
-  const lanes = servers.map((server) =>
-    `<path class="lane" d="M${laneX(server)} ${headHeight}V${height}"/>`
-    + text("name middle", laneX(server), 20, nameOf(server))
-  )
+  const lanes = servers.map((server) => `<path class="lane" d="M${laneX(server)} 0V${height}"/>`)
+  const names = servers.map((server) => text("name middle", laneX(server), 20, nameOf(server)))
   const arrows = events.map((event, row) => {
     if (event.message === undefined) return ""
     const { from, sentIn, to } = event.message
     const sentRow = rows.get(sentIn)
     const side = Math.sign(to - from)
     const x0 = laneX(from) + side * reach(events[sentRow ?? -1])
-    const start = `M${x0} ${sentRow === undefined ? headHeight : rowY(sentRow)}`
+    const start = `M${x0} ${sentRow === undefined ? 0 : rowY(sentRow)}`
     if (event.op === "deliver") {
       return `<path class="message" d="${start}L${laneX(to) - side * (reach(event) + 1)} ${rowY(row)}"/>`
     }
@@ -81,6 +79,7 @@ export const diagram = (
   )
   const head = `<marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto">`
     + `<path d="M0 0L8 4L0 8z"/></marker>`
-  return `<svg width="${width}" height="${height}" role="img" aria-label="The servers' states and messages">`
-    + `${[head, ...lanes, ...arrows, ...points].join("\n")}</svg>`
+  return `<div class="diagram"><svg class="names" width="${width}" height="${headHeight}">${names.join("")}</svg>`
+    + `<svg width="${width}" height="${height}" role="img" aria-label="The servers' states and messages">`
+    + `${[head, ...lanes, ...arrows, ...points].join("\n")}</svg></div>`
 }

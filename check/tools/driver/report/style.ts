@@ -1,24 +1,41 @@
 /** The style sheet of a report's page. */
 import { pageStyle } from "../../pages/pageStyle.ts"
-import { headHeight, rowHeight } from "./diagram.ts"
+import { headHeight, laneWidth, rowHeight } from "./diagram.ts"
 
 const hues = [85, 215, 35, 285, 170]
 
-export const style = `${pageStyle}
+const listWidth = 330
+
+/**
+ * The servers' names stick to the top of whatever scrolls. That is the page, unless the window is too narrow for the
+ * diagram, which then scrolls in a box.
+ */
+const boxed = (servers: number): string =>
+  `@media screen and (width < ${listWidth + servers * laneWidth + 50}px) {
+  .run[data-servers="${servers}"] { max-height: 90vh; overflow: auto; }
+}`
+
+export const styleFor = (serverCounts: ReadonlyArray<number>): string =>
+  `${pageStyle}
 body.passed { --verdict: var(--holds); }
 body.failed { --verdict: var(--violated); }
 h2 { margin: 24px 0 6px; font-size: 15px; }
 pre.states { border-left-color: var(--line); white-space: pre; overflow-x: auto; }
 pre.command { user-select: all; }
-.run { display: flex; overflow-x: auto; border: 1px solid var(--line); border-radius: 4px; }
-.run ol { flex: 1 0 330px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
+.run { display: flex; align-items: flex-start; border: 1px solid var(--line); border-radius: 4px; }
+${serverCounts.map(boxed).join("\n")}
+.run ol { flex: 1 0 ${listWidth}px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
 .run li { display: flex; gap: 10px; height: ${rowHeight}px; padding: 2px 8px; border-top: 1px solid var(--line); }
+.run li { scroll-margin-top: calc(90vh - ${rowHeight}px); }
 .run li b { flex: none; width: 2em; align-self: center; text-align: right; color: var(--muted); }
 .run li div { max-height: 100%; margin: auto 0; overflow-y: auto; font-size: 12px; line-height: 14px; }
 .run li em { display: block; color: var(--link); font-style: normal; }
 .run li.violating { box-shadow: inset 4px 0 var(--violated); background: var(--panel); }
 .run li.against { box-shadow: inset 4px 0 var(--loop); background: var(--panel); }
-svg { flex: none; font-size: 11px; }
+.run li div { white-space: pre-wrap; }
+.diagram { flex: none; }
+svg { display: block; font-size: 11px; }
+svg.names { position: sticky; top: 0; background: var(--ground); box-shadow: 0 1px var(--line); }
 text, circle, marker path { fill: var(--text); }
 .small { font-size: 9px; }
 .muted { fill: var(--muted); }

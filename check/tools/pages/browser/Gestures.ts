@@ -1,4 +1,5 @@
 // What mouse and fingers do on the drawing.
+import { gutter } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
 
 export interface Gestures {
@@ -15,7 +16,7 @@ interface Place {
   readonly y: number
 }
 
-/** Dragging moves, wheel and pinch come closer or go farther; the rest is the page's affair. */
+/** Dragging moves, wheel and pinch come closer or go farther, and the wheel scrolls over the lanes' names. */
 export const listenToGestures = (canvas: HTMLCanvasElement, port: Viewport, { hover, leave, select }: Gestures) => {
   const down = new Map<number, Place>()
   let hasMoved = false
@@ -51,6 +52,7 @@ export const listenToGestures = (canvas: HTMLCanvasElement, port: Viewport, { ho
     const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey
     const perUnit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? 0.05 : 0.002
     if (isSideways) port.pan(-(event.deltaX || event.deltaY), 0)
+    else if (event.offsetX < gutter) port.pan(0, -event.deltaY)
     else port.zoom(Math.exp(-event.deltaY * perUnit), event.offsetX)
   }, { passive: false })
 }

@@ -1,5 +1,6 @@
 // The layout of the labels of bars. A label is whole or absent: it is inside its bar if it fits, and otherwise on the
 // first free line below the bar, within the bar's lane.
+import { withEscapes } from "./Scene.ts"
 import type { Bar, Mark } from "./Scene.ts"
 import { barHeight, captionLine, gutter } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
@@ -34,12 +35,12 @@ const mostStacked = 4
 
 const signs: Readonly<Record<Mark, string>> = { core: "◆ ", context: "◇ ", blocked: "■ ", none: "" }
 
-const labelText = ({ label, mark }: Bar): string => signs[mark] + label
+const labelText = ({ label, mark }: Bar): string => signs[mark] + withEscapes(label)
 
 const isImportant = ({ isReadWhole = false, mark }: Bar): boolean => isReadWhole || mark !== "none"
 
 /** Breaks a text after spaces and commas. A word that is wider than a line is broken anywhere. */
-const wrapped = (text: string, width: number, measure: Measure): ReadonlyArray<string> => {
+export const wrapped = (text: string, width: number, measure: Measure): ReadonlyArray<string> => {
   const fits = (part: string): boolean => measure(part, true) <= width
   if (fits(text)) return [text]
   const lines: Array<string> = []

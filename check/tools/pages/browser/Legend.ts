@@ -1,6 +1,6 @@
 // What colours, lines and signs of a scene mean; and which groups of annotations are shown.
 import { element } from "./Details.ts"
-import type { Scene } from "./Scene.ts"
+import type { Path, Scene } from "./Scene.ts"
 
 const lookWords: Readonly<Record<string, string>> = {
   failed: "failed, without effect",
@@ -23,7 +23,7 @@ const arrowWords: Readonly<Record<string, string>> = {
 }
 
 /** `hidden` is changed when a group is hidden or shown, and `changed` is called then. */
-export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<string>, changed: () => void): ReadonlyArray<HTMLElement> => {
+export const legendElements = (scene: Scene, path: Path | undefined, hidden: Set<string>, changed: () => void): ReadonlyArray<HTMLElement> => {
   const { arrows, bands, bars, points } = scene
   const marks = new Set(bars.map(({ mark }) => mark))
   return [
@@ -34,7 +34,11 @@ export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<str
     ...(marks.has("context") ? [swatch({ border: "2px dashed var(--mark-context)" }, "◇", "context")] : []),
     ...(marks.has("blocked") ? [swatch({ border: "2px solid var(--mark-blocked)" }, "■", "the search ended at its return")] : []),
     ...(bars.some(({ to }) => to === Infinity) ? [swatch({ "border-right": "3px dotted var(--text)" }, "", "outcome unknown")] : []),
-    ...(hasOrders ? [swatch({ "border-color": "var(--path)" }, "•12", "place in the order shown")] : []),
+    ...(path === undefined ? [] : [swatch({ "border-color": "var(--path)" }, "•12", "place in the order shown")]),
+    ...(path === undefined || path.stuck.length === 0 ? [] : [
+      swatch({ border: "none", color: "var(--mark-core)", "font-size": "14px" }, "✕", "cannot come next"),
+      swatch({ border: "none", "border-top": "2px dotted var(--mark-core)", height: "0" }, "", "from the order's end to the call that fails")
+    ]),
     ...(points.some(({ mark }) => mark === "core") ? [swatch({ border: "none" }, "◆", "last step")] : []),
     ...(points.some(({ mark }) => mark === "context") ? [swatch({ border: "none", color: "var(--mark-context)" }, "◆", "the one that it contradicts")] : []),
     ...[...new Set(arrows.map(({ label }) => label))].map((label) =>

@@ -14,6 +14,10 @@ const lanesWithoutSharing = 24
 /** Operations of a core that are listed at most: the last ones; and those that could come next. */
 const mostListed = 100
 
+/** A drawing with more marked operations than `mostAtFirst` opens on the last few. */
+const mostAtFirst = 24
+const lastFew = 6
+
 /** Steps of an order that are listed before and after the one selected. */
 const stepsAround = 6
 
@@ -55,10 +59,13 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
   const vital = byCall(new Set([...marks.keys(), ...next]))
   const ends = orders.flatMap(({ operations }) => operations.slice(-stepsAround)).filter((item) => item >= 0)
   const near = new Set([...vital, ...sheet.verdict === "illegal" ? ends : []])
-  const describe = { factsOf, titleOf, labelOf, marks, marked: byCall(marks.keys()), near }
+  const describe = { factsOf, titleOf, labelOf, marks, marked: byCall(marks.keys()), near, fault: marks.has(sheet.blocked ?? -1) ? sheet.blocked! : undefined }
   const scene = sceneOf(picture, all, describe)
 
-  const marked = (mark: Mark) => describe.marked.filter((item) => marks.get(item) === mark).slice(-mostListed)
+  const marked = (mark: Mark) => {
+    const listed = describe.marked.filter((item) => marks.get(item) === mark).slice(-mostListed)
+    return sheet.core.length > mostAtFirst ? listed.toReversed() : listed
+  }
   const entry = (item: number, sign: string, hint: string): Entry => ({ item: item < 0 ? undefined : item, sign, text: titleOf(item), hint })
   return {
     scene,
@@ -101,7 +108,8 @@ const coreNote = ({ before, core, isMinimal, isUndetermined }: ObjectSheet) => {
   if (isUndetermined === true) return "The faulty call could not be determined. The marked operations (◆, ■) have no order, and the search ended at ■."
   const who = core.length === 1 ? "This operation (◆) has" : `These ${core.length.toLocaleString("en")} operations (◆) have`
   const fewer = isMinimal ? "" : " Perhaps fewer of them would do: the search reached its limit."
-  return `${who} no order, whatever became of all others.${fewer} ${before.toLocaleString("en")} had returned before.`
+  const listed = core.length > mostAtFirst ? " The list starts with the last." : ""
+  return `${who} no order, whatever became of all others.${fewer} ${before.toLocaleString("en")} had returned before.${listed}`
 }
 
 interface WholeOrder {
@@ -168,6 +176,14 @@ interface Describe {
   readonly marked: ReadonlyArray<number>
   /** Marked ones, those that could come next, and those that came last. */
   readonly near: ReadonlySet<number>
+  readonly fault: number | undefined
+}
+
+/** The sets of operations to open on, from the largest to the smallest. */
+const openingsOf = ({ fault, marked, marks }: Describe): Scene["first"] => {
+  const core = marked.filter((item) => marks.get(item) !== "context")
+  const last = core.filter((item) => item <= (fault ?? Infinity)).slice(-lastFew)
+  return [marked, core, last].filter((items) => items.length <= mostAtFirst)
 }
 
 /** The scene of some operations, given in the order of their calls. */
@@ -220,7 +236,8 @@ const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Descr
     axis: clock,
     items,
     marked: describe.marked,
-    first: [describe.marked, describe.marked.filter((item) => describe.marks.get(item) !== "context")],
+    first: openingsOf(describe),
+    fault: describe.fault,
     // Bars may have their labels below them.
     laneHeight: 48,
     spareLines: 3,

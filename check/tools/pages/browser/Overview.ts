@@ -1,4 +1,5 @@
 // The whole of a scene in a strip: how much is going on, where the marked items are, and which part is being seen.
+// The scrollbar does the same for the lanes.
 import type { Scene } from "./Scene.ts"
 import { coloursOf } from "./Shapes.ts"
 import type { Viewport } from "./Viewport.ts"
@@ -34,6 +35,8 @@ export class Overview {
     const most = Math.max(1, ...counts)
     c.fillStyle = colour("--muted")
     counts.forEach((count, n) => c.fillRect(2 * n, height, 2, -(height - 8) * count / most))
+    c.fillStyle = colour("--mark-core")
+    for (const { from, mark } of scene.bars) if (mark !== "none") c.fillRect(xOf(from) - 1, 0, 3, height)
     const [from, to] = [xOf(window.from), xOf(window.to)]
     c.fillStyle = colour("--selected")
     c.globalAlpha = 0.15
@@ -42,8 +45,35 @@ export class Overview {
     c.strokeStyle = colour("--selected")
     c.lineWidth = 2
     c.strokeRect(from + 1, 1, Math.max(6, to - from - 2), height - 2)
-    c.fillStyle = colour("--mark-core")
-    for (const { from, mark } of scene.bars) if (mark !== "none") c.fillRect(xOf(from) - 1, 0, 3, height)
+  }
+}
+
+/** The scrollbar of the lanes. Unlike the browser's own, it is visible whenever a lane is not, also on a phone. */
+export class Scrollbar {
+  readonly #track: HTMLElement
+  readonly #port: Viewport
+
+  constructor(track: HTMLElement, port: Viewport) {
+    this.#track = track
+    this.#port = port
+    const follow = ({ buttons, offsetY }: PointerEvent) => {
+      const { all, seen, top } = port.laneScroll
+      if (buttons === 1) port.pan(0, top + seen / 2 - offsetY / track.clientHeight * all)
+    }
+    track.addEventListener("pointerdown", (event) => {
+      track.setPointerCapture(event.pointerId)
+      follow(event)
+    })
+    track.addEventListener("pointermove", follow)
+    track.addEventListener("wheel", ({ deltaY }) => port.pan(0, -deltaY), { passive: true })
+  }
+
+  draw() {
+    const { all, seen, top } = this.#port.laneScroll
+    const { style } = this.#track
+    style.visibility = all > seen ? "visible" : "hidden"
+    style.setProperty("--above", String(top / all))
+    style.setProperty("--seen", String(seen / all))
   }
 }
 

@@ -1,5 +1,5 @@
 // Shapes on a canvas, and their colours.
-import { brief } from "./Scene.ts"
+import { rightToLeftWords } from "./Scene.ts"
 
 export type Colours = (name: string) => string
 
@@ -16,14 +16,12 @@ export const coloursOf = (element: Element): Colours => {
   }
 }
 
-/** As much of the text as fits. */
-export const fitted = (c: CanvasRenderingContext2D, text: string, width: number): string => {
-  if (width < 8) return ""
-  let length = Math.floor(width / 6) + 1
-  let cut = brief(text, length)
-  while (length > 1 && c.measureText(cut).width > width) cut = brief(text, --length)
-  return length > 1 ? cut : ""
-}
+/** A text for a canvas, in which right-to-left words do not reorder what is around them. */
+export const isolated = (text: string): string => text.replaceAll(rightToLeftWords, "\u2067$1\u2069")
+
+/** The isolated text if it fits, and otherwise an ellipsis or nothing. */
+export const fitted = (c: CanvasRenderingContext2D, text: string, width: number): string =>
+  [isolated(text), "…"].find((shown) => c.measureText(shown).width <= width) ?? ""
 
 /** A bar that is torn off at its right end: nobody knows where it ends. */
 export const outlineOpen = (c: CanvasRenderingContext2D, x: number, y: number, width: number, height: number) => {

@@ -62,6 +62,7 @@ export const storyDrawing = (sheet: StorySheet): Drawing => {
     items,
     marked: [...steps.keys()],
     first: [[last < 0 ? initial(0) : sheet.isAboutLast ? last : 0]],
+    fault: sheet.isAboutLast && last >= 0 ? last : undefined,
     laneHeight: 76,
     columnWidth: 120,
     titleOf,

@@ -1,11 +1,11 @@
 // A scene on a canvas: how it is drawn, and what lies under a pointer.
-import { cycleLayout } from "./CycleLayout.ts"
+import { cycleLayout, stepPadding } from "./CycleLayout.ts"
 import { paintCycle } from "./CycleShapes.ts"
-import { laneDepth, laneLabels } from "./Labels.ts"
+import { laneDepth, laneLabels, wrapped } from "./Labels.ts"
 import type { Label, Measure } from "./Labels.ts"
-import { brief } from "./Scene.ts"
-import type { Bar, Path, Scene } from "./Scene.ts"
-import { coloursOf, cross, diamond, fitted, hatch, outlineOpen } from "./Shapes.ts"
+import { shortenerOf, withEscapes } from "./Scene.ts"
+import type { Bar, Path, Scene, Shorten } from "./Scene.ts"
+import { coloursOf, cross, diamond, fitted, hatch, isolated, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
 import { timeTicks } from "./TimeAxis.ts"
 import { barHeight, gutter, head, leastWidth } from "./Viewport.ts"
@@ -13,6 +13,10 @@ import type { Viewport } from "./Viewport.ts"
 
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
+
+/** The name of a lane has up to three lines in the small font. */
+const laneNameLength = 26
+const laneNameLine = 11
 
 export class View {
   path: Path | undefined
@@ -28,6 +32,9 @@ export class View {
   readonly #context: CanvasRenderingContext2D
   #isDue = false
   #lanes: Array<Array<Bar>> = []
+  #shortenName: Shorten = shortenerOf([])
+  /** For the labels of points, and the steps of transactions. */
+  #shortenLabel: Shorten = shortenerOf([])
   /** Where words were drawn on and below bars, in this drawing. */
   #words: Array<readonly [x: number, y: number, width: number, height: number]> = []
 
@@ -56,10 +63,21 @@ export class View {
     return this.#widthOf(text)
   }
 
+  /** A label that is shortened to a width, as far as its differences from the others allow. */
+  #labelWithin(label: string, width: number): string {
+    const text = withEscapes(label)
+    if (this.#widthOf(text) <= width) return text
+    let length = Math.floor(width / this.#widthOf("0"))
+    while (length > 0 && this.#widthOf(this.#shortenLabel(text, length)) > width) length--
+    return this.#shortenLabel(text, length)
+  }
+
   /** Another scene; the part of it that is seen stays as it was. */
   show(scene: Scene, path: Path | undefined) {
     this.#lanes = scene.lanes.map(() => [])
     for (const bar of scene.bars) this.#lanes[bar.lane]!.push(bar)
+    this.#shortenName = shortenerOf(scene.lanes.map(({ name }) => withEscapes(name)))
+    this.#shortenLabel = shortenerOf([...scene.points.map(({ label }) => label), ...scene.bars.flatMap(({ steps = [] }) => steps)].map(withEscapes))
     this.port.scene = scene
     this.path = path
     this.draw()
@@ -122,10 +140,8 @@ export class View {
     c.rect(gutter, head, this.port.width - gutter, this.port.height - head)
     c.clip()
     this.#drawBands(colour)
-    if (this.#isCycle) {
-      const isChosen = (item: number) => item === this.selected || item === this.hovered || this.found.has(item)
-      paintCycle(c, cycleLayout(this.port, this.#widthOf), colour, isChosen)
-    } else {
+    if (this.#isCycle) this.#drawCycle(colour)
+    else {
       for (const bars of this.#lanes) this.#drawLane(bars, colour)
       // What stands out is seen from any distance.
       for (const bar of this.scene.bars) if (this.#standsOut(bar)) this.#drawBar(bar, colour)
@@ -134,6 +150,16 @@ export class View {
     this.#drawPoints(colour)
     this.#drawPath(colour)
     c.restore()
+  }
+
+  #drawCycle(colour: Colours) {
+    const { arrows, transactions } = cycleLayout(this.port, (text) => this.#widthOf(withEscapes(text)))
+    const shortened = transactions.map((transaction) => ({
+      ...transaction,
+      steps: transaction.steps.map((step) => ({ ...step, text: this.#labelWithin(step.text, step.width - 2 * stepPadding + 1) }))
+    }))
+    const isChosen = (item: number) => item === this.selected || item === this.hovered || this.found.has(item)
+    paintCycle(this.#context, { arrows, transactions: shortened }, colour, isChosen)
   }
 
   #isInSight(lane: number): boolean {
@@ -151,7 +177,9 @@ export class View {
       }
       if (y < head) return
       c.fillStyle = colour("--muted")
-      c.fillText(brief(name, 12), 8, y)
+      const [text, room] = [this.#shortenName(withEscapes(name), laneNameLength), gutter - 9]
+      const lines = this.#measure(text, false) <= room ? [text] : wrapped(text, room, this.#measure)
+      for (const [k, line] of lines.entries()) c.fillText(isolated(line), 8, y + (k - (lines.length - 1) / 2) * laneNameLine)
     })
     c.fillStyle = colour("--ground")
     c.fillRect(0, 0, this.port.width, head)
@@ -215,7 +243,7 @@ export class View {
       if (band.to !== Infinity) c.fillRect(to - 1, head, 1, this.port.height)
       if (band.label === "") continue
       c.font = smallFont
-      c.fillText(`${band.group}: ${band.label}`, Math.max(gutter, from) + 4, this.port.height - 10)
+      c.fillText(isolated(withEscapes(`${band.group}: ${band.label}`)), Math.max(gutter, from) + 4, this.port.height - 10)
       c.font = font
     }
   }
@@ -287,7 +315,7 @@ export class View {
       c.font = isSmall ? smallFont : font
       for (const [n, line] of lines.entries()) {
         const middle = y + (n + 0.5) * height / lines.length
-        c.fillText(line, x, middle + 0.5)
+        c.fillText(isolated(line), x, middle + 0.5)
         if (bar.look === "failed") c.fillRect(x, middle, this.#widthOf(line), 1)
       }
     }
@@ -323,7 +351,7 @@ export class View {
       if (point.mark !== "none") diamond(c, x, y, 8)
       else c.arc(x, y, isChosen ? 6 : 4.5, 0, 2 * Math.PI)
       c.fill()
-      const text = fitted(c, point.label, room - 10)
+      const text = fitted(c, this.#labelWithin(point.label, room - 10), room - 10)
       c.fillStyle = colour("--ground")
       const { width } = c.measureText(text)
       c.globalAlpha = 0.8

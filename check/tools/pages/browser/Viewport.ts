@@ -195,8 +195,15 @@ export class Viewport {
     if (bar === undefined) return
     const [from, to] = [this.xOf(bar.from), Math.min(this.xOf(bar.drawnTo), this.xOf(bar.from) + this.room / 2)]
     if (from < gutter + 20 || to > this.width - 20) this.#left = this.#placeOf(bar.from) - this.room / 3 / this.#scale
-    const y = this.yOf(bar.lane)
-    if (y < head + barHeight || this.startOf(bar.lane + 1) > this.height) this.#top += y - this.height / 2
+    this.revealLane(item)
+  }
+
+  /** Scrolls up or down, if the item's lane is not in sight. */
+  revealLane(item: number) {
+    const lane = this.#barOf.get(item)?.lane
+    if (lane === undefined) return
+    this.#top += Math.max(0, this.startOf(lane + 1) - this.height)
+    this.#top += Math.min(0, this.startOf(lane) - head - above)
     this.#keepInside()
     this.onChange()
   }
@@ -210,6 +217,19 @@ export class Viewport {
     this.#scale = scale
     this.#keepInside()
     this.onChange()
+  }
+
+  /** Zooms around the visible part of an item, or else around the middle. */
+  zoomAround(factor: number, item: number | undefined) {
+    const bar = this.#barOf.get(item ?? -1)
+    const [left, right] = bar === undefined ? [0, 0] : this.edgesOf(bar)
+    const [from, to] = [Math.max(left, gutter), Math.min(right, this.width)]
+    this.zoom(factor, from < to ? (from + to) / 2 : undefined)
+  }
+
+  /** In pixels: the height of all lanes, of the part that is above the top, and of the part that can be seen. */
+  get laneScroll(): { readonly all: number; readonly top: number; readonly seen: number } {
+    return { all: this.#starts.at(-1)!, top: this.#top, seen: this.height - head - above }
   }
 
   /** By pixels. */
@@ -240,7 +260,7 @@ export class Viewport {
   #keepInside() {
     const most = this.#extent - this.room / this.#scale
     this.#left = Math.max(-margin, Math.min(this.#left, most - margin))
-    const below = this.#starts.at(-1)! - (this.height - head - above)
-    this.#top = Math.max(0, Math.min(this.#top, Math.max(0, below)))
+    const { all, seen } = this.laneScroll
+    this.#top = Math.max(0, Math.min(this.#top, all - seen))
   }
 }

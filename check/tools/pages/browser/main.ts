@@ -2,19 +2,23 @@
 import type { Picture, Sheet } from "../Picture.ts"
 import { circleDrawing } from "./CycleScene.ts"
 import { courseDrawing } from "./CourseScene.ts"
-import { element, sectionElements, Tooltip } from "./Details.ts"
+import { element, scrollToCurrent, sectionElements, textNodes, Tooltip } from "./Details.ts"
 import { listenToGestures } from "./Gestures.ts"
 import { legendElements } from "./Legend.ts"
 import { objectDrawing } from "./ObjectScene.ts"
-import { Overview } from "./Overview.ts"
+import { Overview, Scrollbar } from "./Overview.ts"
 import { noteOf, reasonOf, showReport } from "./Report.ts"
-import type { Drawing, Scene } from "./Scene.ts"
+import { shortenerOf, withEscapes } from "./Scene.ts"
+import type { Drawing, Scene, Shorten } from "./Scene.ts"
 import { storyDrawing } from "./StoryScene.ts"
 import { View } from "./View.ts"
 import { Viewport } from "./Viewport.ts"
 
 /** Sheets that are listed at once; others come with the filter. */
 const mostSheets = 500
+
+/** The characters of a sheet's name in the list and in the headline. */
+const sheetNameLength = 48
 
 /** A drawing in which what matters is closer together than this, in pixels a column, needn't be narrowed down to it. */
 const leastReadable = 4
@@ -30,6 +34,7 @@ const read = async (): Promise<Picture> => {
 const keys: ReadonlyArray<readonly [string, string]> = [
   ["← → ↑ ↓, drag", "move"],
   ["+ −, wheel, pinch", "closer, farther"],
+  ["wheel over the names", "scroll the lanes"],
   ["0", "everything"],
   ["n, p", "next, previous of what is marked"],
   ["N, P", "next, previous sheet; bad ones come first"],
@@ -39,7 +44,7 @@ const keys: ReadonlyArray<readonly [string, string]> = [
   ["o", "next longest order"],
   ["c", "only the core and what it speaks of; everything"],
   ["t", "distances as on the clock; or alike"],
-  ["/", "find; Enter there: next one found"],
+  ["/", "find in all sheets; Enter there: next one found"],
   ["?", "this help"]
 ]
 
@@ -57,10 +62,14 @@ class Page {
   #selected: number | undefined
   /** Where n, p, comma and point have got to; Enter selects it. */
   #current: number | undefined
-  #found: ReadonlyArray<number> = []
+  #found: ReadonlyArray<{ readonly sheet: number; readonly item: number }> = []
+  /** The words of each item of each sheet, from the first search on. */
+  #index: ReadonlyArray<{ readonly sheet: number; readonly item: number; readonly words: string }> | undefined
+  readonly #shortenName: Shorten
 
   constructor(picture: Picture) {
     this.#picture = picture
+    this.#shortenName = shortenerOf(picture.sheets.map(({ name }) => withEscapes(name)))
     document.body.classList.toggle("alone", picture.sheets.length === 1)
     $("filter").hidden = picture.sheets.length < 12
     this.#drawing = this.#drawingOf(picture.sheets[0]!)
@@ -68,7 +77,11 @@ class Page {
     this.#view = new View($("view"), this.#port)
     this.#view.hiddenGroups = this.#hidden
     this.#overview = new Overview($("overview"), this.#port)
-    this.#view.onDraw = () => this.#overview.draw()
+    const scrollbar = new Scrollbar($("scrollbar"), this.#port)
+    this.#view.onDraw = () => {
+      this.#overview.draw()
+      scrollbar.draw()
+    }
     listenToGestures(this.#view.canvas, this.#port, {
       hover: (x, y, event) => this.#hover(x, y, event),
       leave: () => this.#leave(),
@@ -100,6 +113,10 @@ class Page {
     return this.#port.scene
   }
 
+  #nameOf({ name }: Sheet): string {
+    return this.#shortenName(withEscapes(name), sheetNameLength)
+  }
+
   #openSheet(n: number) {
     this.#sheet = n
     const sheet = this.#picture.sheets[n]!
@@ -110,18 +127,19 @@ class Page {
     this.#view.hovered = undefined
     this.#order = 0
     this.#isNarrow = false
-    $("reason").textContent = reasonOf(sheet)
+    // A long name would push the cause out of view.
+    $("reason").replaceChildren(...textNodes(withEscapes(reasonOf(sheet)).replace(withEscapes(sheet.name), () => this.#nameOf(sheet))))
     this.#listSheets()
     this.#show(this.#drawing.scene)
     this.#showFirst()
     if (this.#drawing.focus !== undefined && this.#port.scale < leastReadable) this.#narrow(true)
     if (this.#drawing.selected !== undefined) this.#select(this.#drawing.selected)
-    this.#find($<HTMLInputElement>("search").value, false)
+    this.#markFound()
   }
 
   #show(scene: Scene) {
     this.#view.show(scene, this.#drawing.path(scene, this.#order))
-    $("legend").replaceChildren(...legendElements(scene, this.#drawing.orders > 0, this.#hidden, () => this.#view.draw()))
+    $("legend").replaceChildren(...legendElements(scene, this.#view.path, this.#hidden, () => this.#view.draw()))
     this.#details()
     const [focus, order, time] = [$<HTMLButtonElement>("focus"), $<HTMLButtonElement>("order"), $<HTMLButtonElement>("time")]
     focus.hidden = this.#drawing.focus === undefined
@@ -137,8 +155,13 @@ class Page {
     this.#view.resize()
     for (const items of this.#scene.first) {
       this.#port.fitItems(items)
-      if (this.#port.scale >= leastReadable) return
+      if (this.#port.scale >= leastReadable) break
     }
+    if (this.#scene.fault !== undefined) this.#port.revealLane(this.#scene.fault)
+  }
+
+  #zoom(factor: number) {
+    this.#port.zoomAround(factor, this.#selected ?? this.#current ?? this.#scene.fault)
   }
 
   /** Only what matters, or everything. */
@@ -205,7 +228,7 @@ class Page {
     $("details").replaceChildren(
       ...sectionElements(this.#drawing.sections(this.#selected, this.#order), this.#selected, (item) => this.#go(item))
     )
-    document.querySelector("#details li button[aria-current]")?.scrollIntoView({ block: "nearest" })
+    for (const section of $("details").children) scrollToCurrent(section)
   }
 
   #listSheets() {
@@ -213,33 +236,44 @@ class Page {
     const all = this.#picture.sheets.flatMap((sheet, n) => `${sheet.name} ${sheet.reason}`.toLowerCase().includes(wanted) ? [{ sheet, n }] : [])
     const listed = all.slice(0, mostSheets).map(({ n, sheet }) => {
       const note = noteOf(sheet)
-      const button = element("button", n === this.#sheet ? { "aria-current": "true" } : {}, element("b", {}, sheet.name), element("small", {}, note))
+      const button = element("button", n === this.#sheet ? { "aria-current": "true" } : {}, element("b", { title: withEscapes(sheet.name) }, this.#nameOf(sheet)), element("small", {}, note))
       button.addEventListener("click", () => this.#openSheet(n))
       return element("li", { class: sheet.kind === "object" ? sheet.verdict : "story" }, button)
     })
     const more = all.length - listed.length
     $("sheets").replaceChildren(...listed, ...(more > 0 ? [element("li", { class: "more" }, `${more.toLocaleString("en")} more: use the filter`)] : []))
-    $("sheets").querySelector("[aria-current]")?.scrollIntoView({ block: "nearest" })
+    scrollToCurrent($("sheets"))
   }
 
-  /** Marks all operations that have the text in their words, and goes to the first. */
-  #find(text: string, go: boolean) {
-    const wanted = text.trim().toLowerCase()
-    const { scene } = this.#drawing
-    const words = (item: number) => `${scene.titleOf(item)} ${scene.factsOf(item).map(([name, fact]) => `${name} ${fact}`).join(" ")}`
-    this.#found = wanted === "" ? [] : scene.items.filter((item) => words(item).toLowerCase().includes(wanted))
-    this.#view.found = new Set(this.#found)
+  /** Finds the items of all sheets that have the text in their words, or in the name of their sheet. */
+  #find(text: string) {
+    const wanted = withEscapes(text.trim()).toLowerCase()
+    const { sheets } = this.#picture
+    this.#index ??= sheets.flatMap((each, sheet) => {
+      const { factsOf, items, titleOf } = this.#drawingOf(each).scene
+      return items.map((item) => ({ sheet, item, words: withEscapes([titleOf(item), ...factsOf(item).flat()].join(" ")).toLowerCase() }))
+    })
+    const isNamed = sheets.map(({ name }) => withEscapes(name).toLowerCase().includes(wanted))
+    this.#found = wanted === "" ? [] : this.#index.filter(({ sheet, words }) => isNamed[sheet]! || words.includes(wanted))
     $("found").textContent = wanted === "" ? "" : `${this.#found.length.toLocaleString("en")} found`
-    if (go && this.#found.length > 0) this.#nextFound(1)
+    this.#markFound()
+  }
+
+  #markFound() {
+    this.#view.found = new Set(this.#found.flatMap(({ item, sheet }) => sheet === this.#sheet ? [item] : []))
     this.#view.draw()
   }
 
+  /** Goes to the next item that was found. The first is on the open sheet, or on the nearest after it. */
   #nextFound(by: 1 | -1) {
-    if (this.#found.length === 0) return
-    const at = this.#selected === undefined ? -1 : this.#found.indexOf(this.#selected)
-    const next = at < 0 ? 0 : (at + by + this.#found.length) % this.#found.length
-    this.#go(this.#found[next]!)
-    $("found").textContent = `${next + 1} of ${this.#found.length.toLocaleString("en")}`
+    const found = this.#found
+    if (found.length === 0) return
+    const at = found.findIndex(({ item, sheet }) => sheet === this.#sheet && item === this.#selected)
+    const next = at < 0 ? Math.max(0, found.findIndex(({ sheet }) => sheet >= this.#sheet)) : (at + by + found.length) % found.length
+    const { item, sheet } = found[next]!
+    if (sheet !== this.#sheet) this.#openSheet(sheet)
+    this.#go(item)
+    $("found").textContent = `${(next + 1).toLocaleString("en")} of ${found.length.toLocaleString("en")}`
   }
 
   #leave() {
@@ -264,15 +298,15 @@ class Page {
 
   #listenToTools() {
     const on = (id: string, does: () => void) => $(id).addEventListener("click", does)
-    on("in", () => this.#port.zoom(1.5))
-    on("out", () => this.#port.zoom(1 / 1.5))
+    on("in", () => this.#zoom(1.5))
+    on("out", () => this.#zoom(1 / 1.5))
     on("fit", () => this.#port.fit())
     on("help", () => this.#help())
     on("focus", () => this.#narrow(!this.#isNarrow))
     on("order", () => this.#nextOrder())
     on("time", () => this.#toggleTime())
     const search = $<HTMLInputElement>("search")
-    search.addEventListener("input", () => this.#find(search.value, false))
+    search.addEventListener("input", () => this.#find(search.value))
     search.addEventListener("keydown", (event) => {
       if (event.key === "Enter") this.#nextFound(event.shiftKey ? -1 : 1)
       else if (event.key === "Escape") this.#view.canvas.focus()
@@ -293,9 +327,9 @@ class Page {
       ArrowRight: () => port.pan(-80, 0),
       ArrowUp: () => port.pan(0, 60),
       ArrowDown: () => port.pan(0, -60),
-      "+": () => port.zoom(1.5),
-      "=": () => port.zoom(1.5),
-      "-": () => port.zoom(1 / 1.5),
+      "+": () => this.#zoom(1.5),
+      "=": () => this.#zoom(1.5),
+      "-": () => this.#zoom(1 / 1.5),
       "0": () => port.fit(),
       n: () => this.#step(this.#scene.marked, 1),
       p: () => this.#step(this.#scene.marked, -1),

@@ -2,7 +2,7 @@
  * A finding as one HTML file without scripts, which may load nothing. Small states get a column for each variable.
  * Large states get a list of changes for each step, and the whole state on a click.
  */
-import { digest, escaped } from "../../pages/markup.ts"
+import { bodyText, digest, escaped } from "../../pages/markup.ts"
 import { pageStyle } from "../../pages/pageStyle.ts"
 import { amount, printable } from "../../pages/text.ts"
 import { show } from "../values/index.ts"
@@ -13,17 +13,22 @@ import { callText, changesAt, changeText, countsText, loopText, methodLines, wit
 /** In characters: the widest row of variables, and the longest line of a value. */
 const widestRow = 150
 const widestValue = 100
+/** In characters: a longer action or value may be broken inside a word. */
+const longestUnbroken = 24
 /** Large states are written whole for the first step and so many of the last. */
 const wholeStates = 200
 
 /** The text of each variable. */
 type Shown = ReadonlyMap<string, string>
 
-const safe = (text: string): string => escaped(text.split("\n").map(printable).join("\n"))
+const safe = (text: string): string => bodyText(text.split("\n").map(printable).join("\n"))
 
 const shownOf = ({ state }: Step): Shown => new Map(Object.entries(state).map(([name, value]) => [name, show(value)]))
 
 const marked = (html: string, isChanged: boolean): string => isChanged ? `<mark>${html}</mark>` : html
+
+const breakable = (html: string, text: string): string =>
+  text.length > longestUnbroken ? `<div class="long">${html}</div>` : html
 
 /** The table's class, its heads after "step" and "action", and the cells of a step. */
 interface Layout {
@@ -45,7 +50,7 @@ const byVariable = (behaviour: ReadonlyArray<Step>): Layout | undefined => {
   const heads = [...widths.keys()].sort()
   const cell = (index: number, name: string): string => {
     const text = states[index]!.get(name)
-    return marked(safe(text ?? ""), index > 0 && text !== states[index - 1]!.get(name))
+    return breakable(marked(safe(text ?? ""), index > 0 && text !== states[index - 1]!.get(name)), text ?? "")
   }
   return { name: "variables", heads, cells: (index) => heads.map((name) => cell(index, name)) }
 }
@@ -73,7 +78,8 @@ const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>): string => {
   const { cells, heads, name } = byVariable(behaviour) ?? byChange(finding, behaviour)
   const { loop = Infinity } = finding
   const rows = behaviour.map((step, index) =>
-    `<tr id="step-${index}"${index >= loop ? ` class="loop"` : ""}><th>${index}</th><th>${safe(callText(step))}</th>`
+    `<tr id="step-${index}"${index >= loop ? ` class="loop"` : ""}><th>${index}</th>`
+    + `<th>${breakable(safe(callText(step)), callText(step))}</th>`
     + `${cells(index).map((cell) => `<td>${cell}</td>`).join("")}</tr>`
   )
   const ending = loopText(finding)
@@ -101,7 +107,7 @@ export const pageOf = (finding: Finding): string => {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src '${digest(pageStyle)}'">
-<title>${safe(`${verdict}: ${title}`)}</title>
+<title>${escaped(printable(`${verdict}: ${title}`))}</title>
 <style>${pageStyle}</style>
 </head>
 <body class="${safe(verdict)}">

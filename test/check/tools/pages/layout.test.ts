@@ -1,10 +1,12 @@
 // The geometry of a page, without a browser: every character is 7 pixels wide.
+import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { cycleLayout } from "../../../../check/tools/pages/browser/CycleLayout.ts"
 import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayout.ts"
 import { circleDrawing } from "../../../../check/tools/pages/browser/CycleScene.ts"
 import { laneDepth, laneLabels } from "../../../../check/tools/pages/browser/Labels.ts"
 import type { Measure } from "../../../../check/tools/pages/browser/Labels.ts"
+import { shortenerOf } from "../../../../check/tools/pages/browser/Scene.ts"
 import type { Bar, Scene } from "../../../../check/tools/pages/browser/Scene.ts"
 import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
 import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
@@ -161,4 +163,17 @@ describe.each([380, 700, 1400])("the labels of bars at %i pixels", (width) => {
     }
     expect(Math.min(inside, outside)).toBeGreaterThan(20)
   })
+})
+
+test("different texts stay different and well-formed when they are shortened", () => {
+  const text = fc.array(fc.constantFrom("0".repeat(30), "0", "1", " ", "😀"), { maxLength: 6 }).map((parts) => parts.join(""))
+  fc.assert(
+    fc.property(fc.uniqueArray(text), fc.integer({ min: 0, max: 40 }), (texts, length) => {
+      const shorten = shortenerOf(texts)
+      const shown = texts.map((each) => shorten(each, length))
+      expect(new Set(shown).size).toBe(texts.length)
+      expect(shown.filter((each) => !each.isWellFormed())).toEqual([])
+    }),
+    { numRuns: 1000 }
+  )
 })

@@ -22,27 +22,8 @@ import { historyPicture } from "../../../../check/tools/linearizability/pictures
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Annotation, Picture } from "../../../../check/tools/pages/Picture.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-
-interface Drawn {
-  readonly text: string
-  /** Where it begins, in pixels of the window. */
-  readonly x: number
-  readonly y: number
-}
-
-/** Runs in the page: remembers the texts of the last drawing of the view. */
-const remember = `
-  globalThis.drawn = []
-  const { clearRect, fillText } = CanvasRenderingContext2D.prototype
-  CanvasRenderingContext2D.prototype.clearRect = function(...args) {
-    drawn = []
-    clearRect.apply(this, args)
-  }
-  CanvasRenderingContext2D.prototype.fillText = function(text, x, y) {
-    const { left, top } = this.canvas.getBoundingClientRect()
-    drawn.push({ text, x: left + x, y: top + y })
-    fillText.call(this, text, x, y)
-  }`
+import { drawn, remember } from "./drawnTexts.ts"
+import type { Drawn } from "./drawnTexts.ts"
 
 const chromium = findChromium()
 const folder = temporaryDirectory()
@@ -73,10 +54,6 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     })
     await goToDrawn(page, url)
     return page
-  }
-  const drawn = async (page: Page): Promise<ReadonlyArray<Drawn>> => {
-    await settled(page)
-    return page.evaluate<ReadonlyArray<Drawn>>("drawn")
   }
   const texts = async (page: Page) => (await drawn(page)).map(({ text }) => text)
   const find = async (page: Page, start: string): Promise<Drawn> => {
@@ -250,9 +227,9 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     expect(await page.getAttribute("#time", "aria-pressed")).toBe("true")
     await press(page, "/")
     await page.keyboard.type("put")
-    expect(await page.textContent("#found")).toMatch(/^\d+ found$/)
+    expect(await page.textContent("#found")).toMatch(/^[\d,]+ found$/)
     await press(page, "Enter")
-    expect(await page.textContent("#found")).toMatch(/^1 of \d+$/)
+    expect(await page.textContent("#found")).toMatch(/^1 of [\d,]+$/)
     await press(page, "Escape", "?")
     expect(await page.locator("dialog").innerText()).toContain("next, previous sheet")
     await press(page, "Escape")
@@ -324,7 +301,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     await press(page, "n", "Enter")
     expect(await page.textContent("#details")).toContain(evil)
     await press(page, "p")
-    expect(await page.locator("#details dd").allInnerTexts()).toContain(JSON.stringify("😀 漢字 \u202e"))
+    expect(await page.locator("#details dd").allInnerTexts()).toContain("\"😀 漢字 \\u202e\"")
     expect(await page.locator("img").count()).toBe(0)
     await page.close()
   })
