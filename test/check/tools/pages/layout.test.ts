@@ -166,7 +166,9 @@ describe.each([380, 700, 1400])("the labels of bars at %i pixels", (width) => {
 })
 
 test("different texts stay different and well-formed when they are shortened", () => {
-  const text = fc.array(fc.constantFrom("0".repeat(30), "0", "1", " ", "😀"), { maxLength: 6 }).map((parts) => parts.join(""))
+  const text = fc.array(fc.constantFrom("0".repeat(30), "0", "1", " ", "😀"), { maxLength: 6 }).map((parts) =>
+    parts.join("")
+  )
   fc.assert(
     fc.property(fc.uniqueArray(text), fc.integer({ min: 0, max: 40 }), (texts, length) => {
       const shorten = shortenerOf(texts)

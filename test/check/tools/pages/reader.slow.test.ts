@@ -18,7 +18,15 @@ const lockstep = (...args) => spawnSync(process.execPath, [main(), ...args], { c
 
 /** Calls that follow each other, each by another client. */
 const inTurn = (calls) =>
-  calls.map((call, n) => ({ client: n % 5, key: "k", value: null, output: null, call: 10 * n, return: 10 * n + 5, ...call }))
+  calls.map((call, n) => ({
+    client: n % 5,
+    key: "k",
+    value: null,
+    output: null,
+    call: 10 * n,
+    return: 10 * n + 5,
+    ...call
+  }))
 
 const staleRead = (old, fresh, key = "k") => [
   { op: "put", key, value: old },
@@ -91,145 +99,159 @@ const areInOrder = (element, characters) => {
   return lefts.every((left, n) => n === 0 || left > lefts[n - 1])
 }
 
-describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not run: no Chromium on the PATH)" : ""}`, () => {
-  let browser
-  let page
+describe.skipIf(chromium === undefined)(
+  `A page${chromium === undefined ? " (not run: no Chromium on the PATH)" : ""}`,
+  () => {
+    let browser
+    let page
 
-  beforeAll(async () => {
-    for (const [name, lines] of Object.entries(histories)) {
-      writeFileSync(join(cwd, `${name}.jsonl`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
-      expect(lockstep("verify", `${name}.jsonl`, "--html", `${name}.html`), name).toMatchObject({ status: 1 })
-    }
-    const adapter = join(import.meta.dirname, "../../../../examples/adapters/typescript/main.ts")
-    const command = ["--scenario", "stale-tail", "--", process.execPath, adapter, "--bug", "stale-tail"]
-    expect(lockstep("drive", "--html", "drive.html", ...command)).toMatchObject({ status: 1 })
-    const behaviour = [["Init", []], ["Send", ["z".repeat(400)]], ["Swap", ["ירוק", "כחול"]]]
-      .map(([action, args], n) => ({ action, args, state: { n, text: "t".repeat(40 * n) } }))
-    writeFileSync(join(cwd, "explore.html"), pageOf({ verdict: "violated", title: "Safe is false", counts: {}, behaviour }))
-    browser = await openChromium(chromium)
-    await browser.context.addInitScript({ content: remember })
-    page = await browser.context.newPage()
-    page.setDefaultTimeout(10_000)
-  })
-  afterAll(() => browser?.close())
-
-  describe.each([1280, 390])("of %i pixels", (width) => {
-    beforeAll(() => page.setViewportSize({ width, height: 800 }))
-
-    const open = (name) => goToDrawn(page, urlOf(name))
-    const inView = async () => {
-      const { height, y: top } = await page.locator("#view").boundingBox()
-      return (await drawn(page)).filter(({ y }) => y > top && y < top + height)
-    }
-    const texts = async () => (await inView()).map(({ text }) => text)
-    const isInWindow = (locator) =>
-      locator.evaluate((element) => new Promise((done) => new IntersectionObserver(([seen]) => done(seen.intersectionRect.height > 10)).observe(element)))
-
-    test("keeps Hebrew arguments in their order, in the lists and in the drawing", async () => {
-      await open("hebrew")
-      expect(await page.locator("#details .text", { hasText: "cas(" }).first().evaluate(areInOrder, ["י", "כ"])).toBe(true)
-      const label = (await texts()).find((text) => text.includes("cas("))
-      await page.locator("h1").evaluate((element, text) => element.textContent = text, label)
-      expect(await page.locator("h1").evaluate(areInOrder, ["י", "כ"])).toBe(true)
-    })
-
-    test("escapes control characters as the terminal does", async () => {
-      await open("controls")
-      const terminal = lockstep("verify", "controls.jsonl").stdout
-      for (const shown of [terminal, await page.textContent("#details"), (await texts()).join("")]) {
-        expect(shown).toContain(String.raw`"a\u202eb"`)
-        expect(shown).toContain(String.raw`"c\u0085d"`)
+    beforeAll(async () => {
+      for (const [name, lines] of Object.entries(histories)) {
+        writeFileSync(join(cwd, `${name}.jsonl`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
+        expect(lockstep("verify", `${name}.jsonl`, "--html", `${name}.html`), name).toMatchObject({ status: 1 })
       }
-      expect(await page.textContent("#reason")).not.toMatch(/[\p{Cc}\p{Bidi_Control}]/u)
+      const adapter = join(import.meta.dirname, "../../../../examples/adapters/typescript/main.ts")
+      const command = ["--scenario", "stale-tail", "--", process.execPath, adapter, "--bug", "stale-tail"]
+      expect(lockstep("drive", "--html", "drive.html", ...command)).toMatchObject({ status: 1 })
+      const behaviour = [["Init", []], ["Send", ["z".repeat(400)]], ["Swap", ["ירוק", "כחול"]]]
+        .map(([action, args], n) => ({ action, args, state: { n, text: "t".repeat(40 * n) } }))
+      writeFileSync(
+        join(cwd, "explore.html"),
+        pageOf({ verdict: "violated", title: "Safe is false", counts: {}, behaviour })
+      )
+      browser = await openChromium(chromium)
+      await browser.context.addInitScript({ content: remember })
+      page = await browser.context.newPage()
+      page.setDefaultTimeout(10_000)
     })
+    afterAll(() => browser?.close())
 
-    test("keeps white space", async () => {
-      await open("spaces")
-      for (const id of ["#reason", "#details"]) expect(await page.innerText(id)).toContain(`"x   y"`)
-    })
+    describe.each([1280, 390])("of %i pixels", (width) => {
+      beforeAll(() => page.setViewportSize({ width, height: 800 }))
 
-    test("has the cause in view beside a long key, and tells long keys apart", async () => {
-      await open("keys")
-      expect(await page.locator("#reason").evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0)
-      expect(await page.locator("#sheets b").allInnerTexts())
-        .toEqual([expect.stringMatching(/^x+…x+1y+…y+$/), expect.stringMatching(/^x+…x+2y+…y+$/)])
-    })
+      const open = (name) => goToDrawn(page, urlOf(name))
+      const inView = async () => {
+        const { height, y: top } = await page.locator("#view").boundingBox()
+        return (await drawn(page)).filter(({ y }) => y > top && y < top + height)
+      }
+      const texts = async () => (await inView()).map(({ text }) => text)
+      const isInWindow = (locator) =>
+        locator.evaluate((element) =>
+          new Promise((done) =>
+            new IntersectionObserver(([seen]) => done(seen.intersectionRect.height > 10)).observe(element)
+          )
+        )
 
-    test("tells long names of clients apart", async () => {
-      await open("names")
-      const { x: left } = await page.locator("#view").boundingBox()
-      const names = (await drawn(page)).filter(({ x }) => x === left + 8).map(({ text }) => text).join("")
-      expect(names).toMatch(/-0-.*-1-.*-2-/)
-    })
+      test("keeps Hebrew arguments in their order, in the lists and in the drawing", async () => {
+        await open("hebrew")
+        expect(await page.locator("#details .text", { hasText: "cas(" }).first().evaluate(areInOrder, ["י", "כ"])).toBe(
+          true
+        )
+        const label = (await texts()).find((text) => text.includes("cas("))
+        await page.locator("h1").evaluate((element, text) => element.textContent = text, label)
+        expect(await page.locator("h1").evaluate(areInOrder, ["י", "כ"])).toBe(true)
+      })
 
-    test("tells long values apart that differ in the middle", async () => {
-      await open("documents")
-      expect((await texts()).join("").match(/x\dy/g)).toEqual(["x1y", "x2y", "x1y"])
-    })
+      test("escapes control characters as the terminal does", async () => {
+        await open("controls")
+        const terminal = lockstep("verify", "controls.jsonl").stdout
+        for (const shown of [terminal, await page.textContent("#details"), (await texts()).join("")]) {
+          expect(shown).toContain(String.raw`"a\u202eb"`)
+          expect(shown).toContain(String.raw`"c\u0085d"`)
+        }
+        expect(await page.textContent("#reason")).not.toMatch(/[\p{Cc}\p{Bidi_Control}]/u)
+      })
 
-    test("tells the long steps of transactions apart", async () => {
-      await open("similar")
-      const steps = (await drawn(page)).map(({ text }) => text).filter((text) => /^[rw] .*…/.test(text))
-      expect(steps.map((text) => text[0] + /x(\d)y/.exec(text)?.[1]).toSorted()).toEqual(["r1", "r2", "w1", "w2"])
-    })
+      test("keeps white space", async () => {
+        await open("spaces")
+        for (const id of ["#reason", "#details"]) expect(await page.innerText(id)).toContain(`"x   y"`)
+      })
 
-    test("opens on the last calls of a large core, and zooms around the fault or the selection", async () => {
-      await open("counter")
-      const marked = async () => (await texts()).filter((text) => text.startsWith("◆"))
-      expect((await marked()).length).toBeLessThan(30)
-      expect(await marked()).toContain("◆ read() -> 301")
-      for (let n = 0; n < 6; n++) await page.click("#in")
-      expect(await marked()).toContain("◆ read() -> 301")
-      await open("two")
-      await page.locator("#details button", { hasText: `put("a")` }).first().click()
-      for (let n = 0; n < 6; n++) await page.keyboard.press("+")
-      expect((await texts()).join("")).toContain(`put("a")`)
-    })
+      test("has the cause in view beside a long key, and tells long keys apart", async () => {
+        await open("keys")
+        expect(await page.locator("#reason").evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0)
+        expect(await page.locator("#sheets b").allInnerTexts())
+          .toEqual([expect.stringMatching(/^x+…x+1y+…y+$/), expect.stringMatching(/^x+…x+2y+…y+$/)])
+      })
 
-    test("has a scrollbar that reaches the last lane", async () => {
-      await open("ring")
-      const lanes = async () => (await texts()).filter((text) => /^T\d+$/.test(text))
-      const last = (await page.locator("#details .sign").last().innerText()).split(" ")[0]
-      expect(await lanes()).not.toContain(last)
-      const { height } = await page.locator("#scrollbar").boundingBox()
-      await page.click("#scrollbar", { position: { x: 5, y: height - 2 } })
-      expect(await lanes()).toContain(last)
-    })
+      test("tells long names of clients apart", async () => {
+        await open("names")
+        const { x: left } = await page.locator("#view").boundingBox()
+        const names = (await drawn(page)).filter(({ x }) => x === left + 8).map(({ text }) => text).join("")
+        expect(names).toMatch(/-0-.*-1-.*-2-/)
+      })
 
-    test("gives many notes one wide column", async () => {
-      await open("notes")
-      expect((await page.innerText("#details")).match(/Note: /g).length).toBeGreaterThan(2)
-      const widths = await page.locator("#details section").evaluateAll((all) => all.map(({ clientWidth }) => clientWidth))
-      expect(Math.min(...widths)).toBeGreaterThan(350)
-    })
+      test("tells long values apart that differ in the middle", async () => {
+        await open("documents")
+        expect((await texts()).join("").match(/x\dy/g)).toEqual(["x1y", "x2y", "x1y"])
+      })
 
-    test("finds an operation of another key", async () => {
-      await open("two")
-      await page.fill("#search", "needle")
-      expect(await page.textContent("#found")).toBe("1 found")
-      await page.keyboard.press("Enter")
-      expect(await page.innerText("#sheets [aria-current] b")).toBe("other")
-      expect(await page.locator("#details h2").first().innerText()).toContain("needle")
-    })
+      test("tells the long steps of transactions apart", async () => {
+        await open("similar")
+        const steps = (await drawn(page)).map(({ text }) => text).filter((text) => /^[rw] .*…/.test(text))
+        expect(steps.map((text) => text[0] + /x(\d)y/.exec(text)?.[1]).toSorted()).toEqual(["r1", "r2", "w1", "w2"])
+      })
 
-    test("explains the red cross and the dotted line", async () => {
-      await open("two")
-      expect(await page.innerText("#legend")).toMatch(/✕\s+cannot come next\s+from the order's end/)
-    })
+      test("opens on the last calls of a large core, and zooms around the fault or the selection", async () => {
+        await open("counter")
+        const marked = async () => (await texts()).filter((text) => text.startsWith("◆"))
+        expect((await marked()).length).toBeLessThan(30)
+        expect(await marked()).toContain("◆ read() -> 301")
+        for (let n = 0; n < 6; n++) await page.click("#in")
+        expect(await marked()).toContain("◆ read() -> 301")
+        await open("two")
+        await page.locator("#details button", { hasText: `put("a")` }).first().click()
+        for (let n = 0; n < 6; n++) await page.keyboard.press("+")
+        expect((await texts()).join("")).toContain(`put("a")`)
+      })
 
-    test("of drive links to the violating step, and keeps the servers' names in view", async () => {
-      await page.goto(urlOf("drive"))
-      await page.getByRole("link", { name: "violating step" }).first().click()
-      expect(await isInWindow(page.locator("li.violating").first())).toBe(true)
-      expect(await isInWindow(page.locator("svg.names").first())).toBe(true)
-    })
+      test("has a scrollbar that reaches the last lane", async () => {
+        await open("ring")
+        const lanes = async () => (await texts()).filter((text) => /^T\d+$/.test(text))
+        const last = (await page.locator("#details .sign").last().innerText()).split(" ")[0]
+        expect(await lanes()).not.toContain(last)
+        const { height } = await page.locator("#scrollbar").boundingBox()
+        await page.click("#scrollbar", { position: { x: 5, y: height - 2 } })
+        expect(await lanes()).toContain(last)
+      })
 
-    test("of explore stays within the window, and keeps Hebrew arguments in their order", async () => {
-      await page.goto(urlOf("explore"))
-      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
-      const action = page.locator("th", { hasText: "Swap" })
-      await action.evaluate((element) => element.style.whiteSpace = "pre")
-      expect(await action.evaluate(areInOrder, ["י", "כ"])).toBe(true)
+      test("gives many notes one wide column", async () => {
+        await open("notes")
+        expect((await page.innerText("#details")).match(/Note: /g).length).toBeGreaterThan(2)
+        const widths = await page.locator("#details section").evaluateAll((all) =>
+          all.map(({ clientWidth }) => clientWidth)
+        )
+        expect(Math.min(...widths)).toBeGreaterThan(350)
+      })
+
+      test("finds an operation of another key", async () => {
+        await open("two")
+        await page.fill("#search", "needle")
+        expect(await page.textContent("#found")).toBe("1 found")
+        await page.keyboard.press("Enter")
+        expect(await page.innerText("#sheets [aria-current] b")).toBe("other")
+        expect(await page.locator("#details h2").first().innerText()).toContain("needle")
+      })
+
+      test("explains the red cross and the dotted line", async () => {
+        await open("two")
+        expect(await page.innerText("#legend")).toMatch(/✕\s+cannot come next\s+from the order's end/)
+      })
+
+      test("of drive links to the violating step, and keeps the servers' names in view", async () => {
+        await page.goto(urlOf("drive"))
+        await page.getByRole("link", { name: "violating step" }).first().click()
+        expect(await isInWindow(page.locator("li.violating").first())).toBe(true)
+        expect(await isInWindow(page.locator("svg.names").first())).toBe(true)
+      })
+
+      test("of explore stays within the window, and keeps Hebrew arguments in their order", async () => {
+        await page.goto(urlOf("explore"))
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
+        const action = page.locator("th", { hasText: "Swap" })
+        await action.evaluate((element) => element.style.whiteSpace = "pre")
+        expect(await action.evaluate(areInOrder, ["י", "כ"])).toBe(true)
+      })
     })
-  })
-})
+  }
+)
