@@ -55,6 +55,7 @@ const verified = (path: string, asJson: boolean, signal: AbortSignal): Effect.Ef
       json: asJson,
       verdictOnly: false,
       model: undefined,
+      level: undefined,
       format: undefined,
       fail: undefined,
       nil: undefined,
