@@ -150,7 +150,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
       mustReach,
       violations: violations.map((v) => ({ ...v, summary: summary(v) }))
     }, lines.join("\n"))
-    yield* writePlayground(flags.html, () => ({ scenario: scenarioOfViolations(spec, violations) }))
+    yield* writePlayground(flags.html, () => ({ scenario: scenarioOfViolations(spec, violations, lines.join("\n")) }))
     if (violations.length > 0) return yield* violated
     if (wasInterrupted) return yield* interrupted
     if (!complete) return yield* undecided

@@ -53,14 +53,15 @@ export const exploreProgress = Effect.fnUntraced(function*(
   const faults = livenessViolations(found)
   const told = found.violations.map((endless) => fromEndless(spec, endless))
   const counted = `${spec.name}: ${numbers(found)}`
-  yield* result(json, found, [
+  const text = [
     counted,
     faults.length === 0 ? `holds: ${livenessNames.join(", ")}` : faults.join("\n"),
     ...(!found.complete && full.signal.aborted ? [memoryAdvice(memoryMb)] : []),
     ...(!found.complete && timeIsUp.aborted ? ["stopped (timeout)"] : []),
     ...told.map((one) => toldText(one))
-  ].join("\n"))
-  yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, []) }))
+  ].join("\n")
+  yield* result(json, found, text)
+  yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, [], text) }))
   if (wasInterrupted) return yield* interrupted
   if (!found.complete) return yield* undecided
   if (faults.length > 0) return yield* violated

@@ -78,10 +78,11 @@ export const scenarioOfWorlds = (spec: ModelSpec, behaviour: ReadonlyArray<AnyWo
     : scenarioOfBehaviour(spec, worlds, title)
 }
 
-/** The first counterexample as a scenario, or else the model's initial state. */
-export const scenarioOfViolations = (spec: ModelSpec, violations: ReadonlyArray<Violation>): string => {
+/** The first counterexample as a scenario. Without one, it is the initial state, titled with the terminal's `report`. */
+export const scenarioOfViolations = (spec: ModelSpec, violations: ReadonlyArray<Violation>, report: string): string => {
   const first = violations.find((violation) => "trace" in violation)
+  const inOneLine = report.trim().replaceAll(/\s*\n\s*/g, " · ")
   return first === undefined
-    ? scenarioOfWorlds(spec, [], `The search found no counterexample in ${spec.name}. This is its initial state.`)
+    ? scenarioOfWorlds(spec, [], `The search found no counterexample in ${spec.name}. This is its initial state. The report: ${inOneLine}`)
     : scenarioOfWorlds(spec, first.trace.map(({ world }) => world), titleOf(spec, first).replaceAll("\n", " "))
 }

@@ -43,6 +43,9 @@ const histories = {
   keyless: stale().map((operation) => ({ ...operation, key: undefined })),
   unanswered: [call(1, "put", "a", null, 0, null), call(2, "get", null, null, 2, null)],
   tied: [call(1, "put", "a", null, 0, 1), call(1, "put", "b", null, 2, 3), call(1, "get", null, "a", 3, 4)],
+  failedDequeue: [["enqueue", "ok", 1], ["enqueue", "ok", 2], ["dequeue", "ok", 1], ["dequeue", "fail", null]].flatMap((
+    [f, type, value]
+  ) => [{ type: "invoke", process: 0, f, value: f === "enqueue" ? value : null }, { type, process: 0, f, value }]),
   initial: [call(1, "read", null, 0, 0, 1), call(1, "write", 1, null, 2, 3), call(2, "read", null, 1, 4, 5)],
   unread: [...transaction(0, "ok", ["append", "x", 1]), ...transaction(1, "ok", ["r", "y", []])],
   aborted: [1, 2, 3].flatMap((
@@ -116,10 +119,12 @@ describe.skipIf(chromium === undefined)(
       "conform examples/conformance/raft.ndjson",
       "conform examples/conformance/figure-8.ndjson --history aborted.jsonl",
       "conform examples/conformance/raft.ndjson --history stale.jsonl",
+      "conform examples/conformance/raft.ndjson --history examples/workloads/kafka.edn",
       "conform examples/conformance/raft.ndjson --history check/runs/histories/etcd",
       "nemesis --seconds 5 --clients 4 --faults kill-leader"
     ])("has every line that the terminal has: %s", async (line) => {
       const { page, status, stdout } = await run(line)
+      expect([0, 1, 3]).toContain(status)
       expect(stdout).not.toBe("")
       expect(await missingIn(page, stdout)).toEqual([])
       if (status !== 0) expect(await page.textContent("#reason")).not.toMatch(/^(key \S+ is linearizable|accepted)/)
@@ -139,6 +144,14 @@ describe.skipIf(chromium === undefined)(
       expect(report).toMatch(/^(violated|undecided|passed)/i)
       expect(report.split("\n").filter((one) => !shown.toLowerCase().includes(words(one).toLowerCase()))).toEqual([])
     })
+
+    test.for(["unanswered", "tied", "failedDequeue"])(
+      "has the reason for an undecided history as its headline: %s",
+      async (name) => {
+        const { page, stdout } = await run(`verify ${name}.jsonl`)
+        expect(await page.innerText("#reason")).toBe(`the history is undecided: ${stdout.split("\n")[1].trim()}.`)
+      }
+    )
 
     test("has the text of the report with --json too", async () => {
       const { page } = await run("verify initial.jsonl --json")
@@ -160,6 +173,26 @@ describe.skipIf(chromium === undefined)(
       expect(await page.textContent("#sheets")).toContain("an example of G1a (3 reads)")
       expect(await page.innerText("#legend")).toContain("failed, without effect")
       expect(await page.innerText("#details")).toContain("T2 aborted")
+    })
+
+    test("keeps the order of a list that follows a Hebrew key", async () => {
+      const { page } = await run("verify hebrew.jsonl")
+      const places = await page.locator("#details .text").first().evaluate((text) =>
+        Array.from("132", (digit) => {
+          const range = document.createRange()
+          range.setStart(text.lastChild, text.lastChild.data.indexOf(digit))
+          range.setEnd(text.lastChild, range.startOffset + 1)
+          return range.getBoundingClientRect().x
+        })
+      )
+      expect(places).toEqual(places.toSorted((a, b) => a - b))
+    })
+
+    test("of a model without a counterexample has the report in its scenario", async () => {
+      const { page, stdout } = await run("explore one-server")
+      const { scenario } = JSON.parse(await page.textContent("#opened"))
+      expect(stdout).toContain("properties hold")
+      expect(stdout.split("\n").filter((line) => !scenario.includes(line.trim()))).toEqual([])
     })
 
     test("has a subject in the headline of a history without keys", async () => {
