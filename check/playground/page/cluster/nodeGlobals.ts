@@ -1,4 +1,5 @@
 /** What the linearizability checker uses of Node.js for its built-in models. The build injects it for the globals. */
+import { isDeepStrictEqual } from "../engine/isDeepStrictEqual.ts"
 
 class Bytes extends Uint8Array {
   write(text: string): number {
@@ -33,5 +34,12 @@ export const PageBuffer = {
 
 /** A page cannot measure its heap. The checker's own budget of time and memory still applies. */
 export const getBuiltinModule = (): object => ({
-  getHeapStatistics: () => ({ heap_size_limit: Infinity, used_heap_size: 0 })
+  getHeapStatistics: () => ({ heap_size_limit: Infinity, used_heap_size: 0 }),
+  isDeepStrictEqual,
+  types: {
+    isDate: (value: unknown): boolean => value instanceof Date,
+    isMap: (value: unknown): boolean => value instanceof Map,
+    isSet: (value: unknown): boolean => value instanceof Set,
+    isTypedArray: (value: unknown): boolean => ArrayBuffer.isView(value) && !(value instanceof DataView)
+  }
 })
