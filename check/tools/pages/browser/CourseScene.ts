@@ -1,11 +1,11 @@
 // What happened in the course of time as a scene: columns are moments, all equally far apart, and an item is a bar.
 import type { CourseSheet, Picture } from "../Picture.ts"
+import { seconds } from "../text.ts"
 import type { Drawing, Fact, Scene } from "./Scene.ts"
 
 /** Milliseconds from one column to the next. */
 const tick = 100
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
 
 export const courseDrawing = ({ annotations }: Picture, { bars, duration, lanes, reason }: CourseSheet): Drawing => {
   const columnAt = (ms: number) => Math.round(ms / tick)
@@ -13,7 +13,7 @@ export const courseDrawing = ({ annotations }: Picture, { bars, duration, lanes,
   const titleOf = (item: number) => `${lanes[bars[item]!.lane]!.name}: ${bars[item]!.label}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
     const { facts, from, to } = bars[item]!
-    return [["from", seconds(from)], ["to", seconds(to)], ...facts]
+    return [["from", seconds(from / 1000)], ["to", seconds(to / 1000)], ...facts]
   }
   const items = [...bars.keys()].sort((a, b) => bars[a]!.from - bars[b]!.from)
   const scene: Scene = {
@@ -34,7 +34,7 @@ export const courseDrawing = ({ annotations }: Picture, { bars, duration, lanes,
     columns,
     times: new Float64Array(),
     axisName: "time",
-    axis: (column) => column < columns ? seconds(column * tick) : "",
+    axis: (column) => column < columns ? seconds(column * tick / 1000) : "",
     items,
     marked: items.filter((item) => bars[item]!.lane === 0),
     first: [items],
@@ -60,7 +60,7 @@ export const courseDrawing = ({ annotations }: Picture, { bars, duration, lanes,
         facts: [],
         entries: scene.marked.map((item) => ({
           item,
-          sign: seconds(bars[item]!.from),
+          sign: seconds(bars[item]!.from / 1000),
           text: bars[item]!.label,
           hint: bars[item]!.facts.map(([, text]) => text).join("; ")
         }))

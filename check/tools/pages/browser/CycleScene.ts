@@ -98,7 +98,7 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
             hint: kindWords[step.kind] ?? step.kind
           }))
       },
-      ...notes.map((note, n) => ({ title: n === 0 ? "Details" : "", note, facts: [], entries: [] }))
+      ...notes.length === 0 ? [] : [{ title: "Details", note: notes.join("\n"), facts: [], entries: [] }]
     ]
   }
 }

@@ -1,10 +1,10 @@
 // Lists beside the drawing, and the small window at the pointer. All text goes in as text, never as HTML.
-import { rightToLeftWords, withEscapes } from "./Scene.ts"
+import { rightToLeftWords, printable } from "../text.ts"
 import type { Fact, Section } from "./Scene.ts"
 
 /** A text with its right-to-left words isolated, and its control characters escaped. Line breaks and tabs stay. */
 export const textNodes = (text: string): ReadonlyArray<Node | string> =>
-  text.replaceAll(/[^\t\n]+/g, withEscapes).split(rightToLeftWords)
+  text.replaceAll(/[^\t\n]+/g, printable).split(rightToLeftWords)
     .map((part, n) => n % 2 === 0 ? part : Object.assign(document.createElement("bdi"), { textContent: part }))
 
 /** An element with attributes and children. */
@@ -30,33 +30,26 @@ export const scrollToCurrent = (list: Element): void => {
 const factList = (facts: ReadonlyArray<Fact>): HTMLElement =>
   element("dl", {}, ...facts.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]))
 
-/** A section without a title adds its note to the one before it. */
-const joinedSections = (sections: ReadonlyArray<Section>): ReadonlyArray<Section> =>
-  sections.reduce<ReadonlyArray<Section>>((joined, section) => {
-    const last = joined.at(-1)
-    return section.title !== "" || last === undefined ? [...joined, section] : joined.with(-1, { ...last, note: `${last.note}\n${section.note}` })
-  }, [])
-
 /** The sections, with buttons for the items that one can go to. */
 export const sectionElements = (
   sections: ReadonlyArray<Section>,
   selected: number | undefined,
   go: (item: number) => void
 ): ReadonlyArray<HTMLElement> =>
-  joinedSections(sections).map(({ entries, facts, note, title }) =>
+  sections.map(({ entries, facts, note, title }) =>
     element(
       "section",
       { "aria-label": title },
-      element("h2", {}, withEscapes(title)),
+      element("h2", {}, printable(title)),
       ...(note === "" ? [] : [element("p", {}, note)]),
       ...(facts.length === 0 ? [] : [factList(facts)]),
       ...(entries.length === 0 ? [] : [
         element("ol", {}, ...entries.map(({ hint, item, sign, text }) => {
-          const words = [element("span", { class: "sign" }, sign), element("span", { class: "text" }, withEscapes(text))]
+          const words = [element("span", { class: "sign" }, sign), element("span", { class: "text" }, printable(text))]
           const button = element("button", item === selected && item !== undefined ? { "aria-current": "true" } : {}, ...words)
           if (item === undefined) button.disabled = true
           else button.addEventListener("click", () => go(item))
-          return element("li", {}, button, ...(hint === "" ? [] : [element("span", { class: "hint" }, withEscapes(hint))]))
+          return element("li", {}, button, ...(hint === "" ? [] : [element("span", { class: "hint" }, printable(hint))]))
         }))
       ])
     )
@@ -72,7 +65,7 @@ export class Tooltip {
 
   show(title: string, facts: ReadonlyArray<Fact>, x: number, y: number) {
     const box = this.#element
-    box.replaceChildren(element("strong", {}, withEscapes(title)), factList(facts))
+    box.replaceChildren(element("strong", {}, printable(title)), factList(facts))
     box.hidden = false
     const left = x + 16 + box.offsetWidth > innerWidth ? x - 16 - box.offsetWidth : x + 16
     const top = y + 16 + box.offsetHeight > innerHeight ? y - 16 - box.offsetHeight : y + 16

@@ -1,6 +1,6 @@
 // The layout of the labels of bars. A label is whole or absent: it is inside its bar if it fits, and otherwise on the
 // first free line below the bar, within the bar's lane.
-import { withEscapes } from "./Scene.ts"
+import { printable } from "../text.ts"
 import type { Bar, Mark } from "./Scene.ts"
 import { barHeight, captionLine, gutter } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
@@ -35,7 +35,7 @@ const mostStacked = 4
 
 const signs: Readonly<Record<Mark, string>> = { core: "◆ ", context: "◇ ", blocked: "■ ", none: "" }
 
-const labelText = ({ label, mark }: Bar): string => signs[mark] + withEscapes(label)
+const labelText = ({ label, mark }: Bar): string => signs[mark] + printable(label)
 
 const isImportant = ({ isReadWhole = false, mark }: Bar): boolean => isReadWhole || mark !== "none"
 

@@ -1,5 +1,5 @@
 // Shapes on a canvas, and their colours.
-import { rightToLeftWords } from "./Scene.ts"
+import { rightToLeftWords } from "../text.ts"
 
 export type Colours = (name: string) => string
 

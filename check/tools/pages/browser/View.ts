@@ -3,8 +3,10 @@ import { cycleLayout, stepPadding } from "./CycleLayout.ts"
 import { paintCycle } from "./CycleShapes.ts"
 import { laneDepth, laneLabels, wrapped } from "./Labels.ts"
 import type { Label, Measure } from "./Labels.ts"
-import { shortenerOf, withEscapes } from "./Scene.ts"
-import type { Bar, Path, Scene, Shorten } from "./Scene.ts"
+import { shortenerOf } from "./shorten.ts"
+import { printable } from "../text.ts"
+import type { Bar, Path, Scene } from "./Scene.ts"
+import type { Shorten } from "./shorten.ts"
 import { coloursOf, cross, diamond, fitted, hatch, isolated, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
 import { timeTicks } from "./TimeAxis.ts"
@@ -65,7 +67,7 @@ export class View {
 
   /** A label that is shortened to a width, as far as its differences from the others allow. */
   #labelWithin(label: string, width: number): string {
-    const text = withEscapes(label)
+    const text = printable(label)
     if (this.#widthOf(text) <= width) return text
     let length = Math.floor(width / this.#widthOf("0"))
     while (length > 0 && this.#widthOf(this.#shortenLabel(text, length)) > width) length--
@@ -76,8 +78,8 @@ export class View {
   show(scene: Scene, path: Path | undefined) {
     this.#lanes = scene.lanes.map(() => [])
     for (const bar of scene.bars) this.#lanes[bar.lane]!.push(bar)
-    this.#shortenName = shortenerOf(scene.lanes.map(({ name }) => withEscapes(name)))
-    this.#shortenLabel = shortenerOf([...scene.points.map(({ label }) => label), ...scene.bars.flatMap(({ steps = [] }) => steps)].map(withEscapes))
+    this.#shortenName = shortenerOf(scene.lanes.map(({ name }) => printable(name)))
+    this.#shortenLabel = shortenerOf([...scene.points.map(({ label }) => label), ...scene.bars.flatMap(({ steps = [] }) => steps)].map(printable))
     this.port.scene = scene
     this.path = path
     this.draw()
@@ -153,7 +155,7 @@ export class View {
   }
 
   #drawCycle(colour: Colours) {
-    const { arrows, transactions } = cycleLayout(this.port, (text) => this.#widthOf(withEscapes(text)))
+    const { arrows, transactions } = cycleLayout(this.port, (text) => this.#widthOf(printable(text)))
     const shortened = transactions.map((transaction) => ({
       ...transaction,
       steps: transaction.steps.map((step) => ({ ...step, text: this.#labelWithin(step.text, step.width - 2 * stepPadding + 1) }))
@@ -177,7 +179,7 @@ export class View {
       }
       if (y < head) return
       c.fillStyle = colour("--muted")
-      const [text, room] = [this.#shortenName(withEscapes(name), laneNameLength), gutter - 9]
+      const [text, room] = [this.#shortenName(printable(name), laneNameLength), gutter - 9]
       const lines = this.#measure(text, false) <= room ? [text] : wrapped(text, room, this.#measure)
       for (const [k, line] of lines.entries()) c.fillText(isolated(line), 8, y + (k - (lines.length - 1) / 2) * laneNameLine)
     })
@@ -243,7 +245,7 @@ export class View {
       if (band.to !== Infinity) c.fillRect(to - 1, head, 1, this.port.height)
       if (band.label === "") continue
       c.font = smallFont
-      c.fillText(isolated(withEscapes(`${band.group}: ${band.label}`)), Math.max(gutter, from) + 4, this.port.height - 10)
+      c.fillText(isolated(printable(`${band.group}: ${band.label}`)), Math.max(gutter, from) + 4, this.port.height - 10)
       c.font = font
     }
   }

@@ -8,8 +8,10 @@ import { legendElements } from "./Legend.ts"
 import { objectDrawing } from "./ObjectScene.ts"
 import { Overview, Scrollbar } from "./Overview.ts"
 import { noteOf, reasonOf, showReport } from "./Report.ts"
-import { shortenerOf, withEscapes } from "./Scene.ts"
-import type { Drawing, Scene, Shorten } from "./Scene.ts"
+import { shortenerOf } from "./shorten.ts"
+import { printable } from "../text.ts"
+import type { Drawing, Scene } from "./Scene.ts"
+import type { Shorten } from "./shorten.ts"
 import { storyDrawing } from "./StoryScene.ts"
 import { View } from "./View.ts"
 import { Viewport } from "./Viewport.ts"
@@ -69,7 +71,7 @@ class Page {
 
   constructor(picture: Picture) {
     this.#picture = picture
-    this.#shortenName = shortenerOf(picture.sheets.map(({ name }) => withEscapes(name)))
+    this.#shortenName = shortenerOf(picture.sheets.map(({ name }) => printable(name)))
     document.body.classList.toggle("alone", picture.sheets.length === 1)
     $("filter").hidden = picture.sheets.length < 12
     this.#drawing = this.#drawingOf(picture.sheets[0]!)
@@ -114,7 +116,7 @@ class Page {
   }
 
   #nameOf({ name }: Sheet): string {
-    return this.#shortenName(withEscapes(name), sheetNameLength)
+    return this.#shortenName(printable(name), sheetNameLength)
   }
 
   #openSheet(n: number) {
@@ -128,7 +130,7 @@ class Page {
     this.#order = 0
     this.#isNarrow = false
     // A long name would push the cause out of view.
-    $("reason").replaceChildren(...textNodes(withEscapes(reasonOf(sheet)).replace(withEscapes(sheet.name), () => this.#nameOf(sheet))))
+    $("reason").replaceChildren(...textNodes(printable(reasonOf(sheet)).replace(printable(sheet.name), () => this.#nameOf(sheet))))
     this.#listSheets()
     this.#show(this.#drawing.scene)
     this.#showFirst()
@@ -236,7 +238,7 @@ class Page {
     const all = this.#picture.sheets.flatMap((sheet, n) => `${sheet.name} ${sheet.reason}`.toLowerCase().includes(wanted) ? [{ sheet, n }] : [])
     const listed = all.slice(0, mostSheets).map(({ n, sheet }) => {
       const note = noteOf(sheet)
-      const button = element("button", n === this.#sheet ? { "aria-current": "true" } : {}, element("b", { title: withEscapes(sheet.name) }, this.#nameOf(sheet)), element("small", {}, note))
+      const button = element("button", n === this.#sheet ? { "aria-current": "true" } : {}, element("b", { title: printable(sheet.name) }, this.#nameOf(sheet)), element("small", {}, note))
       button.addEventListener("click", () => this.#openSheet(n))
       return element("li", { class: sheet.kind === "object" ? sheet.verdict : "story" }, button)
     })
@@ -247,13 +249,13 @@ class Page {
 
   /** Finds the items of all sheets that have the text in their words, or in the name of their sheet. */
   #find(text: string) {
-    const wanted = withEscapes(text.trim()).toLowerCase()
+    const wanted = printable(text.trim()).toLowerCase()
     const { sheets } = this.#picture
     this.#index ??= sheets.flatMap((each, sheet) => {
       const { factsOf, items, titleOf } = this.#drawingOf(each).scene
-      return items.map((item) => ({ sheet, item, words: withEscapes([titleOf(item), ...factsOf(item).flat()].join(" ")).toLowerCase() }))
+      return items.map((item) => ({ sheet, item, words: printable([titleOf(item), ...factsOf(item).flat()].join(" ")).toLowerCase() }))
     })
-    const isNamed = sheets.map(({ name }) => withEscapes(name).toLowerCase().includes(wanted))
+    const isNamed = sheets.map(({ name }) => printable(name).toLowerCase().includes(wanted))
     this.#found = wanted === "" ? [] : this.#index.filter(({ sheet, words }) => isNamed[sheet]! || words.includes(wanted))
     $("found").textContent = wanted === "" ? "" : `${this.#found.length.toLocaleString("en")} found`
     this.#markFound()

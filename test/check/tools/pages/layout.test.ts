@@ -6,7 +6,7 @@ import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayo
 import { circleDrawing } from "../../../../check/tools/pages/browser/CycleScene.ts"
 import { laneDepth, laneLabels } from "../../../../check/tools/pages/browser/Labels.ts"
 import type { Measure } from "../../../../check/tools/pages/browser/Labels.ts"
-import { shortenerOf } from "../../../../check/tools/pages/browser/Scene.ts"
+import { shortenerOf } from "../../../../check/tools/pages/browser/shorten.ts"
 import type { Bar, Scene } from "../../../../check/tools/pages/browser/Scene.ts"
 import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
 import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
