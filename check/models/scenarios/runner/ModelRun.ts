@@ -126,8 +126,9 @@ export const stepModel = (m: ModelMoment, command: string, around?: Around): Mod
   return after(m, choice)
 }
 
-/** The state as text. */
-export const stateLinesOf = ({ spec, world }: ModelMoment): ReadonlyArray<string> => runLayerOf(spec).lines(world)
+/** The state as text. No line ends with a space, because a scenario file does not keep one. */
+export const stateLinesOf = ({ spec, world }: ModelMoment): ReadonlyArray<string> =>
+  runLayerOf(spec).lines(world).map((line) => line.trimEnd())
 
 /** The lines of the state that the last step removed and added. */
 export const changesOf = (m: ModelMoment): Readonly<Record<"removed" | "added", ReadonlyArray<string>>> => {

@@ -93,7 +93,7 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
   actor: (of) => /^\d+$/.test(of) ? `shard ${of}` : of,
   line: (taken) => {
     const { action, after, of } = taken
-    if (action === "Call") return `call ${of} ${writesOf(taken)}`
+    if (action === "Call") return `call ${of} ${writesOf(taken)}`.trimEnd()
     if (action === "Recover") {
       return `recover ${clientOf(bounds, after.machines["recovery"]!.id)} at shard ${of}`
     }

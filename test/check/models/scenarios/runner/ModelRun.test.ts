@@ -11,6 +11,7 @@ import {
   choicesOf,
   describeModelStep,
   scenarioOfBehaviour,
+  stateLinesOf,
   stepModel,
   stepsOf
 } from "../../../../../check/models/scenarios/runner/ModelRun.ts"
@@ -53,6 +54,25 @@ describe.each([...Map.groupBy(models, ({ layer }) => layer)])("the models of lay
       expect(textOf(run(...text.trim().split("\n")).world)).toBe(textOf(moments.at(-1)!.world))
     }
   })
+})
+
+it("a line has single spaces between its words, also for a transaction that writes nothing", () => {
+  const lines = models.filter(({ layer }) => layer === "transactions")
+    .flatMap(({ name }) =>
+      [0, 1, 2].flatMap((length) => {
+        const moment = walk(name, 2 * length).at(-1)
+        return stepsOf(moment).flatMap(({ line }) => [line, ...choicesOf(stepModel(moment, line))])
+      })
+    )
+  expect(lines.filter((line) => !/^\S+( \S+)*$/.test(line))).toEqual([])
+  expect(lines).toContainEqual(expect.stringMatching(/^call \w+$/))
+})
+
+it("an empty list leaves no space at the end of a state's line", () => {
+  expect(stateLinesOf(run("model transactions-faults", "end-session shard 1"))).toContainEqual(
+    expect.stringMatching(/ sessions$/)
+  )
+  expect(stateLinesOf(run("model kv-retry"))).toContain("log")
 })
 
 it("every action of the layers without a wording of their own has a sentence", () => {
