@@ -18,63 +18,90 @@ export const guardedSteps = new WeakSet<Step>()
 /** Whether a step has changed a state. That may be a part of `init`, which all keys and all later checks share. */
 const statuses = new WeakMap<Step, { isRefused: boolean }>()
 
-/** Ends the parts of each object. */
-const END = Symbol("end")
+/** The first comparison is faster, and the second knows NaN. */
+const isSame = (a: unknown, b: unknown): boolean => a === b || Object.is(a, b)
 
-/** The latest state and all its parts, in one list that is reused. */
+/** The parts of an object that is no plain record. Undefined for an instance of a class, which may hide its data. */
+const itemsOf = (object: object): ReadonlyArray<unknown> | undefined => {
+  if (Array.isArray(object)) return object
+  if (hasToJson(object)) return [JSON.stringify(object)]
+  if (isMap(object)) return [...object.keys(), ...object.values()]
+  return isSet(object) || isTypedArray(object) ? [...object] : undefined
+}
+
+/** The latest state and all its parts, in lists that are reused. Both loops run at each step, so they call little. */
 class Contents {
   readonly #model: Model
-  readonly #list: Array<unknown> = []
-  #length = 0
-  #isChanged = false
+  /** The state and the objects in it. For each one: whether it is a plain record, and where its parts end in `#parts`. */
+  readonly #objects: Array<object> = []
+  readonly #isRecord: Array<boolean> = []
+  readonly #ends: Array<number> = []
+  #count = 0
+  /** The items of the objects, or their keys and values. */
+  readonly #parts: Array<unknown> = []
+  /** The model's hash of the state, which stands for the parts that the lists lack. */
+  #hash: unknown
 
   constructor(model: Model) {
     this.#model = model
   }
 
   get state(): unknown {
-    return this.#list[0]
+    return this.#count === 0 ? undefined : this.#objects[0]
   }
 
-  /** Lists the contents of the state. True if they differ from those that were listed before. */
-  update(state: object): boolean {
+  list(state: object): void {
+    const objects = this.#objects
+    const parts = this.#parts
     const limit = this.#model.hash === undefined ? Infinity : MAX_VALUES
     let isComplete = true
-    this.#length = 0
-    this.#isChanged = false
-    this.#add(state)
-    for (let i = 0; i < this.#length; i++) {
-      const part = this.#list[i]
-      if (isObject(part) && (this.#length > limit || !this.#addParts(part))) isComplete = false
+    let found = 1
+    let end = 0
+    let k = 0
+    this.#count = 0
+    objects[0] = state
+    for (; k < found && end <= limit; k++) {
+      const object = objects[k]!
+      const isRecord = !Array.isArray(object) && !hasToJson(object) && isPlain(object)
+      if (isRecord) {
+        for (const key in object) {
+          const part: unknown = object[key as never]
+          parts[end++] = key
+          parts[end++] = part
+          if (isObject(part)) objects[found++] = part
+        }
+      } else {
+        const items = itemsOf(object)
+        if (items === undefined) isComplete = false
+        else {
+          for (let i = 0; i < items.length; i++) {
+            const part = items[i]
+            parts[end++] = part
+            if (isObject(part)) objects[found++] = part
+          }
+        }
+      }
+      this.#isRecord[k] = isRecord
+      this.#ends[k] = end
     }
-    // The hash stands for the parts that the list lacks.
-    if (!isComplete) this.#add(this.#model.hash?.(state))
-    return this.#isChanged
+    this.#hash = isComplete && k === found ? undefined : this.#model.hash?.(state)
+    this.#count = k
   }
 
-  /** False for an instance of a class, which may hide its data. */
-  #addParts(object: object): boolean {
-    if (Array.isArray(object)) { for (let i = 0; i < object.length; i++) this.#add(object[i]) }
-    else if (hasToJson(object)) this.#add(JSON.stringify(object))
-    else if (isPlain(object)) { for (const key in object) this.#addEntry(key, object[key as never]) }
-    else if (isMap(object)) { for (const [key, part] of object) this.#addEntry(key, part) }
-    else if (isSet(object) || isTypedArray(object)) { for (const part of object) this.#add(part) }
-    else return false
-    this.#add(END)
-    return true
-  }
-
-  #addEntry(key: unknown, part: unknown): void {
-    this.#add(key)
-    this.#add(part)
-  }
-
-  #add(value: unknown): void {
-    const i = this.#length++
-    // The first comparison is faster, and the second knows NaN.
-    if (i < this.#list.length && (this.#list[i] === value || Object.is(this.#list[i], value))) return
-    this.#list[i] = value
-    this.#isChanged = true
+  /** Whether the state differs from what was listed. */
+  isChanged(): boolean {
+    const parts = this.#parts
+    for (let at = 0, k = 0; k < this.#count; k++) {
+      const object = this.#objects[k]!
+      if (this.#isRecord[k]!) {
+        for (const key in object) if (key !== parts[at++] || !isSame(object[key as never], parts[at++])) return true
+      } else {
+        const items = itemsOf(object) ?? []
+        for (let i = 0; i < items.length; i++) if (!isSame(items[i], parts[at++])) return true
+      }
+      if (at !== this.#ends[k]) return true
+    }
+    return this.#hash !== undefined && !isSame(this.#hash, this.#model.hash?.(this.state))
   }
 }
 
@@ -93,11 +120,11 @@ export const guardedStep = (model: Model): Step => {
     if (!isObject(state)) return step.call(model, state, x)
     if (status.isRefused) refuse()
     // A search tries several calls in one state.
-    if (contents.state !== state) contents.update(state)
+    if (contents.state !== state) contents.list(state)
     try {
       return step.call(model, state, x)
     } finally {
-      if (contents.update(state)) refuse()
+      if (contents.isChanged()) refuse()
     }
   }
   guardedSteps.add(guarded)

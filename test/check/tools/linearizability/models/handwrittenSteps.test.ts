@@ -60,6 +60,20 @@ describe.each(Object.entries(entries))("%s", (_, verdictOn) => {
     expect(() => verdictOn(history, { name: "mine", init: { n: 0 }, step })).toThrow(REFUSAL)
   })
 
+  // The counter makes 1,000 states first. The unlock undoes the lock's change, so the states end as they began.
+  test.each([["passing", true], ["failing", false]])("refuses a rare change that is undone, in a %s history", (_, seen) => {
+    const step = (state, x) => {
+      if (x.op === "next") return { ...state, n: state.n + 1 }
+      if (x.op === "held") return returns(x, state.lock.isHeld, state)
+      state.lock.isHeld = x.value
+      return state
+    }
+    const counting = Array.from({ length: 1000 }, () => ["next", null, null])
+    const history = serial(...counting, ["set", true, null], ["held", null, seen], ["set", false, null])
+    const model = { name: "mine", init: { n: 0, lock: { isHeld: false } }, step }
+    expect(() => verdictOn(history, model)).toThrow(REFUSAL)
+  })
+
   test("refuses a change to a private field, which the hash shows", () => {
     class Count {
       #n = 0
@@ -86,6 +100,39 @@ describe.each(Object.entries(entries))("%s", (_, verdictOn) => {
     }
     const verdicts = [["b", "a"], ["a", "b"]].map((keys) => verdictOn(moved(keys), new Listing()))
     expect(verdicts).toEqual(["ok", "illegal"])
+  })
+})
+
+describe("a state with parts of every kind", () => {
+  const verdictWith = (change) => {
+    const init = {
+      rows: [[1], [2, NaN]],
+      record: { a: 1, b: undefined },
+      map: new Map([["a", { n: 1 }]]),
+      set: new Set([1]),
+      bytes: new Uint8Array(1),
+      date: new Date(0)
+    }
+    const step = (state, x) => (x.op === "change" && change(state), state)
+    const model = { name: "mine", init, step, equal: isDeepStrictEqual, hash: () => 0 }
+    return entries.checkLinearizable(serial(["keep", null, null], ["change", null, null]), model)
+  }
+
+  test("passes if the step keeps it", () => {
+    expect(verdictWith(() => {})).toBe("ok")
+  })
+
+  test.each([
+    ["removes the last item", (state) => state.rows[1].pop()],
+    ["moves an item to the previous array", (state) => state.rows[0].push(state.rows[1].shift())],
+    ["deletes an undefined field", (state) => delete state.record.b],
+    ["adds a field", (state) => state.record.c = 1],
+    ["changes a value in a Map", (state) => state.map.get("a").n++],
+    ["adds to a Set", (state) => state.set.add(2)],
+    ["writes a byte", (state) => state.bytes[0]++],
+    ["sets a Date", (state) => state.date.setTime(1)]
+  ])("is refused if the step %s", (_, change) => {
+    expect(() => verdictWith(change)).toThrow(REFUSAL)
   })
 })
 
