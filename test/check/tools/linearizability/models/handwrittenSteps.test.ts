@@ -60,19 +60,23 @@ describe.each(Object.entries(entries))("%s", (_, verdictOn) => {
     expect(() => verdictOn(history, { name: "mine", init: { n: 0 }, step })).toThrow(REFUSAL)
   })
 
-  // The counter makes 1,000 states first. The unlock undoes the lock's change, so the states end as they began.
-  test.each([["passing", true], ["failing", false]])("refuses a rare change that is undone, in a %s history", (_, seen) => {
-    const step = (state, x) => {
-      if (x.op === "next") return { ...state, n: state.n + 1 }
-      if (x.op === "held") return returns(x, state.lock.isHeld, state)
-      state.lock.isHeld = x.value
-      return state
+  // Only a late lock changes its state. The unlock undoes that change, so the states end as they began.
+  test.each([["passing", true], ["failing", false]])(
+    "refuses a rare change that is undone, in a %s history",
+    (_, seen) => {
+      const step = (state, x) => {
+        if (x.op === "next") return { ...state, n: state.n + 1 }
+        if (x.op === "held") return returns(x, state.lock.isHeld, state)
+        if (state.n < 1000) return { ...state, lock: { isHeld: x.value } }
+        state.lock.isHeld = x.value
+        return state
+      }
+      const counting = Array.from({ length: 1000 }, () => ["next", null, null])
+      const history = serial(...counting, ["set", true, null], ["held", null, seen], ["set", false, null])
+      const model = { name: "mine", init: { n: 0, lock: { isHeld: false } }, step }
+      expect(() => verdictOn(history, model)).toThrow(REFUSAL)
     }
-    const counting = Array.from({ length: 1000 }, () => ["next", null, null])
-    const history = serial(...counting, ["set", true, null], ["held", null, seen], ["set", false, null])
-    const model = { name: "mine", init: { n: 0, lock: { isHeld: false } }, step }
-    expect(() => verdictOn(history, model)).toThrow(REFUSAL)
-  })
+  )
 
   test("refuses a change to a private field, which the hash shows", () => {
     class Count {
