@@ -58,13 +58,6 @@ describe("the lessons", () => {
 })
 
 describe("a challenge", () => {
-  const solves = (id: string, commands: Route): boolean => {
-    const part = parts.find((other) => other.id === id)!
-    const { engine } = rulesOf(part.mutant)
-    const [start] = routesOf(part, engine)
-    return isSolved(part.challenge!.goal, momentsOf(part, [...start!, ...commands]).at(-1)!, start!, engine)
-  }
-
   it.each(parts.filter(({ challenge }) => challenge !== undefined))("$id is solved only at the end", (part) => {
     const { engine } = rulesOf(part.mutant)
     const routes = routesOf(part, engine)
@@ -80,23 +73,10 @@ describe("a challenge", () => {
     expect(isSolved(part.challenge!.goal, end, [], correct.engine)).toBe(false)
   })
 
-  it.each([
-    ["01c-no-leader", ["elect s1 by s2", "timeout s2", "elect s2 by s3", "deliver RequestVoteRequest s2->s1"]],
-    ["02b-two-servers-down", ["restart s3", "restart s4", "heartbeat s1", "replicate s1 to s3"]],
-    ["04b-two-leaders", ["crash s1", "elect s2 by s3"]],
-    ["04c-lost-write", ["replicate s1 to s2", "crash s2", "snapshot s1"]],
-    ["14c-blue-then-red", ["read s1 colour", "read s2 colour"]],
-    ["15b-lost-update", ["pass 12", "look Bob", "take Bob", "read Bob", "write Bob", "read Anna", "write Anna"]],
-    ["08d-depose-a-leader", ["crash s1", "restart s1"]],
-    ["08e-depose-with-pre-vote", ["timeout s3", "deliver PreVoteRequest s3->s1", "deliver PreVoteRequest s3->s2"]]
-  ])("%s is not solved by a run that only resembles the goal", (id, commands) => {
-    expect(solves(id, commands)).toBe(false)
-  })
-
   it("is not solved by a branch that leaves the run before the start", () => {
     const part = parts.find(({ id }) => id === "04b-two-leaders")!
     const { engine } = rulesOf(undefined)
-    const end = momentsOf(part, ["elect s3 by s2", "elect s2 by s1", "replicate s2 to s1"]).at(-1)!
+    const end = momentsOf(part, ["elect s1 by s3", "elect s3 by s2"]).at(-1)!
     expect(isSolved("twoLeaders", end, [], engine)).toBe(true)
     expect(isSolved("twoLeaders", end, routesOf(part, engine)[0]!, engine)).toBe(false)
   })

@@ -3,8 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 import { search } from "../checker/index.ts"
 import { act, useSession } from "../session/session.ts"
 import type { Node } from "../session/session.ts"
-import { goals } from "../../search/goals.ts"
-import { propertyOf } from "./isSolved.ts"
+import { findWay } from "./findWay.ts"
 import type { Challenge } from "./parseLesson.ts"
 import type { Position } from "./position.ts"
 
@@ -34,17 +33,18 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   useEffect(() => {
     if (commands !== undefined) return setFound({ node, commands })
     if (playing) return undefined
-    const violates = propertyOf(goal)
-    if (violates === undefined && !(goal in goals)) return setFound({ node, commands: [] })
-    const target = violates === undefined ? { reaches: goal } : { violates }
-    const { result, stop } = search({ from: node.moment, goal: target })
+    let stop: (() => void) | undefined
     let wanted = true
-    void result.then((outcome) => {
-      if (wanted) setFound({ node, commands: outcome.verdict === "found" ? outcome.commands : [] })
+    void findWay({ engine, goal, moment: node.moment, routes }, (target) => {
+      const job = search({ from: node.moment, goal: target })
+      stop = job.stop
+      return job.result
+    }).then((way) => {
+      if (wanted) setFound({ node, commands: way ?? [] })
     })
     return () => {
       wanted = false
-      stop()
+      stop?.()
     }
   }, [node, playing])
 
@@ -60,7 +60,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
         {commands === undefined
           ? playing ? "Pause to get a next step." : "Searching from here…"
           : next === undefined
-          ? "No way from here was found: go back, or start over."
+          ? "A short search found no way from here, but one may exist. Go on, go back, or start over."
           : (
             <>
               {remaining}:{" "}

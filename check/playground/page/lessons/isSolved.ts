@@ -1,25 +1,35 @@
-/** Whether a run has reached the goal of a challenge. */
-import type { Moment, RaftMoment } from "../../../models/scenarios/runner/Stepper.ts"
-import { judge } from "../cluster/verdict.ts"
-import type { Rules } from "../engine/Rules.ts"
+/** Whether a run has reached the goal of a challenge. A goal is one condition, or several that `and` joins. */
+import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import { goals } from "../../search/goals.ts"
+import type { Goal } from "../../search/Search.ts"
+import type { Engine } from "../cluster/Engine.ts"
 import type { Route } from "./routes.ts"
+import { runConditions } from "./runConditions.ts"
 
-type Engine = Pick<Rules["engine"], "historyOf">
+const conditionsOf = (goal: string): ReadonlyArray<string> => goal.split(" and ")
 
-/** The property that a goal asks to violate. */
-export const propertyOf = (goal: string): string | undefined => /^violates (\w+)$/.exec(goal)?.[1]
+/** The property that a condition asks to violate. */
+const propertyOf = (condition: string): string | undefined => /^violates (\w+)$/.exec(condition)?.[1]
+
+/** The goal's first condition, if the model checker can search for it. The other conditions may fail where it holds. */
+export const searchTarget = (goal: string): Goal | undefined => {
+  const first = conditionsOf(goal)[0]!
+  const violates = propertyOf(first)
+  return violates !== undefined ? { violates } : first in goals ? { reaches: first } : undefined
+}
+
+/** Whether all conditions of the goal hold at this moment. */
+export const isReached = (goal: string, m: Moment, engine: Engine): boolean =>
+  conditionsOf(goal).every((condition) => {
+    const property = propertyOf(condition)
+    if (property !== undefined) return m.violated.includes(property)
+    if (m.kind !== "raft") return false
+    return goals[condition]?.([...m.servers.values()], [...m.down]) ?? runConditions[condition]!(m, engine)
+  })
 
 /** Whether the run to `moment` passes through the challenge's start, and reaches the goal after it. */
 export const isSolved = (goal: string, moment: Moment, start: Route, engine: Engine): boolean => {
-  const after: Array<Moment> = []
-  for (let at = moment; at.parent !== undefined; at = at.parent) {
-    if (at.depth > start.length) after.push(at)
-    else if (at.line !== start[at.depth - 1]) return false
-  }
-  const property = propertyOf(goal)
-  if (property !== undefined) return moment.violated.includes(property)
-  if (moment.kind !== "raft") return false
-  if (goal === "notLinearizable") return judge(engine.historyOf(moment)).verdict === "illegal"
-  return (after as Array<RaftMoment>).some(({ down, servers }) => goals[goal]!([...servers.values()], [...down]))
+  const moments = engine.pathTo(moment).slice(1)
+  return start.every((line, n) => moments[n]?.line === line)
+    && moments.slice(start.length).some((m) => isReached(goal, m, engine))
 }

@@ -14,7 +14,7 @@ export interface Paragraph {
 }
 
 export interface Challenge {
-  /** `violates PROPERTY`, or a name from goals.ts. */
+  /** Conditions that `and` joins: `violates PROPERTY`, or a name from goals.ts or runConditions.ts. */
   readonly goal: string
   readonly hint: string
   /** Shown when the goal is reached. */
