@@ -1,10 +1,10 @@
 // Goal: the concatenated operations of two recorders are one history, with one clock and distinct clients. Method: two
 // recorders take turns, in one process and in two.
-import { execFileSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, describe, expect, test, vi } from "vitest"
 import { checkLinearizable, kv, lock, Recorder, verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const directory = temporaryDirectory()
