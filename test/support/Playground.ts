@@ -55,7 +55,8 @@ export const startPlayground = async (): Promise<Playground> => {
     })
     tab.on("pageerror", (error) => problems.push(error.stack ?? error.message))
     // A tab starts without the progress of earlier tabs, and keeps its own across a reload.
-    await tab.addInitScript(`if (!sessionStorage.visited) localStorage.clear(); sessionStorage.visited = true`)
+    // The mark is not in `sessionStorage`: Chromium may give a document an empty one if it is read this early.
+    await tab.addInitScript(`if (window.name === "") localStorage.clear(); window.name = "visited"`)
     await tab.emulateMedia({ colorScheme })
     if (viewport !== undefined) await tab.setViewportSize(viewport)
     await new Promise((resolve, reject) => {

@@ -1,7 +1,8 @@
 import { render } from "preact"
 import { App } from "./App.tsx"
-import { onKeyDown } from "./frame/keyboard.ts"
-import { openDefault, openLink } from "./frame/share.ts"
+import { followAddress, resumeTab } from "./frame/address.ts"
+import { listenToKeys } from "./frame/keyboard.ts"
+import { openDefault } from "./frame/share.ts"
 import { trackProgress } from "./lessons/place.ts"
 
 /** Scales the page like a slide, so that all panels stay in view. Narrow windows stack the panels instead. */
@@ -10,10 +11,10 @@ const fit = (): void => {
   document.documentElement.style.setProperty("--zoom", String(zoom))
 }
 
-/** Shows the run of the page's URL. The attribute `data-ready` tells tests and screenshots when it is drawn. */
-const load = async (): Promise<void> => {
+/** Shows the run that `openRun` opens. The attribute `data-ready` tells tests and screenshots when it is drawn. */
+const load = async (openRun: () => Promise<void>): Promise<void> => {
   document.documentElement.toggleAttribute("data-ready", false)
-  await openLink()
+  await openRun()
   render(<App />, document.getElementById("app")!)
   document.documentElement.toggleAttribute("data-ready", true)
 }
@@ -22,6 +23,6 @@ fit()
 openDefault()
 trackProgress()
 addEventListener("resize", fit)
-addEventListener("keydown", onKeyDown)
-addEventListener("hashchange", load)
-void load()
+listenToKeys()
+addEventListener("hashchange", () => load(followAddress))
+void load(resumeTab)

@@ -19,7 +19,7 @@ export const flagOf = (session: Session, { children, moment, parent, refused }: 
   }
   if (bugActs) return { symbol: "▼", text: "the bug acts here", kind: "bad" }
   if (refused[0] !== undefined) {
-    return { symbol: "■", text: `these rules refuse “${refused[0].moment.line}”`, kind: "fork" }
+    return { symbol: "■", text: `these rules refuse “${refused[0].line}”`, kind: "fork" }
   }
   return children.length > 1 ? { symbol: "◆", text: `${children.length} branches`, kind: "fork" } : undefined
 }

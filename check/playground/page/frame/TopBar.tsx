@@ -2,21 +2,43 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import { BugPicker, CheckerButton } from "../checker/index.ts"
 import { LessonPicker, ViewButton } from "../lessons/index.ts"
-import { setPlaying } from "../session/session.ts"
+import { setPlaying, useSession } from "../session/session.ts"
+import { EarlierDialog } from "./EarlierDialog.tsx"
 import { HelpDialog } from "./HelpDialog.tsx"
 import { LinkDialog } from "./LinkDialog.tsx"
 import { NewClusterDialog } from "./NewClusterDialog.tsx"
 import { ScenarioDialog } from "./ScenarioDialog.tsx"
 
-const dialogs = [
+interface Offer {
+  readonly label: string
+  readonly key?: string
+  readonly Dialog: typeof HelpDialog
+}
+
+const fullViewOffers: ReadonlyArray<Offer> = [
   { label: "New cluster", key: "n", Dialog: NewClusterDialog },
   { label: "Link", key: "l", Dialog: LinkDialog },
-  { label: "Scenario text", key: "x", Dialog: ScenarioDialog },
-  { label: "Help", key: "?", Dialog: HelpDialog }
-] as const
+  { label: "Scenario text", key: "x", Dialog: ScenarioDialog }
+]
+
+const earlierWork: Offer = { label: "Earlier work", Dialog: EarlierDialog }
+const help: Offer = { label: "Help", key: "?", Dialog: HelpDialog }
 
 export const TopBar = ({ view }: { readonly view: "simple" | "full" }): JSX.Element => {
-  const [shown, show] = useState<typeof dialogs[number] | undefined>(undefined)
+  const [shown, show] = useState<Offer | undefined>(undefined)
+  const offers = useSession().earlier.length > 0 ? [earlierWork, help] : [help]
+  const button = (offer: Offer): JSX.Element => (
+    <button
+      key={offer.label}
+      aria-keyshortcuts={offer.key}
+      onClick={() => {
+        setPlaying(false)
+        show(offer)
+      }}
+    >
+      {offer.label}
+    </button>
+  )
   return (
     <>
       <header class="top-bar" data-view={view}>
@@ -29,19 +51,8 @@ export const TopBar = ({ view }: { readonly view: "simple" | "full" }): JSX.Elem
           <CheckerButton />
         </div>
         <ViewButton />
-        <nav>
-          {dialogs.map((dialog) => (
-            <button
-              aria-keyshortcuts={dialog.key}
-              onClick={() => {
-                setPlaying(false)
-                show(dialog)
-              }}
-            >
-              {dialog.label}
-            </button>
-          ))}
-        </nav>
+        <nav>{[...fullViewOffers, ...(view === "full" ? offers : [])].map(button)}</nav>
+        {view === "simple" && offers.map(button)}
       </header>
       {shown !== undefined && <shown.Dialog onClose={() => show(undefined)} />}
     </>

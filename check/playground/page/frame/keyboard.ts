@@ -1,4 +1,7 @@
 /** Keyboard shortcuts. A button with `aria-keyshortcuts` is clicked by that key, and overrides the table below. */
+import { positionOf } from "../lessons/position.ts"
+import { sharedLength } from "../lessons/routes.ts"
+import { jumpTo } from "../lessons/walk.ts"
 import { back, endOf, forward, getSession, pauseAt, select, setPlaying } from "../session/session.ts"
 import { nearestFork } from "./branches.ts"
 
@@ -13,6 +16,14 @@ const selectServer = (id: string): void => {
   if (moment.kind === "raft" && moment.servers.has(id)) select(id)
 }
 
+/** A lesson's first paragraph describes the state after its commands, so a run that begins with them starts there. */
+const goToStart = (): void => {
+  const session = getSession()
+  const { route = [], routes: [start] = [] } = positionOf(session) ?? {}
+  if (start !== undefined && sharedLength(start, route) === Math.min(start.length, route.length)) jumpTo(start)
+  else pauseAt(session.root)
+}
+
 const actions: Readonly<Record<string, () => void>> = {
   ArrowLeft: back,
   ArrowRight: forward,
@@ -20,7 +31,7 @@ const actions: Readonly<Record<string, () => void>> = {
   "Shift+ArrowRight": forward,
   ArrowUp: () => switchBranch(-1),
   ArrowDown: () => switchBranch(1),
-  Home: () => pauseAt(getSession().root),
+  Home: goToStart,
   End: () => pauseAt(endOf(getSession().node)),
   Space: () => setPlaying(!getSession().playing),
   ...Object.fromEntries(Array.from("123456789", (digit) => [digit, () => selectServer(`s${digit}`)]))
@@ -49,11 +60,11 @@ const isTaken = (event: KeyboardEvent): boolean => {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true
   if (document.querySelector("dialog:modal") !== null) return true
   const has = (selector: string) => event.target instanceof Element && event.target.matches(selector)
-  if (has("select")) return event.key !== "ArrowLeft" && event.key !== "ArrowRight"
+  if (has("select")) return ["ArrowUp", "ArrowDown", " "].includes(event.key)
   return has("input, textarea") || (event.key === " " && has("button, summary, [role=button]"))
 }
 
-export const onKeyDown = (event: KeyboardEvent): void => {
+const onKeyDown = (event: KeyboardEvent): void => {
   if (isTaken(event)) return
   const name = nameOf(event)
   const button = shortcutButtons().find((element) =>
@@ -63,4 +74,15 @@ export const onKeyDown = (event: KeyboardEvent): void => {
   if (action === undefined) return
   event.preventDefault()
   action()
+}
+
+/** A menu gives up the focus after a choice, unless the user is moving through it by key. */
+export const listenToKeys = (): void => {
+  let keyTarget: EventTarget | null = null
+  addEventListener("keydown", onKeyDown)
+  addEventListener("keydown", ({ target }) => keyTarget = target)
+  addEventListener("pointerdown", () => keyTarget = null)
+  addEventListener("change", ({ target }) => {
+    if (target instanceof HTMLSelectElement && target !== keyTarget) target.blur()
+  })
 }

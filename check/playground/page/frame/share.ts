@@ -1,10 +1,20 @@
 /** The session as a link and as scenario text, and the way back. */
-import { lessonNamed } from "../../lessonNames.ts"
+import { lessonName, lessonNamed } from "../../lessonNames.ts"
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
 import { resumeLesson } from "../lessons/place.ts"
-import { attempt, fail, getSession, goTo, open, pathTo, preferFullView, setRules } from "../session/session.ts"
+import {
+  attempt,
+  fail,
+  getSession,
+  goTo,
+  markWorthKeeping,
+  open,
+  pathTo,
+  preferFullView,
+  setRules
+} from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
 import { fragmentOf, readFragment } from "./link.ts"
@@ -18,6 +28,8 @@ const withMutant = ({ mutant }: Session, text: string): string =>
 export const scenarioText = (session: Session): string =>
   withMutant(session, session.engine.scenarioOf(session.node.moment))
 
+const pageUrl = (): string => location.href.split("#")[0]!
+
 /** A link to the step on screen, with the rest of its branch. */
 export const linkTo = async (session: Session): Promise<string> => {
   const { engine, lesson, node, root } = session
@@ -28,7 +40,15 @@ export const linkTo = async (session: Session): Promise<string> => {
     ...(node.next === undefined ? {} : { step: node.moment.depth }),
     ...(lesson === undefined ? {} : { lesson })
   })
-  return location.href.split("#")[0] + fragment
+  return pageUrl() + fragment
+}
+
+/** The address of the step on screen: a lesson's name at its start, and otherwise a link, if the run fits into one. */
+export const addressOf = async (session: Session): Promise<string> => {
+  const position = positionOf(session)
+  return position?.index === 0 && position.arrived && session.node.next?.isOwn !== true
+    ? `${pageUrl()}#${lessonName(position.part.id)}`
+    : linkTo(session).catch(pageUrl)
 }
 
 /** Opens the lesson and repeats the linked steps in it, so that the lesson's text and challenge apply. */
@@ -41,12 +61,14 @@ const enterLesson = (id: string, { mutant, node }: Session): void => {
   } catch (error) {
     throw new Error(`link: the run does not fit lesson ${id}: ${(error as Error).message}`)
   }
+  if (positionOf(getSession())?.index !== -1) return
+  markWorthKeeping()
   // A run that leaves the lesson's text may use what the simple view does not draw.
-  if (positionOf(getSession())?.index === -1) preferFullView(true)
+  preferFullView(true)
 }
 
 const openLinked = ({ lesson, step, text }: Linked): void => {
-  if (!open({ text, name: "link", at: "end" })) return
+  if (!open({ text, lesson, name: "link", at: "end" })) return
   if (lesson !== undefined) enterLesson(lesson, getSession())
   if (step === undefined) return
   const path = pathTo(getSession().node)

@@ -1,7 +1,7 @@
 import type { JSX } from "preact"
-import { useLayoutEffect, useState } from "preact/hooks"
+import { useLayoutEffect } from "preact/hooks"
 import { markFinished } from "../progress/store.ts"
-import { useSession } from "../session/session.ts"
+import { pathTo, showAdvice, useSession } from "../session/session.ts"
 import { Bar } from "./Bar.tsx"
 import { onward } from "./ChapterBar.tsx"
 import { Hint } from "./Hint.tsx"
@@ -9,7 +9,7 @@ import { isSolved } from "./isSolved.ts"
 import type { Challenge } from "./parseLesson.ts"
 import { nextPart, openLesson, wayBack } from "./parts.ts"
 import type { Position } from "./position.ts"
-import { startsWith } from "./routes.ts"
+import { forgetRoute, startsWith } from "./routes.ts"
 import { isSimpleView } from "./scene.ts"
 import { jumpTo, walkTo } from "./walk.ts"
 
@@ -20,23 +20,25 @@ interface Props {
 
 /** A challenge: its task, its hint or its solution, and whether the run has reached the goal. */
 export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
-  const { engine, node } = useSession()
-  const [shown, show] = useState<"task" | "hint" | "solution">("task")
+  const { advice, engine, node, root } = useSession()
   const { index, part, routes } = position
   const start = routes[0]!
   const caption = "Challenge"
   const following = nextPart(part)
   const startOver = (): void => {
-    show("task")
+    showAdvice(undefined)
+    forgetRoute(root, routes.at(-1)!, start.length)
     jumpTo(start)
   }
   const restart = <button onClick={startOver}>Start over</button>
-  const solutionText = shown === "solution" && index > 0 ? part.paragraphs[index]!.text : undefined
+  const solutionText = advice === "solution" && index > 0 ? part.paragraphs[index]!.text : undefined
   const solved = isSolved(challenge.goal, node.moment, start, engine)
-  // Watching the solution earns no mark.
+  // Only a step of the student's own earns the mark: the solution or a link must not have reached the goal already.
   useLayoutEffect(() => {
-    if (solved && shown !== "solution") markFinished(part.id)
-  }, [solved])
+    if (!solved) return
+    const given = pathTo(node).findLast(({ isOwn }) => !isOwn)!
+    if (!isSolved(challenge.goal, given.moment, start, engine)) markFinished(part.id)
+  }, [solved, node])
 
   if (solved) {
     return (
@@ -68,13 +70,15 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     )
   }
   const solve = (): void => {
-    show("solution")
+    showAdvice("solution")
     walkTo(routes[1]!, start.length, isSimpleView())
   }
   const isAtStart = position.route.length === start.length && isSimpleView()
   const actions = (
     <>
-      <button aria-pressed={shown === "hint"} onClick={() => show(shown === "hint" ? "task" : "hint")}>Hint</button>
+      <button aria-pressed={advice === "hint"} onClick={() => showAdvice(advice === "hint" ? undefined : "hint")}>
+        Hint
+      </button>
       <button onClick={solve}>Solution</button>
       {restart}
       {following && <button onClick={() => openLesson(following.id)}>Skip</button>}
@@ -82,7 +86,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   )
   return (
     <Bar caption={caption} tone="challenge" onBack={isAtStart ? wayBack(part) : undefined} actions={actions}>
-      {shown === "hint"
+      {advice === "hint"
         ? <Hint challenge={challenge} position={position} />
         : (
           <>

@@ -11,9 +11,6 @@ const isResumable = (session: Session): boolean => {
   return position !== undefined && (position.part.challenge === undefined ? position.index >= 0 : position.index === 0)
 }
 
-/** Without a lesson's name in the address, the browser's Back button resumes at the stored paragraph. */
-const forgetAddress = (): void => history.replaceState(null, "", location.href.split("#")[0])
-
 /** A link to the lesson's chapter. A page that is not part of a site only names the chapter. */
 export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element | null => {
   const session = useSession()
@@ -23,7 +20,7 @@ export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element
   if (manualUrl === undefined) {
     return <span class="lesson-manual" title={`In the manual: docs/learn/${chapter}.md`}>{label}</span>
   }
-  const opening = isResumable(session) ? { onClick: forgetAddress } : { target: "_blank" }
+  const opening = isResumable(session) ? {} : { target: "_blank" }
   return (
     <a class="lesson-manual" href={`${manualUrl}learn/${chapter}.html`} title="Read it in the course" {...opening}>
       {label}

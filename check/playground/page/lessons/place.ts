@@ -1,18 +1,25 @@
-/** Records the paragraph on screen, and returns to it after a reload. */
+/** Records the paragraph on screen, and returns to it at the next visit. */
 import { openLesson, partOf } from "./parts.ts"
 import { positionOf } from "./position.ts"
 import { jumpTo } from "./walk.ts"
 import { getSession, subscribe } from "../session/session.ts"
+import type { Node } from "../session/session.ts"
 import { getProgress, markFinished, updateProgress } from "../progress/store.ts"
 
+/** The run in which the student was last seen before the chapter's last paragraph. */
+let reading: Node | undefined
+
 const record = (): void => {
-  const position = positionOf(getSession())
+  const session = getSession()
+  const position = positionOf(session)
   if (position === undefined || position.index < 0) return
   const { index, part, routes } = position
   const isChapter = part.challenge === undefined
   // A challenge resumes at its task: its other paragraphs are the solution.
   updateProgress({ place: { part: part.id, paragraph: isChapter ? index : 0 } })
-  if (isChapter && index === routes.length - 1) markFinished(part.id)
+  // A chapter that opens at its end, as it does after Back or from a link, has not been read.
+  if (index < routes.length - 1) reading = session.root
+  else if (isChapter && reading === session.root) markFinished(part.id)
 }
 
 /** Records each later move. The microtask skips the steps that an action only passes through, as a link does. */

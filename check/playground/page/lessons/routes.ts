@@ -29,6 +29,16 @@ export const nodesAlong = (root: Node, route: Route): Array<Node> => {
   return nodes
 }
 
+/** Removes the route's steps after the first `kept`, except those that the student has given or has built on. */
+export const forgetRoute = (root: Node, route: Route, kept: number): void => {
+  for (const node of nodesAlong(root, route).slice(kept + 1).reverse()) {
+    if (node.isOwn || node.children.length + node.refused.length > 0) return
+    const parent = node.parent!
+    parent.children.splice(parent.children.indexOf(node), 1)
+    if (parent.next === node) parent.next = parent.children[0]
+  }
+}
+
 /** The number of steps before the two routes part. */
 export const sharedLength = (a: Route, b: Route): number => {
   const differs = a.findIndex((line, n) => b[n] !== line)

@@ -1,19 +1,22 @@
 /** A run as a tree of moments: undo follows `parent`, and a command given in the past starts a branch. */
 import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { Rules } from "../engine/Rules.ts"
+import type { Step } from "./Step.ts"
 
 export type Calls = ReturnType<Rules["record"]>["calls"]
 
-export class Node {
+export class Node implements Step {
   readonly moment: Moment
   readonly parent: Node | undefined
   readonly children: Array<Node> = []
   /** Steps from here that earlier rules allowed and the present ones refuse. They return with those rules. */
-  readonly refused: Array<Node> = []
+  readonly refused: Array<Step> = []
   /** The child to which Next leads. */
   next: Node | undefined
   /** The scenario's comment on this step. */
   comment: string | undefined
+  /** Whether the student has given the command, and not only a lesson, a scenario or a link. */
+  isOwn = false
   readonly #rules: Rules
   #calls: Calls | undefined
 
@@ -23,6 +26,10 @@ export class Node {
     this.parent = parent
     parent?.children.push(this)
     if (parent !== undefined) parent.next ??= this
+  }
+
+  get line(): string {
+    return this.moment.line
   }
 
   /** The rule calls of this step, recorded by repeating the step on first use. */

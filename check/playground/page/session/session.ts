@@ -6,12 +6,24 @@ import { data } from "../engine/data.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { RuleChanges, Rules } from "../engine/Rules.ts"
 import { endOf, Node, pathTo } from "./Node.ts"
+import { flatten, unflatten } from "./Step.ts"
+import type { SavedStep, Step } from "./Step.ts"
 
 export type { Node }
 export { endOf, pathTo }
 
 /** The text of each edited rule file, by its path. */
 export type Edits = Readonly<Record<string, string>>
+
+/** A run with all its branches and its rules, as JSON. */
+export interface Work extends Pick<State, "mutant" | "edits" | "lesson" | "selected" | "isWorthKeeping" | "advice"> {
+  readonly prefersFullView: boolean
+  /** The scenario of each root. */
+  readonly setups: ReadonlyArray<string>
+  readonly steps: ReadonlyArray<SavedStep>
+  /** The index of the step on screen. */
+  readonly at: number
+}
 
 interface State {
   readonly rules: Rules
@@ -27,9 +39,15 @@ interface State {
   readonly node: Node
   readonly selected: ServerId
   readonly playing: boolean
+  /** What a challenge shows in place of its task. */
+  readonly advice: "hint" | "solution" | undefined
   /** Whether the user has chosen the full view for the lessons that have a simple one. */
   readonly prefersFullView?: boolean
   readonly error: string | undefined
+  /** Whether the run or the rules have anything that a lesson or New cluster would not give again. */
+  readonly isWorthKeeping: boolean
+  /** The work that other runs or rules have replaced, newest first. */
+  readonly earlier: ReadonlyArray<Work>
 }
 
 export interface Opening {
@@ -43,6 +61,8 @@ export interface Opening {
   /** The step to show. Default: the start. */
   readonly at?: "start" | "end"
 }
+
+export const maxEarlier = 20
 
 let state: State
 const listeners = new Set<() => void>()
@@ -91,9 +111,18 @@ export const back = (): void => pauseAt(state.node.parent ?? state.node)
 export const forward = (): void => goTo(state.node.next ?? state.node)
 
 /** Runs a scenario command at the step on screen, and returns whether it could happen. */
-export const act = (command: string): boolean => attempt(() => goTo(state.node.after(command)))
+export const act = (command: string): boolean =>
+  attempt(() => {
+    const node = state.node.after(command)
+    for (let at = node; at !== state.node; at = at.parent!) at.isOwn = true
+    update({ ...showing(node), isWorthKeeping: true })
+  })
+
+export const markWorthKeeping = (): void => update({ isWorthKeeping: true })
 
 export const select = (selected: ServerId): void => update({ selected })
+
+export const showAdvice = (advice: State["advice"]): void => update({ advice })
 
 export const setPlaying = (playing: boolean): void => update({ playing })
 
@@ -124,6 +153,23 @@ const mutantIn = (text: string, name: string): string | undefined => {
   throw new Error(`${name}:${at + 1}: the playground has no mutant ${id}`)
 }
 
+const setupsOf = ({ engine, roots }: State): Array<string> => roots.map(({ moment }) => engine.scenarioOf(moment))
+
+export const savedWork = (): Work => {
+  const { advice, edits, isWorthKeeping, lesson, mutant, node, prefersFullView = false, roots, selected } = state
+  const saved = flatten(roots)
+  const run = { setups: setupsOf(state), steps: [...saved.values()], at: [...saved.keys()].indexOf(node) }
+  return { mutant, edits, lesson, selected, advice, isWorthKeeping, prefersFullView, ...run }
+}
+
+export const setEarlier = (earlier: ReadonlyArray<Work>): void => update({ earlier: earlier.slice(0, maxEarlier) })
+
+/** The earlier work, after the present work has joined it and `reopened` has left it. */
+const setAside = (reopened?: Work): ReadonlyArray<Work> => {
+  const earlier = state?.earlier?.filter((work) => work !== reopened) ?? []
+  return state?.isWorthKeeping ? [savedWork(), ...earlier].slice(0, maxEarlier) : earlier
+}
+
 /** Replaces the run by a scenario, and returns whether the scenario could be run. */
 export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenario", text }: Opening): boolean =>
   attempt(() => {
@@ -131,22 +177,25 @@ export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenari
     const roots = loaded.engine.openScenarios(text, name).map((tree) => nodesOf(loaded.rules, tree))
     let node = roots[0]!
     if (at === "end") { for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)! }
-    update({ ...loaded, ...showing(node), roots, lesson, selected: "s1", playing: false })
+    const hasSteps = lesson === undefined && roots.some(({ children }) => children.length > 0)
+    const kept = { isWorthKeeping: hasSteps || Object.keys(edits).length > 0, earlier: setAside() }
+    update({ ...loaded, ...showing(node), ...kept, roots, lesson, advice: undefined, selected: "s1", playing: false })
   })
 
-/** Repeats the steps below `old` with other rules, and adds each node's copy to `copies`. */
-const replay = (rules: Rules, old: Node, copies: Map<Node, Node>): Node => {
-  const root = new Node(rules, rules.engine.openScenario(state.engine.scenarioOf(old.moment)).moment)
-  const pending: Array<[Node, Node]> = [[old, root]]
+/** Repeats the steps below `old` after the scenario `setup`, and adds each step's copy to `copies`. */
+const replay = (rules: Rules, setup: string, old: Step, copies: Map<Step, Node>): Node => {
+  const root = new Node(rules, rules.engine.openScenario(setup).moment)
+  const pending: Array<[Step, Node]> = [[old, root]]
   for (const [original, copy] of pending) {
     copies.set(original, copy)
     copy.comment = original.comment
+    copy.isOwn = original.isOwn
     for (const child of [...original.children, ...original.refused]) {
-      if (rules.engine.whyNot(copy.moment, child.moment.line) !== undefined) {
+      if (rules.engine.whyNot(copy.moment, child.line) !== undefined) {
         copy.refused.push(child)
         continue
       }
-      pending.push([child, copy.after(child.moment.line)])
+      pending.push([child, copy.after(child.line)])
       if (child === original.next) copy.next = pending.at(-1)![1]
     }
   }
@@ -155,16 +204,30 @@ const replay = (rules: Rules, old: Node, copies: Map<Node, Node>): Node => {
 
 /**
  * Replays the run with other rules; a field that is left out stays as it is. A branch ends before its first step
- * that the new rules do not allow.
+ * that the new rules do not allow. Edits that the new rules discard join the earlier work.
  */
 export const setRules = (rules: RuleChanges): boolean =>
   attempt(() => {
     const { edits = {}, mutant } = { mutant: state.mutant, edits: state.edits, ...rules }
     const loaded = rulesFor(mutant, edits)
-    const copies = new Map<Node, Node>()
-    const roots = state.roots.map((root) => replay(loaded.rules, root, copies))
+    const copies = new Map<Step, Node>()
+    const roots = setupsOf(state).map((setup, n) => replay(loaded.rules, setup, state.roots[n]!, copies))
     const reached = pathTo(state.node).findLast((node) => copies.has(node))!
-    update({ ...loaded, ...showing(copies.get(reached)!), roots, playing: false })
+    const earlier = Object.keys(state.edits).every((file) => file in edits) ? state.earlier : setAside()
+    update({ ...loaded, ...showing(copies.get(reached)!), roots, earlier, isWorthKeeping: true, playing: false })
+  })
+
+/** Replaces the run and the rules by saved ones, and returns whether this page can run them. */
+export const restore = (work: Work): boolean =>
+  attempt(() => {
+    const { advice, at, edits, isWorthKeeping, lesson, mutant, prefersFullView, selected, setups } = work
+    const loaded = rulesFor(mutant, edits)
+    const steps = unflatten(work.steps)
+    const copies = new Map<Step, Node>()
+    const roots = setups.map((setup, n) => replay(loaded.rules, setup, steps[n]!, copies))
+    const node = copies.get(steps[at]!) ?? endOf(roots[0]!)
+    const kept = { isWorthKeeping, earlier: setAside(work) }
+    update({ ...loaded, ...showing(node), ...kept, roots, lesson, advice, selected, prefersFullView, playing: false })
   })
 
 const actions = { act, back, fail, forward, goTo, open, select, setPlaying, setRules }

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
 import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
-import { userOf } from "./user.ts"
+import { choose, textOf, userOf } from "./user.ts"
 
 const forked = "servers 3\ntimeout s1\nmark here\ncrash s2\ncrash s3\nback to here\ncrash s1\n"
 
@@ -86,6 +86,33 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     await page.getByRole("dialog").waitFor({ state: "detached" })
     const text = await (await userOf(page)).scenarioText()
     expect(text.split("\n")).toEqual(expect.arrayContaining(["servers 5", "first s1 s2 s3 s4", "pre-vote", "crash s3"]))
+  })
+
+  it("obeys the keys after a choice in the menu, and lets the arrow keys move through the menu", async () => {
+    const page = await open()
+    const menu = page.locator(".lesson-picker select")
+    await menu.focus()
+    await choose(page, "01a-election")
+    await page.keyboard.press("Space")
+    expect(await page.innerText(".lesson-play")).toBe("Pause")
+    await menu.focus()
+    for (const key of ["ArrowDown", "ArrowDown", "v"]) await page.keyboard.press(key)
+    expect([await menu.inputValue(), await page.innerText(".view-button")]).toEqual(["01c-no-leader", "Simple view"])
+  })
+
+  it("has Help in the simple view", async () => {
+    const page = await open()
+    expect(await page.locator(`[data-view="simple"] button:text-is("Help")`).isVisible()).toBe(true)
+    await page.click(`button:text-is("Help")`)
+    expect(await page.getByRole("dialog").textContent()).toContain("Reset progress")
+  })
+
+  it.for(["snapshots", "two-leaders"])("goes by Home to the state of the first paragraph of %s", async (name) => {
+    const page = await open({ hash: `#${name}` })
+    const user = await userOf(page)
+    const first = [await textOf(page), await user.scenarioText()]
+    for (const key of ["End", "Home"]) await page.keyboard.press(key)
+    expect([await textOf(page), await user.scenarioText()]).toEqual(first)
   })
 
   it("plays random steps of a model, and its link reopens them", async () => {

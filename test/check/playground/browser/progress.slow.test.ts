@@ -4,19 +4,19 @@ import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
 import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
-import { userOf } from "./user.ts"
+import { choose, press, reload, textOf, userOf } from "./user.ts"
 
-const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
-const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
 const chosen = (page: Page): Promise<string> => page.inputValue(".lesson-picker select")
-const press = (page: Page, name: string): Promise<void> => page.dispatchEvent(`button:has-text("${name}")`, "click")
 
 const marked = (page: Page): Promise<Array<string>> =>
   page.locator(".lesson-picker option", { hasText: "✓" })
     .evaluateAll((options) => options.map((option) => option.getAttribute("value")!))
 
-const reload = async (page: Page): Promise<void> => {
-  await page.reload()
+let visits = 0
+
+/** Loads the page as a new visit does: with this fragment, and with nothing from the tab's history. */
+const revisit = async (page: Page, hash = ""): Promise<void> => {
+  await page.goto(new URL(`?visit=${++visits}${hash}`, page.url()).href)
   await page.waitForSelector("html[data-ready]", { state: "attached" })
 }
 
@@ -36,15 +36,15 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
   it("is overridden by the address of a lesson", async () => {
     const page = await open()
     await finishChapter(page)
-    await page.goto(`${page.url()}#snapshots`)
+    await page.goto(new URL("#snapshots", page.url()).href)
     await expect.poll(() => chosen(page), { timeout: 60_000 }).toBe("07a-snapshots")
     await finishChapter(page)
-    await reload(page)
+    await revisit(page, "#snapshots")
     expect(await chosen(page)).toBe("07a-snapshots")
     expect(await chosen(await visit({ lesson: "06a-figure-8" }))).toBe("06a-figure-8")
   })
 
-  it("survives a reload, is overridden by a link, and can be reset", async () => {
+  it("lasts until the next visit, is overridden by a link, and can be reset", async () => {
     const page = await open()
     const first = await chosen(page)
     await finishChapter(page)
@@ -60,12 +60,11 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     await press(page, "Next")
     const paragraph = await textOf(page)
 
-    await reload(page)
+    await revisit(page)
     expect(await textOf(page)).toBe(paragraph)
     expect(await marked(page)).toEqual(["13d-truncation-fixed", "04b-two-leaders"])
 
-    await page.evaluate((hash) => history.replaceState(null, "", hash), homework)
-    await reload(page)
+    await revisit(page, homework)
     expect(await chosen(page)).toBe("04b-two-leaders")
     expect(await textOf(page)).toContain("Solved")
 
@@ -75,12 +74,51 @@ describe.skipIf(chromium === undefined)("a student's progress (needs Chromium)",
     expect([await chosen(page), await marked(page)]).toEqual([first, []])
   })
 
+  it("marks a challenge that is solved by hand after a look at its solution", async () => {
+    const page = await open()
+    await choose(page, "01c-no-leader")
+    await press(page, "Solution")
+    await press(page, "Back")
+    for (const id of ["s2", "s3", "s1"]) {
+      for (let term = 1; term <= 3; term++) await (await userOf(page)).give(`timeout ${id}`)
+    }
+    expect(await textOf(page)).toContain("Solved")
+    expect(await marked(page)).toEqual(["01c-no-leader"])
+  })
+
+  it("does not mark a challenge whose solution is replayed, reloaded, extended or linked", async () => {
+    const page = await open()
+    await choose(page, "01c-no-leader")
+    await press(page, "Solution")
+    const first = await textOf(page)
+    await reload(page)
+    expect(await textOf(page)).toBe(first)
+    while (!(await textOf(page)).includes("Solved")) await press(page, "Next")
+    await reload(page)
+    const user = await userOf(page)
+    const link = await user.link()
+    await press(page, "Start over")
+    expect(await page.isDisabled(".lesson-next")).toBe(true)
+    await user.follow(link)
+    expect(await user.give("timeout s1")).toBe(true)
+    expect(await textOf(page)).toContain("Solved")
+    expect(await marked(page)).toEqual([])
+  })
+
+  it("does not mark the chapter that Back opens at its end", async () => {
+    const page = await open()
+    await choose(page, "01b-split-vote")
+    await press(page, "Back")
+    await reload(page)
+    expect([await chosen(page), await marked(page)]).toEqual(["01a-election", []])
+  })
+
   it("starts anew if the storage names an unknown lesson, and lasts for the tab if storage is refused", async () => {
     const page = await open()
     const first = await chosen(page)
     const stored = JSON.stringify({ place: { part: "99z-gone", paragraph: 1 }, finished: 7 })
     await page.evaluate((text) => localStorage.setItem("lockstep-playground-progress", text), stored)
-    await reload(page)
+    await revisit(page)
     expect(await chosen(page)).toBe(first)
 
     await page.addInitScript(`Object.defineProperty(window, "localStorage", { get() { throw new Error("denied") } })`)

@@ -1,6 +1,18 @@
 /** A user inside the page. Dispatching the clicks there is much faster than sending them from the test. */
 import type { Page } from "playwright-core"
 
+export const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
+
+export const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
+
+export const press = (page: Page, name: string): Promise<void> =>
+  page.dispatchEvent(`button:has-text("${name}")`, "click")
+
+export const reload = async (page: Page): Promise<void> => {
+  await page.reload()
+  await page.waitForSelector("html[data-ready]", { state: "attached" })
+}
+
 const createUser = () => {
   const all = (selector: string) => [...document.querySelectorAll<HTMLElement>(selector)]
   const one = (selector: string) => document.querySelector<HTMLTextAreaElement>(selector)
