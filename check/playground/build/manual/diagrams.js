@@ -1,6 +1,7 @@
 /** Draws a page's Mermaid blocks in the browser. This is a classic script, because `file:` pages cannot load modules. */
 const sources = new Map(Array.from(document.querySelectorAll("pre.mermaid"), (block) => [block, block.textContent]))
 const narrow = matchMedia("(max-width: 700px)")
+const dark = matchMedia("(prefers-color-scheme: dark)")
 let drawn = 0
 
 const wideLayout = (source) => ({
@@ -24,7 +25,7 @@ const narrowLayout = (source) => {
 
 const drawDiagrams = async () => {
   const { mermaid } = globalThis
-  const isDark = matchMedia("(prefers-color-scheme: dark)").matches
+  const isDark = dark.matches
   const [fill, border, note, text] = isDark
     ? ["#202939", "#82a8ff", "#3b3620", "#e4eaf4"]
     : ["#eef2f7", "#566478", "#fff6d6", "#172030"]
@@ -70,4 +71,4 @@ const drawPage = async () => {
 }
 
 let drawing = drawPage()
-narrow.addEventListener("change", () => drawing = drawing.then(drawDiagrams))
+for (const query of [narrow, dark]) query.addEventListener("change", () => drawing = drawing.then(drawDiagrams))

@@ -149,6 +149,21 @@ describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
     }
   )
 
+  it("draws the diagrams again in light colours when the system turns dark", async () => {
+    const { path } = course.find(({ diagrams }) => diagrams > 0)!
+    const colours = () =>
+      page.evaluate(`Array.from(document.querySelectorAll(".mermaid > svg"), (svg) => getComputedStyle(svg).fill)`)
+    await page.emulateMedia({ colorScheme: "dark" })
+    await goToDrawn(page, `${bases.file}class/raft/${path}`)
+    const dark = await colours()
+    await page.emulateMedia({ colorScheme: "light" })
+    await page.reload()
+    await page.waitForSelector("html[data-ready]")
+    expect(await colours()).not.toEqual(dark)
+    await page.emulateMedia({ colorScheme: "dark" })
+    await expect.poll(colours, { timeout: waitLimitMs() }).toEqual(dark)
+  })
+
   it.each(pages)("draws the $diagrams diagrams of $path, and fits a phone", async ({ diagrams, path }) => {
     await page.setViewportSize({ width: 375, height: 700 })
     await page.goto(`${bases.file}class/raft/${path}`)
