@@ -22,7 +22,7 @@ export interface Span {
 
 /** When each timer of a server fires. */
 export interface Timers {
-  readonly election: number
+  readonly election: Span
   readonly heartbeat: number
   /** When the minimum election timeout has passed since the last message from a leader. */
   readonly contact: number
@@ -72,7 +72,7 @@ export const heartbeatCommand = (m: RaftMoment, s: Server): string =>
     : `heartbeat ${s.id}`
 
 const started = (id: ServerId, depth: number, now: number): Timers => ({
-  election: now + drawn(`${id} ${depth}`, ELECTION),
+  election: { from: now, due: now + drawn(`${id} ${depth}`, ELECTION) },
   heartbeat: now + HEARTBEAT,
   contact: now + ELECTION.least,
   quorum: now + ELECTION.least
@@ -103,7 +103,7 @@ function* dueAt(engine: Engine, m: RaftMoment, s: Server, timers: Timers, now: n
   if (m.internal.cluster.unsynced(s.id) > 0) return yield { at: now, command: `sync ${s.id}` }
   if (s.lastApplied < s.commitIndex) yield { at: now + AT_ONCE, command: `apply ${s.id}` }
   if (s.leaderContact) yield { at: timers.contact, command: `contact-lost ${s.id}` }
-  if (hasElectionTimer(engine, s)) yield { at: timers.election, command: `timeout ${s.id}` }
+  if (hasElectionTimer(engine, s)) yield { at: timers.election.due, command: `timeout ${s.id}` }
   if (s.role !== "leader") return
   if (canFinishChange(engine, s)) yield { at: now + AT_ONCE, command: `finish-change ${s.id}` }
   const checksQuorum = unlessThrown(() => engine.CheckQuorum(s) !== undefined, true)
@@ -149,9 +149,9 @@ export const scheduleOf = (engine: Engine, moment: RaftMoment): Schedule => {
   return schedules.get(moment)!
 }
 
-/** The share of the longest election timeout that is left at `time`. All rings shrink at the same speed. */
-export const timeLeft = ({ election }: Timers, time: number): number => Math.max(0, election - time) / ELECTION.most
-
 /** How much of the span has passed at `time`, from 0 to 1. */
 export const progress = ({ due, from }: Span, time: number): number =>
   Math.min(1, Math.max(0, (time - from) / (due - from)))
+
+/** The share of the election timeout that is left at `time`. A restart fills the ring, however short the new timeout. */
+export const timeLeft = ({ election }: Timers, time: number): number => 1 - progress(election, time)
