@@ -69,8 +69,8 @@ export const App = (): JSX.Element => {
           <CheckerDialog />
         </Area>
         {scene === undefined ? <FullView /> : <SimpleView scene={scene} />}
+        <Inspector />
       </main>
-      <Inspector />
       <ErrorLine />
     </>
   )

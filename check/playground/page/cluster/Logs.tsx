@@ -9,7 +9,7 @@ import { commitStatus, commitTexts } from "./commitStatus.ts"
 import type { Engine } from "./Engine.ts"
 import { configurationLabel, entryLabel, termStyle } from "./labels.ts"
 import { leaderOf } from "./serverMark.ts"
-import { useWidth } from "./useWidth.ts"
+import { useSize } from "./useSize.ts"
 
 /** In pixels: the narrowest cell, the narrowest with room for a word, and all that a row has beside its cells. */
 const CELL = 24
@@ -121,7 +121,7 @@ const changedEnd = (engine: Engine, m: RaftMoment): Index | undefined => {
 
 export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
   const { engine, playing, selected } = useSession()
-  const [panel, width] = useWidth()
+  const [panel, width] = useSize()
   // The window follows the end of the longest log, or the step's change, unless the user has paged back.
   const [pinned, pin] = useState<Index | undefined>(undefined)
   const servers = [...m.servers.values()]

@@ -13,7 +13,7 @@ import { messageLabel, termStyle } from "./labels.ts"
 import { canReach, hasElectionTimer, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
 import { selectable, statusOf } from "./serverMark.ts"
 import { usePlayback } from "./usePlayback.ts"
-import { useWidth } from "./useWidth.ts"
+import { useSize } from "./useSize.ts"
 
 /** The length of a link that one message needs. */
 const TOKEN = 27
@@ -113,7 +113,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
   const { engine, selected } = useSession()
   const { runs, time } = usePlayback(m, speed)
   const { flights } = scheduleOf(engine, m)
-  const [panel, width] = useWidth()
+  const [panel, width] = useSize()
   const places = placesOf(m.ids, width)
   const r = radiusFor(m.ids.length)
   const glides = runs && !prefersStill()

@@ -1,7 +1,8 @@
 /** The branch on screen from its first step to its last. Only the columns that fit are drawn. */
-import type { JSX, RefObject } from "preact"
-import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import type { JSX } from "preact"
+import { useRef } from "preact/hooks"
 import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
+import { useSize } from "../cluster/useSize.ts"
 import { pauseAt, useSession } from "../session/session.ts"
 import type { Node, Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
@@ -17,20 +18,6 @@ const top = 16
 /** The narrowest and the widest column. The steps of a model have their text in the column. */
 const pitches = { raft: [12, 36], model: [136, 190] } as const
 
-const useSize = (element: RefObject<HTMLElement | null>): { width: number; height: number } => {
-  const [size, setSize] = useState({ width: 1100, height: 82 })
-  useLayoutEffect(() => {
-    const measure = () => {
-      const { clientHeight: height, clientWidth: width } = element.current!
-      if (height > 0) setSize({ width, height })
-    }
-    const observer = new ResizeObserver(measure)
-    observer.observe(element.current!)
-    return () => observer.disconnect()
-  }, [])
-  return size
-}
-
 const titleOf = ({ first, last }: Column<Node>): string =>
   first === last
     ? `Step ${last.moment.depth}: ${last.moment.line || "the start"}`
@@ -42,22 +29,22 @@ const momentsOf = ({ first, last }: Column<Node>) => ({ first: first.moment, las
 const textOf = ({ engine }: Session, { moment }: Node): string =>
   moment.kind === "model" && moment.depth > 0 ? engine.describeModelStep(moment) : "start"
 
-export const Timeline = (): JSX.Element => {
+/** The steps before the depth `from` are left out. */
+export const Timeline = ({ from = 0 }: { readonly from?: number }): JSX.Element => {
   const session = useSession()
   const { depth: now, kind } = session.node.moment
-  const box = useRef<HTMLDivElement>(null)
+  const [box, width, height] = useSize<HTMLDivElement>()
   const start = useRef(0)
-  const { height, width } = useSize(box)
 
   const branch = branchOf(session.node)
   const [narrowest, widest] = pitches[kind]
   const room = Math.max(narrowest, width - left - 12)
   const size = Math.floor(room / narrowest)
   const all = columnsOf(
-    branch,
+    branch.slice(from),
     (node) => branch.length > size && node.moment.kind === "raft" && isRoutine(node.moment) && !flagOf(session, node)
   )
-  const columnAt = new Uint32Array(branch.length)
+  const columnAt = new Int32Array(branch.length).fill(-1)
   all.forEach(({ first, last }, n) => columnAt.fill(n, first.moment.depth, last.moment.depth + 1))
   const cursor = columnAt[now]!
   start.current = windowStart(start.current, cursor, size, all.length)
@@ -91,7 +78,7 @@ export const Timeline = (): JSX.Element => {
           ))}
         </svg>
       </div>
-      <TimelineControls branch={branch} />
+      <TimelineControls branch={branch} from={from} />
     </section>
   )
 }

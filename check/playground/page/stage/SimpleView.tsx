@@ -1,5 +1,6 @@
 /** The simple view: the stage, and those panels of the full view that the lesson's paragraph names. */
 import type { JSX } from "preact"
+import { useLayoutEffect } from "preact/hooks"
 import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { Actions } from "../cluster/Actions.tsx"
@@ -7,19 +8,20 @@ import { ClientHistory, Clients } from "../cluster/Clients.tsx"
 import { Logs } from "../cluster/Logs.tsx"
 import { Messages } from "../cluster/Messages.tsx"
 import { usePlayback } from "../cluster/usePlayback.ts"
-import { useWidth } from "../cluster/useWidth.ts"
+import { useSize } from "../cluster/useSize.ts"
 import { Figure2Panel } from "../figure2/index.ts"
 import { Area } from "../frame/Area.tsx"
 import { Timeline } from "../frame/Timeline.tsx"
 import { ModelView } from "../layers/ModelView.tsx"
 import type { Scene } from "../lessons/scene.ts"
+import { closeInspector } from "../session/inspected.ts"
 import { useSession } from "../session/session.ts"
 import { Invariants } from "../why/Invariants.tsx"
 import { WhyPanel } from "../why/WhyPanel.tsx"
 import { ClientTimeline } from "./ClientTimeline.tsx"
 import type { Drawing } from "./Drawing.ts"
 import { Majorities, Regions } from "./Groups.tsx"
-import { layoutOf, layoutWithRequests } from "./layout.ts"
+import { layoutOf, layoutWithRequests, shapeOf } from "./layout.ts"
 import { Rows } from "./Rows.tsx"
 import { StageClient } from "./StageClient.tsx"
 import { StageRequests } from "./StageRequests.tsx"
@@ -28,20 +30,17 @@ import { StageSessions } from "./StageSessions.tsx"
 import { Links, Traffic } from "./Traffic.tsx"
 import { useArrival } from "./useArrival.ts"
 
-/** A narrower stage is drawn upright. */
-const UPRIGHT_WIDTH = 600
-
 /** The large picture of the simple view. It draws the same run as the panels of the full view. */
 const Stage = ({ moment, scene }: { readonly moment: RaftMoment; readonly scene: Scene }): JSX.Element => {
   const { engine, node, selected } = useSession()
   const { runs, time } = usePlayback(moment, 1)
-  const [element, width] = useWidth()
+  const [element, width, height] = useSize()
   const m = useArrival(moment, !runs)
-  const shape = scene.shown.has("rows") ? "compact" : width < UPRIGHT_WIDTH ? "upright" : "wide"
+  const shape = shapeOf(width, height, scene.shown)
   const [hasRequests, hasSessions] = [scene.shown.has("requests"), scene.shown.has("sessions")]
   const layout = hasRequests
     ? layoutWithRequests(m.ids, hasSessions, shape)
-    : layoutOf(m.ids, scene.shown.has("client"), shape)
+    : layoutOf(m.ids, scene.shown, shape)
   const following = node.next?.moment.kind === "raft" ? node.next.moment : undefined
   const drawing: Drawing = { engine, scene, layout, m, coming: moment, following, time: runs ? time : undefined }
   return (
@@ -81,6 +80,8 @@ const Violations = ({ names }: { readonly names: ReadonlyArray<string> }): JSX.E
 export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element => {
   const { node: { moment: m }, root } = useSession()
   const { shown } = scene
+  // The inspector would cover the panel that the next paragraph explains.
+  useLayoutEffect(closeInspector, [[...shown].join()])
   const isRaft = m.kind === "raft"
   const hasRequests = isRaft && shown.has("clients") && shown.has("actions") && m.clients.size > 0
   return (
@@ -93,7 +94,8 @@ export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element =>
       <Area name="below">
         {isRaft && shown.has("history") && <ClientTimeline key={root} moment={m} hasStars={shown.has("stars")} />}
         {isRaft && shown.has("actions") && <Actions m={m} shown={shown} />}
-        {shown.has("timeline") && <Timeline />}
+        {/* An earlier step belongs to another paragraph, which has no timeline. */}
+        {shown.has("timeline") && <Timeline from={Math.min(scene.since + 1, m.depth)} />}
         {shown.has("code") && <WhyPanel />}
       </Area>
       <Area name="beside">

@@ -67,7 +67,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
         )
         : (
           <>
-            <text y={-r * 0.58} font-size={Math.max(15, r * 0.24)}>{name}</text>
+            <text y={-r * 0.58} font-size={Math.max(17, r * 0.24)}>{name}</text>
             <text
               key={value}
               class="stage-value"
@@ -79,7 +79,7 @@ export const StageServer = ({ isSelected, ...props }: Drawing & { s: Server; isS
             </text>
           </>
         )}
-      {term !== undefined && <text y={r * (value ? 0.48 : 0.34)} font-size={Math.max(14, r * 0.26)}>{term}</text>}
+      {term !== undefined && <text y={r * (value ? 0.48 : 0.34)} font-size={Math.max(17, r * 0.26)}>{term}</text>}
       {role !== undefined && (
         <g class="stage-role" transform={`translate(0 ${r + 2})`}>
           <rect x={-pill / 2} y={-14} width={pill} height={28} rx={14} />
