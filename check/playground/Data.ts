@@ -6,7 +6,11 @@ import type { Mutant } from "../zoo/mutants/Mutant.ts"
 export type Texts = Readonly<Record<string, string>>
 
 /** A model without its pins, except for the pinned number of states. */
-export type OfferedModel = ModelSpec & { readonly distinct?: number }
+export type OfferedModel = ModelSpec & {
+  readonly distinct?: number
+  /** The model joins a search because it shows a listed bug. That search does not check its progress. */
+  readonly isForBug?: boolean
+}
 
 /** The run that a page starts with. */
 export interface Opened {
@@ -27,6 +31,8 @@ export interface Data {
   readonly modules: Texts
   /** The rule files, compiled with probes. Parsing them all would delay the page's start. */
   readonly probed: Texts
+  /** The names of the fields that some type of the rules declares as optional. */
+  readonly optionalFields: ReadonlyArray<string>
   /** The models of the table, and those of the zoo that the mutants need, by name. */
   readonly models: Readonly<Record<string, OfferedModel>>
   /** The mutants of rule files that violate a safety property, or that Figure 2 names. */

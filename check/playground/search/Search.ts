@@ -85,7 +85,7 @@ export interface Exploration {
   /** What went wrong, in sentences. */
   readonly findings: ReadonlyArray<string>
   /** Whether progress belongs to the model's checks. Absent: the search checks only invariants. */
-  readonly progress?: "required" | "not promised" | "not defined"
+  readonly progress?: "required" | "not promised" | "not defined" | "not checked"
   /** A run without progress, as a scenario. */
   readonly endless?: string | undefined
 }

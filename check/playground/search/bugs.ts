@@ -1,7 +1,7 @@
 /** The mutants that the playground offers, and the models in which it searches. */
 import { invariantTexts } from "../../models/table/invariantTexts.ts"
-import type { Expected, Mutant } from "../../zoo/mutants/Mutant.ts"
-import type { Data, OfferedModel } from "../Data.ts"
+import type { Edit, Expected, Mutant } from "../../zoo/mutants/Mutant.ts"
+import type { Data, OfferedModel, Texts } from "../Data.ts"
 
 /** A mutant, with the model in which the explorer finds it and the invariant that it violates there. */
 export interface Bug extends Mutant {
@@ -66,7 +66,24 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 
 /** The models that exercise these rule files. */
-export const modelsFor = ({ models }: Data, files: ReadonlyArray<string>): ReadonlyArray<OfferedModel> =>
+const modelsFor = ({ models }: Data, files: ReadonlyArray<string>): ReadonlyArray<OfferedModel> =>
   Object.entries(modelsByDirectory)
     .flatMap(([directory, names]) => files.some((file) => file.startsWith(directory)) ? names : [])
     .map((name) => models[name]!)
+
+/**
+ * The models that judge rules with these texts: those of each changed directory, and those that show the listed bugs
+ * of each changed file. The models for the bugs of a changed rule come first, so that a harmful edit fails early.
+ */
+export const suiteFor = (data: Data, texts: Texts): ReadonlyArray<OfferedModel> => {
+  const changed = Object.keys(texts).filter((file) => texts[file] !== data.texts[file])
+  const general = modelsFor(data, changed.length === 0 ? ["src/raft"] : changed)
+  const modelOf = ({ shownBy: { model } }: Bug): OfferedModel =>
+    general.find(({ name }) => name === model) ?? { ...data.models[model]!, isForBug: true }
+  const bugs = offeredBugs(data).filter(({ edits }) => edits.some(({ file }) => changed.includes(file)))
+  const isTouched = ({ file, from }: Edit): boolean =>
+    data.texts[file]!.split("\n\n").some((rule) => rule.includes(from) && !texts[file]!.includes(rule))
+  const suspects = bugs.filter(({ edits }) => edits.some(isTouched)).map(modelOf)
+  const all = [...suspects.toSorted((a, b) => (a.distinct ?? 0) - (b.distinct ?? 0)), ...general, ...bugs.map(modelOf)]
+  return [...new Map(all.map((model) => [model.name, model])).values()]
+}

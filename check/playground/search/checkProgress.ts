@@ -3,7 +3,8 @@ import { exploreLiveness, livenessViolations, promisesProgress } from "../../mod
 import type { Endless } from "../../models/families/exploreLiveness.ts"
 import { fromEndless } from "../../models/compare/FromEndless.ts"
 import { ScenarioError } from "../../models/scenarios/runner/Stepper.ts"
-import type { ModelSpec, RaftSpec } from "../../models/table/Table.ts"
+import type { RaftSpec } from "../../models/table/Table.ts"
+import type { OfferedModel } from "../Data.ts"
 import type { Exploration } from "./Search.ts"
 
 const losses: Readonly<Record<string, string>> = {
@@ -14,8 +15,14 @@ const losses: Readonly<Record<string, string>> = {
   WithinHorizon: "elections that do not end"
 }
 
-export const progressOf = (spec: ModelSpec): NonNullable<Exploration["progress"]> =>
-  spec.layer !== "raft" ? "not defined" : promisesProgress(spec) ? "required" : "not promised"
+export const progressOf = (spec: OfferedModel): NonNullable<Exploration["progress"]> =>
+  spec.layer !== "raft"
+    ? "not defined"
+    : spec.isForBug
+    ? "not checked"
+    : promisesProgress(spec)
+    ? "required"
+    : "not promised"
 
 /** The verdict stands even if the stepper cannot replay the run. */
 const scenarioOf = (spec: RaftSpec, endless: Endless): string | undefined => {

@@ -9,6 +9,7 @@ import type { Moment } from "../../models/scenarios/runner/Stepper.ts"
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import type { Options, Result } from "../../tools/explorer/Result.ts"
+import type { OfferedModel } from "../Data.ts"
 import { checkProgress, progressOf } from "./checkProgress.ts"
 import { followTrace } from "./followTrace.ts"
 import { goals } from "./goals.ts"
@@ -22,7 +23,10 @@ import { outcomeOf } from "./verdict.ts"
 type AnyResult = Result<unknown, unknown, unknown>
 
 /** Bytes. A model of the table is finite and must fit; the future of any other moment often is far larger. */
-const memoryLimits = { model: 2 ** 29, moment: 2 ** 25 }
+const memoryLimits = { model: 2 ** 29, moment: 2 ** 25, sample: 2 ** 22 }
+
+/** Some models of the zoo are far too large to finish. They show their bugs early, so their first states are the bound. */
+const isSampled = ({ distinct, isForBug }: OfferedModel): boolean => isForBug === true && distinct === undefined
 
 /** The properties whose violation ends the search. A goal to reach is the violation of its negation. */
 const propertiesFor = (
@@ -114,6 +118,7 @@ export const runSearch = async (
   for (const whole of spaces) {
     const spec = goal === undefined ? whole.spec : undefined
     const isAsListed = whole.spec !== undefined && whole.broken === undefined
+    const isSample = isAsListed && isSampled(whole.spec!)
     const properties = propertiesFor(whole, goal, here?.violated ?? [])
     const actions = probes === undefined ? whole.model.actions : coveredActions(whole, probes)
     const model = { ...whole.model, actions, properties, mustReach: spec && isAsListed ? whole.model.mustReach : [] }
@@ -130,7 +135,7 @@ export const runSearch = async (
     if (spec !== undefined) await cover(() => modelOfRun({ ...spec, root: [] }))
     const [space, result] = await cover(() =>
       explored({ ...whole, model }, {
-        memory: memory ?? memoryLimits[isAsListed ? "model" : "moment"],
+        memory: memory ?? memoryLimits[isSample ? "sample" : isAsListed ? "model" : "moment"],
         progressInterval: 100,
         onProgress: ({ level, states }) => report([...explorations, now(states, level, "running")])
       })
@@ -150,7 +155,11 @@ export const runSearch = async (
     if (crash !== undefined) throw new Error(crash.error)
     if (spec?.layer === "raft" && progressOf(spec) === "required" && complete) waiting.set(explorations.length, spec)
     const status = whole.broken !== undefined ? "broken opening" : complete ? "partial" : "memory limit"
-    explorations.push({ ...now(distinct, depth, status), ...(spec && judged(space, result)) })
+    explorations.push({
+      ...now(distinct, depth, status),
+      ...(isSample && !complete && { bounds: `${whole.bounds}, only the first ${counted(distinct, "state")}` }),
+      ...(spec && judged(space, { ...result, complete: complete || isSample }))
+    })
   }
   // Progress comes last, because a violated invariant says more. The smallest model has the shortest run to show.
   for (const [n, spec] of [...waiting].toSorted(([a], [b]) => explorations[a]!.states - explorations[b]!.states)) {

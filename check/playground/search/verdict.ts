@@ -33,6 +33,27 @@ export const stoppedOutcome = (latest: Explorations): Outcome => {
   return { ...outcome, isStopped: true }
 }
 
+const isPass = ({ isPartial, verdict }: Outcome): boolean => verdict === "exhausted" && isPartial !== true
+
+/** One model of the user's choice misses most bugs, so it does not approve changed rules. */
+export const inOneModel = (outcome: Outcome): Outcome => {
+  if (!isPass(outcome)) return outcome
+  const { explorations } = outcome
+  const summary =
+    `Only the model ${explorations[0]!.name} was checked: there is no violation in ${statesOf(explorations)}. `
+    + "To judge changed rules, search all the small models."
+  return { ...outcome, isPartial: true, summary }
+}
+
+/** Rules do not pass if the user has a run in which they violate an invariant, whatever the models show. */
+export const besideViolation = (outcome: Outcome, name: string, step: number): Outcome =>
+  !isPass(outcome) ? outcome : {
+    ...outcome,
+    verdict: "failed",
+    summary:
+      `Failed: the run on screen violates ${name} at step ${step}, although the searched models show no violation.`
+  }
+
 const isReached = ({ file, rule, site }: Change, coverage: ReadonlyArray<Covered>): boolean =>
   coverage.some((each) =>
     each.file === file && each.name === rule && (site === undefined ? each.hasRun : each.sites.has(site))
@@ -72,7 +93,7 @@ export const outcomeOf = (
   }
   const unrun = unrunIn(coverage)
   const missed = Map.groupBy(changes.filter((change) => !isReached(change, coverage)), ({ rule }) => rule)
-  if (missed.size === 0) return { ...ended, unrun, summary: `All checks pass: there is ${found}` }
+  if (missed.size === 0) return { ...ended, unrun, summary: `Passed, for small models only: there is ${found}` }
   const places = [...missed].map(([rule, [first]]) => `${rule} (${first!.file}:${first!.line})`).join(", ")
   const summary = `Undecided: the search never ran the change in ${places}. Elsewhere there is ${found}`
   return { ...ended, unrun, isPartial: true, summary }

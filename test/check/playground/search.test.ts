@@ -4,7 +4,8 @@ import { begin, openScenario } from "../../../check/models/scenarios/runner/Step
 import { link } from "../../../check/playground/page/engine/link.ts"
 import type { Engine } from "../../../check/playground/page/engine/link.ts"
 import { compileRules } from "../../../check/playground/page/engine/Rules.ts"
-import { modelsFor, offeredBugs, topicOf } from "../../../check/playground/search/bugs.ts"
+import { offeredBugs, suiteFor, topicOf } from "../../../check/playground/search/bugs.ts"
+import { differences } from "../../../check/playground/search/explanation.ts"
 import { runTo } from "../../../check/playground/search/Run.ts"
 import { runSearch } from "../../../check/playground/search/runSearch.ts"
 import type { Found, Outcome, Request, Run } from "../../../check/playground/search/Search.ts"
@@ -110,8 +111,26 @@ describe("the offered bugs", () => {
 
   it("have models for an edit of every rule file", () => {
     for (const file of ruleFiles) {
-      expect(modelsFor(data, [file]).length).toBeGreaterThan(0)
-      expect(modelsFor(data, [file])).not.toContain(undefined)
+      const suite = suiteFor(data, { ...data.texts, [file]: "" })
+      expect(suite.length).toBeGreaterThan(0)
+      expect(suite).not.toContain(undefined)
     }
+  })
+
+  it.each([
+    ["G01", "g1's frozen copy of shard 1 holds {k1=x} instead of {}"],
+    ["G15", "g1's frozen copy of shard 1 wrongly stores a reply to request 1 of session 1"],
+    ["TX10", "the reader is told that shard 1 has version 0.0.1 instead of 0.1.1"]
+  ])("say in one sentence how %s acts", async (id, sentence) => {
+    const { model, name } = offeredBugs(data).find((bug) => bug.id === id)!.shownBy
+    const { commands, start } = await found({ from: [data.models[model]!], goal: { violates: name } }, id)
+    const engine = engineWith(id)
+    let [actual, correct] = [engine.begin(start.setup), begin(start.setup)]
+    for (const line of [...start.commands, ...commands]) {
+      if (differences(actual, correct).length > 0) break
+      actual = engine.step(actual, line).at(-1)!
+      correct = after(correct, [line])
+    }
+    expect(differences(actual, correct)).toEqual([sentence])
   })
 })

@@ -171,6 +171,8 @@ describe("a rule that is not a pure function", () => {
   })
 
   it("ends the search if it changes its argument", async () => {
-    await expect(searched(["first-term"], voteIf("(s0.votedFor = m.source) !== null"))).rejects.toThrow("in place")
+    await expect(searched(["first-term"], voteIf("(s0.votedFor = m.source) !== null"))).rejects.toThrow(
+      "must not change its arguments"
+    )
   })
 })

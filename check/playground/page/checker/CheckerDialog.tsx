@@ -1,14 +1,14 @@
 import type { JSX } from "preact"
-import { useLayoutEffect, useState } from "preact/hooks"
+import { useLayoutEffect, useMemo, useState } from "preact/hooks"
 import { invariantTexts } from "../../../models/table/invariantTexts.ts"
-import { modelsFor, offeredBugs } from "../../search/bugs.ts"
+import { offeredBugs, suiteFor } from "../../search/bugs.ts"
 import { counted } from "../../search/Search.ts"
-import type { Goal } from "../../search/Search.ts"
 import { data } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { CounterexampleStrip } from "./CounterexampleStrip.tsx"
-import { Explorations, Report, verdictOf, verdictText } from "./Report.tsx"
+import { Explorations, Report, SearchProgress, verdictOf, verdictText } from "./Report.tsx"
+import type { Question } from "./search.ts"
 import { check, closeChecker, forgetSearch, useChecker } from "./store.ts"
 
 const focus = (button: HTMLButtonElement | null): void => button?.focus()
@@ -20,16 +20,19 @@ const SearchForm = (): JSX.Element => {
   const bug = files.length === 0 ? offeredBugs(data).find(({ id }) => id === mutant) : undefined
   const [name, setName] = useState(bug?.shownBy.model ?? "")
   const [invariant, setInvariant] = useState("")
+  const [isSuite, setIsSuite] = useState(false)
   // A result belongs to one question, and to the rules that it was found for.
   useLayoutEffect(forgetSearch, [loaded, moment, name, invariant])
-  const changed = Object.keys(loaded.texts).filter((file) => loaded.texts[file] !== data.texts[file])
-  const suite = modelsFor(data, changed.length === 0 ? ["src/raft"] : changed)
+  const suite = useMemo(() => suiteFor(data, loaded.texts), [loaded])
   const model = data.models[name]
   const offered = Object.values(data.models)
     .filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
   const rules = files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the correct rules"
   const expected = bug?.shownBy.model === name ? bug.shownBy.name : undefined
-  const goal = (violates: string | undefined): Goal | undefined => violates ? { violates } : undefined
+  const ask = (from: Question["from"], violates: string | undefined): void => {
+    setIsSuite(from === suite)
+    void check({ from, goal: violates ? { violates } : undefined })
+  }
   return (
     <div class="checker-form">
       <p>
@@ -67,7 +70,7 @@ const SearchForm = (): JSX.Element => {
           <button
             class="primary"
             autofocus
-            onClick={() => check({ from: model === undefined ? suite : [model], goal: goal(expected) })}
+            onClick={() => ask(model === undefined ? suite : [model], expected)}
           >
             Search the model
           </button>
@@ -83,14 +86,14 @@ const SearchForm = (): JSX.Element => {
             {" "}
             Only invariants are checked. A counterexample becomes a branch of your run.
           </p>
-          <button onClick={() => check({ from: moment, goal: goal(invariant) })}>Search from here</button>
+          <button onClick={() => ask(moment, invariant)}>Search from here</button>
         </section>
       </fieldset>
       {explorations.length > 0 && <Explorations explorations={explorations} />}
       <div class="checker-status" role="status" data-verdict={outcome && verdictOf(outcome)}>
         {stop !== undefined && (
           <>
-            <progress aria-label="Searching" />
+            <SearchProgress explorations={explorations} suite={isSuite ? suite : undefined} />
             <button ref={focus} onClick={stop}>Stop</button>
           </>
         )}

@@ -1,6 +1,7 @@
 /** The result of a search: each exploration, what went wrong, and what was not checked. */
 import type { JSX } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
+import type { OfferedModel } from "../../Data.ts"
 import { counted } from "../../search/Search.ts"
 import type { Exploration, Outcome } from "../../search/Search.ts"
 import { failures } from "../../search/verdict.ts"
@@ -47,6 +48,24 @@ export const Explorations = ({ explorations }: Pick<Outcome, "explorations">): J
   </div>
 )
 
+/** In a search of the suite, counts the models, and then the checks of progress that are left. */
+export const SearchProgress = (
+  { explorations, suite }: Pick<Outcome, "explorations"> & { readonly suite: ReadonlyArray<OfferedModel> | undefined }
+): JSX.Element => {
+  const running = explorations.findIndex(({ status }) => status === "running")
+  if (suite === undefined || running < 0) return <progress aria-label="Searching" />
+  const done = explorations.filter(({ status }) => status !== "running" && status !== "waiting").length
+  const text = running === explorations.length - 1 && running < suite.length - 1
+    ? `Model ${explorations.length} of ${suite.length}: ${explorations[running]!.name}`
+    : `${counted(suite.length - done, "model")} left to finish: ${explorations[running]!.name}`
+  return (
+    <>
+      <progress aria-label="Searching" max={2 * suite.length} value={explorations.length + done} />
+      <span aria-live="off">{text}</span>
+    </>
+  )
+}
+
 /** Only `exhausted` is green. */
 export const verdictOf = ({ isPartial, verdict }: Outcome): string => isPartial === true ? "partial" : verdict
 
@@ -87,6 +106,7 @@ const NotChecked = ({ explorations, isStopped, unrun = {} }: Outcome): JSX.Eleme
   const withProgress = (progress: Exploration["progress"]): string =>
     explorations.filter((each) => each.progress === progress).map(({ name }) => name).join(", ")
   const [notPromised, notDefined] = [withProgress("not promised"), withProgress("not defined")]
+  const forBugs = explorations.filter(({ progress }) => progress === "not checked").length
   const files = Object.entries(unrun)
   return (
     <>
@@ -104,6 +124,7 @@ const NotChecked = ({ explorations, isStopped, unrun = {} }: Outcome): JSX.Eleme
           <li>Progress, and whether anything useful happens: rules that do nothing violate no invariant.</li>
         )}
         {notPromised !== "" && <li>Progress in {notPromised}: such a membership change needs PreVote for it.</li>}
+        {forBugs > 0 && <li>Progress in {counted(forBugs, "model")} that the search added for the listed bugs.</li>}
         {notDefined !== "" && <li>Progress in {notDefined}: only the models of plain Raft define it.</li>}
         {files.length > 0 && (
           <li>

@@ -3,13 +3,21 @@ import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { OfferedModel } from "../../Data.ts"
 import { runTo } from "../../search/Run.ts"
 import type { Exploration, Outcome, Request } from "../../search/Search.ts"
-import { stoppedOutcome } from "../../search/verdict.ts"
+import { besideViolation, inOneModel, stoppedOutcome } from "../../search/verdict.ts"
 import { getSession } from "../session/session.ts"
+import type { Node } from "../session/session.ts"
 import { inWorker } from "./worker.ts"
 import type { Job } from "./worker.ts"
 
 export interface Question extends Omit<Request, "from" | "changes"> {
   readonly from: Moment | ReadonlyArray<OfferedModel>
+}
+
+/** The earliest step that violates an invariant, in any branch of a run. */
+const firstViolation = (root: Node): Moment | undefined => {
+  const nodes = [root]
+  for (const { children } of nodes) nodes.push(...children)
+  return nodes.find(({ moment }) => moment.violated.length > 0)?.moment
 }
 
 /** The result is never rejected. After `stop`, it is `undecided`, unless a check has already failed. */
@@ -27,7 +35,12 @@ export const search = (
     onProgress?.(explorations)
   })
   const result = job.result.then((ending): Outcome => {
-    if ("result" in ending) return ending.result
+    if ("result" in ending) {
+      const at = firstViolation(getSession().root)
+      if (at !== undefined) return besideViolation(ending.result, at.violated[0]!, at.depth)
+      const isOneModel = !("kind" in from) && from.length === 1
+      return isOneModel && request.changes.length > 0 ? inOneModel(ending.result) : ending.result
+    }
     const stopped = stoppedOutcome(latest)
     if ("stopped" in ending) return stopped
     const summary = `The search ended with an error: ${ending.error.split("\n")[0]}`

@@ -5,6 +5,7 @@ import { modelLoader, ruleFiles } from "../../ruleFiles.ts"
 import type { Change } from "../../search/Search.ts"
 import { compile } from "./compile.ts"
 import type { Compiled, Range, Sites } from "./compile.ts"
+import { editChecks } from "./editChecks.ts"
 import { link, tracer } from "./link.ts"
 import type { Engine, Tracer } from "./link.ts"
 import { refuseImpure } from "./refuseImpure.ts"
@@ -99,12 +100,20 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
     };exports.loadModels=exports.everyModel=()=>models`,
     ...Object.fromEntries(ruleFiles.map((file) => [file, codeOf(file)]))
   })
+  const probed = (file: string): string => {
+    if (texts[file] === data.texts[file]) return data.probed[file] ?? compiled(file, texts[file]).probed
+    if (texts[file] === unedited[file]) return compiled(file, texts[file]).probed
+    const sources = {
+      textOf: (name: string) => texts[name],
+      unedited: unedited[file]!,
+      optionalFields: data.optionalFields
+    }
+    return compile(file, texts[file]!, editChecks(file, sources)).probed
+  }
   return {
     texts,
     sitesOf: (file) => compiled(file, texts[file]),
-    probedCode: code((file) =>
-      (texts[file] === data.texts[file] ? data.probed[file] : undefined) ?? compiled(file, texts[file]).probed
-    ),
+    probedCode: code(probed),
     get changes(): ReadonlyArray<Change> {
       return ruleFiles.filter((file) => texts[file] !== data.texts[file]).flatMap((file) => {
         const version = (text = ""): Sites & { text: string } => {

@@ -1,7 +1,7 @@
 /** Compiles the TypeScript of a rule file to a CommonJS module. One parse serves to strip types and to add probes. */
 import { tsPlugin } from "@sveltejs/acorn-typescript"
 import { Parser } from "acorn"
-import type { AnyNode, ImportDeclaration, Node, Program, VariableDeclaration } from "acorn"
+import type { AnyNode, ImportDeclaration, MemberExpression, Node, Program, VariableDeclaration } from "acorn"
 
 /** A part of a file's text. */
 export interface Range {
@@ -28,6 +28,15 @@ export interface Sites {
 export interface Compiled extends Sites {
   readonly plain: string
   readonly probed: string
+}
+
+/** Code that is added to the probes of an edited file. Each function gets a node's code, and returns what replaces it. */
+export interface Checks {
+  readonly prelude: string
+  /** For the object whose field is read. */
+  readonly object: (read: MemberExpression, code: string) => string
+  /** For a top-level function. */
+  readonly rule: (rule: AnyNode, name: string, code: string) => string
 }
 
 const parser = Parser.extend(tsPlugin())
@@ -61,10 +70,17 @@ const requireOf = ({ source, specifiers }: ImportDeclaration): string =>
     return `const ${specifier.local.name}=require(${source.raw})${field};`
   }).join("")
 
-const generate = (file: string, text: string, program: Program, hasProbes: boolean): Sites & { code: string } => {
+const generate = (
+  file: string,
+  text: string,
+  program: Program,
+  hasProbes: boolean,
+  checks?: Checks
+): Sites & { code: string } => {
   const sites: Array<Site> = []
   const functions: Record<string, Range> = {}
   let loopEnd = 0
+  let chainEnd = 0
 
   /** The node's text, with each child replaced. */
   const copy = (node: Node, each: (child: AnyNode) => string): string => {
@@ -129,6 +145,17 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
           if (child === node.body && hasProbes) return `{$probe.turn(${lineOf(node)});${plain(child)}}`
           return "test" in node && child === node.test ? test(child) : plain(child)
         })
+      case "ChainExpression":
+        // A call around a part of `a?.b.c` would end the chain early.
+        chainEnd = Math.max(chainEnd, node.end)
+        return copy(node, plain)
+      case "MemberExpression": {
+        const isChecked = checks !== undefined && node.start >= chainEnd
+        return copy(
+          node,
+          (child) => isChecked && child === node.object ? checks.object(node, plain(child)) : plain(child)
+        )
+      }
       case "ConditionalExpression":
         return copy(node, (child) => child === node.test ? test(child) : probed(child, { kind: "arm" }))
       case "LogicalExpression":
@@ -145,7 +172,9 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
       const exported = isExported ? `exports.${id.name}=${id.name};` : ""
       if (init?.type !== "ArrowFunctionExpression") return `${kind} ${emit(declarator, 0)};${exported}`
       functions[id.name] = { start: whole.start, end: whole.end }
-      const rule = hasProbes ? `$probe.rule("${file}","${id.name}",${lineOf(whole)},${emit(init, 0)})` : emit(init, 0)
+      const code = emit(init, 0)
+      const checked = checks?.rule(init, id.name, code) ?? code
+      const rule = hasProbes ? `$probe.rule("${file}","${id.name}",${lineOf(whole)},${checked})` : code
       return `${kind} ${id.name}=${rule};${exported}`
     }).join("")
 
@@ -160,13 +189,13 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
     throw new Error(`${file}:${lineOf(node)}: a rule file can only export types and constants`)
   }
 
-  return { code: program.body.map(topLevel).join("\n"), sites, functions }
+  return { code: (checks?.prelude ?? "") + program.body.map(topLevel).join("\n"), sites, functions }
 }
 
 /** Throws an error that begins with `file:line` if the text cannot be parsed. */
-export const compile = (file: string, text: string): Compiled => {
+export const compile = (file: string, text: string, checks?: Checks): Compiled => {
   const program = parse(file, text)
-  const { code, functions, sites } = generate(file, text, program, true)
+  const { code, functions, sites } = generate(file, text, program, true, checks)
   let plain: string | undefined
   return {
     probed: code,

@@ -37,7 +37,10 @@ export interface Tracer extends Coverage {
   readonly record: <A>(run: () => A) => Recorded<A>
 }
 
-/** A rule that throws, or exceeds a million calls and loop turns, throws a `RuleError` that begins with `file:line`. */
+/**
+ * A rule that throws, changes a state, or exceeds a million calls and loop turns, throws a `RuleError` that begins with
+ * `file:line`.
+ */
 export const tracer = (): Tracer => {
   let calls: Array<Call> | undefined
   let current: Call | undefined
@@ -49,10 +52,17 @@ export const tracer = (): Tracer => {
     line = at
     if (--fuel < 0) throw new Error("the rule does not terminate")
   }
+  const freeze = (value: unknown): void => {
+    if (typeof value === "object" && !Object.isFrozen(value)) Object.values(Object.freeze(value!)).forEach(freeze)
+  }
   const placed = (file: string, error: unknown): Error => {
     if (error instanceof Error && error.name === "RuleError") return error
     const reason = error instanceof Error ? error.message : String(error)
-    return Object.assign(new Error(`${file}:${line}: ${reason}`), { name: "RuleError" })
+    const isWrite = error instanceof TypeError && /read.?only|not extensible|delete|non-configurable/.test(reason)
+    const advice = isWrite
+      ? `a rule must not change its arguments; make a copy, as in { ...s, role: "follower" }. `
+      : ""
+    return Object.assign(new Error(`${file}:${line}: ${advice}${reason}`), { name: "RuleError" })
   }
   return {
     turn,
@@ -74,6 +84,8 @@ export const tracer = (): Tracer => {
         const call: Call | undefined = calls && { file, name, depth, args, seen: new Map() }
         if (call !== undefined) calls?.push(call)
         current = call
+        // The steps of a run share their states. Inner calls may get a copy that their caller is still building.
+        if (depth === 0) args.forEach(freeze)
         depth++
         try {
           turn(first)

@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks"
 import { tryEdit } from "../checker/index.ts"
 import { getSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
+import { placeError } from "./placeError.ts"
 import type { Listing } from "./ruleView.ts"
 
 interface Props {
@@ -22,14 +23,15 @@ export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose 
   const apply = async (): Promise<void> => {
     if (isTrying) return
     if (draft === text.slice(start, end)) return onClose()
-    const edits = { ...getSession().edits, [file]: text.slice(0, start) + draft + text.slice(end) }
+    const after = text.slice(0, start) + draft + text.slice(end)
+    const edits = { ...getSession().edits, [file]: after }
     setTrying(true)
     setError(undefined)
     const failure = await tryEdit(edits)
     if (!isOpen.current) return
     setTrying(false)
     if (failure === undefined && getSession().setRules({ edits })) onClose()
-    else setError(failure ?? getSession().error)
+    else setError(placeError({ file, before: text, after }, failure ?? getSession().error))
   }
 
   const first = text.slice(0, start).split("\n").length

@@ -96,6 +96,41 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     expect(await text(page, ".checker-strip")).toMatch(/VoteOnce.*the bug acts.*votedFor is s\d instead of s\d/)
   })
 
+  it("finds the counterexample of an edit that only a model of the zoo shows, and passes it in no other", async () => {
+    const page = await open({ scenario: "servers 3\nelect s1 by s2 s3\nreplicate s1 to s2 s3\nchange s1 to s1 s2\n" })
+    await applyEdit(page, / \|\| !ConfigurationIsCommitted\(s\)/, "")
+    await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
+    await searchModel(page, "one-to-three")
+    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Only the model one-to-three was checked/)
+    await page.selectOption("[aria-label=Model]", "")
+    await page.click("text=Search the model")
+    expect(await text(page, ".checker-strip h2, .checker-status:not([data-verdict=found])[data-verdict]")).toMatch(/^✗/)
+  })
+
+  it("shows the progress of a harmless edit's search, and passes it for small models only", async () => {
+    const page = await open({ scenario: firstVote })
+    await applyEdit(page, voteLines.granted, "const voteGranted = voteFree && termOk && UpToDate(s, m)")
+    await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
+    await searchModel(page)
+    expect(await text(page, ".checker-status span")).toMatch(/^Model \d+ of \d+: /)
+    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Passed, for small models only/)
+    expect(await text(page, ".checker-report")).toMatch(/Progress in \d+ models that the search added/)
+  })
+
+  it("does not pass rules with which the run on screen violates an invariant", async () => {
+    const page = await open({ scenario: `${firstVote}timeout s3\ndeliver RequestVoteRequest s3->s2\n` })
+    await applyEdit(
+      page,
+      voteLines.free,
+      "const voteFree = s.members.length > 2 || [null, m.source].includes(s.votedFor)"
+    )
+    await page.waitForSelector(".invariants-violated", { timeout: 0 })
+    await page.keyboard.press("Home")
+    await searchModel(page, "first-two")
+    expect(await text(page, ".checker-status[data-verdict]"))
+      .toMatch(/^Failed: the run on screen violates VoteOnce at step 4/)
+  })
+
   it("fails an edit that grants no vote, and shows a run without progress", async () => {
     const page = await open({ scenario: firstVote })
     await applyEdit(page, voteLines.granted, "const voteGranted = false")
@@ -126,6 +161,13 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     ["cannot be parsed", "const voteFree = = 1", /Unexpected token/],
     ["throws in this run", "const voteFree = s.nothing.here", /undefined/],
     ["throws only in other runs", "const voteFree = s.votedFor === null || s.nothing.here", /undefined/],
+    ["assigns to its argument", "s0.currentTerm += 1; const voteFree = true", /must not change its arguments/],
+    ["changes a list in a state", "s.votesGranted.push(s.id); const voteFree = true", /must not change its arguments/],
+    ["misspells a field", "const voteFree = s.term + 1 > 0", /s has no such field. Its fields are .*currentTerm/],
+    ["returns a server for a step", "if (s) return s; const voteFree = true", /wrong type: result.server is undefined/],
+    ["lacks a closing brace", "const voteFree = true; if (voteFree) {", /a "{" has no matching "}"/],
+    ["lacks an opening brace", "const voteFree = true; if (!voteFree) return undefined }", /a "}" has no matching/],
+    ["removes a name that a later line uses", "const free = true", /causes an error at .*cannot use voteFree/],
     ["loops for ever", "while (true); const voteFree = true", /does not terminate/],
     ["recurses for ever", "const f = () => f() + 1; const voteFree = f()", /stack|does not terminate/],
     ["never returns from a built-in", "const voteFree = /^(a+)+$/.test('a'.repeat(99) + 'b')", /did not return/]
