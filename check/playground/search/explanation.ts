@@ -1,5 +1,5 @@
 /** Sentences about a counterexample: what the bug changed in a step, and what was lost in the end. */
-import { entries } from "../../../src/kv/Table.ts"
+import { empty, entries, get } from "../../../src/kv/Table.ts"
 import type { Log, Server } from "../../../src/raft/Server.ts"
 import { entryText, raftFaults } from "../../models/counterexample/raftFaults.ts"
 import { invariantTexts } from "../../models/table/invariantTexts.ts"
@@ -14,6 +14,7 @@ import { boxes, contents, snapshotText } from "../../models/scenarios/story/Nota
 import type { Moment, RaftMoment } from "../../models/scenarios/runner/Stepper.ts"
 import { promised as promisedByShards } from "../../models/shards/Properties.ts"
 import type { ShardedWorld } from "../../models/shards/ShardedKV.ts"
+import type { TransactionsWorld } from "../../models/shards/Transactions.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 const same = (a: unknown, b: unknown): boolean => a === b || canonical(a ?? null) === canonical(b ?? null)
@@ -42,6 +43,9 @@ const fieldDifferences = (path: string, actual: unknown, correct: unknown): Arra
   return Object.keys({ ...actual, ...correct })
     .flatMap((key) => fieldDifferences(`${path}.${key}`, actual[key], correct[key]))
 }
+
+const dataText = ({ data }: Pick<Promised, "data">): string =>
+  `{${entries(data).map((pair) => pair.join("=")).join(", ")}}`
 
 const messageDifferences = (actual: ReadonlyArray<string>, correct: ReadonlyArray<string>): Array<string> => {
   const extra = actual.find((text) => !correct.includes(text))
@@ -100,10 +104,42 @@ const storeDifferences = ({ ghost: actual }: KVWorld, { ghost: correct }: KVWorl
   return store === correctStore ? [] : [`the log leads to the store “${store}” instead of “${correctStore}”`]
 }
 
+/** A frozen shard appears in several lines of the state: in its group, and in each of its chunks. */
+const frozenDifferences = (actual: ShardedWorld, correct: ShardedWorld): Array<string> =>
+  actual.groups.flatMap(({ leaving }, n) =>
+    leaving.flatMap(({ content: { kv }, num, shard }) => {
+      const other = correct.groups[n]?.leaving.find((each) => each.shard === shard && each.num === num)?.content.kv
+      if (other === undefined) return []
+      const copy = `g${n + 1}'s frozen copy of shard ${shard}`
+      if (!same(kv.data, other.data)) return [`${copy} holds ${dataText(kv)} instead of ${dataText(other)}`]
+      return entries(kv.sessions).flatMap(([id, { replies }]) =>
+        entries(replies).filter(([seq]) => get(get(other.sessions, id)?.replies ?? empty, seq) === undefined)
+          .map(([seq]) => `${copy} wrongly stores a reply to request ${seq} of session ${id}`)
+      )
+    })
+  )
+
+const readerDifferences = ({ reader: actual }: TransactionsWorld, correct: TransactionsWorld): Array<string> =>
+  (actual?.got ?? []).flatMap((got, n) => {
+    const other = correct.reader?.got[n]
+    return got && other && got.version !== other.version
+      ? [`the reader is told that shard ${n + 1} has version ${got.version} instead of ${other.version}`]
+      : []
+  })
+
+/** The differences that the lines of a state would bury in detail. */
+const layerDifferences = ({ spec, world }: ModelMoment, correct: ModelMoment): Array<string> => {
+  const [ours, theirs] = [world.actors[0], correct.world.actors[0]]
+  if (spec.layer === "shards") return frozenDifferences(ours as ShardedWorld, theirs as ShardedWorld)
+  return spec.layer === "transactions" ? readerDifferences(ours as TransactionsWorld, theirs as TransactionsWorld) : []
+}
+
 const modelDifferences = (actual: ModelMoment, correct: ModelMoment): Array<string> => {
   if (same(actual.world, correct.world)) return []
   const [step, correctStep] = [describeModelStep(actual), describeModelStep(correct)]
   if (step !== correctStep) return [`${step} (with the correct rules: ${correctStep})`]
+  const named = layerDifferences(actual, correct)
+  if (named.length > 0) return named
   const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
   const [extra, missing] = [partsMissingIn(ours, theirs), partsMissingIn(theirs, ours)]
   if (extra !== undefined && missing !== undefined) return [`the state has ${extra} instead of ${missing}`]
@@ -143,7 +179,7 @@ const promisedAt = ({ spec, world: { actors: [world] } }: ModelMoment): Promised
 /** The change that clients can observe, and that no single key-value store would make. */
 const storeLoss = (moment: ModelMoment): string | undefined => {
   const [before, now] = [promisedAt(moment.parent ?? moment), promisedAt(moment)]
-  const [old, data] = [before, now].map((each) => `{${entries(each.data).map((pair) => pair.join("=")).join(", ")}}`)
+  const [old, data] = [before, now].map(dataText)
   if (old === data) return undefined
   return `Clients see the store change from ${old} to ${data}, which no pending call explains.`
 }
