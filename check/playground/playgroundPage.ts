@@ -7,6 +7,7 @@ import { promisify } from "node:util"
 import { gunzipSync } from "node:zlib"
 import type { Data, Opened } from "./Data.ts"
 import { jsonElement } from "./jsonElement.ts"
+import { unpack } from "./packedData.ts"
 
 const root = join(import.meta.dirname, "../..")
 const prebuilt = join(import.meta.dirname, "playground.html")
@@ -52,5 +53,5 @@ export const playgroundPage = async (opened: Opened = {}, isInSite = false): Pro
 /** The data of the page. With `linkRules`, it gives the page's engine without a browser. */
 export const playgroundData = async (): Promise<Data> => {
   const packed = /<script id="data"[^>]*>([^<]*)/.exec(await playgroundPage())?.[1] ?? ""
-  return JSON.parse(gunzipSync(Buffer.from(packed, "base64")).toString())
+  return unpack(JSON.parse(gunzipSync(Buffer.from(packed, "base64")).toString()))
 }

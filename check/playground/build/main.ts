@@ -3,12 +3,14 @@ import { createHash } from "node:crypto"
 import { globSync, writeFileSync } from "node:fs"
 import { gzipSync } from "node:zlib"
 import { jsonElement } from "../jsonElement.ts"
+import { pack } from "../packedData.ts"
 import { pageScript, read, root } from "./bundles.ts"
 import { pageData } from "./pageData.ts"
 
 const theme = "check/playground/page/theme.css"
 const sheets = globSync("check/playground/page/*/**/*.css", { cwd: root }).toSorted()
 const style = [theme, ...sheets].map(read).join("").replaceAll(/\/\*[^]*?\*\//g, "").replaceAll(/\n\s*/g, "\n")
+  .replaceAll(/\s*([{};,]|:(?= ))\s*/g, "$1")
 
 const licenses = ["LICENSE", "node_modules/{preact,acorn,@sveltejs/acorn-typescript}/LICENSE*"]
 const notices = globSync(licenses, { cwd: root }).toSorted().map((file) => `${file}\n${read(file)}`).join("\n")
@@ -32,7 +34,7 @@ writeFileSync(
 <noscript>The playground needs JavaScript.</noscript>
 <div id="app"></div>
 ${jsonElement("opened", {})}
-<script id="data" type="text/plain">${gzipSync(JSON.stringify(data), { level: 9 }).toString("base64")}</script>
+<script id="data" type="text/plain">${gzipSync(JSON.stringify(pack(data)), { level: 9 }).toString("base64")}</script>
 <script type="module">${script}</script>
 </html>
 <!--
