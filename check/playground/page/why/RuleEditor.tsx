@@ -3,6 +3,7 @@ import type { JSX } from "preact"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { tryEdit } from "../checker/index.ts"
 import { getSession } from "../session/session.ts"
+import { useDraft } from "../session/useDraft.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { placeError } from "./placeError.ts"
 import type { Listing } from "./ruleView.ts"
@@ -14,11 +15,17 @@ interface Props {
 }
 
 export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose }: Props): JSX.Element => {
-  const [draft, setDraft] = useState(text.slice(start, end))
+  const [draft, setDraft] = useDraft(text.slice(start, end))
   const [error, setError] = useState<string>()
   const [isTrying, setTrying] = useState(false)
   const isOpen = useRef(true)
   useEffect(() => () => void (isOpen.current = false), [])
+
+  /** Escape and ✕ only close the editor, and keep the draft. */
+  const discardDraft = (): void => {
+    setDraft(text.slice(start, end))
+    onClose()
+  }
 
   const apply = async (): Promise<void> => {
     if (isTrying) return
@@ -30,7 +37,7 @@ export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose 
     const failure = await tryEdit(edits)
     if (!isOpen.current) return
     setTrying(false)
-    if (failure === undefined && getSession().setRules({ edits })) onClose()
+    if (failure === undefined && getSession().setRules({ edits })) discardDraft()
     else setError(placeError({ file, before: text, after }, failure ?? getSession().error))
   }
 
@@ -61,7 +68,7 @@ export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose 
         <button class="primary" disabled={isTrying} title="Ctrl+Enter" onClick={apply}>
           {isTrying ? "Trying the edit…" : "Apply and replay"}
         </button>
-        <button onClick={onClose}>Cancel</button>
+        <button onClick={discardDraft}>Cancel</button>
         {error !== undefined && <span role="alert">✗ {error}</span>}
       </div>
     </Dialog>

@@ -89,6 +89,22 @@ describe.skipIf(chromium === undefined)("a student's work (needs Chromium)", () 
     expect(await rulesOf(await open({ hash: await hashOf(page) }))).toBe("")
   })
 
+  it("keeps the editor's text after Escape and a reload, until Cancel", async () => {
+    const page = await open({ scenario: firstVote })
+    const editorText = async (): Promise<string> => {
+      await press(page, "Edit this rule")
+      return page.inputValue(".why-editor textarea")
+    }
+    await typeEdit(page)
+    await page.keyboard.press("Escape")
+    await page.waitForSelector(".why-editor", { state: "detached" })
+    expect(await editorText()).toContain(harmless)
+    await reload(page)
+    expect(await editorText()).toContain(harmless)
+    await press(page, "Cancel")
+    expect(await editorText()).not.toContain(harmless)
+  })
+
   it("has a way back to edited rules after a bug, a lesson, a scenario or a link has replaced them", async () => {
     const page = await open({ scenario: firstVote })
     await applyEdit(page)

@@ -44,9 +44,9 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     return page
   }
 
-  it("opens with four controls and a stage that takes most of the window, one click from the full view", async () => {
+  it("opens with five controls and a stage that takes most of the window, one click from the full view", async () => {
     const page = await open()
-    expect(await page.locator(`${controls}:not(a)`).count()).toBe(4)
+    expect(await page.locator(`${controls}:not(a)`).count()).toBe(5)
     const { height, width } = (await page.locator(".stage").boundingBox())!
     expect(width * height / (1366 * 768)).toBeGreaterThan(0.7)
     await page.getByRole("button", { name: "Full view" }).click()
