@@ -75,7 +75,8 @@ const delivered = (step: Step, m: Mail): string => {
     const { request, shard } = m
     const [reply] = Serve(was, i, { shard, request, time: has?.kv.time ?? 0 }).says
     const status = reply?.status
-    if (status !== "OK" && status !== "OPENED") return `${who} refuses ${what}: ${status}`
+    if (status !== "OK" && status !== "OPENED")
+      return `${who} refuses ${what}${status === undefined ? "" : `: ${status}`}`
     // Changed rules may apply a command again although its reply is stored.
     const isRetry = reply?.status === "OK" && had !== undefined && has !== undefined
       && Table.get(Table.get(had.kv.sessions, reply.session)?.replies ?? Table.empty, reply.seq) === reply.response
