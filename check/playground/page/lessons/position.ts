@@ -3,7 +3,7 @@ import { pathTo } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import type { Part } from "./parseLesson.ts"
 import { partOf } from "./parts.ts"
-import { hasSetupOf, routesOf, startsWith } from "./routes.ts"
+import { routesOf, startsWith } from "./routes.ts"
 import type { Route } from "./routes.ts"
 
 export interface Position {
@@ -17,11 +17,10 @@ export interface Position {
   readonly arrived: boolean
 }
 
-/** `undefined` without a lesson, and while the rules, or a challenge's settings, are not those of the lesson's text. */
+/** `undefined` without a lesson, and while the rules are not those that the lesson's text describes. */
 export const positionOf = ({ edits, engine, lesson, mutant, node }: Session): Position | undefined => {
   const part = partOf(lesson)
   if (part === undefined || mutant !== part.mutant || Object.keys(edits).length > 0) return undefined
-  if (part.challenge !== undefined && !hasSetupOf(part, node.moment.setup, engine)) return undefined
   const routes = routesOf(part, engine)
   const route = pathTo(node).slice(1).map(({ moment }) => moment.line)
   const index = routes.findIndex((other) => startsWith(other, route))

@@ -20,21 +20,6 @@ export const routesOf = (part: Part, engine: Pick<Rules["engine"], "openScenario
   return routes
 }
 
-const setups = new WeakMap<Part, string>()
-
-const settingsIn = (setup: ReadonlyArray<string>): string =>
-  setup.filter((line) => !line.startsWith("mutant")).join("\n")
-
-/** Whether a run with these setup lines has the part's servers and settings. A link may name a lesson, and have others. */
-export const hasSetupOf = (
-  part: Part,
-  setup: ReadonlyArray<string>,
-  engine: Pick<Rules["engine"], "openScenario">
-): boolean => {
-  if (!setups.has(part)) setups.set(part, settingsIn(engine.openScenario(part.paragraphs[0]!.scenario).moment.setup))
-  return setups.get(part) === settingsIn(setup)
-}
-
 export const startsWith = (route: Route, start: Route): boolean => start.every((line, n) => route[n] === line)
 
 /** `root` and the nodes on the route. Missing nodes are added to the tree. */

@@ -56,16 +56,6 @@ describe.skipIf(chromium === undefined)("challenges in the page", () => {
     expect(await textOf(page)).toMatch(/^Challenge\. /)
   })
 
-  it("does not judge a link with other settings as the challenge", async () => {
-    const lesson = "04b-two-leaders"
-    const page = await open(lesson, challengeOf(lesson).solution)
-    expect(await textOf(page)).toContain("Solved")
-    const text = ["servers 3", "batch-bytes 1", ...challengeOf(lesson).routes.at(-1)].join("\n")
-    const hash = await fragmentOf({ text, lesson })
-    expect(await (await userOf(page)).follow(new URL(hash, page.url()).href)).toBeFalsy()
-    expect(await page.innerText("body")).not.toContain("Solved")
-  })
-
   it.each(challengeIds)("%s is solved by Hint after a step beside the solution", async (id) => {
     const { after, engine, solution } = challengeOf(id)
     const start = after([])
