@@ -296,7 +296,7 @@ write. The axis of --html counts Jepsen's events, or else clock ticks since the 
 The text has the smallest examples; --html and --json have all. For a workload, --stale-bound or
 --consistency sequential, the page has the report without a drawing.
 
-Files are UTF-8 or UTF-16. A directory is searched recursively, and must hold a history. Files are
+Files must be UTF-8. A directory is searched recursively, and must hold a history. Files are
 selected by name (.jsonl, .ndjson, .edn, .log) or by content (.txt, .json); with --format, any name
 counts. A .json file of JSON lines counts if its first operation has "op" and "call". A Jepsen run is
 one history: history.edn, or else history.txt, or else jepsen.log. Its links latest and current add

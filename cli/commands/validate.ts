@@ -31,7 +31,7 @@ const orBadInput = <A>(found: Result.Result<A, { readonly message: string }>) =>
 
 export const validate = Command.make("validate", { files, merge, json }, (flags) =>
   Effect.gen(function*() {
-    const texts = yield* Effect.forEach(flags.files, (file) => Effect.map(readFile(file), (text) => ({ file, text })))
+    const texts = yield* Effect.forEach(flags.files, (file) => Effect.map(readFile(file, { mayBeTorn: flags.merge }), (text) => ({ file, text })))
     const whole = flags.merge ? [{ file: "merged", text: yield* orBadInput(mergeTraces(texts)) }] : texts
     const traces = yield* Effect.forEach(whole, ({ file, text }) => orBadInput(readTrace(text, file)))
     const jar = yield* projectJar

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
+import { utf16Forms } from "../support/encodings.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 import { interrupted } from "./interrupted.ts"
@@ -11,7 +12,7 @@ import { hasJava } from "../support/hasJava.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 const dir = temporaryDirectory()
-const file = (name: string, text: string): string => {
+const file = (name: string, text: string | Buffer): string => {
   writeFileSync(join(dir, name), text)
   return join(dir, name)
 }
@@ -51,6 +52,14 @@ describe("Bad usage and bad input: exit code 2, one line with file, line and rea
   it("a trace with a gap", () => {
     const text = request.filter((_, n) => n !== 1).join("\n")
     oneLine(["validate", file("b.ndjson", text)], 2, /b.ndjson:2: /)
+  })
+  it("a scenario in Latin-1", () =>
+    oneLine(["scenario", file("latin1.txt", Buffer.from("\n# Zürich\n", "latin1"))], 2, /latin1.txt:2: not UTF-8: save it as UTF-8$/))
+  it.for(utf16Forms)("a trace in %s", ([, encode]) =>
+    oneLine(["validate", file("wide.ndjson", encode(request.join("\n")))], 2, /wide.ndjson:1: not UTF-8: save it as UTF-8$/))
+  it("a trace to merge is refused for its bad line, and not for a last line that is torn inside a character", () => {
+    const torn = Buffer.from(`${request[0]}\nhello\n{"value":"é`).subarray(0, -1)
+    oneLine(["validate", "--merge", file("torn.ndjson", torn)], 2, /torn.ndjson:2: not JSON/)
   })
   it("an empty trace", () => oneLine(["validate", file("c.ndjson", "")], 2, /c.ndjson:1: empty/))
   it("an unreadable history", () => oneLine(["verify", join(dir, "none.jsonl")], 2, /none.jsonl: cannot be read/))

@@ -8,7 +8,7 @@ import { reloadCertificates } from "../../shell/startup/CertificateReload.ts"
 import { startTask } from "../../wire/Tasks.ts"
 import { RenewableCertificates } from "../../shell/transport/RenewableCertificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { decodeText } from "../../wire/decodeText.ts"
+import { decodeUtf8 } from "../../wire/utf8.ts"
 
 export const renewalIntervalMs = 5000
 
@@ -22,7 +22,8 @@ export const withRenewal = Effect.fnUntraced(function*(
   const paths = file.certificatePaths
   if (file.certificates === undefined || paths === undefined) return file
   const certificates = new RenewableCertificates(file.certificates)
-  const read = (path: string): Promise<string> => readFile(path).then(decodeText).catch(() => "")
+  // The reload reports why a file is unusable.
+  const read = (path: string): Promise<string> => readFile(path).then((bytes) => decodeUtf8(bytes) ?? "", () => "")
   let tried = textOf(file.certificates)
   yield* Effect.gen(function*() {
     yield* Effect.sleep(renewalIntervalMs)

@@ -5,7 +5,7 @@ import * as Semaphore from "effect/Semaphore"
 import { readFileSync } from "node:fs"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { decodeText } from "../../wire/decodeText.ts"
+import { decodeFile } from "../../wire/utf8.ts"
 import type { RenewableCertificates } from "../transport/RenewableCertificates.ts"
 import { checkFiles, reasonOf } from "../transport/Tls.ts"
 import { trialHandshake } from "../transport/trialHandshake.ts"
@@ -13,7 +13,7 @@ import type { HandshakeFailure } from "../transport/trialHandshake.ts"
 import { expiryProblems, inspectCertificates } from "../monitoring/CertificateChecks.ts"
 
 const read = (paths: Certificates): Certificates => {
-  const textOf = (path: string): string => decodeText(readFileSync(path))
+  const textOf = (path: string): string => decodeFile(path, readFileSync(path))
   return { ca: textOf(paths.ca), cert: textOf(paths.cert), key: textOf(paths.key) }
 }
 

@@ -1,7 +1,7 @@
-/** Streams the lines of a log: from a list, or from an NDJSON file, compressed or not, in UTF-8 or UTF-16. */
+/** Streams the lines of a log: from a list, or from an NDJSON file, compressed or not, in UTF-8. */
 import { fileURLToPath } from "node:url"
+import { decodeTornLine, decodeUtf8, notUtf8 } from "../../../../src/wire/utf8.ts"
 import { blocksOf, nameOf } from "../../linearizability/files/blocks.ts"
-import { asUtf8 } from "../../linearizability/files/utf8.ts"
 import { HistoryError } from "../../linearizability/history/History.ts"
 import { printable } from "../../pages/text.ts"
 import { ProtocolError } from "../values/index.ts"
@@ -18,6 +18,7 @@ interface ReadOptions {
 }
 
 const longestLine = 2 ** 26
+const lineFeed = 0x0a
 
 export async function* readLog(log: Log, options: ReadOptions): AsyncGenerator<Read, undefined> {
   if (typeof log === "string" || log instanceof URL) {
@@ -31,29 +32,42 @@ export async function* readLog(log: Log, options: ReadOptions): AsyncGenerator<R
 }
 
 async function* readFile(path: string, { nil, signal }: ReadOptions): AsyncGenerator<Read, undefined> {
-  const decoder = new TextDecoder()
-  let [number, rest] = [0, ""]
+  let number = 0
   const nextPlace = () => `${nameOf(path)}:${++number}`
+  /** The parts of the line whose end has not been read yet. */
+  let parts: Array<Uint8Array> = []
+  const add = (part: Uint8Array): void => {
+    parts.push(part)
+    if (parts.reduce((sum, { length }) => sum + length, 0) > longestLine) {
+      throw new ProtocolError(`${nextPlace()}: the line is longer than 64 MiB`)
+    }
+  }
   try {
-    for await (const block of asUtf8(blocksOf(path, signal))) {
-      const texts = decoder.decode(block, { stream: true }).split("\n")
-      texts[0] = rest + texts[0]!
-      if (texts[0].length > longestLine) throw new ProtocolError(`${nextPlace()}: the line is longer than 64 MiB`)
-      rest = texts.pop()!
-      for (const text of texts) yield* parsed(text, nextPlace(), nil, false)
+    for await (const block of blocksOf(path, signal)) {
+      let start = 0
+      for (let end = block.indexOf(lineFeed); end >= 0; end = block.indexOf(lineFeed, start)) {
+        add(block.subarray(start, end))
+        yield* parsed(Buffer.concat(parts), nextPlace(), nil, false)
+        parts = []
+        start = end + 1
+      }
+      add(block.subarray(start))
     }
   } catch (error) {
     throw error instanceof HistoryError ? new ProtocolError(error.message) : error
   }
-  yield* parsed(rest + decoder.decode(), nextPlace(), nil, true)
+  yield* parsed(Buffer.concat(parts), nextPlace(), nil, true)
 }
 
 /** Nothing for a blank line. */
-const parsed = (raw: string, place: string, nil: string | undefined, isUnterminated: boolean): Array<Read> => {
-  // This also removes a byte-order mark, which concatenated files have in the middle.
-  const text = raw.trim()
-  if (text === "") return []
+const parsed = (bytes: Uint8Array, place: string, nil: string | undefined, isUnterminated: boolean): Array<Read> => {
   const bad = (reason: string) => new ProtocolError(`${place}: ${reason}`)
+  const text = decodeUtf8(bytes)?.trim()
+  if (text === "") return []
+  if (text === undefined) {
+    if (isUnterminated && isOpenObject(decodeTornLine(bytes)?.trim() ?? "")) return [{ place, isTorn: true }]
+    throw bad(notUtf8)
+  }
   let json: unknown
   try {
     json = JSON.parse(text)
@@ -62,7 +76,6 @@ const parsed = (raw: string, place: string, nil: string | undefined, isUntermina
     const reason = text === "[" ? "this is an array: `jq -c '.[]'` converts it" : printable((error as Error).message)
     throw bad(`expected one JSON object on each line: ${reason}`)
   }
-  if (text.includes("\uFFFD")) throw bad("the line is not valid UTF-8: save the log as UTF-8")
   try {
     return [{ place, line: fromItf(json, nil) }]
   } catch (error) {
@@ -80,5 +93,5 @@ const isOpenObject = (text: string): boolean => {
     else if (!isQuoted && text[k] === "}") depth--
     if (depth === 0) return false
   }
-  return true
+  return depth > 0
 }

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
+import { utf16Forms } from "../../../support/encodings.ts"
 import { see, start, temporaryRuns } from "../../runs/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()
@@ -33,7 +34,7 @@ test.for([
   ["two entries differ in Latin-1", Buffer.from(trace("é", "è"), "latin1"), 7],
   ["only the last line has Latin-1", Buffer.from(trace("e", "è").trimEnd(), "latin1"), 8],
   ["an ignored field has Latin-1", Buffer.from(textOf({ ...start[0], site: "Zürich" }) + trace("x", "x"), "latin1"), 1],
-  ["it is UTF-16", Buffer.from(`\uFEFF${correct}`, "utf16le"), 1]
+  ...utf16Forms.map(([name, encode]) => [`it is ${name}`, encode(trace("e", "e")), 1])
 ])("a trace is refused if %s", async ([, bytes, line]) => {
   await expect(judged(bytes)).rejects.toThrow(notUtf8(line))
 })

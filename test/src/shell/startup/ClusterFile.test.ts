@@ -6,11 +6,12 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { readClusterFile, servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { ClusterFile, ClusterFileError } from "../../../../src/shell/ClusterFile.ts"
+import { utf16Forms } from "../../../support/encodings.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const folder = temporaryDirectory()
 
-const read = (text: string): ClusterFile | string => {
+const read = (text: string | Buffer): ClusterFile | string => {
   const file = join(folder, "cluster.json")
   writeFileSync(file, text)
   const exit = Effect.runSyncExit(readClusterFile(file))
@@ -32,6 +33,23 @@ describe("a cluster file", () => {
     expect(file.configuration.servers).toEqual(["s1", "s2", "s3"])
     expect(file.configuration.settings).toEqual(servedSettings)
     expect(file.commandTimeout).toBe(1500)
+  })
+
+  const named = (cluster) => JSON.stringify({ ...good, cluster }, null, 2)
+
+  test("may have a byte-order mark, CRLF and the replacement character", () => {
+    expect(read(`\uFEFF${named("ü\uFFFD").replaceAll("\n", "\r\n")}`)).toMatchObject({ cluster: "ü\uFFFD" })
+  })
+
+  test("in Latin-1 is refused with its line", () => {
+    expect(read(Buffer.from(named("Zürich"), "latin1"))).toMatch(/^DIR.cluster.json:2: not UTF-8: save it as UTF-8$/)
+  })
+
+  test.for(utf16Forms)("in %s is refused, and so is such a certificate", ([, encode]) => {
+    expect(read(encode(named("demo")))).toMatch(/^DIR.cluster.json:1: not UTF-8: save it as UTF-8$/)
+    writeFileSync(join(folder, "wide.pem"), encode("-----BEGIN CERTIFICATE-----\n"))
+    expect(read(JSON.stringify({ ...good, tls: { ca: "wide.pem", cert: "wide.pem", key: "wide.pem" } })))
+      .toMatch(/^DIR.wide.pem:1: not UTF-8: save it as UTF-8, in the PEM format$/)
   })
 
   test("a server may listen elsewhere than where others reach it", () => {

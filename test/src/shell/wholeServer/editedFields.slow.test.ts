@@ -1,9 +1,10 @@
 // Goal: a changed field of the cluster file, or a wrong data directory, is refused or harmless. Method: real processes,
 // restarted with the change, and again without it.
-import { cpSync, mkdirSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
+import { root } from "../../../docs/Page.ts"
 import { EditableCluster, joining, machineProgram, runningCluster, singleServer } from "./EditableCluster.ts"
 
 const one = ["s1"]
@@ -32,6 +33,15 @@ test.for([
   await cluster.kill()
   expect(await cluster.refusalOf("s1", { fields })).toContain(cause)
   await expectKeysAfterStart(cluster)
+})
+
+test("data whose name an earlier version has read from Latin-1 opens under the name that the manual gives", async () => {
+  const cluster = await runningCluster(one, { cluster: Buffer.from("Zürich", "latin1").toString() })
+  await cluster.kill()
+  expect(await cluster.refusalOf("s1", { fields: { cluster: "Zürich" } })).toContain('of cluster "Z\uFFFDrich", not of')
+  const manual = readFileSync(join(root, "docs/reference/configuration.md"), "utf8")
+  const [, field] = /write the stored name: `(.*?)`/.exec(manual)!
+  await expectKeysAfterStart(cluster.list(one, JSON.parse(`{${field}}`)))
 })
 
 describe("another number of shards", () => {

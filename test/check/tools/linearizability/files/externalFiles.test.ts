@@ -1,6 +1,6 @@
 // Goal: a file from another tool gets the right verdict or is refused with the cause, and is never silently skipped.
 // Method: a small file of each kind, as its tool writes it.
-import { mkdirSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, test } from "vitest"
@@ -15,6 +15,7 @@ import {
 import type { Json } from "../../../../../check/tools/linearizability/index.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
+import { utf16Forms } from "../../../../support/encodings.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const folder = temporaryDirectory()
@@ -498,23 +499,32 @@ describe("files of Jepsen and other tools are read without conversion", () => {
     expect(await found(names.join("\n"))).toMatch(/^65537: too large: more than 65536 names of operations/)
   })
 
-  test("lines that end in carriage returns", async () => {
-    for (const end of ["\r", "\r\n"]) expect(await found(events.join(end))).toMatch(/^illegal cas/)
+  test("lines may end in CRLF, and are refused if they end in CR", async () => {
+    expect(await found(events.join("\r\n"))).toMatch(/^illegal cas/)
+    for (const lines of [events, ["; a comment", ...events]]) {
+      expect(await found(lines.join("\r"))).toBe("1: the lines end in CR: save the file with LF or CRLF")
+    }
   })
 
-  test("UTF-16, with and without a byte order mark", async () => {
-    const text = edn("0 invoke read nil", '0 ok read "ü"')
-    const swapped = (bytes: Buffer) => bytes.swap16()
-    for (
-      const bytes of [
-        Buffer.from(`\ufeff${text}`, "utf16le"),
-        Buffer.from(text, "utf16le"),
-        swapped(Buffer.from(`\ufeff${text}`, "utf16le")),
-        Buffer.from(`\ufeff${text}`)
-      ]
-    ) {
-      expect(await found(bytes)).toMatch(/^illegal register client 0's read\(\) returned "ü"/)
-    }
+  const readOf = (value) => edn("0 invoke read nil", `0 ok read "${value}"`)
+
+  test("a byte-order mark is skipped, and the replacement character is text", async () => {
+    expect(await found(`\uFEFF${readOf("ü\uFFFD")}`)).toMatch(/^illegal register .* returned "ü\uFFFD"/)
+  })
+
+  test("a file in Latin-1 is refused with its line", async () => {
+    expect(await found(Buffer.from(readOf("ü"), "latin1"))).toBe("2: not UTF-8: save it as UTF-8")
+  })
+
+  test.for(utf16Forms)("a file in %s is refused, also in a directory", async ([, encode]) => {
+    const refusal = "1: not UTF-8: save it as UTF-8"
+    expect(await found(encode(readOf("u")))).toBe(refusal)
+    const directory = mkdtempSync(join(folder, "encoded"))
+    writeFileSync(join(directory, "good.edn"), edn("0 invoke read nil", "0 ok read nil"))
+    writeFileSync(join(directory, "notes.txt"), encode("These notes are no history.\n"))
+    expect((await verifyFiles([directory])).histories).toHaveLength(1)
+    writeFileSync(join(directory, "run.txt"), encode(readOf("u")))
+    await expect(verifyFiles([directory])).rejects.toThrow(`run.txt:${refusal}`)
   })
 })
 

@@ -127,9 +127,9 @@ describe("own JSONL", () => {
 
   test("bytes that are no UTF-8 are named by their line, in whichever block they are", async () => {
     const bytes = Buffer.concat([bytesOf([line(), line(), ""]), Buffer.from([0x22, 0xff, 0x22])])
-    expect(await errorOf(readBlocks([bytes]))).toBe("h.jsonl:3: not UTF-8")
-    expect(await errorOf(readBlocks(Array.from(bytes, (byte) => Uint8Array.of(byte))))).toBe("h.jsonl:3: not UTF-8")
-    expect(await errorOf(readBlocks([bytesOf([line()]), Uint8Array.of(0xe2, 0x82)]))).toBe("h.jsonl:1: not UTF-8")
+    expect(await errorOf(readBlocks([bytes]))).toBe("h.jsonl:3: not UTF-8: save it as UTF-8")
+    expect(await errorOf(readBlocks(Array.from(bytes, (byte) => Uint8Array.of(byte))))).toBe("h.jsonl:3: not UTF-8: save it as UTF-8")
+    expect(await errorOf(readBlocks([bytesOf([line()]), Uint8Array.of(0xe2, 0x82)]))).toBe("h.jsonl:1: not UTF-8: save it as UTF-8")
   })
 
   test("operations must be those of the model, with values and outputs of the right shape", async () => {

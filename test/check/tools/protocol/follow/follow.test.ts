@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest"
 import { textOf } from "../../../../../check/tools/protocol/finding/index.ts"
 import { follow } from "../../../../../check/tools/protocol/follow/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { utf16Forms } from "../../../../support/encodings.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { calls, fakeSpec, randomTable, stateOf, tableSpec } from "../seen/fakeSpec.ts"
 
@@ -168,15 +169,25 @@ describe("a file", () => {
     ["as it is", text],
     ["without the last line feed", text.trim()],
     ["with a byte-order mark and CRLF", `\uFEFF${text.replaceAll("\n", "\r\n")}`],
-    ["in UTF-16", Buffer.from(`\uFEFF${text}`, "utf16le")],
     ["compressed", gzipSync(text)],
     ["with a line across blocks", " ".repeat(2 ** 20 - 26) + text]
   ])("is read %s", async (_, content) => {
     expect(await followed(content)).toMatchObject({ verdict: "holds", counts: { lines: 2 }, notes: [] })
   })
 
-  test("may end in a torn line, which is noted", async () => {
-    expect(await followed(`${text}{"state":{"items":["}}`)).toMatchObject({
+  test("may have the replacement character", async () => {
+    expect((await followed('{"note":"\uFFFD","action":"Tick"}', { ignore: ["note"] })).verdict).toBe("holds")
+  })
+
+  test.for(utf16Forms)("is refused in %s", async ([, encode]) => {
+    await expect(followed(encode('{"action":"Tick"}\n'))).rejects.toThrow("log.ndjson:1: not UTF-8: save it as UTF-8")
+  })
+
+  test.for([
+    ["between characters", `${text}{"state":{"items":["}}`],
+    ["inside a character", Buffer.from(`${text}{"state":{"items":["€`).subarray(0, -1)]
+  ])("may end in a line that is torn %s, which is noted", async ([, content]) => {
+    expect(await followed(content)).toMatchObject({
       verdict: "holds",
       notes: [expect.stringContaining("log.ndjson:4")]
     })
@@ -202,7 +213,9 @@ describe("a file", () => {
     ['{"action":"Ti\n{}', "expected one JSON object"],
     ['{"action":"Tick"}{"action":"Tick"}', "expected one JSON object"],
     ['{"state":{"clock":NaN}}', "expected one JSON object on each line: Unexpected token 'N'"],
-    [Buffer.from('{"args":["é"]}', "latin1"), "the line is not valid UTF-8"]
+    [Buffer.from('{"args":["é"]}', "latin1"), "not UTF-8: save it as UTF-8"],
+    [Buffer.from('{"args":["é"', "latin1"), "not UTF-8: save it as UTF-8"],
+    [Buffer.from('{"args":["é\n{}', "latin1"), "not UTF-8: save it as UTF-8"]
   ])("is bad input with its line: %s", async (line, reason) => {
     await expect(followed(Buffer.concat([Buffer.from(text), Buffer.from(line)]))).rejects.toThrow(
       `log.ndjson:4: ${reason}`
