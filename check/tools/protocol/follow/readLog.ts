@@ -2,6 +2,7 @@
 import { fileURLToPath } from "node:url"
 import { decodeTornLine, decodeUtf8, notUtf8 } from "../../../../src/wire/utf8.ts"
 import { blocksOf, nameOf } from "../../linearizability/files/blocks.ts"
+import { lineEndingProblem } from "../../linearizability/files/lineEndings.ts"
 import { HistoryError } from "../../linearizability/history/History.ts"
 import { printable } from "../../pages/text.ts"
 import { ProtocolError } from "../values/index.ts"
@@ -74,7 +75,7 @@ const parsed = (bytes: Uint8Array, place: string, nil: string | undefined, isUnt
   } catch (error) {
     if (isUnterminated && isOpenObject(text)) return [{ place, isTorn: true }]
     const reason = text === "[" ? "this is an array: `jq -c '.[]'` converts it" : printable((error as Error).message)
-    throw bad(`expected one JSON object on each line: ${reason}`)
+    throw bad(lineEndingProblem(text) ?? `expected one JSON object on each line: ${reason}`)
   }
   try {
     return [{ place, line: fromItf(json, nil) }]

@@ -39,6 +39,10 @@ test.for([
   await expect(judged(bytes)).rejects.toThrow(notUtf8(line))
 })
 
+test("a trace is refused if its lines end in CR", async () => {
+  await expect(judged(correct.replaceAll("\n", "\r"))).rejects.toThrow(":1: the lines end in CR")
+})
+
 test("two entries that differ in UTF-8 are a violation", async () => {
   expect((await judged(trace("é", "è"))).broken).toMatchObject({ look: { line: 8 } })
 })

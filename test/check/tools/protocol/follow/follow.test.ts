@@ -212,6 +212,7 @@ describe("a file", () => {
     ['[{"action":"Tick"}]', "expected one object"],
     ['{"action":"Ti\n{}', "expected one JSON object"],
     ['{"action":"Tick"}{"action":"Tick"}', "expected one JSON object"],
+    ['{"action":"Tick"}\r{"action":"Tick"}', "the lines end in CR"],
     ['{"state":{"clock":NaN}}', "expected one JSON object on each line: Unexpected token 'N'"],
     [Buffer.from('{"args":["é"]}', "latin1"), "not UTF-8: save it as UTF-8"],
     [Buffer.from('{"args":["é"', "latin1"), "not UTF-8: save it as UTF-8"],
