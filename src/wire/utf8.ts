@@ -5,7 +5,7 @@ export const notUtf8 = "not UTF-8: save it as UTF-8"
 const decoder = new TextDecoder("utf-8", { fatal: true })
 
 /** UTF-16 without a byte-order mark can be valid UTF-8, in which every other byte is zero. */
-export const beginsAsUtf16 = (bytes: Uint8Array): boolean => (bytes[0] === 0) !== (bytes[1] === 0)
+const beginsAsUtf16 = (bytes: Uint8Array): boolean => (bytes[0] === 0) !== (bytes[1] === 0)
 
 const unlessInvalid = (decode: () => string): string | undefined => {
   try {
