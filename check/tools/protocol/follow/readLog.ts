@@ -5,6 +5,7 @@ import { blocksOf, nameOf } from "../../linearizability/files/blocks.ts"
 import { lineEndingProblem } from "../../linearizability/files/lineEndings.ts"
 import { HistoryError } from "../../linearizability/history/History.ts"
 import { printable } from "../../pages/text.ts"
+import { isOpenObject } from "../../support/isOpenObject.ts"
 import { ProtocolError } from "../values/index.ts"
 import { fromItf } from "./fromItf.ts"
 import type { Log } from "./Line.ts"
@@ -82,17 +83,4 @@ const parsed = (bytes: Uint8Array, place: string, nil: string | undefined, isUnt
   } catch (error) {
     throw error instanceof ProtocolError ? bad(error.message) : error
   }
-}
-
-/** Whether the text begins an object and ends before its last brace. Other mistakes are bad input. */
-const isOpenObject = (text: string): boolean => {
-  let [depth, isQuoted] = [0, false]
-  for (let k = 0; k < text.length; k++) {
-    if (isQuoted && text[k] === "\\") k++
-    else if (text[k] === '"') isQuoted = !isQuoted
-    else if (!isQuoted && text[k] === "{") depth++
-    else if (!isQuoted && text[k] === "}") depth--
-    if (depth === 0) return false
-  }
-  return depth > 0
 }

@@ -73,3 +73,7 @@ test.for([
 test("a line that is cut off inside a character is refused if no restart follows", async () => {
   await expect(judged(correct, cutInCharacter, `\n${textOf(start[2])}`)).rejects.toThrow(notUtf8(9))
 })
+
+test.for(["},", ",}"])("a faulty last line that ends in %s is refused, and not left out as torn", async (end) => {
+  await expect(judged(trace("a", "b").replace(/\}\n$/, end))).rejects.toThrow(".ndjson:8: expected a JSON object")
+})
