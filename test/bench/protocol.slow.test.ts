@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { protocols } from "../../bench/page/sections/protocols.ts"
 import { hasJava } from "../support/hasJava.ts"
 
-test.skipIf(!hasJava)("the section measures structuredClone and Immer beside TLC and beside spreads", async () => {
+test.skipIf(!hasJava)("structuredClone and Immer are measured beside TLC and spreads (needs Java)", async () => {
   // The section throws if two numbers of states differ.
   const { head, rows } = await protocols.measure(true)
   const withSpreads = rows.filter((row) => row[head.indexOf("with spreads")] !== "").map(([model]) => model)

@@ -24,7 +24,7 @@ const followHint = async (page: Page): Promise<Array<string>> => {
   }, count)
 }
 
-describe.skipIf(chromium === undefined)("challenges in the page", () => {
+describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)", () => {
   const visit = usePlayground()
   let tab: Promise<Page> | undefined
   /** Follows a link to the run that has these commands after the challenge's start. */
