@@ -44,7 +44,7 @@ export const readAnswer = <S>(
     })
   )
 
-export class Frontend extends Context.Service<Frontend, {
+export class Front extends Context.Service<Front, {
   readonly id: ServerId
   /** The number of shards; absent: the cluster is not sharded. */
   readonly shards?: number
@@ -71,8 +71,3 @@ export class Frontend extends Context.Service<Frontend, {
   /** Sends the keys under a prefix, and then their changes. Absent: this server offers no watches. */
   readonly watch?: Watch
 }>()("lockstep/client/Front") {}
-
-/** @deprecated Use `Frontend`. */
-export const Front: typeof Frontend = Frontend
-/** @deprecated Use `Frontend`. */
-export type Front = Frontend

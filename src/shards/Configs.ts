@@ -93,15 +93,12 @@ export const Move = (config: Config, s: Shard, g: GroupId): Config | undefined =
     : following(config, config.groups, config.holder.with(s - 1, g))
 
 /** An admin request that changes the shard configuration. */
-export type ConfigChange =
+export type Wish =
   | { readonly type: "join" | "leave"; readonly groups: ReadonlyArray<GroupId> }
   | { readonly type: "move"; readonly shard: Shard; readonly group: GroupId }
 
-/** @deprecated Use `ConfigChange`. */
-export type Wish = ConfigChange
-
 /** The configuration after the admin request; `undefined` if the request is invalid or would change nothing. */
-export const change = (config: Config, wish: ConfigChange): Config | undefined => {
+export const change = (config: Config, wish: Wish): Config | undefined => {
   switch (wish.type) {
     case "join":
       return Join(config, wish.groups)

@@ -6,11 +6,11 @@
  */
 import type { Operation, Response } from "../kv/Map.ts"
 import { change } from "./Configs.ts"
-import type { Config, ConfigChange } from "./Configs.ts"
+import type { Config, Wish } from "./Configs.ts"
 
 export interface Task {
   /** The requested change; `null` asks for the latest configuration. */
-  readonly wish: ConfigChange | null
+  readonly wish: Wish | null
   /** The latest configuration that the task has seen in the store. */
   readonly known: Config
   /** The last four are outcomes. After `refused` and `notDone` nothing has changed; after `unknown` it may have. */
@@ -29,7 +29,7 @@ export type TaskEvent =
 export const configIn = (value: string): Config => JSON.parse(value) as Config
 
 /** A new task. `known` is any configuration of the store, however old. */
-export const Begin = (wish: ConfigChange | null, known: Config): Task => ({ wish, known, phase: "read" })
+export const Begin = (wish: Wish | null, known: Config): Task => ({ wish, known, phase: "read" })
 
 /** The operation to execute next; `undefined` once the task has an outcome. */
 export const Wanted = (task: Task): Operation | undefined => {

@@ -38,7 +38,7 @@ export const runCoordinator = (caller: Caller, draw: Draw): void => {
 }
 
 /** A change that may be refused, or name a shard that does not exist. */
-export const anyChange = (draw: Draw, groups: ReadonlyArray<Configs.GroupId>, shards: number): Configs.ConfigChange =>
+export const anyChange = (draw: Draw, groups: ReadonlyArray<Configs.GroupId>, shards: number): Configs.Wish =>
   draw.percent(35)
     ? { type: "move", shard: draw.between(0, shards + 1), group: draw.of(groups) }
     : { type: draw.of(["join", "leave"] as const), groups: draw.list(2, () => draw.of(groups)) }

@@ -1,7 +1,7 @@
 /** The values of src/kv and src/shards as values of the specification. */
 import type { KV, Session } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
-import type { Config, ConfigChange } from "../../../src/shards/Configs.ts"
+import type { Config, Wish } from "../../../src/shards/Configs.ts"
 import type { Content, Group } from "../../../src/shards/Group.ts"
 import { bucketOf } from "../../../src/shards/Ledger.ts"
 import type { Intent, Ledger, TransactionId } from "../../../src/shards/Ledger.ts"
@@ -83,7 +83,7 @@ export const contentValue = cached((
 
 export const configValue = cached((config: Config): Value => ({ ...config, groups: setOf(config.groups) }))
 
-export const changeValue = (change: ConfigChange | null): Value =>
+export const changeValue = (change: Wish | null): Value =>
   change !== null && "groups" in change ? { ...change, groups: setOf(change.groups) } : change
 
 /** A shard that arrives or leaves. */

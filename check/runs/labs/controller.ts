@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { isDeepStrictEqual } from "node:util"
 import { shardsOf } from "../../../src/shards/Configs.ts"
-import type { Config, ConfigChange, GroupId } from "../../../src/shards/Configs.ts"
+import type { Config, Wish, GroupId } from "../../../src/shards/Configs.ts"
 import { wish } from "../simulation/shards/SimulatedAdmin.ts"
 import type { Lab } from "./Lab.ts"
 import { shardedService } from "./ShardedService.ts"
@@ -159,7 +159,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
     "C-13",
     "a query sees each change, a repeated request has no effect, a group can rejoin, and groups can outnumber shards",
     function*(s) {
-      const changes: ReadonlyArray<readonly [ConfigChange, balanced?: ReadonlyArray<GroupId>]> = [
+      const changes: ReadonlyArray<readonly [Wish, balanced?: ReadonlyArray<GroupId>]> = [
         [{ type: "join", groups: [1, 2] }, [1, 2]],
         [{ type: "leave", groups: [1] }, [2]],
         [{ type: "join", groups: [1] }, [1, 2]],

@@ -5,7 +5,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type { Pending } from "../../shell/admin/AwaitingAdmission.ts"
-import type { Admission } from "../../shell/identity/IdentityService.ts"
+import type { Standing } from "../../shell/identity/IdentityService.ts"
 import type { RunningReplica } from "../../shell/replica/Replica.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"
@@ -14,7 +14,7 @@ import type { Letter, Mail } from "../../shell/Transport.ts"
 export interface Life<State, Request, Reply, Gauges extends string> {
   readonly replica: Pending<State, Request, Reply, Gauges>
   readonly mail: Mail["Service"]
-  readonly hasOtherDisk: Admission["Service"]["hasOtherDisk"]
+  readonly hasOtherDisk: Standing["Service"]["hasOtherDisk"]
 }
 
 export interface Server<State, Request, Reply, Gauges extends string> {
@@ -34,7 +34,7 @@ export interface Server<State, Request, Reply, Gauges extends string> {
       | "subscribe"
       | "transfer"
     >
-    & Pick<Admission["Service"], "hasOtherDisk">
+    & Pick<Standing["Service"], "hasOtherDisk">
   readonly mail: Mail["Service"]
 }
 

@@ -10,7 +10,7 @@ import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
 import * as Table from "../../kv/Table.ts"
-import type { Config, ConfigChange, GroupId, Shard } from "../../shards/Configs.ts"
+import type { Config, Wish, GroupId, Shard } from "../../shards/Configs.ts"
 import { awaited, serves } from "../../shards/Group.ts"
 import { groupMachine } from "../../shards/Machine.ts"
 import { bytesOfShard } from "../../shards/Sizes.ts"
@@ -135,7 +135,7 @@ export const shardedDiagnosis: Diagnosis<ShardedStatus> = {
 const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
 /** Skips the check that the groups which receive shards are running, and have room. */
 const force = Schema.optionalKey(Schema.Boolean)
-const ConfigRequestSchema: Schema.Codec<ConfigChange & { readonly force?: boolean }> = Schema.Union([
+const ConfigRequestSchema: Schema.Codec<Wish & { readonly force?: boolean }> = Schema.Union([
   Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
   Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive, force })
 ])

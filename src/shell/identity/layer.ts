@@ -1,4 +1,4 @@
-/** The layer that provides `Admission` for a server with a data directory on disk. */
+/** The layer that provides `Standing` for a server with a data directory on disk. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { ServerId } from "../../raft/Server.ts"
@@ -6,7 +6,7 @@ import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { openDirectory } from "../storage/Files.ts"
 import { keep } from "./IdentityStore.ts"
-import { Admission } from "./IdentityService.ts"
+import { Standing } from "./IdentityService.ts"
 import type { Participants } from "./IdentityService.ts"
 
 /**
@@ -18,9 +18,9 @@ export const layerStanding = (
   id: ServerId,
   first: ReadonlyArray<ServerId>,
   confirmers?: Participants["voters"]
-): Layer.Layer<Admission, StorageError, Storage> =>
+): Layer.Layer<Standing, StorageError, Storage> =>
   Layer.effect(
-    Admission,
+    Standing,
     Effect.gen(function*() {
       // The storage is already open, so this process has exclusive access to the directory.
       const storage = yield* Storage

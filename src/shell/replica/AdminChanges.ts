@@ -9,14 +9,14 @@ import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TransferLeadership } from "../../raft/Transfer.ts"
 import { membersStatus, riskOf } from "./MembershipStatus.ts"
-import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
+import type { Changed, Wish } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
 import type { ReplayNotices } from "./ReplayNotices.ts"
 import { tell } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 import { preferredOf } from "./successors.ts"
 
-type Caller = Deferred.Deferred<ChangeResult>
+type Caller = Deferred.Deferred<Changed>
 
 interface Transfer {
   /** The target. Absent: the leader chooses one. */
@@ -33,7 +33,7 @@ interface Transfer {
 
 /** A request for a change. Only responses after `since` show that a server is up: it may have failed a moment ago. */
 interface Proposal {
-  readonly request: MembershipRequest
+  readonly request: Wish
   readonly caller: Caller
   readonly since: number
   /** The members at that time. */
@@ -53,12 +53,12 @@ export interface ChangesOptions {
   readonly patience: number
 }
 
-const refused = (reason: string): ChangeResult => ({ type: "refused", reason })
+const refused = (reason: string): Changed => ({ type: "refused", reason })
 const sameIds = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean =>
   [...a].sort().join() === [...b].sort().join()
 
 /** Whether the configuration, or the target of a joint configuration, is the requested one. */
-const isRequested = ({ learners, places, voters }: Configuration, request: MembershipRequest): boolean =>
+const isRequested = ({ learners, places, voters }: Configuration, request: Wish): boolean =>
   sameIds(voters.at(-1)!, request.voters) && sameIds(learners, request.learners)
   && Object.entries(request.places ?? {}).every(([j, place]) => places?.[j] === place)
 
@@ -84,11 +84,11 @@ export class Changes {
     return this.#transfer?.sent !== undefined
   }
 
-  #reply(callers: ReadonlyArray<Caller>, result: ChangeResult): void {
+  #reply(callers: ReadonlyArray<Caller>, result: Changed): void {
     this.#options.steps.aside(...callers.map((caller) => tell(caller, result)))
   }
 
-  reconfigure(request: MembershipRequest, caller: Caller): void {
+  reconfigure(request: Wish, caller: Caller): void {
     const { now, steps } = this.#options
     this.#attempt({ request, caller, since: now(), from: InForce(steps.server) })
   }
@@ -104,7 +104,7 @@ export class Changes {
   }
 
   /** Starts the change if possible. Returns an immediate result, or `undefined` if the change is in progress. */
-  #begin(s: Server, { from, since, request }: Proposal): ChangeResult | "probing" | undefined {
+  #begin(s: Server, { from, since, request }: Proposal): Changed | "probing" | undefined {
     const { contact, now, patience: timeoutMs, steps } = this.#options
     if (s.role !== "leader") return { type: "notLeader", leader: steps.leader }
     if (this.holds) return refused("a leadership transfer is in progress")
@@ -183,7 +183,7 @@ export class Changes {
     const { now, patience: timeoutMs, steps } = this.#options
     const { server } = steps
     const { callers, older, term, to, deadline } = transfer
-    const end = (result: ChangeResult) => {
+    const end = (result: Changed) => {
       this.#transfer = undefined
       this.#reply(callers, result)
     }

@@ -4,7 +4,7 @@ import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Index, Places, Server, ServerId } from "../../raft/Server.ts"
 
 /** The requested membership: all voters and learners. `places` has the addresses that are new. */
-export interface MembershipRequest {
+export interface Wish {
   readonly voters: ReadonlyArray<ServerId>
   readonly learners: ReadonlyArray<ServerId>
   readonly places?: Places
@@ -19,16 +19,10 @@ export interface MembershipRequest {
  * - `refused`: nothing was changed, for the given reason.
  * - `unknown`: the change has begun, and this server cannot tell its outcome. A retry is safe.
  */
-export type ChangeResult =
+export type Changed =
   | { readonly type: "done"; readonly configuration: Configuration }
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
   | { readonly type: "refused" | "unknown"; readonly reason: string }
-
-/** @deprecated Use `MembershipRequest`. */
-export type Wish = MembershipRequest
-
-/** @deprecated Use `ChangeResult`. */
-export type Changed = ChangeResult
 
 export interface MembersStatus {
   /** The configuration in force. It is a joint configuration while a change is in progress. */
@@ -49,7 +43,7 @@ export const isCaughtUp = (matchIndex: Index | undefined, last: Index): boolean 
 /** Why a change of the voters is unsafe if only `responding` are up; `undefined` if it is safe. */
 export const riskOf = (
   from: Configuration,
-  to: MembershipRequest,
+  to: Wish,
   responding: ReadonlyArray<ServerId>
 ): string | undefined => {
   const silentIn = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => ids.filter((j) => !responding.includes(j))

@@ -25,7 +25,7 @@ import type { Transport } from "../Transport.ts"
 import { snapshotSize } from "./Compaction.ts"
 import { Group } from "./Group.ts"
 import { makeLoop, proposePulses, SharedLoop } from "./Loop.ts"
-import type { ChangeResult } from "./MembershipStatus.ts"
+import type { Changed } from "./MembershipStatus.ts"
 import { Observer } from "./Observer.ts"
 import { reading } from "./ReadRouting.ts"
 import type { Readable, ReplicaStatus, Replicated, RunningReplica } from "./Replicated.ts"
@@ -140,7 +140,7 @@ const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
   const readDurable = <A>(view: () => A): Effect.Effect<A> =>
     call((answer) => steps.whenRestored(() => steps.aside(tell(answer, view()))))
 
-  const asLeader = (begin: (answer: Deferred.Deferred<ChangeResult>) => void): Effect.Effect<ChangeResult> =>
+  const asLeader = (begin: (answer: Deferred.Deferred<Changed>) => void): Effect.Effect<Changed> =>
     group.unlessEnded(
       call((answer) => {
         if (group.disk.isStalled) tell(answer, group.toOther)()

@@ -4,7 +4,7 @@ import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
-import type { ChangeResult, MembersStatus, MembershipRequest } from "./MembershipStatus.ts"
+import type { Changed, MembersStatus, Wish } from "./MembershipStatus.ts"
 import type { Measurements } from "./ReplicaMetrics.ts"
 import type { Kept } from "./survivorState.ts"
 
@@ -70,9 +70,9 @@ export interface Replicated<Request, Reply, Gauges extends string = never> {
   /** Takes a snapshot now, if there are entries to compact. Returns the last index that the latest snapshot covers. */
   readonly snapshot: Effect.Effect<Index>
   /** Changes the membership. The reply comes when the change is complete, or this server can no longer guarantee it. */
-  readonly reconfigure: (membership: MembershipRequest) => Effect.Effect<ChangeResult>
+  readonly reconfigure: (membership: Wish) => Effect.Effect<Changed>
   /** Transfers leadership to this voter or, by default, to one with the whole log, preferably not replaying it. */
-  readonly transfer: (to?: ServerId) => Effect.Effect<ChangeResult>
+  readonly transfer: (to?: ServerId) => Effect.Effect<Changed>
   /** Completes once this server has been removed from the cluster. */
   readonly removed: Effect.Effect<void>
   /**

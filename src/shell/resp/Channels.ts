@@ -1,5 +1,5 @@
 /** The channels of keyspace notifications: the keys that a channel or pattern covers, and its messages for a change. */
-import type { Frontend } from "../../client/Frontend.ts"
+import type { Front } from "../../client/Frontend.ts"
 import type { KeyChange } from "../../client/WatchEvents.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes, tagOf } from "../../shards/shardOf.ts"
@@ -39,7 +39,7 @@ export const isNotified = (subscription: Subscription): boolean => {
 /** The ranges that contain every key whose change can match the subscription. */
 export const rangesOf = (
   { kind, name }: Subscription,
-  { hashTags = false, shards }: Pick<Frontend["Service"], "hashTags" | "shards">
+  { hashTags = false, shards }: Pick<Front["Service"], "hashTags" | "shards">
 ): ReadonlyArray<KeyRange> => {
   const literal = kind === "channel" ? name : literalPrefix(name)
   const namesKeys = literal.startsWith(keyspace)

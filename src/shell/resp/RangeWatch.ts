@@ -1,6 +1,6 @@
 /** A server's watch of a key range for one of its clients: at its own replica or, if that fails, at another server. */
 import * as Effect from "effect/Effect"
-import type { Frontend } from "../../client/Frontend.ts"
+import type { Front } from "../../client/Frontend.ts"
 import { attemptTimeout, leaders } from "../../client/Leader.ts"
 import { patiently, Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
@@ -16,7 +16,7 @@ export interface NotOpened {
 }
 
 export interface WatchSources {
-  readonly front: Frontend["Service"]
+  readonly front: Front["Service"]
   readonly servers: Servers["Service"]
 }
 

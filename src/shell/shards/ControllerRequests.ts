@@ -7,7 +7,7 @@ import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { change, holderOf } from "../../shards/Configs.ts"
-import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
+import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../../shards/Controller.ts"
 import type { Task, TaskEvent } from "../../shards/Controller.ts"
 import { joins } from "../../shards/GroupIdentity.ts"
@@ -33,7 +33,7 @@ export type Outcome =
   | { readonly type: "unknown"; readonly reason: string }
 
 export interface ControllerRequests {
-  readonly grant: (wish: ConfigChange) => Effect.Effect<Outcome>
+  readonly grant: (wish: Wish) => Effect.Effect<Outcome>
   /** Reads the latest configuration through the log. */
   readonly latest: Effect.Effect<Outcome>
   /** The tenure's owner after the claim; `undefined`: this server cannot tell now. */
@@ -46,7 +46,7 @@ const entryTimeoutMs = 3000
 const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
 
 /** Why the admin request cannot be applied to this configuration. */
-export const reasonAgainst = (config: Config, wish: ConfigChange): string => {
+export const reasonAgainst = (config: Config, wish: Wish): string => {
   switch (wish.type) {
     case "join":
       return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has joined already`
@@ -135,7 +135,7 @@ export const makeControllerRequests = Effect.fnUntraced(
       })
     }
 
-    const run = (wish: ConfigChange | null): Effect.Effect<Outcome> =>
+    const run = (wish: Wish | null): Effect.Effect<Outcome> =>
       Effect.suspend(() => drive(Begin(wish, catalogue.latest), catalogue.witnessed))
 
     /** `applied` waits for the disk, so a server whose disk has stalled names no leader. */

@@ -6,7 +6,7 @@
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import { change } from "../../shards/Configs.ts"
-import type { Config, ConfigChange, GroupId, Shard } from "../../shards/Configs.ts"
+import type { Config, Wish, GroupId, Shard } from "../../shards/Configs.ts"
 import { lackOfRoom, unmeasuredShards } from "./Capacity.ts"
 import type { Outcome } from "./ControllerRequests.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
@@ -58,7 +58,7 @@ export class GroupProbe {
   }
 
   /** Why a group cannot take the shards that the request gives it; `undefined` if all can, or the request is invalid. */
-  objection(config: Config, request: ConfigChange): Effect.Effect<Objection | undefined> {
+  objection(config: Config, request: Wish): Effect.Effect<Objection | undefined> {
     return Effect.suspend(() => {
       const next = change(config, request)
       if (next === undefined) return Effect.undefined

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
-import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
+import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
 import { scopedTaskRunner, startTask, taskRunner } from "../../wire/Tasks.ts"
@@ -47,7 +47,7 @@ export interface Shards {
   /** The handler of admin requests; `undefined` unless this server is a member of the controller. */
   readonly wishes: () => ControllerRequests | undefined
   /** Why the request is risky; `undefined` if every group that gets shards by it runs and has room. */
-  readonly objection: (config: Config, wish: ConfigChange) => Effect.Effect<Objection | undefined>
+  readonly objection: (config: Config, wish: Wish) => Effect.Effect<Objection | undefined>
   /** The router for clients' requests and reads. */
   readonly router: Router
   /** Registers this process's replica of a group until the scope closes. */

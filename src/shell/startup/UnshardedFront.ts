@@ -2,7 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Frontend } from "../../client/Frontend.ts"
+import { Front } from "../../client/Frontend.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
 import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
@@ -32,7 +32,7 @@ const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: In
   return values === "overdue" ? undefined : values
 }
 
-const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Frontend["Service"] => ({
+const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"] => ({
   id: replica.id,
   ask: (request, timeoutMs) =>
     request.type === "command"
@@ -72,7 +72,7 @@ const watchSourceOf = (replica: Replica["Service"]): WatchSource<KV> => {
 }
 
 export const layerFront = Layer.effect(
-  Frontend,
+  Front,
   Effect.gen(function*() {
     const replica = yield* Replica
     const queue = new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))

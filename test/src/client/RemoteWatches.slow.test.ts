@@ -10,7 +10,7 @@ import * as TestClock from "effect/testing/TestClock"
 import * as net from "node:net"
 import { afterEach, describe, expect, test } from "vitest"
 import { until } from "../../../check/tools/support/until.ts"
-import { Frontend } from "../../../src/client/Frontend.ts"
+import { Front } from "../../../src/client/Frontend.ts"
 import * as RemoteServers from "../../../src/client/RemoteServers.ts"
 import { maxOpening } from "../../../src/client/RemoteWatches.ts"
 import { isOlder, type RemoteWatch, Servers } from "../../../src/client/Servers.ts"
@@ -34,11 +34,11 @@ const build = async <A, E>(layer: Layer.Layer<A, E>) => {
   return { close, context: await Effect.runPromise(Layer.buildWithScope(layer, scope)) }
 }
 
-const startServer = async (options: Partial<RespServerOptions> = {}, front: Partial<Frontend["Service"]> = {}) => {
+const startServer = async (options: Partial<RespServerOptions> = {}, front: Partial<Front["Service"]> = {}) => {
   const [source, replica] = [new FakeWatches(), memoryReplica()]
   const { close, context } = await build(
     RespServer.layer({ listen: { host: "127.0.0.1", port: 0 }, addresses: new Map(), ...options }).pipe(
-      Layer.provide(Layer.succeed(Frontend, { ...replica, watch: source.watch, ...front })),
+      Layer.provide(Layer.succeed(Front, { ...replica, watch: source.watch, ...front })),
       Layer.provide(layerFakes(new MemoryGateway().service, replica))
     )
   )

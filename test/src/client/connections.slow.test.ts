@@ -6,7 +6,7 @@ import { once } from "node:events"
 import * as net from "node:net"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { layerClerks } from "../../../src/client/Clerks.ts"
-import { Frontend } from "../../../src/client/Frontend.ts"
+import { Front } from "../../../src/client/Frontend.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { connect } from "../../../src/client/index.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
@@ -60,7 +60,7 @@ const forwarded = ({ address }, patience, work, sharding = {}) => {
     Gateway.use(work),
     layerClerks("s1", { patience }).pipe(
       Layer.provide(routing),
-      Layer.provide(Layer.succeed(Frontend, { id: "s1", ask: () => notLeader, ...sharding }))
+      Layer.provide(Layer.succeed(Front, { id: "s1", ask: () => notLeader, ...sharding }))
     )
   ))
 }

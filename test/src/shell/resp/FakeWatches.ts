@@ -1,4 +1,4 @@
-/** A `Frontend.watch` whose watches a test drives by hand. */
+/** A `Front.watch` whose watches a test drives by hand. */
 import type { ViewPart, Watch, WatchRequest, WatchSink } from "../../../../src/client/WatchEvents.ts"
 
 export interface FakeWatch {

@@ -1,7 +1,7 @@
 // LOCKSTEP.WATCH at the server: the order of pushes and replies, flow control, and the end of a watch. The tests play
 // the replica's part by hand, on a connection without a socket.
 import { describe, expect, test } from "vitest"
-import type { Frontend } from "../../../../src/client/Frontend.ts"
+import type { Front } from "../../../../src/client/Frontend.ts"
 import type { Client } from "../../../../src/shell/resp/Command.ts"
 import { FakeWatches, view } from "./FakeWatches.ts"
 import { memoryReplica, MemoryGateway, Terminal, testClient, testServer } from "./fakes.ts"
@@ -9,7 +9,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 
 const setUp = (
-  front: Partial<Frontend["Service"]> = {},
+  front: Partial<Front["Service"]> = {},
   gateway = new MemoryGateway(),
   client: Client = testClient()
 ) => {

@@ -1,4 +1,4 @@
-/** A client of `Frontend.watch` that records its views. */
+/** A client of `Front.watch` that records its views. */
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { KeyChange, ViewPart, Watch, WatchHandle, WatchRequest } from "../../../../src/client/WatchEvents.ts"
 

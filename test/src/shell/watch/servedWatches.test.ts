@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
-import type { Frontend } from "../../../../src/client/Frontend.ts"
+import type { Front } from "../../../../src/client/Frontend.ts"
 import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
 import { runSmall, shards, startSmallServer, topologies } from "../resp/SmallServer.ts"
 import { TestWatcher } from "./TestWatcher.ts"
@@ -8,7 +8,7 @@ import { TestWatcher } from "./TestWatcher.ts"
 describe.each(topologies)("the front end of a server: %s", (topology) => {
   it("lists a prefix, and then reports writes, transactions, deletions and expiry", () => {
     runSmall(Effect.gen(function*() {
-      let front!: Frontend["Service"]
+      let front!: Front["Service"]
       const send = yield* (yield* startSmallServer(topology, (found) => front = found)).connect
       const keys = Array.from({ length: 8 }, (_, n) => `a/${n}`)
       const isWatched = (key: string) => topology === "unsharded" || shardOfBytes(key, shards) === 1
