@@ -28,8 +28,6 @@ export interface Planned extends Check<NodeServices>, Scheduled<Planned> {
   readonly quick?: Check<NodeServices>
   /** The rows that are selected with this row, because they produce its input. */
   readonly needs?: ReadonlyArray<Planned>
-  /** The row's name in earlier versions, which still selects it. */
-  readonly formerName?: string
 }
 
 /** The rows of a stage share the lanes, and the stages follow each other. */
@@ -93,7 +91,7 @@ export const planOf = (
       ...(["replicas", "rules", "statistic", "recovery", "refinement", "crash"] as const).map(inThread),
       ...(["bruteForce", "transactions", "watched"] as const).map(inThread),
       inThread({ row: "progress", models: liveness.alone }),
-      { ...branchCoverageRow(options), formerName: "branches of src/raft and src/kv" },
+      branchCoverageRow(options),
       ...models.filter((spec) => !isForTlc(spec, options)).map(model),
       { ...quick(proofRow("both", options, solvers), proofRow("code", options, solvers)), startsFirst: true },
       // The remaining rows come last: they need the main thread, which translates for the proof at the start.

@@ -12,13 +12,8 @@ export class UnknownRow extends Data.TaggedError("UnknownRow")<{ readonly messag
   override readonly [Runtime.errorExitCode] = 2
 }
 
-const namesOf = ({ check, formerName = check, section }: Planned): ReadonlyArray<string> =>
-  [
-    "all",
-    section,
-    layerName(section),
-    ...[check, formerName].flatMap((name) => [name, nameOf({ section, check: name })])
-  ].map(slugOf)
+const namesOf = ({ check, section }: Planned): ReadonlyArray<string> =>
+  ["all", section, layerName(section), check, nameOf({ section, check })].map(slugOf)
 
 const quickNamesOf = ({ quick }: Planned): ReadonlyArray<string> =>
   quick === undefined ? [] : ["quick", ...namesOf(quick)]

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, test } from "vitest"
-import { loadModels, loadPins, modelsFile, modelsIn, pinsIn } from "../../check/models/table/load.ts"
+import { loadPins, modelsFile, modelsIn, pinsIn } from "../../check/models/table/load.ts"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { hasJava } from "../support/hasJava.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
@@ -34,11 +34,8 @@ describe.skipIf(!hasJava)("equal --stale (needs Java)", () => {
   })
 
   test("with --pin, stale inputs and a stale graph are renewed, and the other pins stay", () => {
-    // The pins of conflict are in the table. The model called deleted is not.
-    write("models.json", [
-      ...table.filter(({ name }) => name === "one-server" || name === "lost-batch"),
-      loadModels().find(({ name }) => name === "conflict")
-    ])
+    // The model called deleted is not in the table.
+    write("models.json", table.filter(({ name }) => name === "one-server" || name === "lost-batch"))
     write("pins.json", {
       "deleted": conflict,
       "one-server": { ...oneServer, liveness: { distinct: 1, reads: "0" } },

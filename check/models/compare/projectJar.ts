@@ -1,13 +1,12 @@
 /** Finds the jar with which TLC checks the project's models. */
 import * as Effect from "effect/Effect"
 import { findProgram } from "../../tools/support/findProgram.ts"
-import { packageRoot } from "../../tools/tlc/cache.ts"
 import { findJar, isUsualJar, NoJava } from "../../tools/tlc/Jar.ts"
 
 /** The jar that `findJar` finds. Missing Java is reported first, because the jar is useless without it. */
 export const projectJar = Effect.gen(function*() {
   if (findProgram(["java"]) === undefined) return yield* new NoJava()
-  return yield* findJar(packageRoot)
+  return yield* findJar()
 })
 
 /** Whether the jar is the user's own. Such a jar runs without Memo.java, and its results are never pinned. */

@@ -50,9 +50,11 @@ const common = {
   states: Schema.optionalKey(Count),
   /** Whether states and edges are compared, too, and not only their numbers (models of at most 100,000 states). */
   edges: Schema.Boolean,
-  mustReach: Schema.Array(Schema.String),
-  pinned: Schema.optionalKey(Pinned)
+  mustReach: Schema.Array(Schema.String)
 }
+
+/** A model's entry, and the pin that `withPins` adds from spec/pins.json. */
+type WithPin<Entry extends Schema.Top> = Entry["Type"] & { readonly pinned?: Pinned }
 
 /** Sorted, as the core has them. */
 const Ids = Schema.Array(Schema.String)
@@ -95,17 +97,16 @@ export const RaftSpec = Schema.Struct({
    */
   large: Schema.optionalKey(Schema.Struct({ memory: Count, tlc: Schema.Boolean })),
   /**
-   * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct` and `reads` are its `LivenessPin`, if it has one.
+   * That TLC checks progress, too (spec/Liveness.tla), and where; `withPins` adds its `LivenessPin`, if it has one.
    * The explorer does so for every model whose states are compared. A model of the zoo has no pin: `distinct` is the
    * explorer's count, and lets `lockstep explore` check the model's progress after an edit.
    */
   liveness: Schema.optionalKey(Schema.Struct({
     scope: Schema.Literals(["check", "deep"]),
-    distinct: Schema.optionalKey(Count),
-    reads: Schema.optionalKey(Schema.String)
+    distinct: Schema.optionalKey(Count)
   }))
 })
-export type RaftSpec = typeof RaftSpec.Type
+export type RaftSpec = WithPin<typeof RaftSpec> & { readonly liveness?: { readonly reads?: string } }
 export type LargeSpec = RaftSpec & Required<Pick<RaftSpec, "large">>
 
 /** A model of spec/Clocks.tla. */
@@ -119,7 +120,7 @@ export const ClocksSpec = Schema.Struct({
   /** Pairs of servers that can't reach each other. */
   apart: Schema.Array(Ids)
 })
-export type ClocksSpec = typeof ClocksSpec.Type
+export type ClocksSpec = WithPin<typeof ClocksSpec>
 
 /** A model of spec/Saving.tla. `root` may end with labels of edges (`replayed`), which can leave state unsaved. */
 export const SavingSpec = Schema.Struct({
@@ -128,15 +129,15 @@ export const SavingSpec = Schema.Struct({
   /** Whether a leader sends entries while it saves them. Absent: it saves first. */
   sendWhileSaving: Schema.optionalKey(Schema.Boolean)
 })
-export type SavingSpec = typeof SavingSpec.Type
+export type SavingSpec = WithPin<typeof SavingSpec>
 
 /** A model of spec/ServedReads.tla. `readers`: the servers at which clients read. */
 export const ReadsSpec = Schema.Struct({ ...world, layer: Schema.Literal("reads"), readers: Ids })
-export type ReadsSpec = typeof ReadsSpec.Type
+export type ReadsSpec = WithPin<typeof ReadsSpec>
 
 /** A model of spec/OneOfTwo.tla. */
 export const OneOfTwoSpec = Schema.Struct({ ...world, layer: Schema.Literal("one-of-two") })
-export type OneOfTwoSpec = typeof OneOfTwoSpec.Type
+export type OneOfTwoSpec = WithPin<typeof OneOfTwoSpec>
 
 /** Of keys: the values that they have, or get. */
 const Said = Schema.Array(Schema.Tuple([Schema.String, Schema.NullOr(Schema.String)]))
@@ -173,7 +174,7 @@ export const KVSpec = Schema.Struct({
     restarts: Count
   })
 })
-export type KVSpec = typeof KVSpec.Type
+export type KVSpec = WithPin<typeof KVSpec>
 
 /** A model of spec/Disk.tla, which starts with an empty disk. */
 export const DiskSpec = Schema.Struct({
@@ -188,7 +189,7 @@ export const DiskSpec = Schema.Struct({
     damages: Count
   })
 })
-export type DiskSpec = typeof DiskSpec.Type
+export type DiskSpec = WithPin<typeof DiskSpec>
 
 /** A model of spec/Identity.tla, which starts with empty folders, or with those that a backup has made. */
 export const IdentitySpec = Schema.Struct({
@@ -200,7 +201,7 @@ export const IdentitySpec = Schema.Struct({
   restored: Schema.Boolean,
   left: Schema.Struct({ starts: Count, promises: Count, wipes: Count, clones: Count, replacements: Count })
 })
-export type IdentitySpec = typeof IdentitySpec.Type
+export type IdentitySpec = WithPin<typeof IdentitySpec>
 
 /** A model of spec/Origins.tla, whose constants these are. It starts with empty directories. */
 export const OriginsSpec = Schema.Struct({
@@ -217,7 +218,7 @@ export const OriginsSpec = Schema.Struct({
   patient: Schema.Boolean,
   left: Schema.Struct({ changes: Count })
 })
-export type OriginsSpec = typeof OriginsSpec.Type
+export type OriginsSpec = WithPin<typeof OriginsSpec>
 
 /** A model of spec/ShardedKV.tla. `root`: labels of edges, and `lose` (`shardsRootOf`). */
 export const ShardsSpec = Schema.Struct({
@@ -240,7 +241,7 @@ export const ShardsSpec = Schema.Struct({
   epoch: Schema.optionalKey(Count),
   left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count, recreations: Count, reads: Schema.optionalKey(Count), inquiries: Schema.optionalKey(Count) })
 })
-export type ShardsSpec = typeof ShardsSpec.Type
+export type ShardsSpec = WithPin<typeof ShardsSpec>
 
 /** A model of spec/ShardController.tla, which starts without a configuration. */
 export const ControllerSpec = Schema.Struct({
@@ -255,7 +256,7 @@ export const ControllerSpec = Schema.Struct({
   ])),
   left: Schema.Struct({ changes: Count })
 })
-export type ControllerSpec = typeof ControllerSpec.Type
+export type ControllerSpec = WithPin<typeof ControllerSpec>
 
 /** A model of spec/Transactions.tla. */
 export const TransactionsSpec = Schema.Struct({
@@ -270,7 +271,7 @@ export const TransactionsSpec = Schema.Struct({
   initial: Schema.Record(Schema.String, Schema.Struct({ value: Schema.NullOr(Schema.String), expires: Schema.Boolean })),
   left: Schema.Struct({ calls: Count, undos: Count, failures: Count, passes: Count, endings: Count, restores: Count, reads: Count, moves: Count })
 })
-export type TransactionsSpec = typeof TransactionsSpec.Type
+export type TransactionsSpec = WithPin<typeof TransactionsSpec>
 
 /** A model of spec/Locks.tla, which starts with an empty map. */
 export const LocksSpec = Schema.Struct({
@@ -288,7 +289,7 @@ export const LocksSpec = Schema.Struct({
   pause: Schema.Array(Count),
   left: Schema.Struct({ takes: Count, writes: Count, passes: Count })
 })
-export type LocksSpec = typeof LocksSpec.Type
+export type LocksSpec = WithPin<typeof LocksSpec>
 
 /** A model of spec/Epochs.tla. */
 export const EpochsSpec = Schema.Struct({
@@ -298,7 +299,7 @@ export const EpochsSpec = Schema.Struct({
   sharded: Schema.Boolean,
   left: Schema.Struct({ opens: Count, takes: Count, asks: Count, backups: Count, restores: Count })
 })
-export type EpochsSpec = typeof EpochsSpec.Type
+export type EpochsSpec = WithPin<typeof EpochsSpec>
 
 /** A model of spec/Digests.tla. */
 export const DigestsSpec = Schema.Struct({
@@ -312,7 +313,7 @@ export const DigestsSpec = Schema.Struct({
   last: Count,
   left: Schema.Struct({ faults: Count, restarts: Count })
 })
-export type DigestsSpec = typeof DigestsSpec.Type
+export type DigestsSpec = WithPin<typeof DigestsSpec>
 
 /** A model of spec/Versions.tla. */
 export const VersionsSpec = Schema.Struct({
@@ -325,7 +326,7 @@ export const VersionsSpec = Schema.Struct({
   newest: Count,
   left: Schema.Struct({ installs: Count, surveys: Count, elections: Count, proposals: Count })
 })
-export type VersionsSpec = typeof VersionsSpec.Type
+export type VersionsSpec = WithPin<typeof VersionsSpec>
 
 /** A model of spec/Migrations.tla. */
 export const MigrationsSpec = Schema.Struct({
@@ -336,7 +337,7 @@ export const MigrationsSpec = Schema.Struct({
   newest: Count,
   left: Schema.Struct({ commands: Count, restarts: Count, snapshots: Count })
 })
-export type MigrationsSpec = typeof MigrationsSpec.Type
+export type MigrationsSpec = WithPin<typeof MigrationsSpec>
 
 /** A model of spec/Rehearsals.tla. */
 export const RehearsalsSpec = Schema.Struct({
@@ -346,7 +347,7 @@ export const RehearsalsSpec = Schema.Struct({
   founders: Schema.Array(Schema.String),
   left: Schema.Struct({ entries: Count, installs: Count, questions: Count })
 })
-export type RehearsalsSpec = typeof RehearsalsSpec.Type
+export type RehearsalsSpec = WithPin<typeof RehearsalsSpec>
 
 /** A model of spec/Watch.tla, whose constants these are. */
 export const WatchSpec = Schema.Struct({
@@ -356,7 +357,7 @@ export const WatchSpec = Schema.Struct({
   patience: Count,
   left: Schema.Struct({ writes: Count, moves: Count, partitions: Count, interruptions: Count })
 })
-export type WatchSpec = typeof WatchSpec.Type
+export type WatchSpec = WithPin<typeof WatchSpec>
 
 /** A model of spec/LogTime.tla, whose constants these are. */
 export const LogTimeSpec = Schema.Struct({
@@ -369,9 +370,9 @@ export const LogTimeSpec = Schema.Struct({
   horizon: Count,
   left: Schema.Struct({ writes: Count, elections: Count, restarts: Count, moves: Count })
 })
-export type LogTimeSpec = typeof LogTimeSpec.Type
+export type LogTimeSpec = WithPin<typeof LogTimeSpec>
 
 export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, OriginsSpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec])
-export type ModelSpec = typeof ModelSpec.Type
+export type ModelSpec = RaftSpec | Exclude<WithPin<typeof ModelSpec>, { readonly layer: "raft" }>
 
 export const Table = Schema.Array(ModelSpec)

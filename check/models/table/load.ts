@@ -42,7 +42,7 @@ export const pinsIn = (text: string): Pins => {
 /** The pins of spec/pins.json, or none if the file is missing. Throws as `pinsIn`. */
 export const loadPins = (): Pins => existsSync(pinsFile) ? pinsIn(readFileSync(pinsFile, "utf8")) : {}
 
-/** The model with these pins. They take precedence over a pin in the model's own entry. */
+/** The model with these pins. */
 export const withPins = (spec: ModelSpec, { liveness, safety }: ModelPins = {}): ModelSpec => ({
   ...spec,
   ...safety === undefined ? {} : { pinned: safety },

@@ -66,7 +66,7 @@ export const findJava = Effect.fnUntraced(function*(env: Environment = process.e
  * Maven Central, or the mirror that Maven's settings name for it, or by `mvn` itself, which knows proxies and
  * passwords too. Nothing half-written or unverified is ever left under the jar's name.
  */
-export const findJar = Effect.fnUntraced(function*(root: string, env: Environment = process.env): Effect.fn.Return<
+export const findJar = Effect.fnUntraced(function*(env: Environment = process.env): Effect.fn.Return<
   string,
   WrongChecksum | NoTlcJar | DownloadFailed,
   FileSystem.FileSystem | ChildProcessSpawner.ChildProcessSpawner
@@ -80,7 +80,7 @@ export const findJar = Effect.fnUntraced(function*(root: string, env: Environmen
     if (!Buffer.from(bytes).includes("tlc2/TLC.class")) return yield* refused("not a jar with TLC")
     return resolve(given)
   }
-  const cached = cachedJar(root, env)
+  const cached = cachedJar(env)
   const cache = cached === undefined ? writableCache(env) : dirname(cached)
   if (cache === undefined) {
     const message = "no directory for TLC's jar can be written: set XDG_CACHE_HOME, or TLA2TOOLS_JAR"

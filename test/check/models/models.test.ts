@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Actions } from "../../../src/raft/World.ts"
-import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/table/load.ts"
+import { loadModels, modelsFile, modelsIn, raftModels, specDirectory } from "../../../check/models/table/load.ts"
 import { worldActions } from "../../../check/models/raft/Actions.ts"
 import { sometimes } from "../../../check/models/raft/Sometimes.ts"
 import { raftModel } from "../../../check/models/families/RaftModel.ts"
@@ -32,7 +32,7 @@ describe("Every model", () => {
   })
 
   it("a table that isn't well formed is refused in one line, with the model and the field", () => {
-    const text = JSON.stringify(models)
+    const text = JSON.stringify(JSON.parse(readFileSync(modelsFile, "utf8")))
     expect(() => modelsIn(text.replace(/"maxTerm":\d+/, '"maxTerm":"two"')))
       .toThrow(/^spec\/models\.json: model election: .*number.* at \[0\]\["maxTerm"\]$/)
     expect(() => modelsIn(text.replace('"prune":', '"trim":'))).toThrow(/^spec\/models\.json: model election: .*"(trim|prune)"/)

@@ -24,7 +24,7 @@ const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>): Prom
 
 describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_JAR (needs a JDK)", () => {
   beforeAll(async () => {
-    copyFileSync(await run(findJar(root, { ...process.env, TLA2TOOLS_JAR: undefined })), jar)
+    copyFileSync(await run(findJar({ ...process.env, TLA2TOOLS_JAR: undefined })), jar)
     writeFileSync(join(dir, "NOTICE.txt"), "another build")
     expect(spawnSync("jar", ["-uf", jar, "NOTICE.txt"], { cwd: dir }).status).toBe(0)
     vi.stubEnv("TLA2TOOLS_JAR", relative(process.cwd(), jar))

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { findProgram } from "../../support/findProgram.ts"
-import { cachedJar, packageRoot, sharing, usualJar } from "../../tlc/cache.ts"
+import { cachedJar, sharing, usualJar } from "../../tlc/cache.ts"
 import { ToolMissing } from "./errors.ts"
 import { isFile } from "./readable.ts"
 
@@ -11,7 +11,7 @@ export const isPinnedJar = (jar: string): boolean =>
 
 /** The path of TLC's jar, which is downloaded on first use. Throws ToolMissing without Java or the jar. */
 export const findTlc = async (signal?: AbortSignal): Promise<string> => {
-  const cached = process.env["TLA2TOOLS_JAR"] ? undefined : cachedJar(packageRoot)
+  const cached = process.env["TLA2TOOLS_JAR"] ? undefined : cachedJar()
   if (cached !== undefined && findProgram(["java"]) !== undefined && isPinnedJar(cached)) return cached
   return (await import("./setUpTlc.ts")).obtainJar(signal)
 }

@@ -5,7 +5,6 @@ import * as NodePath from "@effect/platform-node/NodePath"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { findProgram } from "../../support/findProgram.ts"
-import { packageRoot } from "../../tlc/cache.ts"
 import { findJar, findJava, NoJava } from "../../tlc/Jar.ts"
 import { sharedClasses } from "../../tlc/SharedClasses.ts"
 import { ToolMissing } from "./errors.ts"
@@ -20,7 +19,7 @@ const run = <A>(effect: Effect.Effect<A, Error, Layer.Success<typeof services>>,
 
 export const obtainJar = async (signal?: AbortSignal): Promise<string> => {
   if (findProgram(["java"]) === undefined) throw new ToolMissing(new NoJava().message)
-  return run(findJar(packageRoot), signal)
+  return run(findJar(), signal)
 }
 
 export const makeArchive = (jar: string, signal?: AbortSignal): Promise<ReadonlyArray<string>> =>

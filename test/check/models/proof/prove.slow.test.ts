@@ -95,7 +95,7 @@ describe.skipIf(solver === undefined)("prove (needs z3-solver)", () => {
 })
 
 test.skipIf(!hasJava)("SANY accepts each module in spec/proof (needs Java)", async () => {
-  const jar = await Effect.runPromise(Effect.provide(findJar(root), NodeServices.layer))
+  const jar = await Effect.runPromise(Effect.provide(findJar(), NodeServices.layer))
   const cwd = join(root, "spec/proof")
   const files = readdirSync(cwd).filter((name) => name.endsWith(".tla"))
   const options = ["-XX:TieredStopAtLevel=1", `-DTLA-Library=${join(root, "spec")}`, "-cp", jar]

@@ -1,4 +1,4 @@
-// Goal: a model gets its pins from spec/pins.json, or else from its own entry in the table.
+// Goal: a model gets its pins from spec/pins.json.
 import { expect, test } from "vitest"
 import { loadPins, modelsIn, pinsIn, raftModels, withPins } from "../../../../check/models/table/load.ts"
 
@@ -9,11 +9,11 @@ test("a model has the pins of spec/pins.json", () => {
   expect(spec).toMatchObject({ pinned: pins.safety!, liveness: { scope: "check", ...pins.liveness! } })
 })
 
-test("a pin in the table is still read, unless spec/pins.json has one", () => {
-  const entry = { ...spec, pinned: { ...pins.safety, distinct: 7 }, liveness: { scope: "check", distinct: 8 } }
-  const [read] = modelsIn(JSON.stringify([entry]))
-  expect(withPins(read!)).toEqual(entry)
-  expect(withPins(read!, pins)).toEqual(spec)
+test("a pin in the table is refused", () => {
+  const { liveness, pinned, ...entry } = spec
+  expect(modelsIn(JSON.stringify([entry]))).toEqual([entry])
+  expect(() => modelsIn(JSON.stringify([{ ...entry, pinned }]))).toThrow(/"pinned"/)
+  expect(() => modelsIn(JSON.stringify([{ ...entry, liveness }]))).toThrow(/"reads"/)
 })
 
 test("a liveness pin without an entry in the table has the scope deep", () => {

@@ -22,7 +22,7 @@ const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
 describe.skipIf(!hasJava)(`TLC validates traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   let jar: string
   beforeAll(async () => {
-    jar = await run(findJar(join(import.meta.dirname, "../../../..")))
+    jar = await run(findJar())
   })
   const validate = (traces: ReadonlyArray<Trace>) => run(validateTraces(traces, { jar }))
 

@@ -36,7 +36,7 @@ ${definitions}
   writeFileSync(join(dir, "Check.cfg"), `SPECIFICATION Spec\nCHECK_DEADLOCK FALSE\n${checked}\n`)
   return run(Effect.gen(function*() {
     return yield* runTlc({
-      jar: yield* findJar(root),
+      jar: yield* findJar(),
       dir,
       module: "Check",
       library: join(root, "spec"),
@@ -49,7 +49,7 @@ ${definitions}
 test.skipIf(!javac.startsWith("javac 17"))(
   "the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 17)",
   async () => {
-    const jar = await run(findJar(root))
+    const jar = await run(findJar())
     for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
       execFileSync("javac", [
         "--release",

@@ -2,7 +2,7 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { once } from "node:events"
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
@@ -32,29 +32,21 @@ describe.skipIf(!hasJava)("The cache of the jar (needs Java)", () => {
     return () => void server.close()
   })
 
-  const find = (root: string, env: Record<string, string>): Promise<string> =>
-    Effect.runPromise(Effect.provide(findJar(root, { HOME: home, TMPDIR: folder, ...env }), NodeServices.layer))
+  const find = (env: Record<string, string>): Promise<string> =>
+    Effect.runPromise(Effect.provide(findJar({ HOME: home, TMPDIR: folder, ...env }), NodeServices.layer))
 
-  test("concurrent downloads leave one jar in the user's cache, which another installation uses", async () => {
-    const [root, env] = [fresh(), { XDG_CACHE_HOME: fresh() }]
+  test("concurrent downloads leave one jar in the user's cache, which a later call uses", async () => {
+    const env = { XDG_CACHE_HOME: fresh() }
     const jar = join(env.XDG_CACHE_HOME, "lockstep", JarName)
-    expect(await Promise.all([find(root, env), find(root, env), find(root, env)])).toEqual([jar, jar, jar])
-    expect([readdirSync(root), readdirSync(join(jar, ".."))]).toEqual([[], [JarName]])
+    expect(await Promise.all([find(env), find(env), find(env)])).toEqual([jar, jar, jar])
+    expect(readdirSync(join(jar, ".."))).toEqual([JarName])
     const before = downloads
-    expect([await find(fresh(), env), downloads]).toEqual([jar, before])
-  })
-
-  test("a jar that an earlier release cached in its old location is used", async () => {
-    const [root, env] = [fresh(), { XDG_CACHE_HOME: fresh() }]
-    const jar = join(root, ".cache/tlc", JarName)
-    cpSync(await pinnedJar(), jar)
-    expect([await find(root, env), readdirSync(env.XDG_CACHE_HOME)]).toEqual([jar, []])
+    expect([await find(env), downloads]).toEqual([jar, before])
   })
 
   test("without a writable cache the jar goes to the temporary directory, or the error says what to set", async () => {
-    const [root, file, temporary] = [fresh(), join(home, ".m2/settings.xml"), fresh()]
-    expect(await find(root, { XDG_CACHE_HOME: file, TMPDIR: temporary })).toContain(temporary)
-    await expect(find(root, { XDG_CACHE_HOME: file, TMPDIR: file })).rejects.toThrow("set XDG_CACHE_HOME")
-    expect(readdirSync(root)).toEqual([])
+    const [file, temporary] = [join(home, ".m2/settings.xml"), fresh()]
+    expect(await find({ XDG_CACHE_HOME: file, TMPDIR: temporary })).toContain(temporary)
+    await expect(find({ XDG_CACHE_HOME: file, TMPDIR: file })).rejects.toThrow("set XDG_CACHE_HOME")
   })
 })

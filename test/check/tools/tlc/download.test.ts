@@ -24,7 +24,7 @@ const attempt = async (mirror, variables = {}, signal = undefined) => {
   mkdirSync(join(home, ".m2"))
   writeFileSync(join(home, ".m2/settings.xml"), `<mirror><mirrorOf>*</mirrorOf><url>${mirror}</url></mirror>`)
   const env = { HOME: home, XDG_CACHE_HOME: home, TMPDIR: home, PATH: home, ...variables }
-  const failure = findJar(home, env).pipe(Effect.flip, Effect.provide(NodeServices.layer))
+  const failure = findJar(env).pipe(Effect.flip, Effect.provide(NodeServices.layer))
   const { value } = await Effect.runPromiseExit(failure, { signal })
   expect(readdirSync(join(home, "lockstep"))).toEqual([])
   return value === undefined ? "interrupted" : `${value._tag}: ${value.message}`

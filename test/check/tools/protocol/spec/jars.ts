@@ -1,13 +1,10 @@
 // The jars of the tests, whatever $TLA2TOOLS_JAR says.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { join } from "node:path"
 import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
 
-const root = join(import.meta.dirname, "../../../../..")
-
 export const pinnedJar = (): Promise<string> =>
-  Effect.runPromise(Effect.provide(findJar(root, { ...process.env, TLA2TOOLS_JAR: undefined }), NodeServices.layer))
+  Effect.runPromise(Effect.provide(findJar({ ...process.env, TLA2TOOLS_JAR: undefined }), NodeServices.layer))
 
 /** A current TLC for the tests that need one. No registry has it, so they are skipped without this variable. */
 export const currentJar: string | undefined = process.env["CURRENT_TLA2TOOLS_JAR"] || undefined

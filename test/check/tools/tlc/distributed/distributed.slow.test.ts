@@ -76,7 +76,7 @@ Small == n < 4
     const [ofServer, ofWorker] = [[] as Array<string>, [] as Array<string>]
     const open: Array<string> = []
     const found = await run(Effect.gen(function*() {
-      const jar = yield* findJar(root)
+      const jar = yield* findJar()
       const worker = yield* Effect.forkChild(
         joinServer({ jar, server: address, threads: 1, onNews: (line) => ofWorker.push(line) })
       )
@@ -115,7 +115,7 @@ Checked == ${invariant}
     const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
     const news: Array<string> = []
     const found = await run(Effect.gen(function*() {
-      const jar = yield* findJar(root)
+      const jar = yield* findJar()
       const worker = yield* Effect.forkChild(
         joinServer({ jar, server: address, threads: 1, onNews: (line) => news.push(line) })
       )
@@ -155,7 +155,7 @@ Rests == <>[](n = 0)
     writeFileSync(join(dir, "Wheel.cfg"), `SPECIFICATION Spec\n${checked}\n`)
     const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
     return run(Effect.gen(function*() {
-      const jar = yield* findJar(root)
+      const jar = yield* findJar()
       yield* Effect.forkChild(joinServer({ jar, server: address, threads: 1, onNews: () => {} }))
       return yield* serveTlc({ jar, dir, module: "Wheel" }, address, () => {})
     }))
