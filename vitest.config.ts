@@ -23,7 +23,7 @@ const withLongCases = globSync("test/**/*.test.ts", { cwd: import.meta.dirname }
   .filter((file) => readFileSync(join(import.meta.dirname, file), "utf8").includes('/support/tier.ts"'))
 
 /** Node imports these itself: Vite makes each use of an import a call, which slows searches and simulations. */
-const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|cli|bench)/(?!.*\\.test\\.ts$)`)
+const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|entries|cli|bench)/(?!.*\\.test\\.ts$)`)
 
 const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Array<TestProjectInlineConfiguration> => {
   const env = { LOCKSTEP_HANG_LIMIT_MS: String(timeoutMs), LOCKSTEP_TIER: name }

@@ -3,7 +3,9 @@
  * from the standard input, and answers each, one JSON document a line.
  */
 import { blocksOf } from "../check/tools/linearizability/files/blocks.ts"
-import { checkLinearizable, readHistories, Threads } from "../check/tools/linearizability/index.ts"
+import { checkLinearizable } from "../entries/linearizability.ts"
+import { readHistories } from "../check/tools/linearizability/files/read.ts"
+import { Threads } from "../check/tools/linearizability/testing/libraryChecks.ts"
 import { serve } from "./serve.ts"
 import type { Check } from "./serve.ts"
 

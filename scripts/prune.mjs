@@ -24,4 +24,4 @@ for (const { default: module, types } of Object.values(packageJson.exports)) {
 }
 // What a browser runs is read as text (check/tools/pages/Page.ts).
 for (const file of globSync("dist/check/tools/pages/**/*.js")) reach(file)
-for (const file of globSync("dist/{src,check,cli}/**/*.{js,d.ts}")) if (!reached.has(file)) rmSync(file)
+for (const file of globSync("dist/{src,check,entries,cli}/**/*.{js,d.ts}")) if (!reached.has(file)) rmSync(file)

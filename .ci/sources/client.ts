@@ -1,1 +1,1 @@
-export * from "../../src/client/index.ts"
+export * from "../../entries/client.ts"

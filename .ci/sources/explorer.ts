@@ -1,1 +1,1 @@
-export * from "../../check/tools/explorer/index.ts"
+export * from "../../entries/explorer.ts"

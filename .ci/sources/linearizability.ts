@@ -1,1 +1,1 @@
-export * from "../../check/tools/linearizability/index.ts"
+export * from "../../entries/linearizability.ts"

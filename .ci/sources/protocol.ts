@@ -1,1 +1,1 @@
-export * from "../../check/tools/protocol/index.ts"
+export * from "../../entries/protocol.ts"

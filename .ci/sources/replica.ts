@@ -1,1 +1,1 @@
-export * from "../../check/runs/machine/index.ts"
+export * from "../../entries/replica.ts"

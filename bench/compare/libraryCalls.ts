@@ -2,9 +2,8 @@
  * Makes calls with a new client that has the default options: `node libraryCalls.ts CHECKOUT ADDRESS CALLS`. The last
  * argument and the output are JSON.
  */
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
-import type { connect } from "../../src/client/index.ts"
+import type { connect } from "../../entries/client.ts"
+import { entryIn } from "../entryIn.ts"
 
 export interface Calls {
   readonly method: "put" | "get"
@@ -21,7 +20,7 @@ export interface Outcome {
 
 const [checkout, address, json] = process.argv.slice(2) as [string, string, string]
 const { count, loops = count, method }: Calls = JSON.parse(json)
-const source = pathToFileURL(join(checkout, "src/client/index.ts")).href
+const source = entryIn(checkout, "./client")
 const library: { readonly connect: typeof connect } = await import(source)
 const client = library.connect({ servers: [address] })
 

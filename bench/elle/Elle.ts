@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
-import type { Json } from "../../check/tools/linearizability/index.ts"
+import type { Json } from "../../entries/linearizability.ts"
 import { mainLevels } from "../../check/tools/transactions/history/levels.ts"
 import type { Level } from "../../check/tools/transactions/history/levels.ts"
 import { eventsOf } from "../../check/tools/transactions/input/Transaction.ts"

@@ -10,7 +10,7 @@
  */
 import { resolve } from "node:path"
 import { parseArgs } from "node:util"
-import { verifyFiles } from "../../check/tools/linearizability/index.ts"
+import { verifyFiles } from "../../entries/linearizability.ts"
 import { verifyTransactions } from "../../check/tools/transactions/verifyTransactions.ts"
 import { mainLevels } from "../../check/tools/transactions/history/levels.ts"
 import type { Level } from "../../check/tools/transactions/history/levels.ts"

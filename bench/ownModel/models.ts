@@ -1,6 +1,6 @@
 /** Models as a user writes them, in both forms and without hints. bench/porcupine/own.go has the same models in Go. */
 import { isDeepStrictEqual } from "node:util"
-import type { Model, Operation, Program } from "../../check/tools/linearizability/index.ts"
+import type { Model, Operation, Program } from "../../entries/linearizability.ts"
 
 export interface OwnModel<State> extends Pick<Model<State>, "init" | "step"> {
   /** The same model for `sequential`. */

@@ -1,15 +1,14 @@
 /** `ours.ts CHECKOUT FORM` is a `Checker` with the library of that checkout, and with the models in that form. */
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
-import type * as Library from "../../check/tools/linearizability/index.ts"
+import type * as Library from "../../entries/linearizability.ts"
+import { entryIn } from "../entryIn.ts"
 import { serve } from "../serve.ts"
 import { modelOf } from "./models.ts"
 import type { ModelName } from "./models.ts"
 
 const [checkout, form] = process.argv.slice(2)
-const library = pathToFileURL(join(checkout!, "check/tools/linearizability/index.ts"))
-const { checkLinearizable, History, sequential } = await import(library.href) as typeof Library
+const library = entryIn(checkout!, "./linearizability")
+const { checkLinearizable, History, sequential } = await import(library) as typeof Library
 
 await serve(async (request) => {
   const { init, program, step } = modelOf(request.model as ModelName)

@@ -1,5 +1,5 @@
 /** Generates the history of a correct service. */
-import type { Json, Operation } from "../../check/tools/linearizability/index.ts"
+import type { Json, Operation } from "../../entries/linearizability.ts"
 import { modelOf } from "./models.ts"
 import type { ModelName } from "./models.ts"
 

@@ -2,7 +2,7 @@
  * Calls `explore` once, and prints as JSON the number of states, the CPU time of the call, and the peak memory that the
  * call has added for each state. Run `node bench/protocol/explore.ts MODULE [--quick]`.
  */
-import { explore, holds } from "../../check/tools/protocol/index.ts"
+import { explore, holds } from "../../entries/protocol.ts"
 import { chosenTwin } from "./models.ts"
 
 const twin = chosenTwin()

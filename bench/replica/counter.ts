@@ -7,7 +7,7 @@ import * as HashMap from "effect/HashMap"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { createServer } from "node:http"
-import { defineMachine, start } from "../../src/replica/index.ts"
+import { defineMachine, start } from "../../entries/replica.ts"
 
 /** The reply to `/submit`. Latencies are in milliseconds. */
 export interface Submitted {

@@ -7,7 +7,7 @@ import type {
   Finding,
   FollowOptions,
   TlcOptions
-} from "../../check/tools/protocol/index.ts"
+} from "../../entries/protocol.ts"
 
 export interface ModuleFiles {
   readonly module: string

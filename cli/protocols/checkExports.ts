@@ -1,7 +1,7 @@
 /** The named exports of a twin's or a driver's file. Some are options; the others may be the user's own helpers. */
 import { driverFields } from "../../check/tools/protocol/cover/Driver.ts"
 import { optionNames, optionsOf } from "../../check/tools/protocol/finding/options.ts"
-import { ProtocolError } from "../../check/tools/protocol/index.ts"
+import { ProtocolError } from "../../entries/protocol.ts"
 import { protocolFields } from "../../check/tools/protocol/twin/validate.ts"
 import { editDistance, misspeltField, wrongValue } from "../../check/tools/support/fields.ts"
 import type { Kinds } from "../../check/tools/support/fields.ts"

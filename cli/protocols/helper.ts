@@ -1,7 +1,7 @@
 /** A further thread of a search. It loads the user's file for itself. Like worker.ts, it is not bundled. */
 import { parentPort, workerData } from "node:worker_threads"
 import type { Job } from "../../check/tools/protocol/explore/jobs.ts"
-import type { Protocol } from "../../check/tools/protocol/index.ts"
+import type { Protocol } from "../../entries/protocol.ts"
 import type { HelperData } from "./helpers.ts"
 import { prepareImports } from "./prepareImports.ts"
 

@@ -1,7 +1,7 @@
 /** The further threads of `explore FILE --workers N`. They end with the thread that starts them. */
 import { MessageChannel, receiveMessageOnPort, resourceLimits, Worker } from "node:worker_threads"
 import type { MessagePort } from "node:worker_threads"
-import type { ExploreOptions } from "../../check/tools/protocol/index.ts"
+import type { ExploreOptions } from "../../entries/protocol.ts"
 import type { Report, Thread, Threads } from "../../check/tools/protocol/explore/jobs.ts"
 import { hasMemoryFor } from "../../check/tools/support/memory.ts"
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process"
 import { realpathSync } from "node:fs"
 import { relative } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { ProtocolError } from "../../check/tools/protocol/index.ts"
+import { ProtocolError } from "../../entries/protocol.ts"
 
 export interface Exports {
   readonly default: object

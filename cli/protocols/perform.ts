@@ -2,17 +2,8 @@
 import { exploreWith } from "../../check/tools/protocol/explore/explore.ts"
 import { ThreadsDisagree } from "../../check/tools/protocol/explore/jobs.ts"
 import { withNotes } from "../../check/tools/protocol/finding/index.ts"
-import {
-  cover,
-  equal,
-  follow,
-  ProtocolError,
-  skeleton,
-  tla,
-  tlc,
-  ToolMissing
-} from "../../check/tools/protocol/index.ts"
-import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../check/tools/protocol/index.ts"
+import { cover, equal, follow, ProtocolError, skeleton, tla, tlc, ToolMissing } from "../../entries/protocol.ts"
+import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../entries/protocol.ts"
 import { closingNotes } from "../../check/tools/protocol/spec/index.ts"
 import { checkExports } from "./checkExports.ts"
 import type { Command } from "./checkExports.ts"

@@ -5,7 +5,7 @@ export const prepareImports = (): void => {
   module.enableCompileCache()
   // The user's project may have another installation of the package, or none.
   const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
-  const library = new URL(`../../check/tools/protocol/index${extension}`, import.meta.url).href
+  const library = new URL(`../../entries/protocol${extension}`, import.meta.url).href
   module.registerHooks({
     resolve: (specifier, context, next) =>
       specifier === "lockstep/protocol" ? { url: library, shortCircuit: true } : next(specifier, context)

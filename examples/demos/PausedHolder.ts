@@ -7,7 +7,7 @@ import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
-import { connect } from "../../src/client/index.ts"
+import { connect } from "../../entries/client.ts"
 
 const program = fileURLToPath(new URL("holder.ts", import.meta.url))
 

@@ -4,7 +4,7 @@
  *     node holder.ts SERVERS NAME tokens|none       tokens: the write carries the lock's fencing token
  */
 import { once } from "node:events"
-import { connect, LockLost } from "../../src/client/index.ts"
+import { connect, LockLost } from "../../entries/client.ts"
 
 const [servers, name, tokens] = process.argv.slice(2) as [string, string, string]
 const say = (what: object) => console.log(JSON.stringify(what))

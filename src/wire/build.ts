@@ -11,7 +11,9 @@ const sourcesIn = (directory: string): ReadonlyArray<string> =>
     return entry.isDirectory() ? sourcesIn(path) : entry.isFile() && /^\w.*\.ts$/.test(entry.name) ? [path] : []
   })
 
-const sources = ["src", "cli", "check"].filter((directory) => existsSync(join(root, directory))).flatMap(sourcesIn)
+const sources = ["src", "cli", "check", "entries"].filter((directory) => existsSync(join(root, directory))).flatMap(
+  sourcesIn
+)
 
 /**
  * A digest of the sources, which needs no Git and covers local changes. A process computes it at its start, because a

@@ -27,7 +27,7 @@ test("an unknown name is bad usage, and a run of skipped rows is no pass", () =>
 
 test.skipIf(!hasJava)("a comment after EXTENDS does not hide a broken coordinator (needs Java)", () => {
   const copy = temporaryDirectory()
-  for (const path of ["check", "cli", "spec", "src", "package.json"]) {
+  for (const path of ["check", "cli", "entries", "spec", "src", "package.json"]) {
     cpSync(join(root, path), join(copy, path), { recursive: true })
   }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs"
 import { createServer } from "node:http"
 import { expect, onTestFinished, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
-import { connect, Unavailable } from "../../src/client/index.ts"
+import { connect, Unavailable } from "../../entries/client.ts"
 import { framesOfState } from "../../src/shell/backup/BackupFile.ts"
 import { addressOf } from "../../src/wire/Address.ts"
 import { build } from "../../src/wire/build.ts"

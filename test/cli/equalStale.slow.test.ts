@@ -27,7 +27,7 @@ describe.skipIf(!hasJava)("equal --stale (needs Java)", () => {
 
   beforeAll(() => {
     copy = temporaryDirectory()
-    for (const path of ["check", "cli", "spec", "src", "package.json"]) {
+    for (const path of ["check", "cli", "entries", "spec", "src", "package.json"]) {
       cpSync(join(root, path), join(copy, path), { recursive: true })
     }
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))

@@ -7,7 +7,7 @@ import { verifyHistories } from "../../cli/common/verifying.ts"
 import type { VerifyFlags } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
-import type { Json } from "../../check/tools/linearizability/index.ts"
+import type { Json } from "../../entries/linearizability.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
 const folder = temporaryDirectory()

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest"
 import { verifyHistories } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import type { Checkable } from "../../check/tools/linearizability/files/read.ts"
-import { readHistories } from "../../check/tools/linearizability/index.ts"
+import { readHistories } from "../../check/tools/linearizability/files/read.ts"
 import { TransactionEvents } from "../../check/tools/transactions/input/events.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 

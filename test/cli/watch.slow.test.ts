@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"
-import { connect, Unavailable } from "../../src/client/index.ts"
-import type { WatchingClient } from "../../src/client/index.ts"
+import { connect, Unavailable } from "../../entries/client.ts"
+import type { Client } from "../../entries/client.ts"
 import { blocksOf, folder, root, runModule } from "../docs/Page.ts"
 import { lockstep, main } from "../support/Program.ts"
 
@@ -21,7 +21,7 @@ const server = new ServerProcess(
   lockstep("serve", "--cluster", file, "--id", "s1", "--data", join(directory.path, "s1")),
   join(directory.path, "s1.log")
 )
-const newClient = (): WatchingClient => connect({ servers: [clients], patience: 900_000 })
+const newClient = (): Client => connect({ servers: [clients], patience: 900_000 })
 const client = newClient()
 
 beforeAll(async () => {

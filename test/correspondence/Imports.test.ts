@@ -8,6 +8,7 @@ import type { Import } from "./readImports.ts"
 const pure = ["src/raft", "src/kv", "src/shards"]
 const tools = ["check/tools"]
 const checks = ["src", "check"]
+const libraries = [...checks, "entries"]
 
 /** What each directory may import besides itself: other directories, and whether packages and `node:`. The first match counts. */
 const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; readonly packages: boolean }>> = {
@@ -15,24 +16,25 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "src/kv": { rooms: ["src/raft"], packages: false },
   "src/shards": { rooms: ["src/raft", "src/kv"], packages: false },
   "src/wire": { rooms: [], packages: true },
-  "src/client": { rooms: [...pure, "src/wire", "src/node.ts"], packages: true },
+  "src/client": { rooms: [...pure, "src/wire"], packages: true },
   "src/shell": { rooms: [...pure, "src/wire", "src/client"], packages: true },
-  "src/replica": { rooms: [...pure, "src/wire", "src/client", "src/shell", "src/node.ts"], packages: true },
+  "src/replica": { rooms: [...pure, "src/wire", "src/client", "src/shell"], packages: true },
   "src/node.ts": { rooms: [], packages: true },
   "check/tools/pages": { rooms: [], packages: true },
-  "check/tools/linearizability": { rooms: ["check/tools/pages", "src/node.ts"], packages: true },
-  "check/tools/transactions": { rooms: ["check/tools/linearizability", "check/tools/pages", "src/node.ts"], packages: false },
+  "check/tools/linearizability": { rooms: ["check/tools/pages"], packages: true },
+  "check/tools/transactions": { rooms: ["check/tools/linearizability", "check/tools/pages"], packages: false },
   "check/tools": { rooms: ["src", ...tools], packages: true },
   "check/models": { rooms: ["src", ...tools], packages: true },
   "check/runs": { rooms: ["src", ...tools, "check/models"], packages: true },
   "check/zoo": { rooms: ["src", ...tools, "check/models", "check/runs"], packages: true },
   "check/playground": { rooms: ["src", ...tools, "check/models", "check/runs", "check/zoo"], packages: true },
   "check/suite": { rooms: checks, packages: true },
-  "cli": { rooms: checks, packages: true },
-  "examples/demos": { rooms: checks, packages: true },
+  "entries": { rooms: checks, packages: false },
+  "cli": { rooms: libraries, packages: true },
+  "examples/demos": { rooms: libraries, packages: true },
   "examples": { rooms: [], packages: true },
-  "bench": { rooms: [...checks, "cli", "test/support"], packages: true },
-  "test": { rooms: [...checks, "cli", "examples", "bench"], packages: true }
+  "bench": { rooms: [...libraries, "cli", "test/support"], packages: true },
+  "test": { rooms: [...libraries, "cli", "examples", "bench"], packages: true }
 }
 
 const isOurs = (target: string): boolean => tops.some((top) => isIn(target, top))
@@ -150,14 +152,14 @@ it("a wrong import is noticed", () => {
   expect(importsOf("src/raft/X.ts", "const Y = await import(\"node:fs\")\n").filter(isWrong)).toHaveLength(1)
   expect(importsOf("src/client/X.ts", "import \"../shell/Y.ts\"\n").filter(isWrong)).toHaveLength(1)
   expect(wrong("src/kv/X.ts", "src/raft/Y.ts")).toBe(false)
-  const order = ["src/shell", "check/tools/explorer", "check/models", "check/runs", "check/zoo", "check/suite", "cli", "bench", "test"]
+  const order = ["src/shell", "check/tools/explorer", "check/models", "check/runs", "check/zoo", "check/suite", "entries", "cli", "bench", "test"]
   for (const [n, lower] of order.entries()) {
     for (const higher of order.slice(n + 1)) {
       expect(wrong(`${lower}/X.ts`, `${higher}/Y.ts`), `${lower} imports ${higher}`).toBe(true)
       expect(wrong(`${higher}/X.ts`, `${lower}/Y.ts`), `${higher} imports ${lower}`).toBe(false)
     }
   }
-  expect(wrong("examples/explorer/X.ts", "check/tools/explorer/index.ts")).toBe(true)
+  expect(wrong("examples/explorer/X.ts", "entries/explorer.ts")).toBe(true)
   expect(wrong("check/X.ts", "src/raft/Y.ts")).toBe(true)
 })
 

@@ -14,7 +14,7 @@ const models = "cli/commands/equal.ts#equal"
 /** Functions of twin modules that no server calls, by the entry point that does call them. */
 const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>> = {
   // The client library.
-  "src/client/index.ts#*": [
+  "entries/client.ts#*": [
     "src/kv/Epochs.ts#TakeAbove",
     "src/kv/Locks.ts#isMine",
     "src/kv/Locks.ts#Renew",
@@ -27,10 +27,12 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   ],
   // `lockstep admin`, on the data directory of a stopped server.
   "cli/commands/admin.ts#admin": ["src/raft/Alone.ts#IsIndispensable", "src/raft/Alone.ts#GoOnAlone"],
-  // Exports of `lockstep/kv`: the array of what the served `piecesOf` yields, and the served `ExecuteOn` for the store.
-  "src/kv/index.ts#*": ["src/kv/Encoding.ts#toPieces", "src/kv/Sessions.ts#Execute"],
+  // An export of `lockstep/kv`: the served `ExecuteOn` for the store.
+  "entries/kv.ts#*": ["src/kv/Sessions.ts#Execute"],
+  // The array of what the served `piecesOf` yields.
+  "cli/commands/fuzz.ts#fuzz": ["src/kv/Encoding.ts#toPieces"],
   // The snapshots of a user's machine.
-  "src/replica/index.ts#*": ["src/kv/Encoding.ts#readSessions", "src/kv/Encoding.ts#sessionsText"],
+  "entries/replica.ts#*": ["src/kv/Encoding.ts#readSessions", "src/kv/Encoding.ts#sessionsText"],
   // The version change of a user's machine.
   [openServer]: [
     ...["Same", "NewSurvey", "Record", "MayPropose", "Begin", "Adopt", "CanRun", "Admits"]

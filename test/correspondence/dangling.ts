@@ -7,7 +7,7 @@ import { findDangling } from "./References.ts"
 import type { Project } from "./References.ts"
 
 export const root = fileURLToPath(new URL("../../", import.meta.url))
-const folders = ["bench", "check", "cli", "docs", "examples", "scripts", "spec", "src", "test", "traces"]
+const folders = ["bench", "check", "cli", "docs", "entries", "examples", "scripts", "spec", "src", "test", "traces"]
 const filesIn = (folder: string): ReadonlyArray<string> =>
   readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name))
 const files = [...readdirSync(root), ...folders.flatMap(filesIn)]

@@ -36,7 +36,7 @@ const longestFirst = Object.entries(parts)
 export const partOf = (file: string): string | undefined =>
   longestFirst.find(({ directory }) => isIn(file, directory))?.part
 
-/** Tests may import any file. The command line, the benchmarks and the examples are outside every part. */
+/** Tests may import any file. The entry points, the command line, the benchmarks and the examples are outside every part. */
 export const crossesParts = ({ file, target }: Import): boolean =>
   !isIn(file, "test") && partOf(target) !== undefined && partOf(target) !== partOf(file)
 

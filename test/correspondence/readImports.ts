@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url"
 
 export const root = fileURLToPath(new URL("../../", import.meta.url))
 
-export const tops = ["src", "check", "cli", "examples", "bench", "test"]
+export const tops = ["src", "check", "entries", "cli", "examples", "bench", "test"]
 
 export const isIn = (file: string, directory: string): boolean => `${file}/`.startsWith(`${directory}/`)
 

@@ -59,7 +59,7 @@ export const blocksOf = (page: string): ReadonlyArray<Block> => blocksIn(page, r
 export const promised = (block: Block): ReadonlyArray<string> =>
   Array.from(block.text.matchAll(/\/\/ => (.*)$/gm), ([, line]) => line!)
 
-/** The sources behind the package's import paths: `lockstep/raft` is `src/raft/index.ts`. */
+/** The sources behind the package's import paths: `lockstep/raft` is `entries/raft.ts`. */
 export const sources: ReadonlyMap<string, string> = new Map(
   Object.entries(packageJson.exports).map(([path, { default: file }]) => [
     path.replace(".", "lockstep"),

@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, "../..")
 /** Where the joined files of these sources are. */
 const folder = (): string => {
   const hash = createHash("sha256")
-  for (const file of globSync(["{src,check,cli}/**/*.{ts,mjs}", "*.{json,mjs}"], { cwd: root }).sort()) {
+  for (const file of globSync(["{src,check,entries,cli}/**/*.{ts,mjs}", "*.{json,mjs}"], { cwd: root }).sort()) {
     if (file.endsWith(".test.ts")) continue
     const { mtimeMs, size } = statSync(join(root, file))
     hash.update(`${file} ${mtimeMs} ${size}\n`)

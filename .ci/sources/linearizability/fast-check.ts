@@ -1,1 +1,1 @@
-export * from "../../../check/tools/linearizability/testing/concurrently.ts"
+export * from "../../../entries/linearizability/fast-check.ts"

@@ -1,1 +1,1 @@
-export * from "../../../check/tools/linearizability/testing/vitest.ts"
+export * from "../../../entries/linearizability/vitest.ts"

@@ -1,7 +1,7 @@
 /** The two corpora: correct histories of handwritten tests, and histories with one wrong reply on each key. */
 import { crc32 } from "node:zlib"
-import { checkLinearizable, sequential } from "../../../check/tools/linearizability/index.ts"
-import type { Operation } from "../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, sequential } from "../../../entries/linearizability.ts"
+import type { Operation } from "../../../entries/linearizability.ts"
 import { Random } from "../../../check/tools/support/Random.ts"
 import { onKeys, record, timings, withOldReply } from "./record.ts"
 import { forms, modelOf, services } from "./services.ts"

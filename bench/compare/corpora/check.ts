@@ -1,9 +1,8 @@
 /** `check.ts CHECKOUT FILE [TIMEOUT_MS]` checks the cases of a JSON file with that checkout, and prints their outcomes. */
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
 import { runInNewContext } from "node:vm"
-import type * as Library from "../../../check/tools/linearizability/index.ts"
+import type * as Library from "../../../entries/linearizability.ts"
+import { entryIn } from "../../entryIn.ts"
 import type { Case } from "./cases.ts"
 import { modelOf, services } from "./services.ts"
 
@@ -25,8 +24,8 @@ export interface Outcome {
 const STOP_MS = 20_000
 
 const [checkout, file, limit] = process.argv.slice(2)
-const library = pathToFileURL(join(checkout!, "check/tools/linearizability/index.ts"))
-const { checkLinearizable, sequential } = await import(library.href) as typeof Library
+const library = entryIn(checkout!, "./linearizability")
+const { checkLinearizable, sequential } = await import(library) as typeof Library
 
 const cpuMs = (): number => {
   const { system, user } = process.threadCpuUsage()

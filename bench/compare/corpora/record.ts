@@ -1,6 +1,6 @@
 /** Simulates a test against a service, and returns its history. */
 import { isDeepStrictEqual } from "node:util"
-import type { Json, Operation } from "../../../check/tools/linearizability/index.ts"
+import type { Json, Operation } from "../../../entries/linearizability.ts"
 import type { Random } from "../../../check/tools/support/Random.ts"
 import type { Op, Service } from "./services.ts"
 import { oneRead } from "./shapes.ts"

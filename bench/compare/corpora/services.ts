@@ -1,7 +1,7 @@
 /** Services as a user models them. All have the same four operations, so that each fits every shape of a test. */
 import { isDeepStrictEqual } from "node:util"
-import type * as Library from "../../../check/tools/linearizability/index.ts"
-import type { Json, Model } from "../../../check/tools/linearizability/index.ts"
+import type * as Library from "../../../entries/linearizability.ts"
+import type { Json, Model } from "../../../entries/linearizability.ts"
 
 /** `give` and `take` are opposite updates, `look` reads a part of the state, and `read` reads all of it. */
 export type Op = "give" | "take" | "look" | "read"

@@ -1,7 +1,7 @@
 /** What the code says of single steps of single servers: each is one, or is none. */
 import fc from "fast-check"
 import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
-import { explore } from "../../tools/explorer/index.ts"
+import { explore } from "../../tools/explorer/Explore.ts"
 import { runSchedule } from "../fuzz/Execution.ts"
 import { realParts } from "../fuzz/Run.ts"
 import { weathers } from "../fuzz/Weather.ts"

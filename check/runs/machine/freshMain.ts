@@ -7,7 +7,7 @@ import { observe } from "./transcript.ts"
 
 // In a checkout, the package's name stands for a build, which may be missing or stale.
 if (import.meta.url.endsWith(".ts")) {
-  const sources = new URL("./index.ts", import.meta.url).href
+  const sources = new URL("../../../entries/replica.ts", import.meta.url).href
   nodeModule.registerHooks({
     resolve: (specifier, context, next) => next(specifier === "lockstep/replica" ? sources : specifier, context)
   })

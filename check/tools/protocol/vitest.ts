@@ -1,7 +1,6 @@
 // `import "lockstep/protocol/vitest"`: a matcher for vitest.
 //
 //     expect(await equal(spec, twin)).toHold()
-import "../../../src/node.ts"
 // The declaration file keeps this import. Without it, the types of vitest 3 and 4 lose the matcher.
 import "vitest"
 import { expect } from "vitest"

@@ -1,7 +1,7 @@
 // Goal: a server that continues alone, out of two, has every committed entry.
 // Method: add that step, once and at any moment, to the models of other membership changes.
 import { expect, test } from "vitest"
-import { explore } from "../../../check/tools/explorer/index.ts"
+import { explore } from "../../../entries/explorer.ts"
 import { oneOfTwoLayer } from "../../../check/models/compare/OneOfTwoLayer.ts"
 import { counterexampleText } from "../../../check/models/counterexample/counterexampleText.ts"
 import { loadModels, raftModels } from "../../../check/models/table/load.ts"

@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
-import { parseSavedRun } from "../../../check/tools/driver/index.ts"
+import { parseSavedRun } from "../../../entries/drive.ts"
 
 const root = fileURLToPath(new URL("../../../", import.meta.url))
 const read = (path: string): string => readFileSync(root + path, "utf8")

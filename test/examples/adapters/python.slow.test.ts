@@ -1,7 +1,7 @@
 // Goal: the Python adapter that people copy works. Method: the driver runs it as a process.
 import { fileURLToPath } from "node:url"
 import { describe, expect, test } from "vitest"
-import { type Adapter, checkAdapter, drive, spawnAdapter } from "../../../check/tools/driver/index.ts"
+import { type Adapter, checkAdapter, drive, spawnAdapter } from "../../../entries/drive.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 
 const script = fileURLToPath(new URL("../../../examples/adapters/python/adapter.py", import.meta.url))

@@ -11,7 +11,7 @@ import type { KeyOperation, Response } from "../../../src/kv/Map.ts"
 import type { ClerkError } from "../../../src/client/Clerk.ts"
 import type { Servers } from "../../../src/client/Servers.ts"
 import { now } from "../../../src/wire/Timer.ts"
-import type { Operation as Line } from "../../../check/tools/linearizability/index.ts"
+import type { Operation as Line } from "../../../entries/linearizability.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 import type { Fate } from "./ScriptedServers.ts"
 

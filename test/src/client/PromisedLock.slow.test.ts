@@ -1,8 +1,8 @@
 // Goal: after `close`, a healthy server holds none of the client's locks, whatever the client was doing.
 import { afterEach, beforeEach, expect, test, vi } from "vitest"
 import { usualPatience } from "../../../src/client/Clerk.ts"
-import { connect, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
-import type { Client, Lock } from "../../../src/client/index.ts"
+import { connect, OutcomeUnknown, Unavailable } from "../../../entries/client.ts"
+import type { Client, Lock } from "../../../entries/client.ts"
 import { valueOf } from "../../../src/kv/Map.ts"
 import { RespCluster } from "./RespCluster.ts"
 

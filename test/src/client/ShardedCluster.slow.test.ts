@@ -2,7 +2,7 @@
 // groups in memory.
 import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, expect, test } from "vitest"
-import { connect } from "../../../src/client/index.ts"
+import { connect } from "../../../entries/client.ts"
 import { connect as connectPlain } from "../../../src/client/RespConnection.ts"
 import type { Bytes, RespValue } from "../../../src/wire/Resp.ts"
 import * as Table from "../../../src/kv/Table.ts"

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
-import { connect, LockLost, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
+import { connect, LockLost, OutcomeUnknown, Unavailable } from "../../../entries/client.ts"
 import { tableOf, walk } from "../../../src/kv/Table.ts"
 import { until } from "../../../check/tools/support/until.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
@@ -32,9 +32,8 @@ const run = (file: string): Promise<{ readonly status: number | null; readonly s
   })
 
 describe("lockstep/client and lockstep/clerk", () => {
-  const files: Readonly<Record<string, string>> = { client: "index", clerk: "withEffect" }
-  test.each(Object.values(files))("the example in src/client/%s.ts", async (name) => {
-    const source = readFileSync(new URL(`src/client/${name}.ts`, root), "utf8")
+  test.each(["client", "clerk"])("the example in entries/%s.ts", async (name) => {
+    const source = readFileSync(new URL(`entries/${name}.ts`, root), "utf8")
     const example = /```ts\n([^]*?)```/.exec(source)![1]!.replaceAll(/^ \* ?/gm, "")
     const outputs = Array.from(example.matchAll(/ \/\/ => (.*)$/gm), ([, output]) => output!)
     expect(outputs.length).toBeGreaterThan(0)
@@ -43,7 +42,7 @@ describe("lockstep/client and lockstep/clerk", () => {
       file,
       cluster.servers.reduce((text, { port }, n) => text.replaceAll(`700${n + 1}`, `${port}`), example)
         .replaceAll(/"(lockstep|effect)\/(\w+)"/g, (_, from, module) =>
-          `"${from === "effect" ? import.meta.resolve(`effect/${module}`) : new URL(`src/client/${files[module]}.ts`, root).href}"`)
+          `"${from === "effect" ? import.meta.resolve(`effect/${module}`) : new URL(`entries/${module}.ts`, root).href}"`)
     )
     expect(await run(file)).toEqual({ status: 0, stdout: outputs.map((line) => `${line}\n`).join(""), stderr: "" })
   })

@@ -1,6 +1,6 @@
 /**
- * The stepper, published as `lockstep/scenario`: runs as trees of immutable moments. `lockstep scenario`, the
- * playground and the tests all use it. It imports nothing of Node, so it runs in a browser.
+ * The stepper: runs as trees of immutable moments. `lockstep scenario`, the playground and `lockstep/scenario` all use
+ * it. It imports nothing of Node, so it runs in a browser.
  */
 export type { ModelMoment } from "./ModelRun.ts"
 export { pathTo } from "../story/Moment.ts"

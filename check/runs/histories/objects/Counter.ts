@@ -1,4 +1,4 @@
-import type { Json } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import type { Call, Run } from "./simulate.ts"
 import { Past } from "./Past.ts"
 import type { SimulatedObject } from "./SimulatedObject.ts"

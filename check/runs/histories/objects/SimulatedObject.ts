@@ -1,5 +1,5 @@
 /** What is simulated: the state of one key, and the mistakes it can be made to make. */
-import type { Json } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import type { Call, Run } from "./simulate.ts"
 
 /** A mistake to plant. Each object has some of them. */

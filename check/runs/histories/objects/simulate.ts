@@ -6,7 +6,8 @@
  * The same settings give the same history, for ever: verdicts are known for histories of which only the settings are
  * kept (shapes.ts). So the order in which random numbers are drawn, and the rounding of sums, is fixed; a test pins bytes.
  */
-import type { Json, Operation } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
+import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { Random } from "../../../tools/support/Random.ts"
 import { objects } from "./objects.ts"
 import type { ObjectName } from "./objects.ts"

@@ -3,7 +3,7 @@
  * Transactions are ordered, and each produces a state from the previous state. An isolation level defines the states
  * from which a transaction may read.
  */
-import type { Json } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import type { Level } from "../../../tools/transactions/history/levels.ts"
 import type { Transaction } from "../../../tools/transactions/input/Transaction.ts"
 

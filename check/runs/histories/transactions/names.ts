@@ -1,5 +1,5 @@
 /** What the name of an anomaly claims, in terms of the levels that brute force decides. */
-import type { Json } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import type { Level } from "../../../tools/transactions/history/levels.ts"
 import type { Transaction } from "../../../tools/transactions/input/Transaction.ts"
 

@@ -3,7 +3,7 @@
  * recover: every migration completes, each group holds exactly its assigned shards, and every request gets a reply.
  */
 import * as Effect from "effect/Effect"
-import type { Operation } from "../../../tools/linearizability/index.ts"
+import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import type { Message } from "../../../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"

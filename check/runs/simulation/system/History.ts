@@ -1,6 +1,7 @@
 /** The requests and replies of a run's clients, in the input format of the linearizability checker. */
 import * as Effect from "effect/Effect"
-import type { Json, Operation } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
+import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { isKey, isRead, never } from "./Model.ts"
 import type { Request, TimedRequest } from "./Model.ts"
 import type { SystemWorld } from "./SystemWorld.ts"

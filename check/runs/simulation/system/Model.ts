@@ -5,7 +5,9 @@
  * A key with a TTL may expire at any moment between its `earliest` and `latest` real time. The checker needs a
  * deterministic step, so a state is the set of all maps that are still possible.
  */
-import type { Json, Model, Operation } from "../../../tools/linearizability/index.ts"
+import type { Json } from "../../../tools/linearizability/history/Texts.ts"
+import type { Model } from "../../../tools/linearizability/history/Model.ts"
+import type { Operation } from "../../../tools/linearizability/history/History.ts"
 
 export type Words = ReadonlyArray<string>
 

@@ -17,7 +17,7 @@ test.skipIf(!hasJava).for([
   ["shards-replies", "spec/Group.tla", "offset |-> here.pieces", "offset |-> 77"]
 ])("%s is not equal if %s lacks %s (needs Java)", ([model, file, from, to]) => {
   const copy = temporaryDirectory()
-  for (const path of ["check", "cli", "spec", "src", "package.json"]) {
+  for (const path of ["check", "cli", "entries", "spec", "src", "package.json"]) {
     cpSync(join(root, path), join(copy, path), { recursive: true })
   }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))

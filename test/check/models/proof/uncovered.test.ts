@@ -20,7 +20,7 @@ test("the unproved wrappers are named, and the proved one is not", () => {
 
 test.each([
   `import { ExecuteOn as run } from "../../kv/Sessions.ts"\nconst wrapper = () => run()`,
-  `import * as S from "../../kv/index.ts"\nconst inner = S.applyOn\nfunction wrapper() { return inner() }`,
+  `import * as S from "../../kv/Sessions.ts"\nconst inner = S.applyOn\nfunction wrapper() { return inner() }`,
   `import { Serve } from "../../shards/Group.ts"\nclass wrapper { run() { Serve() } }`,
   `const wrapper = () => import("../../kv/Sessions.ts")`,
   `const wrapper = (machine) => ({ ...machine, apply: (state) => ({ state }) })`

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import type { AnyMachine } from "../../../../check/runs/machine/Audit.ts"
 import { loadingFlagsIn } from "../../../../check/runs/machine/freshProcess.ts"
-import { simulate } from "../../../../check/runs/machine/index.ts"
+import { simulate } from "../../../../entries/replica.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import * as machines from "./modules/machines.ts"
 
@@ -40,7 +40,7 @@ it.each(
   })
 })
 
-const library = new URL("../../../../check/runs/machine/index.ts", import.meta.url)
+const library = new URL("../../../../entries/replica.ts", import.meta.url)
 const callsSimulate = `import { simulate } from "${library}"
 await simulate({ apply() {} }, { commands: { generate() {} } })`
 

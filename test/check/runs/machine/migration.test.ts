@@ -2,7 +2,7 @@ import * as HashMap from "effect/HashMap"
 import * as Schema from "effect/Schema"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { defineMachine, simulate } from "../../../../check/runs/machine/index.ts"
+import { defineMachine, simulate } from "../../../../entries/replica.ts"
 
 const v1 = defineMachine({
   name: "counter",

@@ -8,8 +8,8 @@ import fc from "fast-check"
 import { produce } from "immer"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it, vi } from "vitest"
-import { defineMachine, simulate, SimulationError } from "../../../../check/runs/machine/index.ts"
-import type { ApplyContext } from "../../../../check/runs/machine/index.ts"
+import { defineMachine, simulate, SimulationError } from "../../../../entries/replica.ts"
+import type { ApplyContext } from "../../../../entries/replica.ts"
 
 const seats = defineMachine({
   name: "seats",

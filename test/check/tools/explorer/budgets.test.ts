@@ -1,6 +1,6 @@
 // Goal: an action is called only while its budget lasts, and no step is lost. Method: count its calls.
 import { expect, test } from "vitest"
-import { explore, modelOfStates } from "../../../../check/tools/explorer/index.ts"
+import { explore, modelOfStates } from "../../../../entries/explorer.ts"
 
 test("an action is computed once for a state, when the state is first reached with budget", async () => {
   const asked: Array<number> = []

@@ -1,8 +1,8 @@
 // Goal: a model that changes a value in place never passes. Method: each function of a model does so in turn.
 import { runInThisContext } from "node:vm"
 import { describe, expect, test } from "vitest"
-import { explore, modelOfStates, violationText } from "../../../../check/tools/explorer/index.ts"
-import type { Model } from "../../../../check/tools/explorer/index.ts"
+import { explore, modelOfStates, violationText } from "../../../../entries/explorer.ts"
+import type { Model } from "../../../../entries/explorer.ts"
 
 interface Till {
   total: number

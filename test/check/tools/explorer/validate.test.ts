@@ -1,6 +1,6 @@
 // Goal: the explorer ignores no option, field or predicate. Method: one mistake at a time in a small model.
 import { expect, test } from "vitest"
-import { explore, exploreInParallel, modelOfStates } from "../../../../check/tools/explorer/index.ts"
+import { explore, exploreInParallel, modelOfStates } from "../../../../entries/explorer.ts"
 
 const states = { name: "counter", first: 0, steps: { Add: (n) => n < 2 ? [n + 1] : [] }, always: {} }
 const model = modelOfStates(states)
@@ -21,7 +21,7 @@ test.each([
 })
 
 test("exploreInParallel refuses to run without a thread", async () => {
-  const module = new URL("../../../../check/tools/explorer/index.ts", import.meta.url).href
+  const module = new URL("../../../../entries/explorer.ts", import.meta.url).href
   const ref = { module, export: "modelOfStates", args: { ...states, steps: {} } }
   await expect(exploreInParallel(ref, 0)).rejects.toThrow("threads is 0")
 })

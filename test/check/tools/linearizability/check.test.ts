@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
-import { checkLinearizable, refute } from "../../../../check/tools/linearizability/check/check.ts"
+import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { refute } from "./refute.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../check/tools/linearizability/history/Model.ts"

@@ -12,7 +12,7 @@ import {
   OnlineFeed,
   Recorder,
   verifyFiles
-} from "../../../../check/tools/linearizability/index.ts"
+} from "../../../../entries/linearizability.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { seed } from "../../../support/seed.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"

@@ -7,7 +7,7 @@ import {
   checkSequential,
   OnlineChecker,
   OnlineFeed
-} from "../../../../check/tools/linearizability/index.ts"
+} from "../../../../entries/linearizability.ts"
 import { limited } from "../../../../check/tools/linearizability/procedures/work.ts"
 import { withStepClock } from "./stepClock.ts"
 

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
+import { tla, tlc } from "../../../../entries/protocol.ts"
 import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { mendDistributedClass } from "../../../../check/tools/tlc/distributed/mendDistributedClass.ts"
 import { mendClass, patcherClass } from "../../../../check/tools/tlc/mendClass.ts"

@@ -1,6 +1,6 @@
 // Goal: an accented letter hides no violation. Method: a search whose queue is so long that TLC writes it to disk.
 import { describe, expect, test } from "vitest"
-import { tlc } from "../../../../check/tools/protocol/index.ts"
+import { tlc } from "../../../../entries/protocol.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 import { pinnedJar } from "../protocol/spec/jars.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"

@@ -1,7 +1,7 @@
 // Goal: every tool works with a current TLC, and names it. Method: a module that the pinned TLC refuses.
 import { describe, expect, test } from "vitest"
-import { cover, equal, follow, skeleton, tla, tlc } from "../../../../check/tools/protocol/index.ts"
-import type { Finding } from "../../../../check/tools/protocol/index.ts"
+import { cover, equal, follow, skeleton, tla, tlc } from "../../../../entries/protocol.ts"
+import type { Finding } from "../../../../entries/protocol.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
 import { currentJar as jar, pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"

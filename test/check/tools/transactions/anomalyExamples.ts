@@ -1,7 +1,7 @@
 // The smallest history for each anomaly, for injection into long histories.
 import { eventsOf } from "../../../../check/tools/transactions/input/Transaction.ts"
 import type { Workload } from "../../../../check/tools/transactions/history/Transactions.ts"
-import type { MicroOperation } from "../../../../check/tools/transactions/index.ts"
+import type { MicroOperation } from "../../../../entries/transactions.ts"
 import { fromNotation } from "./historyNotation.ts"
 
 /** On lists, as historyNotation.ts reads them; registers have no G0, for no read tells that writes went round in a circle. */

@@ -1,5 +1,5 @@
 // A shorthand notation for small histories of transactions.
-import type { Json } from "../../../../check/tools/linearizability/index.ts"
+import type { Json } from "../../../../entries/linearizability.ts"
 import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/input/Transaction.ts"
 
 /**

@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, globSync, readdirSync, readFileSync, rmSync, writ
 import { join } from "node:path"
 import { expect, test, vi } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
-import { backUp, defineMachine, open, start } from "../../../../src/replica/index.ts"
+import { backUp, defineMachine, open, start } from "../../../../entries/replica.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const sum = { name: "sum", state: Schema.Int, command: Schema.Int, initial: 0 }

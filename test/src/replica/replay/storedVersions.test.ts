@@ -4,7 +4,7 @@ import { Effect, Logger, Schema } from "effect"
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { backUp, defineMachine, open } from "../../../../src/replica/index.ts"
+import { backUp, defineMachine, open } from "../../../../entries/replica.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const price = { name: "price", state: Schema.Int, command: Schema.Int, initial: 0, apply: (_, n) => [n, null] }

@@ -1,6 +1,6 @@
 // Goal: a program operates its cluster without a cluster file or an HTTP port. Method: real servers in this process.
 import { expect, it } from "vitest"
-import type { ClusterOptions } from "../../../../src/replica/index.ts"
+import type { ClusterOptions } from "../../../../entries/replica.ts"
 import { Site } from "./Site.ts"
 
 it("a cluster grows, changes its leader and shrinks", async () => {

@@ -4,7 +4,7 @@ import * as Logger from "effect/Logger"
 import * as Schema from "effect/Schema"
 import { existsSync, mkdirSync, readdirSync } from "node:fs"
 import { expect, test } from "vitest"
-import { defineMachine, open, start } from "../../../../src/replica/index.ts"
+import { defineMachine, open, start } from "../../../../entries/replica.ts"
 import { counter, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }
@@ -23,7 +23,7 @@ test("a server keeps a relative data directory when its program changes director
   mkdirSync(site.path("elsewhere/data"), { recursive: true })
   const cluster = site.file("one.json", ["s1"], { maxRaftStateBytes: 100 })
   const program = `
-    import { start } from "${new URL("../../../../src/replica/index.ts", import.meta.url)}"
+    import { start } from "${new URL("../../../../entries/replica.ts", import.meta.url)}"
     import * as Schema from "${import.meta.resolve("effect/Schema")}"
     const sum = { name: "counter", version: 1, state: Schema.Number, command: Schema.Number, initial: 0 }
     const options = { cluster: "one.json", data: "data", timeout: "1 hour" }

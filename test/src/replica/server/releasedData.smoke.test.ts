@@ -5,7 +5,7 @@ import * as Schema from "effect/Schema"
 import { cpSync } from "node:fs"
 import { expect, it } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
-import { defineMachine, start } from "../../../../src/replica/index.ts"
+import { defineMachine, start } from "../../../../entries/replica.ts"
 import { Site } from "./Site.ts"
 
 const v1 = defineMachine({

@@ -7,7 +7,7 @@ import * as net from "node:net"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import { folder } from "../../../docs/Page.ts"
 import { main } from "../../../support/Program.ts"
 

@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import { root } from "../../../docs/Page.ts"
 import { EditableCluster, joining, machineProgram, runningCluster, singleServer } from "./EditableCluster.ts"
 

@@ -6,7 +6,7 @@ import * as Schema from "effect/Schema"
 import { readFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { parseArgs } from "node:util"
-import { defineMachine, start } from "../../../../src/replica/index.ts"
+import { defineMachine, start } from "../../../../entries/replica.ts"
 
 const text = { type: "string" } as const
 const { cluster, data, id, join } = parseArgs({

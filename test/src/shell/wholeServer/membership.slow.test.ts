@@ -3,7 +3,7 @@
 import { rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"

@@ -2,7 +2,7 @@
 import { connect as connectTo } from "node:net"
 import { text } from "node:stream/consumers"
 import { expect, test } from "vitest"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import { readModes } from "../../../../src/client/ReadMode.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

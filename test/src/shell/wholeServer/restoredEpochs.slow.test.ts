@@ -2,7 +2,7 @@
 // `restore --id` for each server, while a library client lives on.
 import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
-import { SessionExpired } from "../../../../src/client/index.ts"
+import { SessionExpired } from "../../../../entries/client.ts"
 import { epochAt } from "../../../../src/kv/Epochs.ts"
 import { administer, backupFileOf, integerReply, restoreEach } from "./restoreSteps.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

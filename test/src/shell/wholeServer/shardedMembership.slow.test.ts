@@ -4,7 +4,7 @@
 import { rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"

@@ -2,7 +2,7 @@
 // no transaction is lost or torn. Method: that release's servers and client library, from the git history.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import type { Client, connect } from "../../../../src/client/index.ts"
+import type { Client, connect } from "../../../../entries/client.ts"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { hasRelease, releaseFile, releaseServers } from "./OlderRelease.ts"

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import type { Client } from "../../../../src/client/index.ts"
+import type { Client } from "../../../../entries/client.ts"
 import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

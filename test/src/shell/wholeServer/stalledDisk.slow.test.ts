@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { lockstep, ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import { connect } from "../../../../src/client/index.ts"
+import { connect } from "../../../../entries/client.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("a leader whose fsync hangs is replaced, redirects its clients, reports the stall, and exits on SIGTERM", async () => {

@@ -3,7 +3,7 @@ import * as HashSet from "effect/HashSet"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import { randomUUID } from "node:crypto"
-import { defineMachine } from "../../../../../check/runs/machine/index.ts"
+import { defineMachine } from "../../../../../entries/replica.ts"
 
 const salt = randomUUID()
 const base = { version: 1, command: Schema.Number }

@@ -1,6 +1,6 @@
 // Goal: the judge accepts what a correct cluster may reply, and names the property that a wrong reply violates.
 import { describe, expect, it } from "vitest"
-import type { Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json, Operation } from "../../../../../entries/linearizability.ts"
 import { ExpiryDelays } from "../../../../../check/runs/simulation/system/ExpiryDelays.ts"
 import type { Grant } from "../../../../../check/runs/simulation/system/History.ts"
 import { judgeHistory, judgeLocks } from "../../../../../check/runs/simulation/system/HistoryCheck.ts"

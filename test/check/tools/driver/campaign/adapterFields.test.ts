@@ -1,6 +1,6 @@
 // Goal: a field that an adapter omits or misnames neither hides a bug nor puts the blame on a correct Raft.
 import { expect, test } from "vitest"
-import { drive } from "../../../../../check/tools/driver/index.ts"
+import { drive } from "../../../../../entries/drive.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 
 /** Drives the example, whose replies pass through `state` and `traits`. */

@@ -1,5 +1,5 @@
 /** Common mistakes of students, as changes to the methods of the TypeScript example. */
-import type { Adapter } from "../../../../../check/tools/driver/index.ts"
+import type { Adapter } from "../../../../../entries/drive.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import { type Entry, type Position, Raft } from "../../../../../examples/adapters/typescript/raft.ts"
 

@@ -1,7 +1,7 @@
 // Goal: a report describes what happened, and escapes an adapter's text. Method: reports about the example adapter.
 import { expect, test } from "vitest"
-import { drive, pageOf, textOf } from "../../../../../check/tools/driver/index.ts"
-import type { Adapter, Reply } from "../../../../../check/tools/driver/index.ts"
+import { drive, pageOf, textOf } from "../../../../../entries/drive.ts"
+import type { Adapter, Reply } from "../../../../../entries/drive.ts"
 import { commandLine } from "../../../../../check/tools/driver/report/quoted.ts"
 import { storyOf } from "../../../../../check/tools/driver/report/story.ts"
 import type { Exchange } from "../../../../../check/tools/driver/run/Run.ts"

@@ -1,6 +1,6 @@
 // Goal: a saved run is read back as it was, and any other file gets one line with the place and the reason.
 import { expect, test } from "vitest"
-import { BadSavedRun, drive, parseSavedRun, savedRunText } from "../../../../../check/tools/driver/index.ts"
+import { BadSavedRun, drive, parseSavedRun, savedRunText } from "../../../../../entries/drive.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 
 const report = await drive(createAdapter("unsaved-vote"))

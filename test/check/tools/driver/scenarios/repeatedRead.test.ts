@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import type { Reply } from "../../../../../check/tools/driver/adapter/protocol.ts"
-import { drive, pageOf, parseSavedRun, replay, savedRunText, textOf } from "../../../../../check/tools/driver/index.ts"
+import { drive, pageOf, parseSavedRun, replay, savedRunText, textOf } from "../../../../../entries/drive.ts"
 import { actionsOf, perform } from "../../../../../check/tools/driver/moves/actions.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import { repeatedRead } from "../../../../../check/tools/driver/scenarios/repeatedRead.ts"

@@ -1,7 +1,7 @@
 // Goal: the feed checks every operation that it takes, or the checker has no verdict. Method: small histories with odd
 // times, from programs that may ignore errors.
 import { describe, expect, test } from "vitest"
-import { kv, mutex, OnlineChecker, OnlineFeed } from "../../../../../check/tools/linearizability/index.ts"
+import { kv, mutex, OnlineChecker, OnlineFeed } from "../../../../../entries/linearizability.ts"
 
 const row = (client, op, key, value, call, end, output = null) => ({
   client,

@@ -1,7 +1,7 @@
 // Goal: the online checker does not pass after an error, and still judges all that it can compare. Method: small
 // programs that ignore errors, as a loop under faults does.
 import { describe, expect, test } from "vitest"
-import { kv, OnlineChecker, Recorder, register, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { kv, OnlineChecker, Recorder, register, sequential } from "../../../../../entries/linearizability.ts"
 
 const ignoring = (run) => {
   try {

@@ -1,7 +1,7 @@
 // Goal: the online checker passes no history that any service would pass because its calls threw. Method: rounds of a put
 // and a get, each of which ends in a given way.
 import { expect, test } from "vitest"
-import { kv, OnlineChecker } from "../../../../../check/tools/linearizability/index.ts"
+import { kv, OnlineChecker } from "../../../../../entries/linearizability.ts"
 
 const endings = {
   returns: (checker, ticket, output) => checker.complete(ticket, 1, output),

@@ -13,10 +13,10 @@ import {
   History,
   kv,
   sequential,
-  Threads,
   Undecided,
   verifyFiles
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
+import { Threads } from "../../../../../check/tools/linearizability/testing/libraryChecks.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const put = (client, value, call, end) => ({ client, op: "put", key: "k", value, output: null, call, return: end })

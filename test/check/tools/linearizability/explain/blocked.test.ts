@@ -4,12 +4,7 @@ import { onKeys } from "../../../../../bench/compare/corpora/record.ts"
 import { automaton } from "../../../../../check/runs/histories/linearizability/automaton.ts"
 import { BruteForce } from "../../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
-import {
-  checkLinearizable,
-  explanationText,
-  History,
-  sequential
-} from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, explanationText, History, sequential } from "../../../../../entries/linearizability.ts"
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { withStepClock } from "../stepClock.ts"

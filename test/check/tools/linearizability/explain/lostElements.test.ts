@@ -7,8 +7,8 @@ import {
   History,
   queue,
   unorderedQueue
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
+import type { Model, Operation } from "../../../../../entries/linearizability.ts"
 import { stateAfter } from "../../../../../check/tools/linearizability/models/unorderedQueue.ts"
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"

@@ -1,7 +1,7 @@
 // Goal: a report names no cause that the history does not prove, and a linearizable history is sequentially consistent.
 import { expect, test } from "vitest"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable } from "../../../../../entries/linearizability.ts"
 import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 import { checkPromise } from "../../../../../check/tools/linearizability/weaker/promises.ts"
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { assertLinearizable, sequential, verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import { assertLinearizable, sequential, verifyFiles } from "../../../../../entries/linearizability.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const program = {
@@ -56,7 +56,7 @@ test("a long queue is decided once the test follows the advice", () => {
 test("verify gives the advice of the assertion", async () => {
   const directory = temporaryDirectory()
   const [file, model] = [join(directory, "history.jsonl"), join(directory, "model.mjs")]
-  const library = new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url)
+  const library = new URL("../../../../../entries/linearizability.ts", import.meta.url)
   const functions = Object.entries(program).map(([name, code]) => `${name}: ${code}`)
   writeFileSync(model, `import { sequential } from "${library}"\nexport default sequential([], { ${functions} })`)
   writeFileSync(file, rounds(30, 4).map((x) => `${JSON.stringify(x)}\n`).join(""))

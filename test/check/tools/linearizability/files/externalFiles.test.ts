@@ -4,15 +4,8 @@ import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, test } from "vitest"
-import {
-  beginningWith,
-  checkLinearizable,
-  cas,
-  counter,
-  kv,
-  register
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { Json } from "../../../../../check/tools/linearizability/index.ts"
+import { beginningWith, checkLinearizable, cas, counter, kv, register } from "../../../../../entries/linearizability.ts"
+import type { Json } from "../../../../../entries/linearizability.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
 import { utf16Forms } from "../../../../support/encodings.ts"
@@ -403,7 +396,7 @@ describe("files of Jepsen and other tools are read without conversion", () => {
   })
 
   test("a custom model that is derived from a built-in one keeps its own initial state", async () => {
-    const library = fileURLToPath(new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url))
+    const library = fileURLToPath(new URL("../../../../../entries/linearizability.ts", import.meta.url))
     const model = join(folder, "from0.ts")
     writeFileSync(
       model,

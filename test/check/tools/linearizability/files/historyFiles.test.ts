@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import { verifyFiles } from "../../../../../entries/linearizability.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const reading = (output, value = "a") => [

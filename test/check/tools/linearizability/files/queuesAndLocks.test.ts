@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import { verifyFiles } from "../../../../../entries/linearizability.ts"
 import { runLine } from "../../../../../cli/common/storeText.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 

@@ -9,7 +9,7 @@ import {
   OnlineFeed,
   register,
   sequential
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 
 const checkers = {
   offline: (operations, model) => checkLinearizable(operations, model, { timeoutMs: Infinity }).verdict,

@@ -3,13 +3,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { withDistinctTexts } from "../../../../../check/tools/linearizability/history/abridge.ts"
 import { abridged } from "../../../../../check/tools/linearizability/history/describe.ts"
-import {
-  checkLinearizable,
-  explanationText,
-  History,
-  kv,
-  sequential
-} from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, explanationText, History, kv, sequential } from "../../../../../entries/linearizability.ts"
 
 const documentOf = (count) => `${"head ".repeat(30)}count=${count}${" tail".repeat(30)}`
 const inTurn = (...calls) =>

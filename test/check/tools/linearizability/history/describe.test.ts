@@ -1,7 +1,7 @@
 // Goal: the online checker reports a violation also if JSON has no text for a value of a call. Method: a counter with a custom `step`,
 // whose last read is wrong.
 import { expect, test } from "vitest"
-import { OnlineChecker } from "../../../../../check/tools/linearizability/index.ts"
+import { OnlineChecker } from "../../../../../entries/linearizability.ts"
 
 const counter = (countOf = Number) => ({
   name: "counter",

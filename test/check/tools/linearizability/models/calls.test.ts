@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { canonical } from "../../../../../check/tools/linearizability/index.ts"
+import { canonical } from "../../../../../entries/linearizability.ts"
 import { mayAnswer } from "../../../../../check/tools/linearizability/models/calls.ts"
 
 test("two outputs are equal exactly if their canonical texts are", () => {

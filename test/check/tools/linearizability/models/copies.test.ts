@@ -1,7 +1,7 @@
 // Goal: a program gets copies of its arguments, which must be JSON.
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { OnlineChecker, Recorder, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { OnlineChecker, Recorder, sequential } from "../../../../../entries/linearizability.ts"
 import { argumentsOf } from "../../../../../check/tools/linearizability/models/arguments.ts"
 
 const club = sequential([], { join: (all, user) => all.includes(user) ? [all, false] : [[...all, user], true] })

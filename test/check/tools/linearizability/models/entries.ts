@@ -4,7 +4,7 @@ import {
   checkSequential,
   OnlineChecker,
   OnlineFeed
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 
 /** Each operation is `[client, op, value, output, call, return]`. */
 export const timed = (...all) =>

@@ -1,7 +1,8 @@
 // Goal: no verdict rests on a `step` that changes its state, or on an order of keys that the checker chose.
 import { isDeepStrictEqual } from "node:util"
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, History, OnlineChecker, refute } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, History, OnlineChecker } from "../../../../../entries/linearizability.ts"
+import { refute } from "../refute.ts"
 import { entries, serial, timed } from "./entries.ts"
 
 const REFUSAL = "the step of model mine changes a state in place"

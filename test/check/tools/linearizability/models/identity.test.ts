@@ -1,7 +1,7 @@
 // Goal: a program that compares arguments by identity is refused, and one that compares them by value keeps its verdicts.
 import { isDeepStrictEqual } from "node:util"
 import { describe, expect, test } from "vitest"
-import { Recorder, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { Recorder, sequential } from "../../../../../entries/linearizability.ts"
 import { entries, serial } from "./entries.ts"
 
 const REFUSAL = "join of model sequential compares an argument by identity"

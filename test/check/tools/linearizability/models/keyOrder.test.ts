@@ -7,7 +7,7 @@ import {
   History,
   OnlineChecker,
   sequential
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 
 const op = (client, op, value, call, end, output = null) => ({ client, op, key: "k", value, call, return: end, output })

@@ -3,7 +3,7 @@
 import fc from "fast-check"
 import { runInNewContext } from "node:vm"
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, Recorder, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, Recorder, sequential } from "../../../../../entries/linearizability.ts"
 
 /** Operations one after the other, each as `[op, value, output]`. */
 const inTurn = (...calls) =>

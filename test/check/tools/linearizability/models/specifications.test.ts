@@ -5,11 +5,11 @@ import {
   beginningWith,
   checkLinearizable,
   checkSequential,
-  models,
   OnlineChecker,
   OnlineFeed
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { Model } from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
+import { models } from "../../../../../check/tools/linearizability/models/index.ts"
+import type { Model } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { seed } from "../../../../support/seed.ts"
 import { sized } from "../../../../support/tier.ts"

@@ -1,6 +1,6 @@
 // A specification of each built-in model, written from the list in docs/check/history-formats.md. A specification shares
 // no code with its model, and knows nothing about missing replies.
-import type { Json } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json } from "../../../../../entries/linearizability.ts"
 
 export interface Request {
   readonly client: number

@@ -1,6 +1,6 @@
 // Generates small histories from a specification, and judges them by trying every order and every outcome.
 import { isDeepStrictEqual } from "node:util"
-import type { Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json, Operation } from "../../../../../entries/linearizability.ts"
 import type { Random } from "../../../../../check/tools/support/Random.ts"
 import { CHOSEN_OUTCOMES } from "./specifications.ts"
 import type { Request, Specification } from "./specifications.ts"

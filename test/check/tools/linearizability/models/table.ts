@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { models } from "../../../../../check/tools/linearizability/index.ts"
+import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 
 export const file = fileURLToPath(new URL("../../../../../docs/check/history-formats.md", import.meta.url))
 

@@ -1,6 +1,6 @@
 // Goal: an argument that JSON cannot hold reaches the model as the service got it, or is refused.
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, Recorder, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, Recorder, sequential } from "../../../../../entries/linearizability.ts"
 
 describe("an argument", () => {
   const verdictOf = async (model, service, use) => {

@@ -1,8 +1,8 @@
 // Goal: a custom model with a bug is refused with the reason. Method: a register with each kind of bug, on a legal and
 // an illegal history; and correct models that resemble these bugs.
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, checkSequential } from "../../../../../check/tools/linearizability/index.ts"
-import type { Json, Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, checkSequential } from "../../../../../entries/linearizability.ts"
+import type { Json, Model, Operation } from "../../../../../entries/linearizability.ts"
 import { reportOn } from "../../../../../check/tools/linearizability/files/reportOn.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 

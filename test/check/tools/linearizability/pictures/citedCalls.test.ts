@@ -3,12 +3,8 @@
 import { expect, test } from "vitest"
 import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
 import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
-import {
-  checkLinearizable,
-  explanationText,
-  History,
-  models
-} from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, explanationText, History } from "../../../../../entries/linearizability.ts"
+import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 
 const reportOn = (operations, model) => {

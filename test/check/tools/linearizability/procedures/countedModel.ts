@@ -1,6 +1,6 @@
 // A model that counts the operations that each of two threads decides. Each thread waits until the other has begun.
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads"
-import type { Model } from "../../../../../check/tools/linearizability/index.ts"
+import type { Model } from "../../../../../entries/linearizability.ts"
 
 const inherited = getEnvironmentData("steps") as Int32Array | undefined
 const own = inherited === undefined ? 0 : 1

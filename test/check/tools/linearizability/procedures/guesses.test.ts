@@ -5,7 +5,7 @@ import { modelOf, services } from "../../../../../bench/compare/corpora/services
 import { shapes } from "../../../../../bench/compare/corpora/shapes.ts"
 import { cases as benchmarkCases } from "../../../../../bench/ownModel/cases.ts"
 import { modelOf as ownModelOf } from "../../../../../bench/ownModel/models.ts"
-import { checkLinearizable, set } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, set } from "../../../../../entries/linearizability.ts"
 import { withStepClock } from "../stepClock.ts"
 
 /** Each check may take 100,000 steps. */

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { expect, test } from "vitest"
-import { OnlineChecker, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { OnlineChecker, sequential } from "../../../../../entries/linearizability.ts"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc")

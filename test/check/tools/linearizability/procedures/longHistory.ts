@@ -1,6 +1,6 @@
 // Generates a long history of one object, for any built-in model.
 import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
-import type { Operation } from "../../../../../check/tools/linearizability/index.ts"
+import type { Operation } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 
 export interface Settings {

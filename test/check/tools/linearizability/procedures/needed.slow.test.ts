@@ -2,8 +2,9 @@
 // fallback search does not decide with the same work.
 import { afterEach, expect, test, vi } from "vitest"
 import { simulate } from "../../../../../check/runs/histories/objects/simulate.ts"
-import { checkLinearizable, History, models } from "../../../../../check/tools/linearizability/index.ts"
-import type { Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, History } from "../../../../../entries/linearizability.ts"
+import { models } from "../../../../../check/tools/linearizability/models/index.ts"
+import type { Model, Operation } from "../../../../../entries/linearizability.ts"
 import { kvCells } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { ownedLockCells } from "../../../../../check/tools/linearizability/models/lock.ts"
 import { registerCells } from "../../../../../check/tools/linearizability/models/register.ts"

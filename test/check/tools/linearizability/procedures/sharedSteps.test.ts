@@ -1,6 +1,6 @@
 // Goal: the keys of a history share the steps of a program, and no key's order of insertion decides another's verdict.
 import { expect, test } from "vitest"
-import { checkLinearizable, sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, sequential } from "../../../../../entries/linearizability.ts"
 
 const at = (key, call, op, value, output = null) => ({ client: call, key, op, value, output, call, return: call + 1 })
 

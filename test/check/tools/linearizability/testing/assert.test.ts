@@ -1,7 +1,7 @@
 // Goal: `assertLinearizable` passes only a history that has tested each of its operations, and says why it fails.
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import * as library from "../../../../../check/tools/linearizability/index.ts"
+import * as library from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 
 const { assertLinearizable, NotLinearizable, Recorder, sequential, Undecided } = library

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { linearizable, NotLinearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
+import { linearizable, NotLinearizable } from "../../../../../entries/linearizability/fast-check.ts"
 import type { Command } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 import { lostUpdate, rightServer, staleCache } from "../../../../../examples/linearizability/servers.ts"
 import type { Server } from "../../../../../examples/linearizability/servers.ts"

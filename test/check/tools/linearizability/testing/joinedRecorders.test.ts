@@ -3,12 +3,12 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, describe, expect, test, vi } from "vitest"
-import { checkLinearizable, kv, lock, Recorder, verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, kv, lock, Recorder, verifyFiles } from "../../../../../entries/linearizability.ts"
 import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const directory = temporaryDirectory()
-const library = new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url).href
+const library = new URL("../../../../../entries/linearizability.ts", import.meta.url).href
 
 /** A new recorder records each `[op, value, output]`. The function also runs in another process, as its source text. */
 const record = async (recorder, calls) => {

@@ -10,7 +10,7 @@ import {
   register,
   sequential,
   verifyFiles
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 import "../../../../../check/tools/linearizability/testing/vitest.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"

@@ -8,7 +8,7 @@ import {
   lock,
   queue,
   Recorder
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 
 const inTurn = (calls) =>
   calls.map((x, n) => ({ client: 1, key: "k", value: null, output: null, call: 2 * n, return: 2 * n + 1, ...x }))

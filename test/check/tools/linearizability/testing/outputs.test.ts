@@ -10,7 +10,7 @@ import {
   Recorder,
   register,
   sequential
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 
 const checkerOf = (model) => new OnlineChecker(model, { timeoutMs: Infinity })
 

@@ -3,14 +3,9 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, test, vi } from "vitest"
-import {
-  checkLinearizable,
-  models,
-  OperationTimeout,
-  Recorder,
-  verifyFiles
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { Model } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, OperationTimeout, Recorder, verifyFiles } from "../../../../../entries/linearizability.ts"
+import { models } from "../../../../../check/tools/linearizability/models/index.ts"
+import type { Model } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { seed } from "../../../../support/seed.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"

@@ -9,7 +9,7 @@ import {
   OnlineChecker,
   Recorder,
   register
-} from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 
 /** In a `faulty` service, anybody may release a lock. */

@@ -2,7 +2,7 @@
 import assert from "node:assert"
 import { test } from "node:test"
 import { setImmediate } from "node:timers/promises"
-import * as library from "../../../../../check/tools/linearizability/index.ts"
+import * as library from "../../../../../entries/linearizability.ts"
 
 const { assertLinearizable, NotLinearizable, Recorder, sequential } = library
 

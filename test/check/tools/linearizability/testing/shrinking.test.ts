@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { inspect } from "node:util"
 import { expect, test, vi } from "vitest"
-import { sequential } from "../../../../../check/tools/linearizability/index.ts"
+import { sequential } from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 
 test.for([String, inspect, (error) => error.stack])(

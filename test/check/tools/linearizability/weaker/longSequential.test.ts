@@ -2,7 +2,7 @@
 import { expect, test } from "vitest"
 import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
 
-const library = new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url)
+const library = new URL("../../../../../entries/linearizability.ts", import.meta.url)
 
 test("50,000 operations of one client fit into a heap of 400 MB", () => {
   const program = `

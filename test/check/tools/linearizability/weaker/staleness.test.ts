@@ -1,6 +1,6 @@
 // The bounds that `checkBoundedStaleness` takes. staleness.slow.test.ts compares its verdicts with the definition.
 import { expect, test } from "vitest"
-import { checkBoundedStaleness, kv } from "../../../../../check/tools/linearizability/index.ts"
+import { checkBoundedStaleness, kv } from "../../../../../entries/linearizability.ts"
 
 const put = { client: 1, op: "put", key: "x", value: "a", call: 0, return: 1, output: null }
 const get = { client: 2, op: "get", key: "x", value: null, call: 100, return: 101, output: null }

@@ -11,8 +11,8 @@ import {
   gSet,
   pnCounter,
   uniqueIds
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { Json, Operation, Workload } from "../../../../../check/tools/linearizability/index.ts"
+} from "../../../../../entries/linearizability.ts"
+import type { Json, Operation, Workload } from "../../../../../entries/linearizability.ts"
 import { echo } from "../../../../../check/tools/linearizability/workloads/echo.ts"
 import { subsetSums } from "../../../../../check/tools/linearizability/workloads/subsetSums.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"

@@ -1,6 +1,6 @@
 // The workloads by their definitions, as slow and plain as possible: every pair, every total, every subset.
 import { isDeepStrictEqual } from "node:util"
-import type { Json, Operation, Verdict } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json, Operation, Verdict } from "../../../../../entries/linearizability.ts"
 
 export type Definition = (history: ReadonlyArray<Operation>) => Verdict
 

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
-import type { HistoryReport, VerifyOptions } from "../../../../../check/tools/linearizability/index.ts"
+import { verifyFiles } from "../../../../../entries/linearizability.ts"
+import type { HistoryReport, VerifyOptions } from "../../../../../entries/linearizability.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const directory = temporaryDirectory()

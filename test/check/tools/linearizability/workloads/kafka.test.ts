@@ -2,13 +2,8 @@
 import { mkdtempSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { expect, test } from "vitest"
-import {
-  checkLinearizable,
-  checkWorkload,
-  kafka,
-  verifyFiles
-} from "../../../../../check/tools/linearizability/index.ts"
-import type { HistoryReport, Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import { checkLinearizable, checkWorkload, kafka, verifyFiles } from "../../../../../entries/linearizability.ts"
+import type { HistoryReport, Json, Operation } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { kafkaDefinition, KEYS, OFFSETS } from "./kafkaDefinition.ts"

@@ -1,6 +1,6 @@
 // Goal: a violation is reported, and nothing false is added to it, if TLC's counterexample is unreadable or incomplete.
 import { describe, expect, test } from "vitest"
-import { textOf, tlc } from "../../../../../check/tools/protocol/index.ts"
+import { textOf, tlc } from "../../../../../entries/protocol.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 import { moduleWriter } from "../spec/modules.ts"
 

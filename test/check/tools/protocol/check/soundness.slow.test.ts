@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
-import { follow, tla } from "../../../../../check/tools/protocol/index.ts"
+import { follow, tla } from "../../../../../entries/protocol.ts"
 import { moduleWriter } from "../spec/modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 

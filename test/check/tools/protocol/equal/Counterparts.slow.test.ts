@@ -1,6 +1,6 @@
 // Goal: `equal` compares the twin's properties with the module's. Method: one module in one JVM, and wrong predicates.
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
-import { each, equal, textOf, tla } from "../../../../../check/tools/protocol/index.ts"
+import { each, equal, textOf, tla } from "../../../../../entries/protocol.ts"
 import { moduleWriter } from "../spec/modules.ts"
 import { fakeSpec } from "./fakeSpec.ts"
 import { hasJava } from "../../../../support/hasJava.ts"

@@ -1,6 +1,6 @@
 // Goal: `equal` does not pass a twin that lacks steps in plain Node. Method: a fake Spec.
 import { expect, test } from "vitest"
-import { equal, explore, same } from "../../../../../check/tools/protocol/index.ts"
+import { equal, explore, same } from "../../../../../entries/protocol.ts"
 import { fakeSpec } from "./fakeSpec.ts"
 
 const spec = fakeSpec({

@@ -1,6 +1,6 @@
 // Goal: the audit of order finds a bug behind many steps that can fail, where a random walk does not arrive.
 import { expect, test } from "vitest"
-import { each, explore, same, textOf } from "../../../../../check/tools/protocol/index.ts"
+import { each, explore, same, textOf } from "../../../../../entries/protocol.ts"
 
 const bidders = [..."abcde"]
 const first = ([bidder]) => bidder

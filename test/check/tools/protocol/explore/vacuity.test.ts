@@ -1,6 +1,6 @@
 // Goal: `explore` does not pass a protocol whose actions never change the state.
 import { expect, test } from "vitest"
-import { each, explore } from "../../../../../check/tools/protocol/index.ts"
+import { each, explore } from "../../../../../entries/protocol.ts"
 
 /** With "Idle", the guard is misspelt. */
 const door = (idle, more = {}) => ({

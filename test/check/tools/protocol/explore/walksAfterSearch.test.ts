@@ -1,6 +1,6 @@
 // Goal: walks after a search find a dependence on order that the audits have left out, at a bounded cost.
 import { describe, expect, onTestFinished, test, vi } from "vitest"
-import { each, explore } from "../../../../../check/tools/protocol/index.ts"
+import { each, explore } from "../../../../../entries/protocol.ts"
 
 /** Five replicas reply in any order, and the coordinator copies from the one that `choose` picks. */
 const copying = (choose) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { each, explore, jsonOf, pageOf, textOf } from "../../../../../check/tools/protocol/index.ts"
-import type { Protocol } from "../../../../../check/tools/protocol/index.ts"
+import { each, explore, jsonOf, pageOf, textOf } from "../../../../../entries/protocol.ts"
+import type { Protocol } from "../../../../../entries/protocol.ts"
 
 type Counter = Protocol<{ n: number }>
 

@@ -10,7 +10,7 @@ import {
   skeleton,
   tla,
   tlc
-} from "../../../../../check/tools/protocol/index.ts"
+} from "../../../../../entries/protocol.ts"
 import { fakeSpec } from "../equal/fakeSpec.ts"
 import { moduleWriter } from "../spec/modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"

@@ -1,6 +1,6 @@
 // Goal: `cover` and `follow` do not pass an observation that shows nothing. Method: a fake Spec.
 import { describe, expect, test } from "vitest"
-import { cover, follow } from "../../../../../check/tools/protocol/index.ts"
+import { cover, follow } from "../../../../../entries/protocol.ts"
 import { fakeSpec } from "./fakeSpec.ts"
 
 const spec = fakeSpec({

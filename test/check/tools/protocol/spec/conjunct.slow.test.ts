@@ -1,8 +1,8 @@
 // The false conjunct of an invariant, in each tool that reports one.
 import { afterAll, describe, expect, test } from "vitest"
 import { Watch } from "../../../../../check/tools/protocol/finding/index.ts"
-import { equal, follow, tla, tlc } from "../../../../../check/tools/protocol/index.ts"
-import type { Spec } from "../../../../../check/tools/protocol/index.ts"
+import { equal, follow, tla, tlc } from "../../../../../entries/protocol.ts"
+import type { Spec } from "../../../../../entries/protocol.ts"
 import { conjunctLines } from "../../../../../check/tools/protocol/spec/index.ts"
 import { numberOf } from "../../../../../check/tools/protocol/values/index.ts"
 import { hasJava } from "../../../../support/hasJava.ts"

@@ -1,6 +1,6 @@
 // The tools that ask TLC's evaluator show its warnings, and doubt a pass for the same reasons as `tlc`.
 import { describe, expect, test } from "vitest"
-import { cover, equal, follow, tla } from "../../../../../check/tools/protocol/index.ts"
+import { cover, equal, follow, tla } from "../../../../../entries/protocol.ts"
 import { pinnedJar } from "./jars.ts"
 import { moduleWriter } from "./modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"

@@ -2,7 +2,7 @@
 // Method: the smallest history that shows it, several of them Elle's own examples.
 import { Buffer } from "node:buffer"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
-import { readHistories } from "../../../../../check/tools/linearizability/index.ts"
+import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
 import { checkTransactions } from "../../../../../check/tools/transactions/decide/check.ts"
 import { TransactionEvents } from "../../../../../check/tools/transactions/input/events.ts"
 import { explain } from "../../../../../check/tools/transactions/explain/explain.ts"

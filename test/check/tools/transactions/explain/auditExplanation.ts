@@ -1,6 +1,6 @@
 // Holds an explanation to the history as a reader would: each printed statement is looked up in the transactions, and
 // brute force must find that the cited reads alone violate the level. The product's own check is not used.
-import type { Json } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json } from "../../../../../entries/linearizability.ts"
 import { anomalyLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
 import type { ExplainedAnomaly } from "../../../../../check/tools/transactions/explain/explain.ts"
 import type { MicroOperation, Transaction } from "../../../../../check/tools/transactions/input/Transaction.ts"

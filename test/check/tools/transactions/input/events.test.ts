@@ -1,7 +1,7 @@
 // Goal: a history of transactions is read correctly in every notation, or refused with the position of the error.
 import { Buffer } from "node:buffer"
 import { expect, test } from "vitest"
-import { readHistories } from "../../../../../check/tools/linearizability/index.ts"
+import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
 import { TransactionEvents } from "../../../../../check/tools/transactions/input/events.ts"
 import type { Transactions } from "../../../../../check/tools/transactions/history/Transactions.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"

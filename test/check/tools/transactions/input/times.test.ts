@@ -3,8 +3,8 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, register, verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
-import { levels, verifyTransactions } from "../../../../../check/tools/transactions/index.ts"
+import { checkLinearizable, register, verifyFiles } from "../../../../../entries/linearizability.ts"
+import { levels, verifyTransactions } from "../../../../../entries/transactions.ts"
 import { transactionsAt } from "../../../../../check/tools/transactions/verify.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 

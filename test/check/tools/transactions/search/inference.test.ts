@@ -2,7 +2,7 @@
 // Method: random small histories, decided by brute force; and one of a database with 300 clients.
 import { Buffer } from "node:buffer"
 import { expect, test } from "vitest"
-import { readHistories } from "../../../../../check/tools/linearizability/index.ts"
+import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
 import { arrange } from "../../../../../check/tools/transactions/search/writeOrderSearch.ts"
 import { conclude } from "../../../../../check/tools/transactions/graph/versionOrder.ts"
 import { cycleIn } from "../../../../../check/tools/transactions/graph/Dependencies.ts"

@@ -1,0 +1,16 @@
+/** `lockstep/drive`: plays network, clock and crashes for any Raft implementation, and judges its runs. */
+import "../src/node.ts"
+
+export { AdapterError } from "../check/tools/driver/adapter/Adapter.ts"
+export type { Adapter, Failure } from "../check/tools/driver/adapter/Adapter.ts"
+export type { Reply, Request, State, Step, Traits } from "../check/tools/driver/adapter/protocol.ts"
+export { spawnAdapter } from "../check/tools/driver/adapter/spawnAdapter.ts"
+export { drive } from "../check/tools/driver/campaign/drive.ts"
+export { replay } from "../check/tools/driver/campaign/replay.ts"
+export type { Finding, Options, Report, SavedRun, Summary } from "../check/tools/driver/campaign/Report.ts"
+export { pageOf } from "../check/tools/driver/report/page.ts"
+export { BadSavedRun, parseSavedRun, savedRunText } from "../check/tools/driver/report/savedRun.ts"
+export { textOf } from "../check/tools/driver/report/text.ts"
+export { checkAdapter } from "../check/tools/driver/run/checkAdapter.ts"
+export type { AdapterCheck } from "../check/tools/driver/run/checkAdapter.ts"
+export type { Rule, Violation } from "../check/tools/driver/run/Violation.ts"
