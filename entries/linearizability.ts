@@ -18,7 +18,7 @@ export { shard } from "../check/tools/linearizability/models/shard.ts"
 export { unorderedQueue } from "../check/tools/linearizability/models/unorderedQueue.ts"
 export { versioned } from "../check/tools/linearizability/models/versioned.ts"
 export { versionedKv } from "../check/tools/linearizability/models/versionedKv.ts"
-export type { Checkable, Format, ReadOptions } from "../check/tools/linearizability/files/read.ts"
+export type { Format, ReadOptions } from "../check/tools/linearizability/files/read.ts"
 export type {
   CheckResult,
   Explanation,

@@ -51,7 +51,7 @@ export interface Model<S = any> {
   readonly operations?: Readonly<Record<string, Shape>>
   /** The same object with this value at first; `undefined` if it can't have that. */
   readonly from?: (value: Json) => Model<S> | undefined
-  /** A decision procedure made for this model. Unless told: a search that asks `step`. */
+  /** @internal A decision procedure made for this model. Unless told: a search that asks `step`. */
   readonly procedure?: (history: History, model: Model<S>) => Procedure
 }
 

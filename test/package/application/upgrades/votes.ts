@@ -1,4 +1,4 @@
-/** The first version of a machine that counts votes. The other programs serve or upgrade it. */
+/** The first version of a machine that counts votes. The other programs upgrade it. */
 import { HashMap, Option, Schema } from "effect"
 import { defineMachine } from "lockstep/replica"
 
