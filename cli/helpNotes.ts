@@ -160,7 +160,6 @@ At level system:
   - A batch continues after an undecided linearizability search. Without a violation, it is then
     undecided, and reports the path of the first such run.
   - Saved histories have the operations of the simulation's model, and steps are frames of Raft messages.
-  - Sharded runs use two-phase commit. Only the profile conversion starts with the old lock protocol.
   - The seed chooses the sizes of segments and chunks, the memory budget, and the time to apply an
     entry. From the third run of a profile on, some runs have one server in each group.
   - --weather selects the fault profile or the final fault of all runs, and gates then do not apply.
@@ -182,9 +181,6 @@ The runs of level system take these fault profiles in turn:
   migration   A group leaves under steady writes while 10% of the messages are lost
   restore     Clients live through one or two restores of a backup. The cluster file lacks a group, or
               a group has left and stopped
-  conversion  The cluster starts with the lock protocol. Every third run converts to intents under
-              load, with faults, migrations and a backup. The others keep the lock protocol, and
-              take the events of another profile
   unsharded   A cluster without shards has faults and a restore, or loses its quorum and is restored
               from a survivor
   growth      A cluster with or without shards grows from one server in each log. The added servers
@@ -415,12 +411,12 @@ The command forces the group to a single voter. It changes the log in the data d
 server first. Exit code 2 means that nothing changed. See docs/run/members.md.`,
 
   "admin convert": `
-A conversion is final. Upgrade every server and client library first: see "Converting to two-phase
-commit with intents" in CHANGELOG.md. The command is idempotent.
+An old shard converts by itself when a request first needs it. This command converts the remaining
+shards now, and is idempotent. See docs/run/upgrade.md.
 
 Exit codes:
   0  every shard is converted
-  2  a server is unreachable or old, and nothing has changed
+  2  a server is unreachable, and nothing has changed
   3  the listed shards remain after 20 s without progress: bring their group back, and repeat`,
 
   restore: `

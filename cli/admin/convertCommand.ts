@@ -1,4 +1,4 @@
-/** `lockstep admin convert`: switches a sharded cluster from the lock protocol to intents. */
+/** `lockstep admin convert`: converts every old shard to intents now, instead of when a request needs it. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
@@ -23,10 +23,9 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
     if (sharing === undefined)
       return yield* badInput(`${flags.cluster}: the cluster is not sharded, so there is nothing to convert`)
     const places = yield* findPlaces(addresses, true)
-    // A server of an earlier version could not follow a converted shard's log.
     for (const one of yield* askAll(places, { method: "GET", path: "/convert" }, conversionReply)) {
       if ("unreachable" in one)
-        return yield* badInput(`not done: every server must run this version; ${one.id}: ${one.unreachable}`)
+        return yield* badInput(`not done: ${one.id}: ${one.unreachable}`)
     }
     const pending = new Set(Array.from({ length: sharing.shards }, (_, n) => n + 1))
     let progressAt = yield* Clock.currentTimeMillis
@@ -50,5 +49,5 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
     }
     yield* result(flags.json, { converted: sharing.shards }, `all ${sharing.shards} shards are converted`)
   })).pipe(
-    Command.withDescription("Convert shards to two-phase commit; older client libraries lose cross-shard operations")
+    Command.withDescription("Convert all shards from before 0.2.0 to two-phase commit")
   )

@@ -79,7 +79,7 @@ const make = Effect.fnUntraced(function*(
     execute: executeOne,
     read: readShard,
     shardOf: (key) => servers.shardOf!(key)!,
-    leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
+    leaderOf: (shard) => poolOf(shard).leader,
     repliedAt: replies.repliedAt,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
     notDone: (_, reason) => notDone(reason),

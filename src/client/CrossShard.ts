@@ -1,9 +1,9 @@
-/** What both protocols for cross-shard transactions need from the client that runs them. */
+/** What cross-shard transactions need from the client that runs them. */
 import type * as Effect from "effect/Effect"
 import { keysOf } from "../kv/Map.ts"
 import type { Operation, Response, Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
-import { firstHoldMs } from "../shards/Transactions.ts"
+import { firstHoldMs } from "../shards/Ledger.ts"
 import type { Refusal } from "./Gateway.ts"
 import type { Leader } from "./Leader.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
@@ -17,8 +17,7 @@ export interface OneShard<E extends Refusal> {
   /** Reads these keys atomically. */
   readonly read: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
   readonly shardOf: (key: string) => Shard
-  /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
-  readonly leaderOf: ((shard: Shard) => Leader) | undefined
+  readonly leaderOf: (shard: Shard) => Leader
   /** The time of the shard's latest reply to this client. */
   readonly repliedAt: (shard: Shard) => number
   readonly sessionTimeoutMs: number

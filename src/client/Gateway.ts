@@ -42,7 +42,7 @@ export class Gateway extends Context.Service<Gateway, KeyAccess & {
     patience: number,
     work: (holder: KeyAccess) => Effect.Effect<A, Refusal>
   ) => Effect.Effect<A, Refusal>
-  /** Waits for whoever has locked this key, or undoes what it has begun. */
+  /** Converts the shard in which an earlier version has locked this key. Servers then recover that transaction. */
   readonly free: (key: string) => Effect.Effect<void, Refusal>
   /** Runs the recovery of a transaction to its end. Not there: there are no shards. */
   readonly recover?: (coordinator: Coordinator) => Effect.Effect<void>

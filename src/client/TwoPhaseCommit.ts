@@ -18,7 +18,6 @@ import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
 import { transferTime, withFailure } from "./Leader.ts"
-import type { Leader } from "./Leader.ts"
 import { perShard } from "./perShard.ts"
 import { probeKey } from "./ShardReplies.ts"
 import { TransactionSessions } from "./TransactionSessions.ts"
@@ -57,8 +56,7 @@ interface Attempted {
 }
 
 export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
-  { notDone, repliedAt, sessionTimeoutMs, shardOf, unknown }: OneShard<E>,
-  leaderOf: (shard: Shard) => Leader
+  { leaderOf, notDone, repliedAt, sessionTimeoutMs, shardOf, unknown }: OneShard<E>
 ): Effect.fn.Return<TwoPhaseCommit<E>> {
   const clock = yield* Clock.Clock
   const inFlight = new Turns(maxInFlight)

@@ -1,13 +1,13 @@
-/** The conversion of a shard from the lock protocol (Transactions.ts) to intents, with its unfinished transactions. */
+/** The conversion of a shard from the lock protocol (LegacyLocks.ts) to intents, with its unfinished transactions. */
 import { withEnds } from "../kv/expiringKeys.ts"
 import { valueOf } from "../kv/Map.ts"
 import type { KV, SessionId } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Shard } from "./Configs.ts"
-import { EmptyLedger, homeOf, withIntent, withRecord } from "./Ledger.ts"
+import { EmptyLedger, firstHoldMs, homeOf, withIntent, withRecord } from "./Ledger.ts"
 import type { Intent, Ledger, Store, TransactionId } from "./Ledger.ts"
-import { Finish, firstHoldMs, isReserved, locksIn, recordsIn } from "./Transactions.ts"
-import type { StoredLock } from "./Transactions.ts"
+import { Finish, isReserved, locksIn, recordsIn } from "./LegacyLocks.ts"
+import type { StoredLock } from "./LegacyLocks.ts"
 
 /** The intent whose commit has the same effect as `Finish` on each of these locks. */
 const intentOf = ({ data, ends }: KV, locks: ReadonlyArray<StoredLock>): Intent => {

@@ -27,7 +27,6 @@ import type { DecideRequest, PrepareRequest } from "./Intents.ts"
 import { EmptyLedger, slotOf } from "./Ledger.ts"
 import type { Intent } from "./Ledger.ts"
 import type { GroupCommand } from "./Machine.ts"
-import { isQuotaFree } from "./Transactions.ts"
 
 /** A locked key is in the intent and in the index of owners. `size.bytes` counts the writes. */
 const heapOfIntent = (id: string, { held, lives, to }: Intent): number =>
@@ -124,7 +123,6 @@ export const groupDemands = (i: GroupId): Demands<Group, GroupCommand> => ({
     if (entry.type !== "serve") return release
     const { request, shard } = entry
     if (request.type === "open") return demandOf(undefined, request)
-    if (writes(request.operation) && isQuotaFree(request.operation)) return release
     const readsValue = request.operation.op === "get" || request.operation.op === "append"
     return demandOf(readsValue ? storeFor(g, i, shard, request) : undefined, request)
   },

@@ -22,7 +22,7 @@ export interface Content {
   /** The number of sessions ever opened in the shard. The next session's id is this number plus one. */
   readonly opened: number
   readonly kv: KV
-  /** Absent: the shard is not converted to intents, and its transactions use the lock protocol. */
+  /** Absent: the shard is not converted to intents, and may have locks of an earlier version. */
   readonly ledger?: Ledger
 }
 

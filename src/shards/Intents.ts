@@ -11,7 +11,7 @@ import * as Table from "../kv/Table.ts"
 import type { Shard } from "./Configs.ts"
 import { bucketOf, EmptyLedger, slotOf, withIntent, withRecord } from "./Ledger.ts"
 import type { Ledger, Slot, Store, TransactionId } from "./Ledger.ts"
-import { withRenamedLocks } from "./Transactions.ts"
+import { withRenamedLocks } from "./LegacyLocks.ts"
 
 export interface PrepareRequest {
   readonly type: "prepare"

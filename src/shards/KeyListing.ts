@@ -7,7 +7,7 @@ import type { Data, Said } from "../kv/Map.ts"
 import * as Table from "../kv/Table.ts"
 import type { Shard } from "./Configs.ts"
 import type { Ledger } from "./Ledger.ts"
-import { isReserved, lockOf, locksIn, recordOf, reservedIn } from "./Transactions.ts"
+import { isReserved, lockOf, locksIn, recordOf, reservedIn } from "./LegacyLocks.ts"
 
 /** The maximum number of keys in a page. Keys with the same hash position stay together, and may exceed the limit. */
 const maxKeys = 10_000

@@ -29,6 +29,9 @@ export const slotOf = (id: TransactionId): Slot => {
   return { session: Number(session), seq: Number(seq) }
 }
 
+/** How long a transaction may block others at its first attempt. Each retry doubles it. */
+export const firstHoldMs = 200
+
 /** The prepared part of a transaction in one shard. */
 export interface Intent {
   /** The locked keys, each with the expiry that it had; null: none. */

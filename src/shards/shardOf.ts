@@ -1,6 +1,6 @@
 /** The mapping from a key to its shard: the constant ShardOf of the specification. */
 import type { Shard } from "./Configs.ts"
-import { isReserved, placeOf } from "./Transactions.ts"
+import { isReserved, placeOf } from "./LegacyLocks.ts"
 
 /** The UTF-8 bytes of a text; half a surrogate pair becomes U+FFFD, as in every encoder. */
 function* bytesOf(text: string): Generator<number> {

@@ -2,7 +2,7 @@
 import { properties } from "../shards/Properties.ts"
 import { specificationFor } from "../shards/ChunkReplies.ts"
 import { epochKey } from "../../../src/kv/Epochs.ts"
-import { lockOf } from "../../../src/shards/Transactions.ts"
+import { lockOf } from "../../../src/shards/LegacyLocks.ts"
 import { toTla } from "../table/Encode.ts"
 import { complete } from "./KVModule.ts"
 import { checked, nextOf, stringSet } from "../table/Module.ts"

@@ -1,7 +1,7 @@
 /** The predicates that a model must reach ("sometimes"), so that no property holds vacuously. */
 import * as Table from "../../../src/kv/Table.ts"
 import { awaited } from "../../../src/shards/Group.ts"
-import { lockedBy } from "../../../src/shards/Transactions.ts"
+import { lockedBy } from "../../../src/shards/LegacyLocks.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 import { actionBetween, actions } from "../kv/KV.ts"
 import { IsLost, promised } from "./Properties.ts"

@@ -123,7 +123,7 @@ const areas: ReadonlyArray<Area> = [
   { name: "backup", sources: ["src/shell/backup/*.ts", "src/shell/admin/BackupHttp.ts"], tests: backups },
   {
     name: "client",
-    sources: ["src/client/*.ts", "src/shards/Transactions.ts"],
+    sources: ["src/client/*.ts", "src/shards/LegacyLocks.ts"],
     tests: ["test/src/client/!(workloads).test.ts", "test/src/shell/shards/Routing.test.ts", ...simulations]
   }
 ]

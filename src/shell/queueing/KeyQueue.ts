@@ -15,9 +15,8 @@ import type { Operation } from "../../kv/Map.ts"
 import type { Command } from "../../kv/Sessions.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import type { DecideRequest, PrepareRequest } from "../../shards/Intents.ts"
-import { bucketOf } from "../../shards/Ledger.ts"
+import { bucketOf, firstHoldMs } from "../../shards/Ledger.ts"
 import type { TransactionId } from "../../shards/Ledger.ts"
-import { firstHoldMs, isReserved } from "../../shards/Transactions.ts"
 import { now } from "../../wire/Timer.ts"
 import { Lanes } from "./Lanes.ts"
 import type { Kind, Place } from "./Lanes.ts"
@@ -159,9 +158,7 @@ export class KeyQueue {
   #isContended(shard: Shard, operation: Operation): boolean {
     // A `get` disturbs no reservation.
     if (operation.op === "get") return false
-    const keys = keysOf(operation)
-    // The lock protocol frees keys by ordinary commands, which must not line up behind the requests that they unblock.
-    return !keys.some(isReserved) && lanesOf(shard, keys).values().some((lane) => this.#lanes.isBusy(lane))
+    return lanesOf(shard, keysOf(operation)).values().some((lane) => this.#lanes.isBusy(lane))
   }
 
   #proposeNow<R>(

@@ -10,7 +10,7 @@ import { knowsNoMode } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { openPartName, partIn, partName } from "../../shards/KeyListing.ts"
 import type { Part } from "../../shards/KeyListing.ts"
-import { lockedBy } from "../../shards/Transactions.ts"
+import { lockedBy } from "../../shards/LegacyLocks.ts"
 import type { Surroundings } from "./Command.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 

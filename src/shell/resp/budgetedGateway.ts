@@ -27,7 +27,7 @@ const metered = (budget: ByteBudget, read: Effect.Effect<Values, Refusal>): Effe
   let [total, isOver] = [0, false]
   let ceiling: number | undefined
   const meter = (name: string): (bytes: number) => boolean => {
-    // The lock protocol frees its keys after the read has ended.
+    // A task that the read has started may outlive it.
     if (isOver) return () => true
     // A repeated request replaces the earlier one.
     const [part, replaced] = [{ bytes: 0 }, parts.get(name)?.bytes ?? 0]

@@ -4,7 +4,7 @@ import { keysOf } from "../../kv/Map.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import type { TransactionRequest } from "../../shards/Intents.ts"
 import { homeOf } from "../../shards/Ledger.ts"
-import { isReserved } from "../../shards/Transactions.ts"
+import { isReserved } from "../../shards/LegacyLocks.ts"
 import { shardOfKeys } from "./Command.ts"
 import type { Surroundings } from "./Command.ts"
 

@@ -11,6 +11,8 @@ import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
+import { keysOf, livesOf } from "../../kv/Map.ts"
+import type { Operation } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
@@ -23,7 +25,9 @@ import type { Coordinator } from "../../shards/Coordinator.ts"
 import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupState } from "../../shards/Machine.ts"
-import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
+import { isScanName } from "../../shards/KeyListing.ts"
+import { firstHoldMs } from "../../shards/Ledger.ts"
+import { isReserved } from "../../shards/LegacyLocks.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import type { Blocked } from "../queueing/KeyQueue.ts"
 import type { Store, WatchSource } from "../watch/WatchSource.ts"
@@ -37,8 +41,6 @@ export interface RouterOptions {
   readonly here: ReadonlyMap<GroupId, Pick<MigrationDriver, "replica" | "seen">>
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
-  /** Whether shards may be converted to intents now. Absent: always. */
-  readonly converts?: () => boolean
 }
 
 /** The group that held the shard before it was assigned to group `g`, as of configuration `num`. */
@@ -124,17 +126,27 @@ const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
     ]
   )
 
-const malformed: Answer<never> = { type: "refused", reason: "ERR names of locks between shards are the servers' own" }
-const olderServers: Answer<never> = {
-  type: "refused",
-  reason: "ERR a server runs an earlier version, without intents: upgrade all first"
+/**
+ * The reply to a request of the lock protocol. The rules refuse one only in a converted shard, because old logs must
+ * replay as they did. The router refuses it in every shard, so no new lock reaches a log.
+ */
+const refusedAsReserved: Effect.Effect<Answer<never>> = Effect.succeed({ type: "refused", reason: isConverted })
+
+/** Of the reserved names, a client may read those of a listing's pages, and may write none. */
+const isUnreadable = (key: string): boolean => isReserved(key) && !isScanName(key)
+
+const misusesReservedName = (operation: Operation): boolean => {
+  if (operation.op === "get") return isUnreadable(operation.key)
+  if (operation.op !== "swap") return isReserved(operation.key)
+  return keysOf(operation).some(isUnreadable)
+    || [...operation.to, ...livesOf(operation)].some(([key]) => isReserved(key))
 }
 
 /** The capacity of the `locked` queue. A dropped key that stays locked is reported again by the next retry. */
 const maxBlockers = 1000
 
 export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect.fn.Return<Router> {
-  const { converts, groups, here } = options
+  const { groups, here } = options
   const locked = yield* Queue.dropping<Unfinished | string>(maxBlockers)
   const queue = new KeyQueue(yield* Clock.Clock, (shard) =>
     Effect.sync(() => {
@@ -155,7 +167,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
 
   /** A transaction that holds one of the keys either finishes soon or needs recovery. */
   const obstructed = (shard: Shard, obstacle: Obstacle): Effect.Effect<Answer<never>> => {
-    if (obstacle.status === "RESERVED") return Effect.succeed({ type: "refused", reason: isConverted })
+    if (obstacle.status === "RESERVED") return refusedAsReserved
     const { by } = obstacle
     const blockers = "id" in by
       ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }]
@@ -241,8 +253,6 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       Effect.suspend(() => {
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
-        const ledger = Table.get(here.get(found.g)!.seen()?.state.shards ?? Table.empty, shard)?.ledger
-        if (ledger === undefined && converts?.() === false) return Effect.succeed(olderServers)
         // A request that is woken now follows this one in the log, and so need not wait for its reply.
         if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
         const proposal = found.replica.ask({ type: "transact", shard, request }, timeoutMs)
@@ -250,7 +260,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       }),
     ask: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
-        if (request.type === "command" && !isWellFormed(request.operation)) return Effect.succeed(malformed)
+        if (request.type === "command" && misusesReservedName(request.operation)) return refusedAsReserved
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
         return inTurn(
@@ -263,6 +273,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         )
       }),
     read: (keys, mode, shard, callback) => {
+      if (keys.some(isUnreadable)) return callback(refusedAsReserved)
       const found = localGroup(shard)
       if (found === undefined) return callback(Effect.suspend(() => elsewhere(shard)))
       found.replica.readThen(

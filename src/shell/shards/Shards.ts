@@ -34,8 +34,6 @@ export interface ShardsOptions {
   readonly id?: ServerId
   /** The chunk size for migrations (`MigrationDriverOptions`). */
   readonly pieceSize?: number | undefined
-  /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
-  readonly converts?: () => boolean
   /** Whether these servers know group identities. Absent: all do. */
   readonly support?: (servers: ReadonlyArray<ServerId>) => Support
 }
@@ -57,17 +55,17 @@ export interface Shards {
 }
 
 /** Wraps the replica so that its group starts converted if the cluster's first configuration gives it shards. */
-const startingConverted = (replica: GroupReplica, converts: () => boolean): GroupReplica => ({
+const startingConverted = (replica: GroupReplica): GroupReplica => ({
   ...replica,
   ask: (request, timeoutMs) => {
-    const starts = request.type === "reconfigure" && request.config.num === 1 && converts()
+    const starts = request.type === "reconfigure" && request.config.num === 1
     return replica.ask(starts ? { ...request, converted: true } : request, timeoutMs)
   }
 })
 
 /** Runs the sharding tasks until the scope closes. */
 export const serveShards = Effect.fnUntraced(function*(
-  { converts = () => true, id, pieceSize, roster, sharing, support = () => "all" }: ShardsOptions
+  { id, pieceSize, roster, sharing, support = () => "all" }: ShardsOptions
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
@@ -143,9 +141,9 @@ export const serveShards = Effect.fnUntraced(function*(
     handovers,
     wishes: () => controller?.wishes,
     objection: (config, wish) => probe.objection(config, wish),
-    router: yield* route({ catalogue, here: handovers, groups, converts }),
+    router: yield* route({ catalogue, here: handovers, groups }),
     serve: Effect.fnUntraced(function*(group, groupReplica) {
-      const replica = startingConverted(groupReplica, converts)
+      const replica = startingConverted(groupReplica)
       const options = { group, replica, catalogue, tenures: tenuresOf(group), groups, pieceSize, traffic }
       handovers.set(group, yield* Effect.provideService(driveMigrations(options), Mail, mail))
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))

@@ -7,7 +7,7 @@ import { valueOf } from "../../kv/Map.ts"
 import type { Time } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { TransactionId } from "../../shards/Ledger.ts"
-import { lockOf, locksIn } from "../../shards/Transactions.ts"
+import { lockOf, locksIn } from "../../shards/LegacyLocks.ts"
 import type { KeyIndex } from "./KeyIndex.ts"
 import type { Store } from "./WatchSource.ts"
 import { inSteps } from "./Worker.ts"
@@ -18,7 +18,7 @@ export interface Backlog {
   readonly reading: Time
   /** The transactions that are about to write under the prefix. */
   readonly intents: Array<TransactionId>
-  /** The same in a shard that uses the lock protocol. */
+  /** The same in a shard that is not converted. */
   readonly locks: Array<{ readonly key: string; readonly text: string }>
 }
 

@@ -4,7 +4,7 @@
  */
 import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
 import * as Table from "../../kv/Table.ts"
-import { isReserved } from "../../shards/Transactions.ts"
+import { isReserved } from "../../shards/LegacyLocks.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison, Progress, Visitor } from "./Comparison.ts"
 import { PrefixIndex } from "./PrefixIndex.ts"

@@ -5,7 +5,7 @@ import type { Data, Ends } from "../../kv/Map.ts"
 import type { KV, Time } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Index } from "../../raft/Server.ts"
-import { isReserved } from "../../shards/Transactions.ts"
+import { isReserved } from "../../shards/LegacyLocks.ts"
 
 export interface View {
   readonly index: Index

@@ -10,14 +10,15 @@ import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
 import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
-import type { Servers } from "../../../src/client/Servers.ts"
+import { Servers } from "../../../src/client/Servers.ts"
 import { lastingFrom } from "../../../src/kv/expiringKeys.ts"
 import type { Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { RecoverIntent, RecoverRecord } from "../../../src/shards/Coordinator.ts"
 import { EmptyLedger } from "../../../src/shards/Ledger.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
-import { isReserved } from "../../../src/shards/Transactions.ts"
+import { Finish, isReserved } from "../../../src/shards/LegacyLocks.ts"
+import { Commit, LockKeys } from "../shards/lockProtocol.ts"
 import { onVirtualTime } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 
@@ -27,10 +28,10 @@ const accounts = Array.from({ length: shards }, (_, n) => {
   for (let k = 0;; k++) if (shardOf(`account${k}`, shards) === n + 1) return `account${k}`
 })
 
-const clusterWith = (protocol: string) => {
+const clusterWith = (state: string) => {
   const servers = new ShardedServers(shards)
   servers.looks = true
-  if (protocol === "intents") servers.convert()
+  if (state === "converted") servers.convert()
   return servers
 }
 
@@ -60,15 +61,16 @@ const recoverAll = Effect.fnUntraced(function*(servers: ShardedServers, pool: Ga
   }
 })
 
-const protocols = ["locks", "intents"]
+/** How the shards start. */
+const states = ["unconverted", "converted"]
 
 const open = Effect.fnUntraced(function*(clerk: Clerk) {
   for (const account of accounts) yield* clerk.put(account, "10")
 })
 
 describe("a swap of keys in several shards", () => {
-  test.each(protocols)("changes all of them, or none (%s)", (protocol) => {
-    const servers = clusterWith(protocol)
+  test.each(states)("changes all of them, or none (%s)", (state) => {
+    const servers = clusterWith(state)
     const [a, b, c] = accounts as [string, string, string]
     expect(run(
       servers,
@@ -84,10 +86,10 @@ describe("a swap of keys in several shards", () => {
   })
 })
 
-test.each(protocols)(
+test.each(states)(
   "Keys in several shards expire as a swap sets their TTLs, and locking does not extend them (%s)",
-  (protocol) => {
-    const servers = clusterWith(protocol)
+  (state) => {
+    const servers = clusterWith(state)
     const [a, b, c] = accounts as [string, string, string]
     expect(run(
       servers,
@@ -124,10 +126,10 @@ test.each(protocols)(
   }
 )
 
-test.each(protocols)(
+test.each(states)(
   "The expiry times of keys in several shards are read atomically, and a swap can compare them (%s)",
-  (protocol) => {
-    const servers = clusterWith(protocol)
+  (state) => {
+    const servers = clusterWith(state)
     const [a, b] = accounts as [string, string]
     expect(run(
       servers,
@@ -175,9 +177,9 @@ const deposit = (pool: Gateway["Service"], account: string) =>
 
 const time = (most: number) => fc.integer({ min: 1, max: most })
 
-test.each(protocols)(
+test.each(states)(
   "Transfers by many clients, some of which crash, preserve the total and leave no locks (%s)",
-  (protocol) => {
+  (state) => {
     let [done, gone] = [0, 0]
     fc.assert(
       fc.property(
@@ -194,15 +196,14 @@ test.each(protocols)(
         fc.infiniteStream(fc.oneof({ weight: 9, arbitrary: time(4) }, { weight: 1, arbitrary: time(500) })),
         fc.nat(),
         (transfers, deposits, latencies, seed) => {
-          const servers = clusterWith(protocol)
+          const servers = clusterWith(state)
           servers.latency = servers.replyLatency = () => latencies.next().value
           const balances = run(
             servers,
             Effect.gen(function*() {
               yield* open(yield* makeClerk())
               const pool = yield* Gateway
-              if (protocol === "intents")
-                yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 5_000)))
+              yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 5_000)))
               const acts = transfers.map(({ begins, by, from, lasts }) =>
                 Effect.gen(function*() {
                   yield* Effect.sleep(begins)
@@ -258,11 +259,11 @@ const withPool = <A, E>(servers: ShardedServers, work: (pool: Gateway["Service"]
 
 const both = (value: string): Swap => ({ op: "swap", from: [], to: [[a, value], [b, value]] })
 
-describe.each(protocols)("with %s", (protocol) => {
+describe.each(states)("in %s shards", (state) => {
   test("a caller that is interrupted at any moment leaves all writes or none, and no lock", () => {
     const seen = new Set<string>()
     for (let ms = 0; ms < 120; ms++) {
-      const servers = clusterWith(protocol)
+      const servers = clusterWith(state)
       servers.replyLatency = () => 7
       seen.add(withPool(servers, (pool) =>
         Effect.gen(function*() {
@@ -276,7 +277,7 @@ describe.each(protocols)("with %s", (protocol) => {
   })
 
   test.each([[a, b], [b, a]])("a write that keeps the TTL of an absent key is not lost (%s, %s)", (kept, other) => {
-    expect(withPool(clusterWith(protocol), (pool) =>
+    expect(withPool(clusterWith(state), (pool) =>
       Effect.gen(function*() {
         yield* pool.execute({ op: "delete", key: kept })
         const done = yield* pool.execute({
@@ -294,7 +295,7 @@ describe.each(protocols)("with %s", (protocol) => {
     (renewed, other) => {
       const seen = new Set<string>()
       for (let ttl = 1; ttl < 120; ttl++) {
-        const servers = clusterWith(protocol)
+        const servers = clusterWith(state)
         servers.replyLatency = () => 7
         seen.add(withPool(servers, (pool) =>
           Effect.gen(function*() {
@@ -309,7 +310,7 @@ describe.each(protocols)("with %s", (protocol) => {
   )
 
   test("a read of several shards sees one moment, although values change and change back", () => {
-    const servers = clusterWith(protocol)
+    const servers = clusterWith(state)
     let turn = 0
     servers.latency = () => 1 + (turn++ * 7919) % 23
     const seen = withPool(servers, (pool) =>
@@ -325,8 +326,8 @@ describe.each(protocols)("with %s", (protocol) => {
   })
 })
 
-test("With intents, a write of two shards takes four entries, a failed comparison one, and a read none", () => {
-  const servers = clusterWith("intents")
+test("A write of two shards takes four entries, a failed comparison one, and a read none", () => {
+  const servers = clusterWith("converted")
   const entriesOf = (work: Effect.Effect<unknown, unknown>) =>
     Effect.suspend(() => {
       const before = servers.entries.length
@@ -346,31 +347,51 @@ test("With intents, a write of two shards takes four entries, a failed compariso
     ], ["prepare"]])
 })
 
-test("A conversion of any shards at any moment of a transaction leaves all of its writes or none, as its caller is told", () => {
-  const seen = new Set<string>()
-  for (const converted of [[1], [2], [3], [1, 2, 3, 4]]) {
-    for (let ms = 0; ms < 90; ms++) {
-      const servers = clusterWith("locks")
-      servers.replyLatency = () => 3
-      seen.add(withPool(servers, (pool) =>
+describe("A transaction of the lock protocol, whose client has crashed,", () => {
+  const keys = [a, b, c]
+  const parts = keys.map((key): Swap => ({ op: "swap", from: [], to: [[key, "x"]] }))
+  const locking = parts.map((part) => LockKeys("1.0.x", a, part))
+  const steps = [
+    ...locking,
+    Commit("1.0.x", a, parts[0]!, keys),
+    ...[1, 2].map((n) => Finish(keys[n]!, "10", locking[n]!.to[0]![1]!, true))
+  ]
+  const subsets = [[], [1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]]
+
+  test.each([1, 2, 3, 4, 5, 6])("is whole after %i of its entries, whichever shards are converted first", (entries) => {
+    const value = entries > keys.length ? "x" : "10"
+    for (const converted of subsets) {
+      const servers = clusterWith("unconverted")
+      const seen = withPool(servers, (pool) =>
         Effect.gen(function*() {
-          const converting = yield* Effect.forkChild(Effect.delay(Effect.sync(() => servers.convert(converted)), ms))
+          for (const step of steps.slice(0, entries)) expect(yield* pool.execute(step)).toBe(true)
+          servers.convert(converted)
           yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 500)))
-          const done = yield* pool.execute({ op: "swap", from: [[a, "10"]], to: [[a, "x"], [b, "x"], [c, null]] })
-          yield* Fiber.join(converting)
-          const values = yield* pool.read([a, b, c])
-          servers.convert()
+          const [values, added] = yield* Effect.all([
+            pool.read(keys),
+            pool.execute({ op: "swap", from: [[b, value], [c, value]], to: [[accounts[3]!, "later"]] })
+          ], { concurrency: 2 })
           yield* Effect.sleep(2_000)
-          expect(leftovers(servers)).toEqual([])
-          return [done, ...values].join()
-        })))
+          return [...values, added]
+        }))
+      expect([seen, leftovers(servers)], `${converted}`).toEqual([[value, value, value, true], []])
     }
-  }
-  expect([...seen]).toEqual(["true,x,x,"])
+  })
 })
 
-test("A malformed lock that an earlier version has stored is removed when it blocks its key", () => {
-  expect(withPool(clusterWith("locks"), (pool) =>
+test("Servers that take no transactions refuse a swap of several shards", () => {
+  const swap = Effect.gen(function*() {
+    const { transact: _, ...servers } = yield* Servers
+    const clerk = yield* Effect.provideService(makeClerk(), Servers, servers)
+    yield* open(clerk)
+    return yield* Effect.flip(clerk.execute(both("x")))
+  })
+  expect(run(clusterWith("converted"), swap))
+    .toMatchObject({ _tag: "Unavailable", message: expect.stringContaining("takes no transactions") })
+})
+
+test("A malformed lock that an earlier version has stored blocks its key only until the shard is converted", () => {
+  expect(withPool(clusterWith("unconverted"), (pool) =>
     Effect.gen(function*() {
       yield* pool.execute({ op: "put", key: `\0lock ${a}`, value: "hello" })
       yield* pool.free(a)
@@ -380,7 +401,7 @@ test("A malformed lock that an earlier version has stored is removed when it blo
 
 test.each(["\0record x", "\0record 999.x", "\0lock x"])("A converted shard refuses the reserved name %j", (key) => {
   const refusal = withPool(
-    clusterWith("intents"),
+    clusterWith("converted"),
     (pool) => Effect.flip(pool.execute({ op: "put", key, value: "hello" }))
   )
   expect(refusal).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining("reserved keys are refused") })

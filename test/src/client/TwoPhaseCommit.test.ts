@@ -54,7 +54,7 @@ const run = <A>(script: Script, work: (transact: Effect.Effect<unknown>) => Effe
       notDone: (_, reason) => ({ _tag: "Unavailable", message: `not done: ${reason}` }),
       unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `unknown: ${reason}` })
     }
-    const driver = yield* twoPhaseCommit(shards as OneShard<Refusal>, leaderOf)
+    const driver = yield* twoPhaseCommit({ ...shards, leaderOf } as OneShard<Refusal>)
     const told = yield* work(
       Effect.flatMap(nowMs, (start) =>
         Effect.match(driver.swap(swap, start + 1_000), {

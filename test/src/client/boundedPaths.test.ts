@@ -11,7 +11,7 @@ import { isDoubted, isOlder, knowsNoMode, Servers } from "../../../src/client/Se
 import type { Answer, Values } from "../../../src/client/Servers.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { openPartName } from "../../../src/shards/KeyListing.ts"
-import { lockOf } from "../../../src/shards/Transactions.ts"
+import { lockOf } from "../../../src/shards/LegacyLocks.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 import { runDialogue } from "../shell/resp/dialogue.ts"
 import { MemoryGateway, memoryReplica, testServer } from "../shell/resp/fakes.ts"

@@ -12,7 +12,6 @@ import type { Servers } from "../../../src/client/Servers.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
 import { RecoverIntent } from "../../../src/shards/Coordinator.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
-import { Commit, LockKeys } from "../../../src/shards/Transactions.ts"
 import { nowMs } from "../../check/runs/simulation/replicas/virtualTime.ts"
 import { onVirtualTime } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
@@ -205,24 +204,6 @@ describe("a server", () => {
     const cluster = converted()
     afterOutage(cluster, 7000, (gateway) => gateway.recover!(RecoverIntent("4:9:1", 1)))
     expect(cluster.sent).toContain("settle")
-  })
-
-  test("frees a healthy key of the lock protocol, although its committed transaction has a silent shard", () => {
-    const cluster = new TwoGroups()
-    const [home, healthy, silent] = [1, 3, 2].map((shard) => cluster.keyIn(shard)) as [string, string, string]
-    const keys = [home, silent, healthy]
-    const locking = (key: string): Operation => LockKeys("1.0.a", home, { op: "swap", from: [], to: [[key, "v"]] })
-    const value = run(
-      cluster,
-      atServer(Effect.fnUntraced(function*(gateway) {
-        for (const key of keys) yield* gateway.execute(locking(key))
-        yield* gateway.execute(Commit("1.0.a", home, { op: "swap", from: [], to: [[home, "v"]] }, keys))
-        yield* Effect.andThen(cluster.fail, outcome(gateway.execute(cluster.write(2))))
-        yield* Effect.delay(Effect.ignore(gateway.free(healthy)), 7000)
-        return yield* gateway.read([healthy])
-      }))
-    )
-    expect(value).toEqual(["v"])
   })
 
   test("serves the group again once it is back, although no command has asked it", () => {

@@ -29,6 +29,7 @@ const newFolder = () => {
 const run = (name: WorkloadName, transactBy: (clerk: Clerk) => ReturnType<typeof byClerk>) => {
   const servers = new ShardedServers()
   servers.looks = true
+  servers.convert()
   const exit = onVirtualTime(
     servers,
     Effect.gen(function*() {

@@ -22,7 +22,7 @@ import {
 import type { Change, Content, Group, Piece } from "../../../src/shards/Group.ts"
 import { withLedgers } from "../../../src/shards/Machine.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
-import { lockOf } from "../../../src/shards/Transactions.ts"
+import { lockOf } from "../../../src/shards/LegacyLocks.ts"
 
 const first = Join(InitConfig(2), [1])!
 const second = Join(first, [2])!

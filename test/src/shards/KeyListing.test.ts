@@ -6,7 +6,8 @@ import type { Data, Operation, Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { cachedScan } from "../../../src/shards/cachedScan.ts"
 import { partIn, partName, partValues } from "../../../src/shards/KeyListing.ts"
-import { Commit, Finish, LockKeys, lockOf, recordOf } from "../../../src/shards/Transactions.ts"
+import { Finish, lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
+import { Commit, LockKeys } from "./lockProtocol.ts"
 
 const after = (data: Data, ...operations: ReadonlyArray<Operation>): Data =>
   operations.reduce((before, operation) => {

@@ -20,8 +20,9 @@ import type { Intent } from "../../../src/shards/Ledger.ts"
 import { ledgerFrom, ledgerText } from "../../../src/shards/LedgerEncoding.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
-import { Commit, Finish, isWellFormed, LockKeys, lockOf, recordOf } from "../../../src/shards/Transactions.ts"
+import { lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
 import { rowsOf } from "../../../src/shell/Packed.ts"
+import { Commit, LockKeys } from "./lockProtocol.ts"
 
 const machine = groupMachine(1, 2)
 const config = Join(InitConfig(2), [1])!
@@ -171,12 +172,6 @@ test("entries with intents keep their stored encoding, and have a type that earl
 
 describe("the quota", () => {
   const grows = (request: TransactionRequest) => machine.size!.grows({ type: "transact", shard: 1, request })
-  const growsBy = (operation: Operation) =>
-    machine.size!.grows({
-      type: "serve",
-      shard: 1,
-      request: { type: "command", session: 1, seq: 1, first: 1, operation }
-    })
   const [writes, deletes, reads] = [writing([["k", "v"]]), writing([["k", null]]), writing([], { from: [["k", "v"]] })]
 
   test("charges an intent's writes once, from the prepare on", () => {
@@ -195,13 +190,6 @@ describe("the quota", () => {
       .toEqual([true, false])
     for (const type of ["settle", "commit", "abort", "forget"] as const)
       expect(grows({ type, id: "1:1:1" })).toBe(false)
-  })
-
-  test("does the same in the lock protocol", () => {
-    const locking = [writes, deletes, reads].map((part) => LockKeys("1.0.x", "k", part))
-    expect(locking.map(growsBy)).toEqual([true, false, false])
-    expect([Commit("1.0.x", "k", writes, ["k"]), Finish("k", null, locking[0]!.to[0]![1]!, true), writes].map(growsBy))
-      .toEqual([false, false, true])
   })
 })
 
@@ -244,21 +232,26 @@ describe("a shard's size", () => {
   })
 })
 
-test("a server accepts only well-formed locks and records under reserved names", () => {
-  const good = [
-    LockKeys("1.0.x", "k", writing([["k", "v"]], { lives: [["k", 5]] })),
-    Commit("1.0.x", "k", writing([["k", "v"]]), ["k"])
-  ]
-  expect(good.map(isWellFormed)).toEqual([true, true])
-  const texts = ["hello", "null", "[]", `["1.0.x","k"]`, `["1.0.x","k",[1]]`, `["1.0.x","k",["v"],-1]`, `[1,"k",[]]`]
-  const bad: ReadonlyArray<Operation> = [
-    ...texts.map((text) => writing([[lockOf("k"), text]])),
-    writing([[recordOf("1.0.x"), "[1]"]]),
-    { ...good[0]!, lives: [[lockOf("k"), 5]] },
-    { op: "put", key: lockOf("k"), value: good[0]!.to[0]![1]! },
-    { op: "append", key: recordOf("1.0.x"), value: "" }
-  ]
-  expect(bad.filter(isWellFormed)).toEqual([])
+test("a conversion makes no intent of a malformed lock, which then blocks nothing", () => {
+  const texts = ["hello", "null", "[]", `["2.0.x","k"]`, `["2.0.x","k",[1]]`, `["2.0.x","k",["v"],-1]`, `[2,"k",[]]`]
+  for (const text of [...texts, `["9.0.x","k",["v"]]`]) {
+    const log = new Log(false)
+    log.command(writing([["k", "old"], [lockOf("k"), text]]))
+    expect(log.read(["k"]), text).toMatchObject({ status: "LOCKED" })
+    log.transact({ type: "convert" })
+    expect(log.read(["k"]), text).toEqual(["old"])
+  }
+})
+
+test("a lock with an endless TTL, as earlier versions allowed, is converted and committed, and survives snapshots", () => {
+  const log = new Log(false)
+  const throughSnapshot = () => log.state = machine.fromPieces([...machine.piecesOf(log.state, 50)])
+  log.command(LockKeys("1.0.x", "h", writing([["o", "new"]], { lives: [["o", Number.MAX_SAFE_INTEGER]] })), 2, 1000)
+  log.transact({ type: "convert" }, 2)
+  throughSnapshot()
+  log.transact({ type: "commit", id: "1.0.x" }, 2)
+  throughSnapshot()
+  expect(log.read(["o"], "values", 2)).toEqual(["new"])
 })
 
 describe("a transaction of the lock protocol, with its home in shard 1,", () => {

@@ -6,7 +6,7 @@ import { tableOf } from "../../../src/kv/Table.ts"
 import { obstacleTo, Read } from "../../../src/shards/Access.ts"
 import { openPartName, partIn, partName, partValues } from "../../../src/shards/KeyListing.ts"
 import { EmptyLedger, withIntent } from "../../../src/shards/Ledger.ts"
-import { lockOf } from "../../../src/shards/Transactions.ts"
+import { lockOf } from "../../../src/shards/LegacyLocks.ts"
 
 const to = [["comes", "v"], ["goes", null], ["changes", "w"]] as const
 const shard = {

@@ -3,7 +3,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { shardOf, shardOfBytes, tagOf } from "../../../src/shards/shardOf.ts"
-import { lockOf, recordOf } from "../../../src/shards/Transactions.ts"
+import { lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
 import { text } from "../kv/arbitraries.ts"
 
 /** One more than the hash. */

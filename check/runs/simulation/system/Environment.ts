@@ -9,7 +9,6 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
 import { SharedLoop } from "../../../../src/shell/replica/Loop.ts"
 import { SliceSizes } from "../../../../src/shell/SliceSizes.ts"
-import { MayConvert } from "../../../../src/shell/startup/ShardedServer.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import { Files } from "../../../../src/shell/storage/Files.ts"
 import type { Life } from "../replicas/Machines.ts"
@@ -75,7 +74,6 @@ export const environmentOf = (
     Context.add(Logger.CurrentLoggers, new Set([logger])),
     Context.add(Budget, budget),
     Context.add(CurrentLimits, limits),
-    Context.add(SliceSizes, { ...slices, shardChunk: pieceSize }),
-    Context.add(MayConvert, () => world.converts)
+    Context.add(SliceSizes, { ...slices, shardChunk: pieceSize })
   )
 }

@@ -32,7 +32,6 @@ export const gates: ReadonlyArray<string> = [
   "limitsReadBack",
   ...["pauses", "busy", "evictions", "heapFull", "readsRefused"].map((name) => `budget.${name}`),
   "keysExpired",
-  "seen.locks",
   "seen.intents",
   "healthProbes",
   "statesCompared",
@@ -80,7 +79,6 @@ export const gates: ReadonlyArray<string> = [
   "migrationsWithTtl",
   "migrationsUnderLoss",
   "chunksResent",
-  "conversions",
   "backups",
   "backupsOfSurvivor",
   "backupsRefused",
@@ -103,7 +101,7 @@ export const gates: ReadonlyArray<string> = [
   "isolatedBackups.sharded",
   "isolatedBackups.unsharded",
   // Watchers: what their views have followed, and what has ended their watches.
-  ...["lists", "first", "current", "merged", "expiry", "intents", "locks", "migration", "snapshot", "reconnect"]
+  ...["lists", "first", "current", "merged", "expiry", "intents", "migration", "snapshot", "reconnect"]
     .concat("restored", "inParts")
     .map((name) => `views.${name}`),
   ...["partition", "pause", "stall"].map((name) => `watchersLeft.${name}`),

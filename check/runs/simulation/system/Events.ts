@@ -8,7 +8,7 @@ import { editVoters } from "./EditedFile.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
-import { convert, drain, evacuate, grow, leaveOrJoin, recreate, reconfigure, reload, retire } from "./Operator.ts"
+import { drain, evacuate, grow, leaveOrJoin, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import { outage } from "./Outage.ts"
 import type { Event } from "./Plan.ts"
 import { applyPressure } from "./Pressure.ts"
@@ -112,8 +112,6 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       yield* backups.takeFromSurvivor()
       yield* backups.restore()
       return wasFault()
-    case "convert":
-      return yield* convert(world)
     case "grow":
       yield* grow(world)
       return wasFault()

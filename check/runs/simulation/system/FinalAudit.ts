@@ -82,9 +82,8 @@ const checkEphemeralLock = ({ world }: Stage): void => {
 /** Every migration ends, every key can be read, and no transaction stays unfinished. */
 export const readEverything = Effect.fnUntraced(function*(stage: Stage) {
   yield* settle(stage, recoveryLimitMs)
-  // Leaders must finish intents unasked. Only a request frees a key of the lock protocol.
-  const isConverted = [...stage.world.served.values()].every(({ content }) => content.ledger !== undefined)
-  if (isConverted) yield* awaitNoneHeld(stage)
+  // Leaders must finish intents unasked.
+  yield* awaitNoneHeld(stage)
   yield* forAllFamilies(stage, (keys) => ({ commands: [["MGET", ...keys]] }))
   yield* insist(stage, "a read of the lock", (client) => client.send([["MGET", ...lockKeys]]))
   for (const keys of stage.clients.probedKeys)

@@ -18,9 +18,8 @@ export const hangFile = Effect.fnUntraced(function*(stage: Stage) {
   const { clients, workload, world } = stage
   const running = [...world.logs].filter(([log]) => world.leaderOf(log) !== undefined)
   if (running.length === 0) return
-  // A transaction is decided in its last shard, or with the lock protocol in its first. A hang there strands its keys.
-  const deciding = world.converts ? world.shards : 1
-  const preferred = world.chance.percent(80) ? running.find(([name]) => name === world.logOf(deciding)) : undefined
+  // A transaction is decided in its last shard. A hang there strands its keys.
+  const preferred = world.chance.percent(80) ? running.find(([name]) => name === world.logOf(world.shards)) : undefined
   const [log, members] = preferred ?? world.chance.pick(running)
   // Clients are at work when the hang begins, so it strands their transactions, and their retries meet it.
   const work = yield* Effect.forkChild(clients.work(world.now + 2 * workMs, 30))
@@ -46,7 +45,7 @@ export const hangFile = Effect.fnUntraced(function*(stage: Stage) {
     world.hungFiles.clear()
   })
   // The batches of these pipelines may miss their deadline, and commit later.
-  const pipelines = (): Array<Effect.Effect<void>> => Array.from({ length: 4 }, () => clients.pipeline([deciding]))
+  const pipelines = (): Array<Effect.Effect<void>> => Array.from({ length: 4 }, () => clients.pipeline([world.shards]))
   yield* Effect.all([hang, Fiber.join(work), ...pipelines()], { concurrency: "unbounded" })
   if (world.sharing === undefined) return
   // After five seconds of silence, a server refuses the rest of a pipeline. A short hang lets that rest run.

@@ -6,7 +6,6 @@ import * as Effect from "effect/Effect"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
-import { lockedBy } from "../../../../src/shards/Transactions.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import type { ExpiryDelays } from "./ExpiryDelays.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
@@ -23,8 +22,7 @@ interface Sighting {
 }
 
 /** The keys that transactions hold. */
-export const heldKeys = ({ kv, ledger }: Content): ReadonlyArray<string> =>
-  ledger === undefined ? Table.keys(kv.data).flatMap((name) => lockedBy(name) ?? []) : Table.keys(ledger.owners)
+export const heldKeys = ({ ledger }: Content): ReadonlyArray<string> => Table.keys(ledger?.owners ?? Table.empty)
 
 export class Monitor {
   readonly #world: SystemWorld
@@ -59,7 +57,7 @@ export class Monitor {
       // The earliest expiry that the shard had at the last look has passed.
       if ((this.#earliest.get(shard) ?? Infinity) < time) world.happens("keysExpired")
       this.#earliest.set(shard, ends.size === 0 ? Infinity : ends.least)
-      if (heldKeys(content).length > 0) world.happens(content.ledger === undefined ? "seen.locks" : "seen.intents")
+      if (heldKeys(content).length > 0) world.happens("seen.intents")
       for (const key of heldKeys(content)) this.#delays.ofKey(key, now - intervalMs, now + intervalMs)
       for (const [key, end] of Table.entries<string, number>(ends)) {
         const name = `${world.restores.length} ${end} ${key}`

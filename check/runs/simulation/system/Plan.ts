@@ -45,7 +45,6 @@ export type Event =
     | { readonly type: "isolatedBackup" }
     /** Right after a write, all servers but a follower are lost. Its backup is restored. */
     | { readonly type: "disaster" }
-    | { readonly type: "convert" }
     /** Each log grows from its first server to all of them. */
     | { readonly type: "grow" }
     /** Group 2 leaves, stops, starts again with empty disks, and is asked to join. */
@@ -102,8 +101,6 @@ export interface SystemPlan {
   readonly areDisjoint: boolean
   /** 0: the cluster is one group without shards. */
   readonly shards: number
-  /** Whether the cluster starts with intents. Only `conversion` starts with the lock protocol of earlier versions. */
-  readonly isConverted: boolean
   /** The groups of the first configuration; by default both. */
   readonly firstGroups?: ReadonlyArray<GroupId>
   /** Whether each log begins with one of its servers. */
@@ -290,18 +287,6 @@ const variations = {
     }
   },
 
-  /** The operator converts the cluster to intents under load. `recipeOf` has the profile's other runs. */
-  conversion: (chance, base, round) => ({
-    hasWatchers: round % 2 === 0,
-    events: [
-      work(0, 2000, 20),
-      { at: 500 + chance.below(700), type: "convert" },
-      ...scattered(chance, 2000, 1500, fault(chance, base)),
-      ...scattered(chance, 2000, 1000, migration(chance, base)),
-      backup(chance.below(2000))
-    ]
-  }),
-
   /** A cluster without shards: faults and a restore, or the loss of its quorum. */
   unsharded: (chance, sharded, round) => {
     const faults = scattered(chance, 2500, 700, fault(chance, { ...sharded, shards: 0 }))
@@ -450,31 +435,10 @@ export type Profile = keyof typeof variations
 export const profiles = Object.keys(variations) as ReadonlyArray<Profile>
 
 /** The profiles that also test something with one server in each group. */
-const needNoPeers: ReadonlyArray<Profile> = ["contention", "faults", "idle", "quota", "restore", "conversion", "limits"]
+const needNoPeers: ReadonlyArray<Profile> = ["contention", "faults", "idle", "quota", "restore", "limits"]
 
 /** The profiles whose own requests need more than a tight budget. */
 const needRoom: ReadonlyArray<Profile> = ["limits", "watch"]
-
-/** The profiles whose events also meet the lock protocol. `outage` promises what only two-phase commit keeps. */
-const withLocks = {
-  often: ["contention", "quota"],
-  inTurn: [
-    ...["watch", "limits", "faults", "restore", "salvage", "idle", "migration"] as const,
-    ...["failover", "growth", "recreation", "stall", "rebuild", "pressure"] as const
-  ]
-} satisfies Record<string, ReadonlyArray<Profile>>
-
-/**
- * The profile whose events a run has, and their round. Every third run of `conversion` converts its cluster. The runs
- * between keep the lock protocol, and take the events of another profile.
- */
-const recipeOf = (profile: Profile, round: number): readonly [Profile, number] => {
-  if (profile !== "conversion") return [profile, round]
-  const turn = Math.floor(round / 3)
-  if (round % 3 === 0) return [profile, turn]
-  const lenders = round % 3 === 1 ? withLocks.often : withLocks.inTurn
-  return [lenders[turn % lenders.length]!, Math.floor(turn / lenders.length)]
-}
 
 /** About the runs in one round. The number is fixed, so that a new profile changes no plan of the others. */
 const epilogueStride = 17
@@ -493,20 +457,18 @@ export const planOf = (
   chance: Chance,
   epilogue: Epilogue = epilogueOf(profile, round)
 ): SystemPlan => {
-  const [recipe, recipeRound] = recipeOf(profile, round)
   // The first two rounds have the variants that the gates count on.
-  const isAlone = chance.percent(25) && needNoPeers.includes(recipe) && round >= 2
+  const isAlone = chance.percent(25) && needNoPeers.includes(profile) && round >= 2
   const base: Base = {
     servers: isAlone ? 1 : servers,
     areDisjoint: chance.percent(30),
     shards: 2 + chance.below(3),
-    isConverted: profile !== "conversion",
     // A listing settles keys, which the servers must also do unasked. The period is coprime to those of the variants.
     hasWatchers: [1, 2, 3].includes(round % 5),
     network: chance.pick([calm, jittery]),
     maxRaftStateBytes: chance.pick(epilogue === "rollingRestart" ? [-1] : [-1, 3000, 20_000]),
     sendWhileSaving: chance.percent(70),
-    hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(recipe),
+    hasTightBudget: (chance.percent(20) || epilogue === "uploadSlowly") && !needRoom.includes(profile),
     hasTinySlices: chance.percent(40) || epilogue === "vanishTogether",
     applyMs: chance.pick([0, 0.02, 0.2]),
     splitPercent: chance.pick([0, 5, 30]),
@@ -514,12 +476,7 @@ export const planOf = (
     tape: chance.percent(30) ? [] : tape(chance, 200, 2500),
     seed: chance.below(2 ** 31)
   }
-  const variant = (n: number): Variation => {
-    const found: Variation = variations[recipe](chance, base, n)
-    // The lock protocol needs shards.
-    return found.shards === 0 && !base.isConverted ? variant(n + 1) : found
-  }
-  const { events, ...variation } = variant(recipeRound)
+  const { events, ...variation }: Variation = variations[profile](chance, base, round)
   return {
     profile,
     ...base,

@@ -27,9 +27,8 @@ export const strandTransaction = Effect.fnUntraced(function*({ clients, workload
     yield* world.until(() => world.hungFiles.size > 0)
     yield* Effect.raceFirst(Effect.andThen(write, Effect.never), Effect.delay(Effect.sync(kill), diesAfterMs))
   }))
-  // The lock protocol decides in its lowest shard, which works, and so frees the key.
   const content = world.served.get(working + 1)?.content
-  if (content?.ledger === undefined || !heldKeys(content).includes(locked)) return yield* Effect.never
+  if (content === undefined || !heldKeys(content).includes(locked)) return yield* Effect.never
   const wait = Effect.forever(
     Effect.delay(
       clients.withRedis((client) => client.send([["MSET", locked, "1", free, "1", keys[stuck]!, "1"]])),

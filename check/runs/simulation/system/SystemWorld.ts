@@ -56,7 +56,6 @@ export interface SystemOptions extends MachinesOptions {
   readonly splitPercent?: number
   /** The unread bytes with which a connection to a server is full. Absent: it never fills. */
   readonly windowBytes?: number | undefined
-  readonly isConverted: boolean
   /** Whether each log begins with one of its servers. The others wait until they are added. */
   readonly startsAlone?: boolean | undefined
   /** So many of the last machines are in no log at first. */
@@ -123,10 +122,6 @@ export class SystemWorld extends Machines<Program> {
   readonly sockets: Sockets
   /** The real times at which the cluster was replaced by a restored one. */
   readonly restores: Array<number> = []
-  /** Whether the cluster has started with intents, or the operator has asked for them. */
-  converts: boolean
-  /** Whether the cluster has started with the lock protocol. */
-  readonly hasUsedLocks: boolean
   readonly applied = new AppliedStates()
   readonly transactions = new TransactionWatch(this)
   readonly #options: SystemOptions
@@ -154,8 +149,6 @@ export class SystemWorld extends Machines<Program> {
     this.#options = options
     this.sharing = sharing
     this.shards = sharing?.shards ?? 1
-    this.converts = options.isConverted
-    this.hasUsedLocks = sharing !== undefined && !options.isConverted
     this.spares = this.ids.slice(this.ids.length - (options.spares ?? 0))
     this.logs = sharing === undefined
       ? new Map([[defaultGroup, this.ids.filter((id) => !this.spares.includes(id))]])

@@ -132,7 +132,7 @@ export class TransactionWatch {
     this.#transactionOf(id)!.isExempt = true
   }
 
-  /** `undefined`: the transaction is exempt, or its id is from a restore or from the lock protocol. */
+  /** `undefined`: the transaction is exempt, or its id is from a restore. */
   #transactionOf(id: TransactionId): Transaction | undefined {
     if (!this.#transactions.has(id) && slotOf(id).session > 0) this.#transactions.set(id, new Transaction())
     const t = this.#transactions.get(id)

@@ -54,7 +54,7 @@ const causesOf = (before: Content, after: Content, prefix: string): ReadonlyArra
   const ends = [...Table.walk<string, number>(before.kv.ends ?? Table.empty)]
   return [
     ...ends.some(([key, end]) => end < after.kv.time && changed(key)) ? ["expiry"] : [],
-    ...heldKeys(before).some(changed) ? [before.ledger === undefined ? "locks" : "intents"] : []
+    ...heldKeys(before).some(changed) ? ["intents"] : []
   ]
 }
 

@@ -192,8 +192,6 @@ export class Watchers {
     world.happens(isList ? "views.lists" : "views.first")
     for (const key of keys) {
       const value = entries.get(key)
-      // In the lock protocol, a key that is locked after the read can expire, and return with the commit.
-      if (value === undefined && world.hasUsedLocks) continue
       const output = [value === undefined ? null : normalized(value)]
       this.#history.add(number, { commands: [["GET", key]] }, from, { type: "done", output })
     }

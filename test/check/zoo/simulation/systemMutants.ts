@@ -15,13 +15,11 @@ export interface Mistake {
   readonly edits: ReadonlyArray<Edit>
 }
 
-const lockProtocol = "src/client/LockProtocol.ts"
 const intents = "src/shards/Intents.ts"
 const logTime = "src/kv/LogTime.ts"
 const firstStart = "src/shell/backup/firstStart.ts"
 const firstEpoch = "src/shell/startup/firstEpoch.ts"
 const epochs = "src/kv/Epochs.ts"
-const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
 const queue = "src/shell/shards/MigrationQueue.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
@@ -80,12 +78,6 @@ const ofWatchRule = (id: string, ...properties: ReadonlyArray<string>): Mistake 
 const withEdit = (mistake: Mistake, extra: Edit): Mistake => ({ ...mistake, edits: [...mistake.edits, extra] })
 
 export const mistakes: Readonly<Record<string, Mistake>> = {
-  "torn-locks": {
-    title: "an interrupted transaction frees its locks without reading the record",
-    profile: "conversion",
-    properties: wrongReply,
-    edits: [edit(lockProtocol, "const committed = record !== null", "const committed = abortAt > 0 && record !== null")]
-  },
   "torn-intents": {
     title: "an interrupted coordinator aborts after it has sent decide",
     profile: "contention",
@@ -124,12 +116,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["NeverAgain"],
     edits: [edit("src/kv/Locks.ts", ", [counter, `${countOf(token)}`]", "")]
   },
-  "keepttl-locks": {
-    title: "the lock protocol treats an absent key with KEEPTTL as expired",
-    profile: "conversion",
-    properties: wrongReply,
-    edits: [edit(lockProtocol, "before.get(key) === null || !given.has(key)", "!given.has(key)")]
-  },
   "keepttl-intents": {
     title: "a commit treats an absent key with KEEPTTL as expired",
     profile: "contention",
@@ -145,12 +131,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
         return swapped(Abort(store, id)`
       )
     ]
-  },
-  "pexpire-locks": {
-    title: "a locked key expires although the transaction has given it a new TTL",
-    profile: "conversion",
-    properties: wrongReply,
-    edits: [edit(lockProtocol, "if (life !== null) given.set(key, value)", "if (life !== null) continue")]
   },
   "pexpire-intents": {
     title: "a key with an intent expires although the transaction has given it a new TTL",
@@ -247,16 +227,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       )
     ]
   },
-  "quota-locks": {
-    title: "the quota refuses the request that frees a lock",
-    profile: "conversion",
-    properties: ["Available", "NoIntentStays", "QuotaSparesReadsAndDeletes"],
-    edits: [edit(
-      transactions,
-      "operation.to.some((said) => isLock(said) && said[1] === null)",
-      "operation.to.every(([name, value]) => value === null || name.startsWith(recordPrefix))"
-    )]
-  },
   "quota-intents": {
     title: "the quota refuses the commit of an intent",
     profile: "quota",
@@ -266,21 +236,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       `return "swap" in entry.request &&`,
       `return entry.request.type === "commit" || "swap" in entry.request &&`
     )]
-  },
-  "quota-reads": {
-    title: "the quota refuses the locks of a cross-shard read",
-    profile: "conversion",
-    properties: ["QuotaSparesReadsAndDeletes"],
-    edits: [edit(transactions, "isLock(said) && storesNothing(said[1]!)", "false")]
-  },
-  "reserved-key": {
-    title: "a client stores a malformed lock, and a listing of the keys parses it",
-    profile: "conversion",
-    properties: ["Exception", "RepliesFit"],
-    edits: [
-      edit(transactions, "return !isReserved(operation.key)", "return true"),
-      edit(transactions, "|| !isLockText(text) ? []", "? []")
-    ]
   },
   oversized: {
     title: "EXEC runs a transaction of which a command was too large",
@@ -325,7 +280,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "leaked-id": {
     title: "a queued request that is dropped because its callers gave up stays registered under its id",
-    profile: "conversion",
+    profile: "contention",
     epilogue: "slowDisks",
     // The leaked request counts as waiting. In a run with watchers, the limit of Progress is the shorter one.
     properties: ["AtRest", "Progress"],
@@ -620,12 +575,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       edit(backlog, "backlog.intents.push(id)", "void id")
     ),
     profile: "contention"
-  },
-  "shown-locks": {
-    title: "a view has the reserved keys of the lock protocol",
-    profile: "conversion",
-    properties: ["ViewIsReal", "RepliesFit"],
-    edits: [edit("src/shell/watch/View.ts", "if (isReserved(key))", "if (false)")]
   },
   "torn-view": ofWatch(
     "the library shows each part as a view",

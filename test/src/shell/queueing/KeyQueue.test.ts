@@ -9,7 +9,6 @@ import { swapArguments, swapIn } from "../../../../src/client/swapArguments.ts"
 import { encode } from "../../../../src/kv/Encoding.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
 import type { Command } from "../../../../src/kv/Sessions.ts"
-import { lockOf } from "../../../../src/shards/Transactions.ts"
 import {
   graceMs,
   KeyQueue,
@@ -227,12 +226,6 @@ describe("A reservation", () => {
     proposes(step(1, "a", "write"))
     server.leads = false
     expect(proposes(write(2, "a"))).toBe(true)
-  })
-
-  test("does not hold up the lock protocol, which frees the keys that it may wait for", () => {
-    const { proposes } = leader()
-    proposes(step(1, "a", "write"))
-    expect(proposes(command(2, { op: "swap", from: [], to: [["a", "v"], [lockOf("a"), null]] }))).toBe(true)
   })
 
   test("travels as a clause of a swap, and stays out of the log", () => {

@@ -41,8 +41,8 @@ export const smallLimits: Limits = limitsFor({ key: 64, value: 1024 })
 export const commandTimeout = 1000
 export const shards = 2
 
-/** The two sharded ones differ in their protocol for cross-shard transactions. */
-export const topologies = ["unsharded", "intents", "locks"] as const
+/** The shards of `unconverted` start as those of an old cluster do, without a ledger. */
+export const topologies = ["unsharded", "intents", "unconverted"] as const
 export type Topology = (typeof topologies)[number]
 
 export type Send = (...words: ReadonlyArray<string>) => Effect.Effect<RespValue>

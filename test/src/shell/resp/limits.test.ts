@@ -10,11 +10,8 @@ import { isOlder, Servers } from "../../../../src/client/Servers.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { exceeded, maxDurationMs } from "../../../../src/kv/Limits.ts"
 import { writes } from "../../../../src/kv/Demands.ts"
-import { lockOf, lockText, recordOf, recordText } from "../../../../src/shards/Transactions.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { Gateway } from "../../../../src/client/Gateway.ts"
-import { layerClerks } from "../../../../src/client/Clerks.ts"
-import { array, bulk, encode, encodeCommand, error, integer, nil, simple } from "../../../../src/wire/Resp.ts"
+import { array, bulk, encode, encodeCommand, error, integer, nil } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
 import { nowMs } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 import { runDialogue } from "./dialogue.ts"
@@ -24,7 +21,6 @@ import type { Send, SmallServer, Topology } from "./SmallServer.ts"
 
 type Words = ReadonlyArray<string>
 
-const ok = simple("OK")
 const longest = "v".repeat(smallLimits.value)
 const keysIn = (shard: number, count: number): Words =>
   Array.from({ length: 400 }, (_, n) => `k${n}`).filter((key) => shardOf(key, shards) === shard).slice(0, count)
@@ -125,31 +121,11 @@ test("LOCKSTEP.DO and LOCKSTEP.TXN shorten an endless TTL, which earlier librari
     expect((yield* prepare(maxDurationMs)).type).not.toBe("error")
   }))
 
-describe("the lock protocol", () => {
-  test("a lock that no entry could free is refused", () =>
-    withServer("locks", function*(send) {
-      expect(yield* send("MSET", a, "1", b, "\0".repeat(smallLimits.value))).toEqual(error(exceeded.entry(smallLimits)))
-      expect(yield* send("MSET", a, "1", b, longest)).toEqual(ok)
-    }))
-
-  test("a lock of an earlier version with an endless TTL is freed", () =>
-    withServer("locks", function*(send) {
-      const [clerk, id] = [yield* makeClerk(), "1.0.x"]
-      yield* clerk.swap([], [[lockOf(b), lockText({ id, home: a, to: ["1"], life: Number.MAX_SAFE_INTEGER })]])
-      const session = `${numberIn(yield* send("LOCKSTEP.OPEN", "60000", "1"))}`
-      yield* send("LOCKSTEP.DO", session, "1", "1", "swap", "put", recordOf(id), recordText([a, b]))
-      yield* Effect.provide(Gateway.use(({ free }) => free(b)), layerClerks("s1"))
-      expect(yield* send("GET", b)).toEqual(bulk("1"))
-    }))
-
-  test("an error states the outcome once", () =>
-    withServer("locks", function*(send) {
-      expect(yield* send("MSET", a, "1", b, "1")).toEqual(error("BUSY not done: s1: full"))
-      expect((yield* Effect.flip((yield* makeClerk()).swap([], [[a, "1"], [b, "1"]]))).message).toBe(
-        "not done: s1: full"
-      )
-    }, (front) => ({ ...front, ask: () => Effect.succeed({ type: "refused", reason: "full" }) })))
-})
+test("the error of a cross-shard write states the outcome once", () =>
+  withServer("intents", function*(send) {
+    expect(yield* send("MSET", a, "1", b, "1")).toEqual(error("BUSY not done: s1: full"))
+    expect((yield* Effect.flip((yield* makeClerk()).swap([], [[a, "1"], [b, "1"]]))).message).toBe("not done: s1: full")
+  }, (front) => ({ ...front, ask: () => Effect.succeed({ type: "refused", reason: "full" }) })))
 
 describe.each([["APPEND", "k", "2"], ["SET", "k", "12", "KEEPTTL"], ["SETRANGE", "k", "1", "2"]])("%s", (...words) => {
   const refusingSwaps = (reason: () => string | undefined) => (front: Front["Service"]): Front["Service"] => ({

@@ -12,12 +12,15 @@ import { tableOf } from "../../../../src/kv/Table.ts"
 import { change } from "../../../../src/shards/Configs.ts"
 import { RecoverIntent, RecoverRecord } from "../../../../src/shards/Coordinator.ts"
 import type { TransactionRequest } from "../../../../src/shards/Intents.ts"
+import { partName } from "../../../../src/shards/KeyListing.ts"
+import { lockOf, recordOf } from "../../../../src/shards/LegacyLocks.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/MigrationDriver.ts"
 import { recoverTransactions } from "../../../../src/shell/shards/TransactionRecovery.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
 import type { Unfinished } from "../../../../src/shell/shards/Router.ts"
 import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { Commit, LockKeys } from "../../shards/lockProtocol.ts"
 import { LogInMemory, shards } from "./InMemoryGroups.ts"
 
 const open: Request = { type: "open", timeout: 1_000_000 }
@@ -33,7 +36,6 @@ const server = () => {
   /** `seen`: the state at the server's latest look, if it is older than the log's. */
   const env = {
     elapsedMs: 0,
-    converts: true,
     modes: [] as Array<ReadMode>,
     seen: undefined as typeof log.state | undefined
   }
@@ -48,7 +50,7 @@ const server = () => {
   const seen = () => ({ state: env.seen ?? log.state, index: 0, term: 1, leader: log.leader })
   const groups = new Map([[1, ["s1"]], [2, ["s4", "s5"]]])
   const here = new Map([[1, { replica, seen }]])
-  const router = Effect.runSync(route({ catalogue, groups, here, converts: () => env.converts }))
+  const router = Effect.runSync(route({ catalogue, groups, here }))
   const ask = (request: Request, shard = 1) => runVirtually(router.ask(request, 100, shard))
   const transact = (request: TransactionRequest, shard = 1) => runVirtually(router.transact(request, 100, shard))
   const session = (): number => (ask(open) as { readonly reply: { readonly session: number } }).reply.session
@@ -113,12 +115,43 @@ test("a session's refusals reach its client", () => {
     .toEqual(["OK", "STALE", "SESSION_EXPIRED"])
 })
 
-test("a client of the lock protocol may read and remove a lock, but not store just any value under its name", () => {
-  const s = server()
-  const key = "\0lock k"
-  expect(s.execute({ op: "get", key })).toMatchObject({ reply: { response: null } })
-  expect(s.execute({ op: "cas", key, from: "old", to: null })).toMatchObject({ reply: { response: false } })
-  expect(s.execute({ op: "cas", key, from: null, to: "hello" })).toMatchObject({ type: "refused" })
+describe.each(["converted", "unconverted"])("A shard that is %s", (state) => {
+  const started = () => {
+    const s = server()
+    if (state === "converted") s.transact({ type: "convert" })
+    return s
+  }
+  const page = partName(1, 0, 0)
+
+  test("refuses the lock protocol and every write to a reserved name, before they reach its log", () => {
+    const s = started()
+    const session = s.session()
+    const entries = s.log.entries.length
+    const operations: ReadonlyArray<Operation> = [
+      LockKeys("1.0.x", "k", write("k")),
+      Commit("1.0.x", "k", write("k"), ["k"]),
+      { op: "cas", key: lockOf("k"), from: "old", to: null },
+      { op: "get", key: recordOf("1.0.x") },
+      { op: "swap", from: [[lockOf("k"), null]], to: [["k", "v"]] },
+      { op: "put", key: page, value: "[]" },
+      write(page),
+      { op: "swap", from: [], to: [], lives: [[page, 5]] }
+    ]
+    const answers = [
+      ...operations.map((operation) => s.ask({ type: "command", session, seq: 1, first: 1, operation })),
+      s.read(["k", lockOf("k")]),
+      s.read([recordOf("1.0.x")])
+    ]
+    expect(answers).toEqual(answers.map(() => ({ type: "refused", reason: isConverted })))
+    expect(s.log.entries).toHaveLength(entries)
+  })
+
+  test("lets clients read and compare the name of a page", () => {
+    const s = started()
+    expect([s.execute({ op: "get", key: page }), s.execute({ op: "swap", from: [[page, null]], to: [] })])
+      .toMatchObject([{ reply: { response: null } }, { reply: { response: true } }])
+    expect(s.read([page])).toEqual([null])
+  })
 })
 
 describe("A read", () => {
@@ -190,18 +223,6 @@ describe("A key with an intent", () => {
     s.log.lead("s2")
     expect(s.router.unfinished()).toEqual([])
   })
-})
-
-test("no shard is converted while a server runs an older version, but a converted shard still serves transactions", () => {
-  const s = server()
-  s.transact({ type: "convert" })
-  s.env.converts = false
-  expect(s.prepare("4:1:1", "k")).toEqual({ type: "replied", reply: "yes" })
-  const entries = s.log.entries.length
-  expect(s.transact({ type: "convert" }, 2))
-    .toMatchObject({ type: "refused", reason: expect.stringMatching(/upgrade/) })
-  expect(s.log.entries).toHaveLength(entries)
-  expect(s.read(["k", "\0lock k"])).toEqual({ type: "refused", reason: isConverted })
 })
 
 describe("Recovery", () => {

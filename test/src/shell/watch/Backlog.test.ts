@@ -6,7 +6,7 @@ import * as Table from "../../../../src/kv/Table.ts"
 import { Commit } from "../../../../src/shards/Intents.ts"
 import { EmptyLedger, withIntent } from "../../../../src/shards/Ledger.ts"
 import type { Store } from "../../../../src/shards/Ledger.ts"
-import { lockOf, lockText } from "../../../../src/shards/Transactions.ts"
+import { lockOf, lockText } from "../../../../src/shards/LegacyLocks.ts"
 import { settle, withWatches } from "./FakeReplica.ts"
 import { TestWatcher } from "./TestWatcher.ts"
 

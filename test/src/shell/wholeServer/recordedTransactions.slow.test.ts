@@ -1,7 +1,7 @@
-// Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, before and after the
-// conversion to intents. Method: today's servers on what recordTransactions.ts recorded.
+// Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, whether requests or
+// the operator convert the shards to intents. Method: today's servers on what recordTransactions.ts recorded.
 import { dirname } from "node:path"
-import { expect, onTestFinished, test } from "vitest"
+import { describe, expect, onTestFinished, test } from "vitest"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { lockstep } from "../../../support/Program.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
@@ -29,22 +29,25 @@ const expectWhole = async (ask: Ask, transaction: Interrupted): Promise<void> =>
   expect(await ask(["MSET", ...keys.flatMap((key) => [key, "later"])])).toBe("+OK\r\n")
 }
 
-test.each([
+describe.each([
   ["data directories with file storage", "file", unpack],
   ["data directories with SQLite storage", "sqlite", unpack],
   ["a backup", "file", restore]
-])("half-done transactions in %s are whole, unconverted and converted", async (_, storage, install) => {
-  const cluster = await ServedCluster.make({ ...layout, storage })
-  onTestFinished(() => cluster.remove())
-  install(cluster, storage)
-  cluster.start()
-  const ask = await redisAt(cluster, "s1")
-  for (const transaction of transactions.first) await expectWhole(ask, transaction)
-  expect(await convertedShards(cluster)).toEqual([])
+])("half-done transactions in %s are whole", (_, storage, install) => {
+  test.each(["requests", "admin convert"])("after a conversion by %s", async (converter) => {
+    const cluster = await ServedCluster.make({ ...layout, storage })
+    onTestFinished(() => cluster.remove())
+    install(cluster, storage)
+    cluster.start()
+    expect(await convertedShards(cluster)).toEqual([])
+    if (converter === "admin convert") await convert(cluster)
 
-  await convert(cluster)
-  for (const transaction of transactions.second) await expectWhole(ask, transaction)
-  const keys = Object.values(transactions).flat().flatMap((transaction) => transaction.keys)
-  expect(valuesIn(await ask(["MGET", ...keys]))).toEqual(keys.map(() => "later"))
-  expect(await ask(["DBSIZE"])).toBe(`:${keys.length}\r\n`)
+    const ask = await redisAt(cluster, "s1")
+    const all = Object.values(transactions).flat()
+    for (const transaction of all) await expectWhole(ask, transaction)
+    const keys = all.flatMap((transaction) => transaction.keys)
+    expect(valuesIn(await ask(["MGET", ...keys]))).toEqual(keys.map(() => "later"))
+    expect(await ask(["DBSIZE"])).toBe(`:${keys.length}\r\n`)
+    expect(await convertedShards(cluster)).toEqual([1, 2, 3, 4])
+  })
 })

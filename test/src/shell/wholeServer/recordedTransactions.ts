@@ -28,7 +28,7 @@ const stages = (
   interrupted(name, [2, 3, 4], 5)
 ]
 
-/** A read ends a transaction, so there are two sets: one to read before a conversion and one to read after it. */
+/** The samples have each stage twice, on different keys. */
 export const transactions = { first: stages("first"), second: stages("second") } as const
 
 export const isCommitted = ({ entries, keys }: Interrupted): boolean => entries > keys.length

@@ -30,7 +30,6 @@ export const clusterOf = (isSharded: boolean, seed: number, count: (what: string
     configuration: configurationOf({ servers: ids.length, maxRaftStateBytes: 2 ** 24, settings }),
     pieceSize: 4000,
     memory: usualMemory,
-    isConverted: true,
     choices: new Choices([]),
     chance: new Chance(seed),
     count

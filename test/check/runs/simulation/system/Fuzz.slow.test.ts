@@ -15,7 +15,7 @@ describe("The whole system in a simulation", () => {
     const before = replaced()
     const runs: Array<SystemRun> = []
     const onRun = (run: SystemRun): number => runs.push(run)
-    for (const seed of [2, 3, 2]) await fuzzSystem({ servers: 1, runs: 1, seed, profile: "conversion", onRun })
+    for (const seed of [2, 3, 2]) await fuzzSystem({ servers: 1, runs: 1, seed, profile: "faults", onRun })
     expect(runs[0]!.history.length).toBeGreaterThan(20)
     expect(runs[2]).toEqual(runs[0])
     expect(runs[1]!.history).not.toEqual(runs[0]!.history)

@@ -1,19 +1,13 @@
 /**
- * The lock protocol: cross-shard transactions in shards that are not converted to intents (Conversion.ts). Locks and
- * records are values in the key-value store of their shard, under reserved names, and a transaction is made of ordinary
- * swaps on one shard each. src/client/LockProtocol.ts sends them.
- *
- * On two shards, a read or a write takes five entries, and a writer waits for three. An abandoned transaction ends only
- * when a request meets one of its locks. This protocol is simulated, but not model-checked.
+ * The reader of the lock protocol, with which earlier versions ran cross-shard transactions. Its locks and records are
+ * values in the key-value store of their shard, under reserved names. Nothing writes them now, but old logs, snapshots
+ * and backups have them until Conversion.ts turns them into intents.
  */
-import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
-import type { Data, Operation, Said, Swap } from "../kv/Map.ts"
+import { valueOf, written } from "../kv/Map.ts"
+import type { Data, Said, Swap } from "../kv/Map.ts"
 import type { KV } from "../kv/Sessions.ts"
 import type { Shard } from "./Configs.ts"
 import { cachedScan } from "./cachedScan.ts"
-
-/** How long a transaction may block others at its first attempt, in either protocol. Each retry doubles it. */
-export const firstHoldMs = 200
 
 /** The lock on one key: the transaction that holds it, and the home key at which that transaction is decided. */
 export interface Lock {
@@ -49,12 +43,10 @@ export const isReserved = (key: string): boolean =>
 export const placeOf = (name: string): string | Shard =>
   lockedBy(name) ?? Number.parseInt(name.slice(recordPrefix.length))
 
-// JSON encodes a text and its bytes in the same way, so clients with either representation read each other's locks.
-
 export const lockText = ({ home, id, life, to }: Lock): string =>
   JSON.stringify([id, home, to, ...life === undefined ? [] : [life]])
 
-export const lockFrom = (text: string): Lock => {
+const lockFrom = (text: string): Lock => {
   const [id, home, to, life] = JSON.parse(text) as [string, string, Lock["to"], (number | null)?]
   return { id, home, to, ...life === undefined ? {} : { life } }
 }
@@ -70,7 +62,7 @@ const parsed = (text: string): unknown => {
 const isText = (value: unknown): value is string => typeof value === "string"
 
 /** Whether `lockText` could have made this text. Earlier versions let clients store anything under a reserved name. */
-export const isLockText = (text: string): boolean => {
+const isLockText = (text: string): boolean => {
   const fields = parsed(text)
   if (!Array.isArray(fields)) return false
   const [id, home, to, life = null] = fields as ReadonlyArray<unknown>
@@ -79,34 +71,9 @@ export const isLockText = (text: string): boolean => {
     && (life === null || (Number.isSafeInteger(life) && (life as number) >= 0))
 }
 
-export const recordText = (keys: ReadonlyArray<string>): string => JSON.stringify(keys.toSorted())
-
-export const keysFrom = (text: string): ReadonlyArray<string> => JSON.parse(text) as ReadonlyArray<string>
-
-export const isRecordText = (text: string): boolean => {
+const isRecordText = (text: string): boolean => {
   const keys = parsed(text)
   return Array.isArray(keys) && keys.every(isText)
-}
-
-/** Whether the operation leaves nothing but well-formed locks and records under reserved names. */
-export const isWellFormed = (operation: Operation): boolean => {
-  if (operation.op === "get" || (operation.op === "cas" && operation.to === null)) return true
-  if (operation.op !== "swap") return !isReserved(operation.key)
-  const isValidWrite = ([name, value]: Said): boolean =>
-    value === null || !isReserved(name) || (lockedBy(name) === undefined ? isRecordText(value) : isLockText(value))
-  return operation.to.every(isValidWrite) && !livesOf(operation).some(([name]) => isReserved(name))
-}
-
-/**
- * Whether the quota must let this operation pass: it releases a lock, which was charged for the value that it writes;
- * or it locks keys only to read or delete them.
- */
-export const isQuotaFree = (operation: Operation): boolean => {
-  if (operation.op !== "swap") return false
-  const isLock = ([name]: Said): boolean => lockedBy(name) !== undefined
-  const storesNothing = (text: string): boolean => isLockText(text) && typeof lockFrom(text).to[0] !== "string"
-  return operation.to.some((said) => isLock(said) && said[1] === null)
-    || operation.to.every((said) => isLock(said) && storesNothing(said[1]!))
 }
 
 export interface StoredLock {
@@ -143,40 +110,6 @@ export const withRenamedLocks = (kv: KV): KV => {
     ])
   }
 }
-
-/** The lock of each key of a swap's part. */
-const locksOf = (id: string, home: string, part: Swap): ReadonlyArray<readonly [name: string, text: string]> => {
-  const [to, lives] = [new Map(part.to), new Map(livesOf(part))]
-  return keysOf(part).map((key) => {
-    const [newValue, life] = [to.get(key), lives.get(key)]
-    const lock: Lock = { id, home, to: newValue === undefined ? [] : [newValue?.toWellFormed() ?? null] }
-    return [lockOf(key), lockText(life === undefined ? lock : { ...lock, life })]
-  })
-}
-
-/** Locks the keys of a swap's part in one shard, if they are free and have the values and expiry that it expects. */
-export const LockKeys = (id: string, home: string, part: Swap): Swap => {
-  const locks = locksOf(id, home, part)
-  const until = part.until === undefined ? {} : { until: part.until }
-  return { op: "swap", from: [...part.from, ...locks.map(([name]): Said => [name, null])], to: locks, ...until }
-}
-
-/**
- * Commits the transaction, unless it was aborted or a key of this shard has expired meanwhile. `part`: the
- * transaction's part in its home shard. `keys`: all keys of the transaction.
- */
-export const Commit = (id: string, home: string, part: Swap, keys: ReadonlyArray<string>): Swap => {
-  const locks = locksOf(id, home, part)
-  return {
-    op: "swap",
-    from: [locks.find(([name]) => name === lockOf(home))!, ...part.from],
-    to: [...part.to, ...locks.map(([name]): Said => [name, null]), [recordOf(id), recordText(keys)]],
-    ...part.lives === undefined ? {} : { lives: part.lives }
-  }
-}
-
-/** Aborts the transaction that holds this lock on its home key, if the lock still exists. */
-export const Undo = (home: string, lock: string): Operation => ({ op: "cas", key: lockOf(home), from: lock, to: null })
 
 /**
  * Unlocks a key of a decided transaction, if the key still has this lock and, where that matters, this value. A key
