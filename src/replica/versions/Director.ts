@@ -10,7 +10,7 @@ import type { ReplicaStatus } from "../../shell/replica/Replicated.ts"
 import { HasStateAt, MayMigrate, RunsOf } from "../machine/Rehearsals.ts"
 import type { Digests } from "../machine/Rehearsals.ts"
 import type { Rehearser } from "./Rehearser.ts"
-import type { Rehearsed } from "./reports.ts"
+import type { Rehearsal } from "./reports.ts"
 
 /** Commands wait for the other members this long, plus twice the time of the leader's own rehearsal. */
 const graceMs = 2000
@@ -21,17 +21,15 @@ const retryMs = 10_000
 /** The pause is at least this many times as long as the leader's own rehearsal. */
 const retryFactor = 10
 
-type Reports = ReadonlyArray<readonly [ServerId, Rehearsed | undefined]>
+type Reports = ReadonlyArray<readonly [ServerId, Rehearsal | undefined]>
 
-const namesOf = (reports: Reports, type: Rehearsed["type"] | undefined): ReadonlyArray<ServerId> =>
+const namesOf = (reports: Reports, type: Rehearsal["type"] | undefined): ReadonlyArray<ServerId> =>
   reports.filter(([, report]) => report?.type === type).map(([member]) => member)
 
 /** Why these reports rule the upgrade out, whatever the remaining members will report. */
 const faultIn = (reports: Reports, digests: Digests, hasPrevious: boolean): string | undefined => {
   const failures = reports.flatMap(([member, report]) => report?.type === "failed" ? [{ member, ...report }] : [])
   if (failures.length > 0) return `${failures[0]!.reason} (at ${failures.map(({ member }) => member).join(", ")})`
-  const older = namesOf(reports, "unable")
-  if (older.length > 0) return `upgrade Lockstep on ${older.join(", ")}, whose release cannot rehearse a migration`
   const states = Object.values(Object.groupBy(Object.keys(digests), (member) => digests[member]![0]!))
   if (new Set(Object.values(digests).flat()).size <= 1) return undefined
   const where = states.length === 1 ? "in two runs" : `(${states.map((same) => same!.join(", ")).join(" | ")})`
@@ -66,7 +64,7 @@ export class Director {
 
   /** Takes the reports of a survey about `index`, and tells whether the leader may append the upgrade at once. */
   step(
-    heard: Readonly<Record<ServerId, Rehearsed>>,
+    heard: Readonly<Record<ServerId, Rehearsal>>,
     members: ReadonlyArray<ServerId>,
     { lastIndex, waiting }: Pick<ReplicaStatus, "lastIndex" | "waiting">,
     time: number

@@ -1,6 +1,6 @@
 /**
  * Asks the members which programs they run and how their rehearsals have ended, and answers their questions.
- * `src/shell/control/surveys.ts` has the grammar. An earlier release ignores the fields that it does not know.
+ * `src/shell/control/surveys.ts` has the grammar.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -16,7 +16,7 @@ import { programText } from "../machine/entries.ts"
 import { NewSurvey, Record } from "../machine/Versions.ts"
 import type { Program, Survey } from "../machine/Versions.ts"
 import { rehearsalText } from "./reports.ts"
-import type { Rehearsal, Rehearsed } from "./reports.ts"
+import type { Rehearsal } from "./reports.ts"
 
 /** How long a survey waits for answers before it asks again. */
 export const askingPeriodMs = 250
@@ -43,7 +43,7 @@ export interface Rehearsing {
 
 export interface Findings extends Survey {
   /** By member, for the index of the question. */
-  readonly rehearsals: Readonly<Record<ServerId, Rehearsed>>
+  readonly rehearsals: Readonly<Record<ServerId, Rehearsal>>
 }
 
 export interface Surveyor {
@@ -79,7 +79,7 @@ export const makeSurveyor = Effect.fnUntraced(function*(
   const hear = (source: ServerId, report: SurveyReport): void => {
     const { program, rehearsal, round } = report
     survey = Record(survey, source, round, program)
-    if (report.stored !== undefined) stored.set(source, report.stored)
+    stored.set(source, report.stored)
     if (round === survey.round && index > 0 && rehearsal !== undefined)
       rehearsals = { ...rehearsals, [source]: rehearsal }
     heard.openUnsafe()

@@ -1,8 +1,8 @@
 /** A member's report of a rehearsal. `src/shell/control/surveys.ts` has its grammar and its decoder. */
 import { netstring } from "../../kv/Netstrings.ts"
-import type { Rehearsal, Rehearsed } from "../../shell/control/surveys.ts"
+import type { Rehearsal } from "../../shell/control/surveys.ts"
 
-export type { Rehearsal, Rehearsed }
+export type { Rehearsal }
 
 export const rehearsalText = (rehearsal: Rehearsal): string => {
   if (rehearsal.type === "failed") return `failed ${netstring(rehearsal.reason)}`

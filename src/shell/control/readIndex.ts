@@ -6,9 +6,9 @@ export type ReadIndexMessage =
   | { readonly type: "vouch" | "vouched"; readonly term: Term; readonly round: number }
   /**
    * A request for the read index. `question` is its id: an incarnation and a round. `term` is the term whose leader the
-   * request confirms. Older versions omit it, and confirm no leader.
+   * request confirms.
    */
-  | { readonly type: "question"; readonly question: string; readonly term: Term | undefined }
+  | { readonly type: "question"; readonly question: string; readonly term: Term }
   | { readonly type: "answer"; readonly answers: string; readonly index: Index }
 
 /** The text is JSON, but a regular expression is faster. */
@@ -21,7 +21,7 @@ export const decodeReadIndex = (text: string): ReadIndexMessage | undefined => {
   if (match !== null)
     return { type: match[1] === undefined ? "vouch" : "vouched", term: Number(match[2]), round: Number(match[3]) }
   const { answers, index, question, term } = JSON.parse(text) as Readonly<Record<string, unknown>>
-  if (typeof question === "string" && (term === undefined || isInteger(term)))
+  if (typeof question === "string" && isInteger(term))
     return { type: "question", question, term }
   return typeof answers === "string" && isInteger(index) ? { type: "answer", answers, index } : undefined
 }

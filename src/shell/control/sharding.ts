@@ -50,7 +50,7 @@ const tenure = { group: Natural, num: Natural }
 const migration = { from: Natural, to: Natural, arrival: Schema.Struct({ shard: Natural, num: Natural }) }
 
 const Message = Schema.Union([
-  typed("configsAfter", { num: Natural, witnessed: Schema.optionalKey(Natural) }),
+  typed("configsAfter", { num: Natural, witnessed: Natural }),
   typed("configs", { configs: Schema.Array(Config) }),
   typed("membersAfter", { indices: Schema.Record(Schema.String, Natural) }),
   typed("members", { groups: Schema.Array(Schema.Tuple([Schema.String, Enrolled])) }),

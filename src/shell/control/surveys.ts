@@ -3,7 +3,7 @@
  * (`src/replica/versions/Surveyor.ts`). They are in the tokens of `src/kv/Netstrings.ts`.
  *
  *     message   = "^?" round (index obstacle)?                     the obstacle may be empty
- *               | "^!" round version commands stored? rehearsal?   a rehearsal if the question has an index
+ *               | "^!" round version commands stored rehearsal?    a rehearsal if the question has an index
  *     rehearsal = "pending" | "missed" | "failed" reason | "migrated" count digest*
  */
 import { Reader } from "../../kv/Netstrings.ts"
@@ -14,9 +14,6 @@ export type Rehearsal =
   | { readonly type: "pending" | "missed" }
   | { readonly type: "failed"; readonly reason: string }
   | { readonly type: "migrated"; readonly digests: ReadonlyArray<string> }
-
-/** What the leader reads. `unable`: the member has answered without a rehearsal, as Lockstep 0.3.0 does. */
-export type Rehearsed = Rehearsal | { readonly type: "unable" }
 
 export interface SurveyQuestion {
   readonly type: "question"
@@ -30,13 +27,13 @@ export interface SurveyReport {
   readonly type: "report"
   readonly round: string
   readonly program: { readonly version: number; readonly commands: string }
-  readonly stored: number | undefined
-  /** `undefined` for a result that only a later version knows. The rest of the report still counts. */
-  readonly rehearsal: Rehearsed | undefined
+  readonly stored: number
+  /** `undefined` without a rehearsal, or for a result that only a later version knows. The rest of the report still counts. */
+  readonly rehearsal: Rehearsal | undefined
 }
 
-const readRehearsal = (reader: Reader): Rehearsed | undefined => {
-  if (reader.done) return { type: "unable" }
+const readRehearsal = (reader: Reader): Rehearsal | undefined => {
+  if (reader.done) return undefined
   const type = reader.word()
   if (type === "pending" || type === "missed") return { type }
   if (type === "failed") return { type, reason: reader.text() }
@@ -53,6 +50,6 @@ export const decodeSurvey = (body: string): SurveyQuestion | SurveyReport | unde
   }
   if (body[0] !== "!") return undefined
   const program = { version: reader.number(), commands: reader.text() }
-  const stored = reader.done ? undefined : reader.number()
+  const stored = reader.number()
   return { type: "report", round, program, stored, rehearsal: readRehearsal(reader) }
 }

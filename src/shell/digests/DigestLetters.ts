@@ -1,4 +1,4 @@
-/** The letters with which servers compare their states. Earlier releases ignore them. */
+/** The letters with which servers compare their states. */
 import { controlMessages } from "../control/ControlMessages.ts"
 import type { DigestLetter } from "../control/digests.ts"
 

@@ -21,8 +21,6 @@ type Caller = Deferred.Deferred<Changed>
 interface Transfer {
   /** The target. Absent: the leader chooses one. */
   readonly to?: ServerId
-  /** The members whose version does not support leadership transfer. */
-  readonly older: ReadonlyArray<ServerId>
   readonly term: Term
   /** The time by which another server must have taken over. */
   readonly deadline: number
@@ -124,26 +122,22 @@ export class Changes {
     return hasBegun ? undefined : refused("the rules don't allow it now")
   }
 
-  /** `older`: the members whose version does not support leadership transfer. */
-  transfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, caller: Caller): void {
+  transfer(to: ServerId | undefined, caller: Caller): void {
     const { server, leader } = this.#options.steps
     const others = Electors(server)
     if (server.role !== "leader") this.#reply([caller], { type: "notLeader", leader })
     else if (to === server.id) this.#reply([caller], { type: "done", configuration: InForce(server) })
     else if (to !== undefined && !others.includes(to)) this.#reply([caller], refused(`${to} has no vote`))
-    else if (to !== undefined && older.includes(to))
-      this.#reply([caller], refused(`${to} runs an older version, which can't take over`))
-    else if (others.every((j) => older.includes(j))) this.#reply([caller], refused("no other server can become leader"))
-    else if (this.#transfer === undefined) this.#beginTransfer(to, older, [caller])
+    else if (others.length === 0) this.#reply([caller], refused("no other server can become leader"))
+    else if (this.#transfer === undefined) this.#beginTransfer(to, [caller])
     else if (to === undefined || to === this.#transfer.to) this.#transfer.callers.push(caller)
     else this.#reply([caller], refused("a leadership transfer to another server is in progress"))
   }
 
-  #beginTransfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, callers: Array<Caller>): void {
+  #beginTransfer(to: ServerId | undefined, callers: Array<Caller>): void {
     const { now, patience: timeoutMs, steps } = this.#options
     this.#transfer = {
       ...to === undefined ? {} : { to },
-      older,
       term: steps.server.currentTerm,
       deadline: now() + timeoutMs,
       callers
@@ -176,13 +170,13 @@ export class Changes {
     const step = FinishChange(server)
     if (step?.server.role === "leader") steps.take("FinishChangeAction", step)
     // The committed configuration excludes this leader, so it transfers leadership before it steps down.
-    else if (step !== undefined && !this.holds) this.#beginTransfer(undefined, [], [])
+    else if (step !== undefined && !this.holds) this.#beginTransfer(undefined, [])
   }
 
   #advanceTransfer(transfer: Transfer): void {
     const { now, patience: timeoutMs, steps } = this.#options
     const { server } = steps
-    const { callers, older, term, to, deadline } = transfer
+    const { callers, term, to, deadline } = transfer
     const end = (result: Changed) => {
       this.#transfer = undefined
       this.#reply(callers, result)
@@ -199,7 +193,7 @@ export class Changes {
       )
       return
     }
-    const next = to ?? this.#successor(server, older, deadline - now() < timeoutMs / 2)
+    const next = to ?? this.#successor(server, deadline - now() < timeoutMs / 2)
     if (
       next !== undefined && transfer.sent?.round !== server.round
       && steps.take("TransferAction", TransferLeadership(server, next))
@@ -232,10 +226,10 @@ export class Changes {
    * Of the preferred voters that have the whole log, the one that has replied most recently. When time runs short, any
    * voter will do, because the preferred one may lag or may just have stopped.
    */
-  #successor(s: Server, older: ReadonlyArray<ServerId>, isLate: boolean): ServerId | undefined {
+  #successor(s: Server, isLate: boolean): ServerId | undefined {
     const { contact, replayNotices } = this.#options
     const followers = { replayingFollowers: replayNotices.followers, unresponsive: contact.unresponsive(s) }
-    const voters = Electors(s).filter((j) => !older.includes(j))
+    const voters = Electors(s)
     return (isLate ? voters : preferredOf(voters, followers))
       .filter((j) => s.matchIndex[j] === lastIndex(s.log))
       .sort((a, b) => (s.answered[b] ?? 0) - (s.answered[a] ?? 0))[0]

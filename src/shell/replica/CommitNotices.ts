@@ -20,7 +20,6 @@ export const announceCommit = (steps: LeaderSteps, j: ServerId, committed: Index
   committed > steps.announced(j) && steps.server.pipelined.includes(j)
   && steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(steps.server), [], undefined, [j])
 
-/** Older versions take this for a ReadIndex message without a question, and ignore it. */
 const request = `${controlMessages.commitNotices.prefix}true}`
 const renewalMs = 1000
 export const lapseMs = 3 * renewalMs

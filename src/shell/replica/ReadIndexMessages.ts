@@ -66,7 +66,7 @@ export const serveReadIndex =
           reply(JSON.stringify({ answers: question, index: committed }))
           announce(source, committed)
         }
-        const known = term === undefined ? undefined : reads.ticket(source, term)
+        const known = reads.ticket(source, term)
         return known === undefined ? ownIndex(respond) : respond(known)
       }
       case "answer": {

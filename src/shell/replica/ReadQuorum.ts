@@ -16,7 +16,7 @@ const smallestQuorum = (s: Server, confirmers: ReadonlyArray<ServerId>): Readonl
   return chosen
 }
 
-/** The servers that confirm leadership on request. Older versions and servers that are down do not. */
+/** The servers that confirm leadership on request. Servers that are down do not. */
 export class ReadQuorum {
   readonly #ids: ReadonlyArray<ServerId>
   /** A cache of the choice. Reads do not change the server's state, so most rounds ask the same peers. */

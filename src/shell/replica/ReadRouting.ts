@@ -24,8 +24,6 @@ export interface ReadingOptions<State> {
   readonly isOver: () => boolean
   /** The reply to every read while the server cannot serve reads. */
   readonly unavailable?: () => Answer<never> | undefined
-  /** The members whose version lacks ReadIndex: they neither acknowledge rounds nor reply to its messages. */
-  readonly older: () => ReadonlyArray<ServerId>
   /** Absent: only the leader serves linearizable reads. */
   readonly mail: Mail["Service"] | undefined
   /** Milliseconds since the state's time. */
@@ -34,12 +32,10 @@ export interface ReadingOptions<State> {
 }
 
 export const reading = <State>(
-  { elapsed, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
+  { elapsed, isOver, life, mail, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
 ): Pick<Readable<State, never, unknown>, "read" | "readThen"> => {
   /** The answer to a read that this server cannot serve now, if it cannot. */
   const refusalOf = (mode: ReadMode): Answer<never> | undefined => {
-    if (mode !== "stale" && older().length > 0)
-      return { type: "refused", reason: `the program of ${older().join(", ")} is older: only the log can be read` }
     return unavailable?.()
       ?? (isOver() || !reads.answers(mode) ? { type: "notLeader", leader: steps.leader } : undefined)
   }

@@ -8,7 +8,6 @@ import { controlMessages } from "../control/ControlMessages.ts"
 import type { Mail } from "../Transport.ts"
 import type { Steps } from "./Steps.ts"
 
-/** Older versions take these for ReadIndex messages without a question, and ignore them. */
 const notice = (isReplaying: boolean): string => `${controlMessages.replayNotices.prefix}${isReplaying}}`
 
 export interface ReplayNoticesOptions {

@@ -124,8 +124,6 @@ const start = Effect.fnUntraced(function*(
 
 const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
   const { admission, changes, clock, commitNotices, held, life, reads, snapshots, steps, transport, wake } = group
-  /** The members whose version lacks membership changes, leadership transfer and ReadIndex. */
-  const older = (): ReadonlyArray<ServerId> => transport.understood?.("members") ?? []
 
   /** Begins an operation, whose answer comes in a later turn. */
   const call = <A>(begin: (answer: Deferred.Deferred<A>) => void): Effect.Effect<A> =>
@@ -159,7 +157,6 @@ const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
       steps,
       reads,
       life,
-      older,
       wake,
       proceed: () => {
         group.proceedReads()
@@ -181,18 +178,12 @@ const replicaOf = (group: Group): RunningReplica<unknown, unknown, unknown> => {
       }),
       savedSnapshotIndex
     ),
-    reconfigure: (membership) =>
-      asLeader((answer) => {
-        const outdated = older().filter((j) => steps.server.members.includes(j))
-        const reason = `${outdated.join(", ")} can't change members yet: upgrade all servers first`
-        if (outdated.length > 0) tell(answer, { type: "refused", reason })()
-        else changes.reconfigure(membership, answer)
-      }),
+    reconfigure: (membership) => asLeader((answer) => changes.reconfigure(membership, answer)),
     transfer: (to) =>
       asLeader((answer) => {
         // A checkpoint now: the next leader may have restarted since the last one, and would lose that time.
         proposePulses(group, 0)
-        changes.transfer(to, older(), answer)
+        changes.transfer(to, answer)
       }),
     removed: Effect.raceFirst(Deferred.await(group.removal), transport.removed ?? Effect.never),
     subscribe: (listener, options) => {

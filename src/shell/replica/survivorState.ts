@@ -47,8 +47,6 @@ export const backupState = Effect.fnUntraced(function*<State>(
   const read = replica.read("follower", (state, index) => ({ state, index }))
   const answer = Option.getOrUndefined(yield* Effect.timeoutOption(read, confirmationTimeoutMs))
   if (answer?.type === "replied") return { ...answer.reply, term: (yield* replica.status).term, isUnconfirmed: false }
-  const { index, lastTerm, leader, state, term } = yield* replica.kept
-  // A refusal means that a member's version cannot confirm reads: then a leader's own log is the best available state.
-  const leads = answer?.type === "refused" && leader === (yield* replica.status).id
-  return { index, state, term, isUnconfirmed: !leads, ...leads ? {} : { lastTerm } }
+  const { index, lastTerm, state, term } = yield* replica.kept
+  return { index, state, term, isUnconfirmed: true, lastTerm }
 })

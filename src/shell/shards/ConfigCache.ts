@@ -107,7 +107,7 @@ export const hear = (
   message: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>
 ): ShardMessage | undefined => {
   if (message.type === "configsAfter") {
-    cache.witness(Math.max(message.num, message.witnessed ?? 0))
+    cache.witness(Math.max(message.num, message.witnessed))
     return { type: "configs", configs: cache.after(message.num) }
   }
   cache.learn(message.configs)

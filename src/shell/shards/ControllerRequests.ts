@@ -84,17 +84,11 @@ export interface ControllerRequestsOptions {
   readonly catalogue: ConfigCache
   /** The groups in the cluster file. */
   readonly groups: ReadonlyArray<GroupId>
-  /**
-   * Whether the group claims its tenures: none of its servers is known to run an earlier version. Absent: all groups
-   * do.
-   */
-  readonly claims?: (group: GroupId) => boolean
 }
 
 export const makeControllerRequests = Effect.fnUntraced(
   function*({
     catalogue,
-    claims = () => true,
     groups,
     replica
   }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
@@ -106,7 +100,7 @@ export const makeControllerRequests = Effect.fnUntraced(
     const openTenures = ({ known, phase, wish }: Task): Effect.Effect<void, ClerkError> => {
       if (phase !== "write") return Effect.void
       const next = change(known, wish!)!
-      const joining = next.groups.filter((group) => joins(known, next, group) && claims(group))
+      const joining = next.groups.filter((group) => joins(known, next, group))
       return Effect.forEach(joining, (group) => openTenure(clerk, { group, num: next.num }), {
         concurrency: "unbounded",
         discard: true

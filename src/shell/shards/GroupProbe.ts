@@ -98,7 +98,6 @@ const objectionOf = (
   const loads = new Map([...replies].flatMap(([g, { load }]) => load === undefined ? [] : [[g, load] as const]))
   const lack = receivers.map((g) => lackOfRoom(next, g, loads)).find((reason) => reason !== undefined)
   if (lack !== undefined) return { type: "refused", reason: lack }
-  // A leader of an earlier version reports no load, and must not stop all changes during an upgrade.
-  const unmeasured = loads.size < replies.size ? [] : receivers.flatMap((g) => unmeasuredShards(config, next, g, loads))
+  const unmeasured = receivers.flatMap((g) => unmeasuredShards(config, next, g, loads))
   return unmeasured.length > 0 ? { type: "notDone", reason: unmeasuredText(unmeasured) } : undefined
 }

@@ -229,7 +229,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
   const proposeChunk = (piece: Piece): Effect.Effect<MigrationReply> => {
     if (seen === undefined || (piece.done && piece.num > seen.state.config.num))
       return Effect.succeed({ type: "notYet" })
-    if (!tenures.receives(seen.state, piece.num) || (piece.change.appends === true && tenures.isMixed)) {
+    if (!tenures.receives(seen.state, piece.num)) {
       return Effect.succeed(
         seen.leader === replica.id ? { type: "notYet" } : { type: "notLeader", leader: seen.leader }
       )

@@ -19,9 +19,9 @@ export type MigrationReply =
     readonly copy: Term
     readonly offset: number
     readonly readiness: Readiness
-    /** The target served no client while it stored the chunk. Older versions omit the field, and count as busy. */
+    /** In a reply to a chunk: the target served no client while it stored the chunk. */
     readonly idle?: boolean
-    /** In a reply to an offer: its `sentAt`. Older versions omit the field. */
+    /** In a reply to an offer: its `sentAt`. */
     readonly echo?: number | undefined
   }
   /**
@@ -36,13 +36,13 @@ export type MigrationReply =
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
 
 export type ShardMessage =
-  /** A request for the configurations after `num`. `witnessed`: see `ConfigCache`; older versions omit the field. */
-  | { readonly type: "configsAfter"; readonly num: number; readonly witnessed?: number }
+  /** A request for the configurations after `num`. `witnessed`: see `ConfigCache`. */
+  | { readonly type: "configsAfter"; readonly num: number; readonly witnessed: number }
   | { readonly type: "configs"; readonly configs: ReadonlyArray<Config> }
   /** A request for later membership changes. `indices`: the latest entry that the sender knows of each group. */
   | { readonly type: "membersAfter"; readonly indices: Readonly<Record<string, Index>> }
   | { readonly type: "members"; readonly groups: ReadonlyArray<readonly [group: string, Enrolled]> }
-  /** A group's leader claims a tenure, and the controller's leader replies. Older versions ignore both. */
+  /** A group's leader claims a tenure, and the controller's leader replies. */
   | { readonly type: "claim" } & TenureClaim
   | { readonly type: "owner"; readonly owner: Owner } & Tenure
   /** Group `from` asks how much of this shard group `to` has received. */
@@ -52,7 +52,7 @@ export type ShardMessage =
     readonly to: GroupId
     readonly arrival: Arrival
     readonly copy: Term
-    /** The time on the sender's clock. Older versions omit the field. */
+    /** The time on the sender's clock. Absent in the controller's probe. */
     readonly sentAt?: number
   }
   | { readonly type: "piece"; readonly from: GroupId; readonly to: GroupId; readonly piece: Piece }
@@ -63,7 +63,7 @@ export type ShardMessage =
     readonly to: GroupId
     readonly arrival: Arrival
     readonly opinion: MigrationReply
-    /** In a reply to the controller's probe. Older versions omit the field. */
+    /** In a reply to the controller's probe. */
     readonly load?: Load | undefined
   }
 

@@ -23,7 +23,6 @@ import type { ControllerReplica, ControllerRequests } from "./ControllerRequests
 import { decodeShardMessage, encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
 import { TenureClaims } from "./TenureClaims.ts"
-import type { Support } from "./TenureClaims.ts"
 import type { TenureClaim } from "./TenureRecords.ts"
 
 export interface ShardsOptions {
@@ -34,8 +33,6 @@ export interface ShardsOptions {
   readonly id?: ServerId
   /** The chunk size for migrations (`MigrationDriverOptions`). */
   readonly pieceSize?: number | undefined
-  /** Whether these servers know group identities. Absent: all do. */
-  readonly support?: (servers: ReadonlyArray<ServerId>) => Support
 }
 
 export interface Shards {
@@ -65,7 +62,7 @@ const startingConverted = (replica: GroupReplica): GroupReplica => ({
 
 /** Runs the sharding tasks until the scope closes. */
 export const serveShards = Effect.fnUntraced(function*(
-  { id, pieceSize, roster, sharing, support = () => "all" }: ShardsOptions
+  { id, pieceSize, roster, sharing }: ShardsOptions
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
@@ -93,7 +90,6 @@ export const serveShards = Effect.fnUntraced(function*(
     new TenureClaims({
       group,
       catalogue,
-      support: () => ({ members: support(membersOf(group)), controller: support(sharing.controller) }),
       send: (claim) => sharing.controller.forEach((dest) => reply(dest, { type: "claim", ...claim }))
     })
 
@@ -149,10 +145,9 @@ export const serveShards = Effect.fnUntraced(function*(
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))
     }),
     control: Effect.fnUntraced(function*(replica) {
-      const claims = (group: GroupId): boolean => support(membersOf(group)) !== "lacking"
       controller = {
         replica,
-        wishes: yield* makeControllerRequests({ replica, catalogue, claims, groups: [...groups.keys()] })
+        wishes: yield* makeControllerRequests({ replica, catalogue, groups: [...groups.keys()] })
       }
       yield* Effect.addFinalizer(() =>
         Effect.sync(() => {

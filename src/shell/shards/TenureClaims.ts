@@ -12,13 +12,9 @@ import type { GroupState } from "../../shards/Machine.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import type { Owner, TenureClaim } from "./TenureRecords.ts"
 
-/** Whether some servers know identities: all do, one does not, or the version of one is unknown. */
-export type Support = "all" | "lacking" | "unknown"
-
 export interface TenureClaimsOptions {
   readonly group: GroupId
   readonly catalogue: ConfigCache
-  readonly support: () => { readonly members: Support; readonly controller: Support }
   /** Sends the claim to the controller's servers. */
   readonly send: (claim: TenureClaim) => void
 }
@@ -38,10 +34,6 @@ const foreignText = (group: GroupId, num: number): string =>
 const unlistedText = (group: GroupId): string =>
   `group ${group} takes no shard, because the controller knows other servers under that number. If the group was `
   + "created anew, put its servers into every cluster file, with a rolling restart. Otherwise stop these servers"
-
-const upgradeText = (group: GroupId): string =>
-  `group ${group} has started empty under a number that was used before. It waits until its servers and those of the `
-  + "controller are upgraded"
 
 export class TenureClaims {
   readonly #options: TenureClaimsOptions
@@ -80,27 +72,19 @@ export class TenureClaims {
     const { config, identity } = state
     if (identity !== undefined)
       return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
-    const { group, support } = this.#options
-    const isNew = config.num === 0
-    const isMixed = this.isMixed
-    const used = isNew && isMixed ? this.#nextTenure(config) : undefined
-    if (used !== undefined && this.#endOf(used) !== undefined)
-      return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
-    // A member of unknown version may be unable to read the entry, so the entry waits until it is needed.
-    const isNeeded = isNew ? next !== undefined : this.#nextTenure(config) !== undefined
-    const { members } = support()
-    const isDue = isNeeded ? members !== "lacking" : members === "all" && !isNew
-    if (!isDue) return Effect.succeed({ type: next === undefined ? "wait" : "take" })
+    // A log that has applied a configuration without an identity was begun by an earlier version.
+    const inherited = config.num > 0
+    if (!inherited && next === undefined) return Effect.succeed({ type: "wait" })
     return Effect.map(
       Random.nextIntBetween(1, 2 ** 48),
-      (id) => ({ type: "enter", request: { type: "identify", id, inherited: !isNew || isMixed } })
+      (id) => ({ type: "enter", request: { type: "identify", id, inherited } })
     )
   }
 
   /** Whether the log may reply to an offer or store a chunk for configuration `num`. */
   receives({ config, identity }: GroupState, num: number): boolean {
     if (!answersFor(identity?.since ?? 0, num)) return false
-    if (num <= config.num || this.isMixed) return true
+    if (num <= config.num) return true
     // A skip drops the chunks that were copied ahead, and their sender would not send them again.
     const { catalogue, group } = this.#options
     for (let before = config; before.num < num;) {
@@ -113,17 +97,12 @@ export class TenureClaims {
     return true
   }
 
-  /** Whether a server runs an earlier version. A claim may then get no reply, and the group continues without one. */
-  get isMixed(): boolean {
-    return Object.values(this.#options.support()).includes("lacking")
-  }
-
   #decide(state: GroupState, { id }: LogIdentity, next: Config): ConfigDecision {
     const { group } = this.#options
     const owner = this.#owners.get(next.num) ?? null
     if (MayTake(state, group, next, owner, id)) return { type: "take" }
     if (owner === null && this.#isUnlisted) return { type: "refuse", reason: unlistedText(group) }
-    if (owner === null) return { type: this.isMixed ? "take" : "wait" }
+    if (owner === null) return { type: "wait" }
     const end = this.#endOf(next)
     if (end === undefined) return { type: "refuse", reason: foreignText(group, next.num) }
     return { type: "enter", request: { type: "skip", config: end } }

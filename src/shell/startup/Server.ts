@@ -1,16 +1,14 @@
-/** A server of the key-value store: the shared assembly, with the store's version gates and its client port. */
+/** A server of the key-value store: the shared assembly, with the store's client port. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { mapMachine } from "../../kv/Machine.ts"
 import { withSnapshotDigest } from "../digests/hash.ts"
 import { Replica } from "../replica/Replica.ts"
-import { TransportCounts } from "../transport/Tcp.ts"
 import { assemble } from "./Assembly.ts"
 import type { ServerOptions } from "./Assembly.ts"
 import { layerClients } from "./Ports.ts"
 import { layerFront } from "./UnshardedFront.ts"
-import { withExpiryVersionGate, withVersionGate } from "./VersionGate.ts"
 
 export type { ServerOptions } from "./Assembly.ts"
 
@@ -19,12 +17,6 @@ export const layerServer = (options: ServerOptions) =>
   Layer.effectContext(Effect.map(
     assemble(options, {
       machine: withSnapshotDigest(mapMachine),
-      gate: (replica) =>
-        TransportCounts.useSync((peers) => {
-          const olderAreThere = Effect.map(peers, (peers) => [...peers.values()].some((peer) => peer.in.isOlder))
-          const { ask } = withVersionGate({ ...replica, ask: withExpiryVersionGate(replica.ask, peers) }, olderAreThere)
-          return { ...replica, ask }
-        }),
       front: (replica, addressBook) =>
         layerClients(options.file, options.id, addressBook).pipe(
           Layer.provide(layerFront),

@@ -21,7 +21,7 @@ import { replicate } from "../replica/Replica.ts"
 import type { RunningReplica } from "../replica/Replica.ts"
 import type { Storage, StorageError } from "../Storage.ts"
 import { scopedTaskRunner } from "../../wire/Tasks.ts"
-import { Transport } from "../Transport.ts"
+import type { Transport } from "../Transport.ts"
 
 /** `replicate`, where requests and reads wait until a new state has its epoch. */
 export const replicateWithEpoch = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string>(
@@ -31,13 +31,12 @@ export const replicateWithEpoch = Effect.fnUntraced(function*<State, Request, Re
 ): Effect.fn.Return<RunningReplica<State, Request, Reply, Gauges>, StorageError, Scope.Scope | Storage | Transport> {
   if (machine.firstEpoch === undefined) return yield* replicate(machine, id, configuration)
   const { isDue, placeholder } = machine.firstEpoch
-  const [clock, transport, fork] = [yield* Clock.Clock, yield* Transport, yield* scopedTaskRunner("first epoch")]
+  const [clock, fork] = [yield* Clock.Clock, yield* scopedTaskRunner("first epoch")]
   const settled = Latch.makeUnsafe(false)
   let isSettled = false
-  /** Versions without intents may not know the entry either. */
   const awaitsEpoch = (state: State): boolean => {
     if (isSettled) return false
-    isSettled = !isDue(state) || (transport.understood?.("intents").length ?? 0) > 0
+    isSettled = !isDue(state)
     if (isSettled) settled.openUnsafe()
     return !isSettled
   }
@@ -56,7 +55,7 @@ export const replicateWithEpoch = Effect.fnUntraced(function*<State, Request, Re
     return Effect.catchCause(Fiber.join(proposal), () => Effect.succeed({ type: "notLeader", leader: null } as const))
   })
 
-  /** A leader of an earlier version proposes no epoch, so a follower waits only once at each index. */
+  /** A follower waits only once at each index, so its reads end even if the leader commits no epoch. */
   let waitedAt: Index | undefined
   const wait = Effect.fnUntraced(function*(index: Index) {
     yield* Effect.yieldNow

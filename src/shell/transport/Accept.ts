@@ -51,8 +51,6 @@ import { TransportError } from "./TransportError.ts"
 export interface Incoming {
   readonly messages: number
   readonly bytes: number
-  /** When it came last, it said nothing of its configuration's fields, as the first programs of this version. */
-  readonly isOlder: boolean
 }
 
 export interface Acceptor {
@@ -96,9 +94,9 @@ export const accept = Effect.fnUntraced(function*(
   const starts = new Map<ServerId, { readonly latest: string; readonly before: string | undefined }>()
   /** Connections on which parts have come since the last pulse. */
   const busy = new Set<net.Socket>()
-  const counts = new Map<ServerId, { messages: number; bytes: number; isOlder: boolean }>()
+  const counts = new Map<ServerId, { messages: number; bytes: number }>()
   const countsOf = (peer: ServerId) => {
-    const known = counts.get(peer) ?? { messages: 0, bytes: 0, isOlder: false }
+    const known = counts.get(peer) ?? { messages: 0, bytes: 0 }
     counts.set(peer, known)
     return known
   }
@@ -151,7 +149,6 @@ export const accept = Effect.fnUntraced(function*(
       const { id, incarnation } = hello
       clearTimeout(patience)
       pending.exempt(socket)
-      countsOf(id).isOlder = hello.agreement === undefined
       const known = starts.get(id)
       if (known?.latest !== incarnation) starts.set(id, { latest: incarnation, before: known?.latest })
       // What the earlier connection still holds is late: it is dropped with it.
@@ -254,7 +251,7 @@ export const accept = Effect.fnUntraced(function*(
   return {
     counts: (peer) => ({ ...countsOf(peer) }),
     review: () => {
-      for (const [id, { hello: { blank = false, point = Beginning }, socket }] of current) {
+      for (const [id, { hello: { blank, point = Beginning }, socket }] of current) {
         if (peers.refusal(id, point, blank) !== undefined) socket.destroy()
       }
     }

@@ -21,9 +21,7 @@ export class Acknowledgements {
   readonly #followers = new Map<ServerId, Follower>()
 
   /** Registers a peer whose disk has been accepted, and returns what it acknowledged before this start. */
-  welcome(id: ServerId, starts: number | undefined): Acknowledged {
-    // The peer runs an older version without disk identities.
-    if (starts === undefined) return []
+  welcome(id: ServerId, starts: number): Acknowledged {
     const known = this.#followers.get(id)
     if (known?.starts === starts) return known.earlier
     const latest = known?.latest ?? new Map<GroupId, Position>()

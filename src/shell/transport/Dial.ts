@@ -13,7 +13,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import { Budget } from "../Budget.ts"
 import { SliceSizes } from "../SliceSizes.ts"
 import { Standing } from "../identity/IdentityService.ts"
-import type { Extension, Parcel } from "../Transport.ts"
+import type { Parcel } from "../Transport.ts"
 import { SendQueue, sendLimitsOf } from "./SendQueue.ts"
 import { frame, FrameSplitter } from "./Frames.ts"
 import { decodeAnswer, encodeHello, type Hello, longestHello, silenceLimit, type Welcome } from "./Handshake.ts"
@@ -44,14 +44,12 @@ export interface Outgoing {
 export interface Dialler {
   readonly send: (parcel: Parcel) => void
   readonly post: (text: string) => void
-  /** `undefined`: there is no connection, or the peer takes no notes. */
+  /** `undefined`: there is no connection. */
   readonly line: () => PriorityChannel | undefined
   /** What was sent goes on its way. */
   readonly flush: () => void
   /** The peer is there: if the next attempt waits, it waits no longer. */
   readonly wake: () => void
-  /** What the peer took when it was last connected. */
-  readonly takes: () => ReadonlySet<Extension> | undefined
   readonly counts: () => Outgoing
 }
 
@@ -87,7 +85,6 @@ export const keepDialling = Effect.fnUntraced(function*(
   /** Once it is welcome. */
   let connection: net.Socket | undefined
   let line: PriorityChannel | undefined
-  let takes: ReadonlySet<Extension> | undefined
   let trying = false
   const woken = Latch.makeUnsafe(false)
 
@@ -157,7 +154,7 @@ export const keepDialling = Effect.fnUntraced(function*(
       if (answer === undefined || answered) return
       answered = true
       const found = decodeAnswer(answer)
-      if ("takes" in found) return welcomed(found)
+      if (!("reason" in found)) return welcomed(found)
       end(found.reason)
       if (found.removed !== undefined) removed(found.removed)
     }
@@ -173,18 +170,17 @@ export const keepDialling = Effect.fnUntraced(function*(
       const known = Effect.catch(standing.welcomed({ ...found, id: dest }), ({ message }) => Effect.succeed(message))
       run(Effect.map(known, (reason) => {
         if (ended) return
-        if (reason === undefined) begin(found)
+        if (reason === undefined) begin()
         else end(reason)
       }))
     }
-    const begin = (found: Welcome): void => {
+    const begin = (): void => {
       since = performance.now()
       connection = socket
-      departures.connected(found.takes)
+      departures.connected()
       connections++
       reports.info(dest, `${id} is connected to ${where}`)
-      takes = found.takes
-      if (takes.has("notes")) line = notes(dest, socket)
+      line = notes(dest, socket)
       welcome()
       flush()
     }
@@ -206,7 +202,6 @@ export const keepDialling = Effect.fnUntraced(function*(
     wake: () => {
       if (!trying) woken.openUnsafe()
     },
-    takes: () => takes,
     counts: () => ({
       connected: connection !== undefined,
       connections,

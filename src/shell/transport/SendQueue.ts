@@ -14,12 +14,12 @@ import { ByteBudget } from "../Budget.ts"
 import { usualSliceSizes } from "../SliceSizes.ts"
 import type { SliceSizes } from "../SliceSizes.ts"
 import { defaultGroup, weight } from "../Transport.ts"
-import type { Extension, GroupId, Parcel } from "../Transport.ts"
+import type { GroupId, Parcel } from "../Transport.ts"
 import { encodeControlFrame } from "./ControlFrames.ts"
 import { Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
 import { frame, longestFrame } from "./Frames.ts"
 import { Lane } from "./Lane.ts"
-import { encodeParcels, parcelsToOlder } from "./Parcels.ts"
+import { encodeParcels } from "./Parcels.ts"
 import { peerAccount } from "./peerAccount.ts"
 
 /** In bytes. A simulation scales them down. */
@@ -77,8 +77,7 @@ export class SendQueue {
   readonly #leaders: Array<LeaderLane> = []
   /** In the order in which they may send a large message. The last lane has sent the latest one. */
   readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#replies, this.#control]
-  /** What the peer supports; `undefined` without a connection. */
-  #extensions: ReadonlySet<Extension> | undefined
+  #isConnected = false
   #fragmenter = new Fragmenter()
   #fragmentsInFlight = 0
 
@@ -132,8 +131,7 @@ export class SendQueue {
   }
 
   post(text: string): void {
-    if (this.#extensions?.has("mail") === false) this.dropped++
-    else this.#put(this.#control, text, 200 + text.length, this.#controlLimit)
+    this.#put(this.#control, text, 200 + text.length, this.#controlLimit)
   }
 
   /** A full lane refuses the new message: a follower would reject all entries behind a dropped older one. */
@@ -141,7 +139,7 @@ export class SendQueue {
     if (bytes > longestFrame) this.#dropTooLong(bytes)
     else if (lane.bytes >= limit) this.dropped++
     else lane.add(item, bytes)
-    if (this.#extensions === undefined) this.#trim(lane, this.#limits.disconnected)
+    if (!this.#isConnected) this.#trim(lane, this.#limits.disconnected)
   }
 
   #dropTooLong(bytes: number): void {
@@ -153,21 +151,20 @@ export class SendQueue {
     for (; lane.bytes > limit; this.dropped++) lane.take()
   }
 
-  /** Starts a new connection, to a peer that supports these extensions. */
-  connected(extensions: ReadonlySet<Extension>): void {
-    this.#reset(extensions)
-    if (!extensions.has("mail")) this.#trim(this.#control, 0)
+  /** Starts a new connection. */
+  connected(): void {
+    this.#reset(true)
   }
 
   /** Records the loss of the connection, and of the data in flight. The little that remains is not in the budget. */
   away(): void {
-    this.#reset(undefined)
+    this.#reset(false)
     for (const lane of this.#lanes) this.#trim(lane, this.#limits.disconnected)
     this.#account(0)
   }
 
-  #reset(extensions: ReadonlySet<Extension> | undefined): void {
-    this.#extensions = extensions
+  #reset(isConnected: boolean): void {
+    this.#isConnected = isConnected
     this.#fragmenter = new Fragmenter(this.#limits.fragment)
     this.#fragmentsInFlight = 0
     for (const lane of this.#leaders) lane.latest = undefined
@@ -209,9 +206,9 @@ export class SendQueue {
     this.#fill(this.#control, texts, this.#limits.large)
 
     const buffers: Array<Buffer> = []
-    for (const body of [this.#encodeParcels(parcels), this.#encode(texts, encodeControlFrame)])
+    for (const body of [this.#encode(parcels, encodeParcels), this.#encode(texts, encodeControlFrame)])
       if (body !== undefined) buffers.push(frame(body))
-    if (this.#fragmenter.done) this.#beginLarge(buffers)
+    if (this.#fragmenter.done) this.#beginLarge()
     if (!this.#fragmenter.done && this.#fragmentsInFlight < maxFragmentsInFlight) {
       this.#fragmentsInFlight++
       buffers.push(...this.#fragmenter.next())
@@ -228,21 +225,15 @@ export class SendQueue {
     return this.#isFragmenting(lane) ? room : lane.fill(batch, room)
   }
 
-  #beginLarge(buffers: Array<Buffer>): void {
+  #beginLarge(): void {
     const n = this.#lanes.findIndex(({ nextBytes }) => nextBytes > this.#limits.large)
     if (n < 0) return
     const item = this.#lanes[n]!.take()
     this.#lanes.push(...this.#lanes.splice(n, 1))
-    const body = typeof item === "string" ? this.#encode([item], encodeControlFrame) : this.#encodeParcels([item])
-    if (body === undefined) return
-    if (this.#extensions!.has("parts")) this.#fragmenter.begin(body)
-    else buffers.push(frame(body))
-  }
-
-  #encodeParcels(parcels: ReadonlyArray<Parcel>): Buffer | undefined {
-    const supported = this.#extensions!.has("groups") ? parcels : parcelsToOlder(parcels, this.#extensions)
-    this.dropped += parcels.length - supported.length
-    return this.#encode(supported, encodeParcels)
+    const body = typeof item === "string"
+      ? this.#encode([item], encodeControlFrame)
+      : this.#encode([item], encodeParcels)
+    if (body !== undefined) this.#fragmenter.begin(body)
   }
 
   #encode<A>(batch: ReadonlyArray<A>, encode: (batch: ReadonlyArray<A>) => Buffer): Buffer | undefined {

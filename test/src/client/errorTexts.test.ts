@@ -1,6 +1,5 @@
 // Goal: the error texts by which clients and servers of released versions decide never change. Method: the literal
 // texts, beside the replies of a server and the manual.
-import * as Effect from "effect/Effect"
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import {
@@ -12,8 +11,7 @@ import {
   knowsNoMode,
   knowsNoOperation
 } from "../../../src/client/Servers.ts"
-import { withVersionGate } from "../../../src/shell/startup/VersionGate.ts"
-import { memoryReplica, Terminal, testServer } from "../shell/resp/fakes.ts"
+import { Terminal, testServer } from "../shell/resp/fakes.ts"
 
 const manual = readFileSync(new URL("../../../docs/reference/formats.md", import.meta.url), "utf8")
 
@@ -36,10 +34,8 @@ test.each([
 test.each([
   ["LOCKSTEP.READ other k", `-${knowsNoMode} `],
   ["LOCKSTEP.DO 1 1 1 other k", `-${knowsNoOperation}\r\n`],
-  ["LOCKSTEP.OTHER", `-${knowsNoCommand} `],
-  ["LOCKSTEP.DO 1 1 1 add k 1", `-${isOlder}, `],
-  ["LOCKSTEP.DO 1 1 1 swap put k v", `-${isOlder}, `]
+  ["LOCKSTEP.OTHER", `-${knowsNoCommand} `]
 ])("a server replies to %s with its text", async (command, beginning) => {
-  const terminal = new Terminal(testServer(undefined, withVersionGate(memoryReplica(), Effect.succeed(true))))
+  const terminal = new Terminal(testServer())
   expect((await terminal.hear(`${command}\r\n`)).slice(0, beginning.length)).toBe(beginning)
 })

@@ -9,7 +9,8 @@ import type { Acknowledged, Standing } from "../../../../src/shell/identity/Iden
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import type { Transport } from "../../../../src/shell/Transport.ts"
 import { Acknowledgements } from "../../../../src/shell/transport/Acknowledgements.ts"
-import { meet, protocolVersion, refusal } from "../../../../src/shell/transport/Handshake.ts"
+import { meet, refusal } from "../../../../src/shell/transport/Handshake.ts"
+import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import type { Hello } from "../../../../src/shell/transport/Handshake.ts"
 import { Beginning, isLater, votersLifetimeMs } from "../../../../src/shell/transport/Peers.ts"
 import type { PeerDirectory } from "../../../../src/shell/transport/Peers.ts"
@@ -194,7 +195,7 @@ export class IdentityHandshakes<Program extends Serving> {
     const to = this.#parties.get(serverNameOf(dest))
     if (to === undefined) return
     const { id, life, machine, peers, standing } = to
-    const refused = refusal({ cluster, id, configuration: "" }, peers, hello)
+    const refused = refusal({ cluster, id, agreement: {} }, peers, hello)
     const met = refused === undefined ? orWhyNot(meet(standing, id, hello)) : Effect.succeed(refused.reason)
     this.#does(
       machine,
@@ -248,7 +249,7 @@ const orWhyNot = (met: Effect.Effect<string | undefined, StorageError>) =>
 const helloOf = ({ id, peers, standing }: Pick<Party<never>, "id" | "peers" | "standing">, dest: ServerId): Hello => ({
   version: protocolVersion,
   cluster,
-  configuration: "",
+  agreement: {},
   id,
   dest,
   incarnation: "",

@@ -1,4 +1,4 @@
-// Goal: a server refuses bad options, and the data and peers of another machine, also those of release 0.1.0.
+// Goal: a server refuses bad options, and the data and peers of another machine.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
@@ -8,7 +8,7 @@ import { openServer } from "../../../../src/replica/server/openServer.ts"
 import type { StartOptions } from "../../../../src/replica/server/options.ts"
 import { readClusterFile, readStoreFile } from "../../../../src/shell/ClusterFile.ts"
 import { layerServer } from "../../../../src/shell/startup/Server.ts"
-import { firstRelease } from "../../shell/wholeServer/OlderRelease.ts"
+import { main } from "../../../support/Program.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }
@@ -63,14 +63,14 @@ test("a peer with another machine is refused, and refuses", patient, async () =>
   const site = await Site.make()
   const cluster = site.file("all.json", ["s1", "s2", "s3"], { forStore: true })
   await site.start({ cluster, id: "s2", data: "s2" }, counterNamed("other"))
-  void site.run(firstRelease(), "--cluster", cluster, "--id", "s3", "--data", "s3")
+  void site.run(main(), "serve", "--cluster", cluster, "--id", "s3", "--data", "s3")
   const lines: Array<string> = []
   const [own, other] = ['"c (machine counter)"', '"c (machine other)"']
   const refusals = [
     `the caller has cluster ${other}, s1 has cluster ${own}`,
     `the caller has cluster "c", s1 has cluster ${own}`,
     `the caller has cluster ${own}, s2 has cluster ${other}`,
-    `of cluster ${own}, this is cluster "c"`
+    `the caller has cluster ${own}, s3 has cluster "c"`
   ]
   const missing = () => refusals.filter((refusal) => !lines.some((line) => line.includes(refusal)))
   await Effect.gen(function*() {

@@ -1,4 +1,4 @@
-// Goal: an unknown or malformed control message is dropped singly, and the messages of other releases are understood.
+// Goal: an unknown or malformed control message is dropped singly, and the messages of later releases are understood.
 // Method: literal texts of each protocol, every damage to one of their fields, and a batch for a running dispatcher.
 import * as Effect from "effect/Effect"
 import { readFileSync } from "node:fs"
@@ -25,10 +25,10 @@ const request = (asked: object): object => ({ ...call, type: "request", channel:
 
 /** The messages in JSON, each with its required fields only. */
 const minimal: ReadonlyArray<readonly [Row, object]> = [
-  ["readIndex", { question: "s2 0.1 7" }],
+  ["readIndex", { question: "s2 0.1 7", term: 3 }],
   ["readIndex", { answers: "s2 0.1 7", index: 9 }],
   ["digests", { index: 1, format: "f", life: "a" }],
-  ["sharding", { type: "configsAfter", num: 0 }],
+  ["sharding", { type: "configsAfter", num: 0, witnessed: 0 }],
   ["sharding", { type: "configs", configs: [{ num: 1, groups: [1], holder: [1, null] }] }],
   ["sharding", { type: "membersAfter", indices: {} }],
   ["sharding", { type: "members", groups: [["1", { configuration: { voters: [["s1"]], learners: [] }, index: 2 }]] }],
@@ -89,12 +89,7 @@ test.each<[Row, string, unknown]>([
   ["replayNotices", `{"replaying":false}`, false],
   ["surveys", "^?1:r ", { type: "question", round: "r", index: 0 }],
   ["surveys", "^?1:r 5 2:no later ", { type: "question", round: "r", index: 5, obstacle: "no" }],
-  ["surveys", "^!1:r 2 1:c ", {
-    type: "report",
-    round: "r",
-    program: { version: 2, commands: "c" },
-    rehearsal: { type: "unable" }
-  }],
+  ["surveys", "^!1:r 2 1:c 0 ", { type: "report", round: "r", program: { version: 2, commands: "c" }, stored: 0 }],
   ["surveys", "^!1:r 2 1:c 1 later ", { type: "report", round: "r", program: { version: 2, commands: "c" }, stored: 1 }]
 ])("the row %s alone reads %s", (row, text, message) => {
   expect(readersOf(text)).toEqual([row])
@@ -143,7 +138,7 @@ test("the manual lists each row with its prefix", () => {
 
 describe("a sharded server replies to the requests around and after", () => {
   const sharing = { shards: 2, groups: new Map([[1, ["s1"]]]), controller: ["s1"] }
-  const poll = `{"type":"configsAfter","num":0}`
+  const poll = `{"type":"configsAfter","num":0,"witnessed":0}`
 
   /** The number of replies to three polls, two of them in one batch with `texts`, and the tasks that have died. */
   const outcomeOf = (texts: ReadonlyArray<string>, roster?: GroupMembership) =>

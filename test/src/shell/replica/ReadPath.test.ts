@@ -26,7 +26,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
   const done: Array<string> = []
   const afterSave: Array<PreparedReply> = []
   const replies: Record<string, string> = {}
-  const env = { now: 10_000, saved: 9, announced: 0, isOver: false, older: [] as Array<ServerId> }
+  const env = { now: 10_000, saved: 9, announced: 0, isOver: false }
   const steps = {
     server: { ...cluster.servers.get(id)!, commitIndex: 1, lastApplied: 1 } as Server,
     state: "",
@@ -64,7 +64,6 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     proceed,
     wake: () => void done.push("wake"),
     isOver: () => env.isOver,
-    older: () => env.older,
     elapsed: () => 0
   })
   return {
@@ -245,10 +244,10 @@ describe("A leader that gets a follower's ReadIndex request", () => {
     expect(asked({ pipelined: ["s3"], nextIndex: { s2: 1, s3: 2 } }, 0)).toEqual([answer])
   })
 
-  test.each([{}, { term: 0 }])("confirms its leadership first if the request lacks the current term: %j", (term) => {
+  test("confirms its leadership first if the request has an earlier term", () => {
     const s = serverOf("s1")
     s.env.announced = 1
-    s.hear("s2", { question: "q", ...term })
+    s.hear("s2", { question: "q", term: 0 })
     expect(s.take()).toEqual(["heartbeat to s2", vouch("s2", 1)])
     s.hear("s2", { vouched: [1, 1] })
     expect(s.take()).toEqual([answer])
@@ -259,7 +258,7 @@ describe("A leader that gets a follower's ReadIndex request", () => {
     s.turn({ round: s.env.now, answered: { s2: s.env.now } })
     s.env.announced = 1
     s.read("a")
-    s.hear("s2", { question: "q" })
+    s.hear("s2", { question: "q", term: 0 })
     s.hear("s2", { vouched: [1, 1] })
     expect([s.replies, s.take()]).toEqual([{ a: "saw 1" }, ["heartbeat to s2", vouch("s2", 1), vouch("s2", 2)]])
     s.hear("s2", { vouched: [1, 2] })
@@ -353,14 +352,5 @@ describe("A read is refused", () => {
     s.read("d", "stale")
     expect(s.replies).toEqual({ a: "ask s1", b: "ask s1", c: "ask s1", d: "ask s1" })
     expect(s.reads.end()).toEqual([])
-  })
-
-  test("while a server runs an older version, unless it may be stale", () => {
-    const s = serverOf("s1")
-    s.env.older = ["s3"]
-    const seen: Array<unknown> = []
-    for (const mode of ["linearizable", "stale"] as const)
-      s.readThen(mode, (_, index) => index, ({ type }) => seen.push(type))
-    expect(seen).toEqual(["refused", "replied"])
   })
 })

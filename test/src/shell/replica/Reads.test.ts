@@ -14,10 +14,8 @@ import { readConfiguration } from "../../../../src/shell/Configuration.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { readModes } from "../../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../../src/client/ReadMode.ts"
-import { reading } from "../../../../src/shell/replica/ReadRouting.ts"
-import type { ReadingOptions } from "../../../../src/shell/replica/ReadRouting.ts"
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
-import type { PendingRead, ReadIndexRequest } from "../../../../src/shell/replica/Reads.ts"
+import type { ReadIndexRequest } from "../../../../src/shell/replica/Reads.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import type { Mail } from "../../../../src/shell/Transport.ts"
 import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
@@ -201,23 +199,6 @@ it("a lease that could overlap the next leader's term is refused at start-up", (
   ])
 })
 
-it("while a peer runs a version without ReadIndex, only stale reads are served, and others are refused at once", () => {
-  const ask = (older: ReadonlyArray<string>) => {
-    const options = { steps: { leader: "s2", server: { role: "follower" } }, isOver: () => false, elapsed: () => 0 }
-    const reads = {
-      answers: () => true,
-      ask: ({ see }: PendingRead<undefined>) => {
-        see(undefined, 0)()
-        return false
-      }
-    }
-    const { read } = reading({ ...options, reads, older: () => older } as unknown as ReadingOptions<unknown>)
-    return Effect.runSync(Effect.forEach(readModes, (mode) => Effect.map(read(mode, () => "seen"), ({ type }) => type)))
-  }
-  expect(ask([])).toEqual(["replied", "replied", "replied", "replied"])
-  expect(ask(["s2"])).toEqual(["refused", "refused", "refused", "replied"])
-})
-
 it("a round asks only a majority, and finds another majority when a server is down", () => {
   tell((world) =>
     Effect.gen(function*() {
@@ -226,7 +207,7 @@ it("a round asks only a majority, and finds another majority when a server is do
       const leader = yield* world.leader
       yield* Effect.sleep(120)
       const sent = () => Effect.map(world.replica(leader)!.status, (status) => status.sent)
-      // The first one is asked in both ways: its program may be older, and vouch for nobody.
+      // The first one is asked in both ways: it has confirmed nothing yet.
       for (const messages of [1, 0, 0]) {
         const before = yield* sent()
         expect(yield* read(world, leader, "linearizable")).toEqual({ type: "replied", reply: "v" })

@@ -14,14 +14,11 @@ const entries = ["3", "4"].map((value) => ({ term: 1, type: "command", value }) 
 const server = { ...first, commitIndex: 1, lastApplied: 1, log: replaceAfter(first.log, 0, entries) }
 
 const wholeLog = { state: 7, index: 2, term: 1 }
-const refused = { type: "refused", reason: "a member is older" } as const
 
 test.each<[string, string, Answer<never> | undefined, object]>([
   ["a quorum confirms", "s2", undefined, { state: 3, index: 1, term: 1, isUnconfirmed: false }],
   ["the leader is gone", "s2", { type: "notLeader", leader: "s2" }, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
-  ["the server has led, and is cut off", "s1", { type: "busy" }, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
-  ["older members, on a follower", "s2", refused, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
-  ["older members, on the leader", "s1", refused, { ...wholeLog, isUnconfirmed: false }]
+  ["the server has led, and is cut off", "s1", { type: "busy" }, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }]
 ])("%s", async (_, leader, failure, expected) => {
   expect(
     await Effect.runPromise(backupState<number>({

@@ -27,8 +27,11 @@ test("duplicated, late or early configurations are not stored under a wrong numb
     expect(hear(catalogue, { type: "configs", configs: nums.map(config) })).toBeUndefined()
   }
   expect([0, 1, 2, 3].map((num) => catalogue.at(num)?.num)).toEqual([0, 1, 2, undefined])
-  expect(hear(catalogue, { type: "configsAfter", num: 1 })).toEqual({ type: "configs", configs: [config(2)] })
-  expect(hear(catalogue, { type: "configsAfter", num: 2 })).toEqual({ type: "configs", configs: [] })
+  expect(hear(catalogue, { type: "configsAfter", num: 1, witnessed: 1 })).toEqual({
+    type: "configs",
+    configs: [config(2)]
+  })
+  expect(hear(catalogue, { type: "configsAfter", num: 2, witnessed: 2 })).toEqual({ type: "configs", configs: [] })
 })
 
 test("a server far behind catches up in messages of 64, asking the controller's servers in turn", () => {

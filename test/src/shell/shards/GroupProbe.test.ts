@@ -80,10 +80,3 @@ test("a group that has joined while it was down can leave, since its shards are 
     yield* cluster.change(join(3))
     expect(yield* cluster.objection(leave(3))).toBeUndefined()
   }))
-
-test("leaders of an earlier version report no load, and stop no request", () =>
-  withGroups(function*(cluster) {
-    cluster.measurements.set("a", { quotaBytes: 8 })
-    cluster.alters = (text) => text.includes('"load"') ? JSON.stringify({ ...JSON.parse(text), load: undefined }) : text
-    expect(yield* cluster.objection(leave(2))).toBeUndefined()
-  }))

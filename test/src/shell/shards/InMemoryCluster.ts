@@ -26,8 +26,6 @@ interface Process {
 }
 
 export class InMemoryCluster {
-  /** The servers that run a version without group identities. */
-  readonly older = new Set<ServerId>()
   readonly logs = new Map<ServerId, LogInMemory>()
   /** What each server's replica says of its limits and its memory. */
   readonly measurements = new Map<ServerId, object>()
@@ -36,9 +34,8 @@ export class InMemoryCluster {
   readonly #groups = new Map<GroupId, ReadonlyArray<ServerId>>([[1, []], [2, []], [3, []]])
   readonly #processes = new Map<ServerId, Process>()
 
-  /** Starts the controller, on a new store. */
-  startController(): Effect.Effect<Controller, never, Scope.Scope> {
-    const controller = new Controller()
+  /** Starts the controller, by default on a new store. */
+  startController(controller = new Controller()): Effect.Effect<Controller, never, Scope.Scope> {
     return Effect.as(this.#start("s1", (tasks) => tasks.control(controller.replica)), controller)
   }
 
@@ -110,8 +107,7 @@ export class InMemoryCluster {
         Effect.forkIn(scope)
       )
       const tasks = yield* serveShards({
-        sharing: { shards, groups: this.#groups, controller: ["s1"] },
-        support: (servers) => [id, ...servers].some((j) => this.older.has(j)) ? "lacking" : "all"
+        sharing: { shards, groups: this.#groups, controller: ["s1"] }
       }).pipe(Effect.tap(run), Effect.provideService(Mail, mail), Scope.provide(scope))
       this.#processes.set(id, { shards: tasks, inbox, scope })
     })

@@ -22,11 +22,16 @@ export class Controller {
     ask: (request) =>
       Effect.sync(() => {
         this.before(request)
-        const value = mapMachine.encode(request, 0, this.state)
-        const { reply, state } = mapMachine.apply(this.state, ++this.index, { type: "command", term: 1, value })
-        this.state = state
-        return this.instead(request) ?? { type: "replied", reply: reply! }
+        const reply = this.apply(mapMachine.encode(request, 0, this.state))
+        return this.instead(request) ?? { type: "replied", reply }
       })
+  }
+
+  /** Applies the text of an entry. */
+  apply(value: string) {
+    const { reply, state } = mapMachine.apply(this.state, ++this.index, { type: "command", term: 1, value })
+    this.state = state
+    return reply!
   }
 
   /** So many configurations have been made. */

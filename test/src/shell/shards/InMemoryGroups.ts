@@ -15,9 +15,8 @@ import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { ClientTraffic } from "../../../../src/shell/shards/ClientTraffic.ts"
 import { driveMigrations } from "../../../../src/shell/shards/MigrationDriver.ts"
 import type { GroupReplica, MigrationDriver } from "../../../../src/shell/shards/MigrationDriver.ts"
-import { decodeShardMessage, encodeShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
+import { decodeShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
 import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
-import { TenureClaims } from "../../../../src/shell/shards/TenureClaims.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
@@ -33,6 +32,7 @@ export class LogInMemory {
   readonly group: GroupId
   readonly #machine: ReturnType<typeof groupMachine>
   readonly entries: Array<GroupCommand> = []
+  #index = 0
   state: GroupState
   term = 1
   /** Nobody leads: `null`. */
@@ -52,12 +52,12 @@ export class LogInMemory {
 
   enter(request: GroupCommand): GroupReply {
     this.entries.push(request)
-    const value = this.#machine.encode(request, 0, this.state)
-    const { reply, state } = this.#machine.apply(this.state, this.entries.length, {
-      type: "command",
-      term: this.term,
-      value
-    })
+    return this.apply(this.#machine.encode(request, 0, this.state))
+  }
+
+  /** Applies the text of an entry. */
+  apply(value: string): GroupReply {
+    const { reply, state } = this.#machine.apply(this.state, ++this.#index, { type: "command", term: this.term, value })
     this.state = state
     return reply!
   }
@@ -92,11 +92,8 @@ export class InMemoryGroups {
   readonly words: Array<ShardMessage> = []
   /** Whether a letter gets lost. */
   loses: (word: ShardMessage) => boolean = () => false
-  /** What arrives in place of a message, and after how many milliseconds. */
-  alters: (word: ShardMessage) => ShardMessage = (word) => word
+  /** After how many milliseconds a message arrives. */
   delayMs: (word: ShardMessage) => number = () => latency.mail
-  /** The groups whose servers all know group identities. */
-  readonly upgraded = new Set<GroupId>()
   /** By server, once `run` has started them. */
   readonly handovers = new Map<ServerId, MigrationDriver>()
   /** By server: its process's view of clients. */
@@ -132,8 +129,7 @@ export class InMemoryGroups {
       this.words.push(word)
       if (this.loses(word)) return
       this.#simulator.clock.after(this.delayMs(word), () => {
-        const arrived = decodeShardMessage(encodeShardMessage(this.alters(word)))!
-        if ("to" in arrived) this.handovers.get(dest)!.hear(id, arrived)
+        if ("to" in word) this.handovers.get(dest)!.hear(id, word)
       })
     }
     const mailOf = (id: ServerId) => Mail.of({ post: post(id), listen: () => {} })
@@ -147,9 +143,12 @@ export class InMemoryGroups {
           groups: this.servers
         }
         const traffic = new ClientTraffic()
-        // There is no controller, so the groups run as they do beside an earlier version.
-        const support = () => ({ members: this.upgraded.has(g) ? "all" : "lacking", controller: "lacking" }) as const
-        const tenures = new TenureClaims({ group: g, catalogue: this.#catalogue, support, send: () => {} })
+        // There is no controller, so a group takes every configuration without a claim.
+        const tenures = {
+          claim: () => {},
+          receives: () => true,
+          course: (_, next) => Effect.succeed({ type: next === undefined ? "wait" : "take" })
+        }
         const handover: MigrationDriver = yield* driveMigrations({ ...options, tenures, traffic })
         this.traffic.set(id, traffic)
         this.handovers.set(id, handover)

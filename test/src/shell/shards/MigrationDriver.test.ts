@@ -106,7 +106,7 @@ const withThree = (joined: ReadonlyArray<number>, values: number, story) => {
 const served = (...logs: ReadonlyArray<LogInMemory>) => logs.map(({ state }) => Table.keys(state.shards))
 
 test.each([10, 300])("a group that gets its identity during a copy of %i keys continues that copy", (keys) => {
-  for (let upgradeAtMs = 0; upgradeAtMs <= 60; upgradeAtMs += 10) {
+  for (let identityAtMs = 0; identityAtMs <= 60; identityAtMs += 10) {
     withThree([1, 2], 0, function*(groups, one, two) {
       let acknowledged = 0
       const put = (value: string) => {
@@ -117,7 +117,7 @@ test.each([10, 300])("a group that gets its identity during a copy of %i keys co
       for (let n = 0; n < keys; n++) put("x".repeat(10_000))
       groups.wish({ type: "move", shard: 1, group: 2 })
       for (let ms = 0; ms < 200; ms++) {
-        if (ms === upgradeAtMs) groups.upgraded.add(1)
+        if (ms === identityAtMs) one.enter({ type: "identify", id: 1, inherited: true })
         put("y")
         yield* Effect.sleep(1)
       }

@@ -73,13 +73,6 @@ const readsAtSource = ({ handovers }: InMemoryGroups): void =>
 const readsAtTarget = ({ handovers }: InMemoryGroups) =>
   handovers.get("s21")!.replica.readThen("lease", () => 0, () => {})
 
-/** A message as a target of an older version sends it. */
-const older = (word: ShardMessage): ShardMessage => {
-  if (word.type !== "opinion" || word.opinion.type !== "expects") return word
-  const { echo: _echo, idle: _idle, ...opinion } = word.opinion
-  return { ...word, opinion }
-}
-
 test.each<readonly [string, Scenario]>([
   ["writes to the source", { client: writesTo(1, 2) }],
   ["writes to the target", { client: writesTo(2, 3) }],
@@ -88,8 +81,7 @@ test.each<readonly [string, Scenario]>([
   ["writes to a group that has a follower in the source's process", {
     setUp: ({ logs, traffic }) => traffic.get("s11")!.watch(3, logs.get(3)!.replicaOf("s32")),
     client: writesTo(3, 4)
-  }],
-  ["a target of an older version, which does not report its load", { setUp: (groups) => groups.alters = older }]
+  }]
 ])("a copy takes a tenth of the time with %s", (_, scenario) => {
   const { roundTrips } = migrate(scenario)
   expect(roundTrips).toBeGreaterThan(9.5)
@@ -101,12 +93,10 @@ test("the copies to several targets share one throttle", () => {
   expect(migrate({ client: readsAtSource, leave: true }).roundTrips).toBeGreaterThan(9.5 / 2)
 })
 
-test("on a link that is slower than the first timeout, no chunk is resent, and few to an older version", () => {
-  const installs = (alters: InMemoryGroups["alters"]): number =>
-    migrate({ setUp: (groups) => Object.assign(groups, { alters, delayMs: () => 150 }) }).installs
+test("on a link that is slower than the first timeout, no chunk is resent", () => {
+  const { installs } = migrate({ setUp: (groups) => groups.delayMs = () => 150 })
   // The sessions and the last round have a chunk each.
-  expect(installs((word) => word)).toBe(chunks + 2)
-  expect(installs(older)).toBeLessThan(1.5 * chunks)
+  expect(installs).toBe(chunks + 2)
 })
 
 test("a chunk that overtakes another is not resent", () => {

@@ -1,11 +1,15 @@
 // Goal: a group that starts again empty never serves its predecessor's shards, and works once the predecessor was
-// removed. Method: the production sharding tasks on fake logs, on virtual time.
+// removed. Method: the production sharding tasks on fake logs, on virtual time. `withoutIdentities.json` has the entries
+// that servers without group identities (before 0.3.0) write, by step. No code can write them again.
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { describe, expect, test } from "vitest"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 import { InMemoryCluster } from "./InMemoryCluster.ts"
+import { Controller } from "./InMemoryController.ts"
+import { LogInMemory } from "./InMemoryGroups.ts"
+import recorded from "./withoutIdentities.json" with { type: "json" }
 
 const join = (...groups: ReadonlyArray<number>): Wish => ({ type: "join", groups })
 const leave = (...groups: ReadonlyArray<number>): Wish => ({ type: "leave", groups })
@@ -17,10 +21,9 @@ const upper = { 3: 1, 4: 1 }
 type Story = (cluster: InMemoryCluster) => Generator<Effect.Effect<unknown, never, Scope.Scope>, void, never>
 
 /** Runs the story on groups 1 (`a`) and 2 (`b`), after these joins, with one key in each shard. */
-const after = (joins: ReadonlyArray<Wish>, older: ReadonlyArray<string>, story: Story): void =>
+const after = (joins: ReadonlyArray<Wish>, story: Story): void =>
   runVirtually(Effect.gen(function*() {
     const cluster = new InMemoryCluster()
-    for (const id of older) cluster.older.add(id)
     yield* cluster.startController()
     yield* cluster.start("a", 1)
     yield* cluster.start("b", 2)
@@ -31,19 +34,42 @@ const after = (joins: ReadonlyArray<Wish>, older: ReadonlyArray<string>, story: 
     yield* Effect.gen(() => story(cluster))
   }))
 
-const everyone = ["s1", "a", "b"]
+/** Runs the story after an upgrade of the controller and both groups, whose logs have the entries of these steps. */
+const afterUpgrade = (steps: ReadonlyArray<typeof recorded.together.joined>, story: Story): void =>
+  runVirtually(Effect.gen(function*() {
+    const cluster = new InMemoryCluster()
+    const logs = { controller: new Controller(), a: new LogInMemory(1, "a"), b: new LogInMemory(2, "b") }
+    for (const [name, log] of Object.entries(logs)) {
+      for (const value of steps.flatMap((step) => step[name])) log.apply(value)
+    }
+    expect([logs.a.state.identity, logs.b.state.identity]).toEqual([undefined, undefined])
+    cluster.logs.set("a", logs.a).set("b", logs.b)
+    yield* cluster.startController(logs.controller)
+    yield* Effect.gen(() => story(cluster))
+  }))
+
+/** The start of a story in which `a` runs and `b` is stopped: while group 2 has its shards, or after it has left. */
+const today = (...joins: ReadonlyArray<Wish>) => (step: "joined" | "left", story: Story): void =>
+  after(joins, function*(cluster) {
+    if (step === "left") yield* cluster.change(leave(2))
+    yield* cluster.stop("b")
+    yield* story(cluster)
+  })
+
+const earlier = ({ joined, left }: typeof recorded.later): ReturnType<typeof today> => (step, story) =>
+  afterUpgrade(step === "left" ? [joined, left] : [joined], function*(cluster) {
+    yield* cluster.start("a", 1)
+    yield* story(cluster)
+  })
 
 describe.each([
-  ["of the first configuration", [join(1, 2)], []],
-  ["that joined later", [join(1), join(2)], []],
-  ["of the first configuration of an earlier version", [join(1, 2)], everyone],
-  ["that joined later under an earlier version", [join(1), join(2)], everyone]
-])("a group %s", (_, joins, older) => {
+  ["of the first configuration", today(join(1, 2))],
+  ["that joined later", today(join(1), join(2))],
+  ["of the first configuration of an earlier version", earlier(recorded.together)],
+  ["that joined later under an earlier version", earlier(recorded.later)]
+])("a group %s", (_, once) => {
   test("is removed, starts empty, has no shard, and gets its keys when it joins", () =>
-    after(joins, older, function*(cluster) {
-      yield* cluster.change(leave(2))
-      yield* cluster.stop("b")
-      cluster.older.clear()
+    once("left", function*(cluster) {
       yield* cluster.start("c", 2)
       yield* cluster.settle
       expect([cluster.keysAt("a"), cluster.keysAt("c"), cluster.refusalOf("c")]).toEqual([all, {}, undefined])
@@ -53,10 +79,7 @@ describe.each([
     }))
 
   test("is removed, and joins again before its new log starts", () =>
-    after(joins, older, function*(cluster) {
-      yield* cluster.change(leave(2))
-      yield* cluster.stop("b")
-      cluster.older.clear()
+    once("left", function*(cluster) {
       yield* cluster.change(join(2))
       yield* cluster.start("c", 2)
       yield* cluster.settle
@@ -65,9 +88,7 @@ describe.each([
     }))
 
   test("starts empty while it holds shards, is refused, and goes on with its original data", () =>
-    after(joins, older, function*(cluster) {
-      yield* cluster.stop("b")
-      cluster.older.clear()
+    once("joined", function*(cluster) {
       yield* cluster.start("c", 2)
       yield* cluster.settle
       expect(cluster.keysAt("c")).toEqual({})
@@ -80,16 +101,15 @@ describe.each([
     }))
 
   test("leaves, and joins again with its own log", () =>
-    after(joins, older, function*(cluster) {
-      yield* cluster.change(leave(2))
-      cluster.older.clear()
+    once("left", function*(cluster) {
+      yield* cluster.start("b", 2)
       yield* cluster.change(join(2))
       expect([cluster.keysAt("a"), cluster.keysAt("b")]).toEqual([lower, upper])
     }))
 })
 
 test("a former log that returns does not enter its successor's tenure", () =>
-  after([join(1, 2)], [], function*(cluster) {
+  after([join(1, 2)], function*(cluster) {
     yield* cluster.change(leave(2))
     yield* cluster.stop("b")
     yield* cluster.start("c", 2)
@@ -102,7 +122,7 @@ test("a former log that returns does not enter its successor's tenure", () =>
   }))
 
 test("a former log that still runs cannot claim a tenure once the cluster files name other servers", () =>
-  after([join(1, 2)], [], function*(cluster) {
+  after([join(1, 2)], function*(cluster) {
     yield* cluster.change(leave(2))
     yield* cluster.start("c", 2)
     yield* cluster.stop("c")
@@ -114,7 +134,7 @@ test("a former log that still runs cannot claim a tenure once the cluster files 
   }))
 
 test("a shard that was frozen for a lost log is kept, and its successor does not report it as arrived", () =>
-  after([join(1, 2)], [], function*(cluster) {
+  after([join(1, 2)], function*(cluster) {
     yield* cluster.stop("b")
     const { config } = yield* cluster.change({ type: "move", shard: 1, group: 2 })
     // The source freezes the shard, as if the target had reported that it is ready just before it was lost.
@@ -127,7 +147,7 @@ test("a shard that was frozen for a lost log is kept, and its successor does not
   }))
 
 test("a group that first starts after it has joined and left passes its shards on", () =>
-  after([join(1, 2)], [], function*(cluster) {
+  after([join(1, 2)], function*(cluster) {
     yield* cluster.start("c", 3)
     yield* cluster.stop("c")
     yield* cluster.change(join(3))
@@ -137,40 +157,25 @@ test("a group that first starts after it has joined and left passes its shards o
     expect({ ...cluster.keysAt("a"), ...cluster.keysAt("b") }).toEqual(all)
   }))
 
-test("a group gets an identity when its servers are upgraded, and not before", () =>
-  after([join(1, 2)], everyone, function*(cluster) {
-    const identities = () => ["a", "b"].map((id) => cluster.logs.get(id)!.state.identity?.inherited)
-    expect(identities()).toEqual([undefined, undefined])
-    cluster.older.delete("a")
+test("a log of an earlier version gets an inherited identity, and a new log does not", () =>
+  afterUpgrade([recorded.together.joined], function*(cluster) {
+    yield* cluster.start("a", 1)
+    yield* cluster.start("c", 3)
     yield* cluster.settle
-    expect(identities()).toEqual([true, undefined])
+    expect(["a", "c"].map((id) => cluster.logs.get(id)!.state.identity?.inherited)).toEqual([true, false])
   }))
 
 test("a group that lagged behind a join of an earlier version enters its tenure after the upgrade", () =>
-  after([join(1, 2)], everyone, function*(cluster) {
-    yield* cluster.change(leave(2))
-    yield* cluster.stop("b")
-    yield* cluster.change(join(2))
-    cluster.older.clear()
+  afterUpgrade(Object.values(recorded.together), function*(cluster) {
+    expect(cluster.keysAt("b")).toEqual({})
+    yield* cluster.start("a", 1)
     yield* cluster.start("b", 2)
     yield* cluster.settle
     expect(cluster.keysAt("b")).toEqual(upper)
   }))
 
-test("a new log under a used group number is refused until the controller is upgraded", () =>
-  after([join(1, 2)], everyone, function*(cluster) {
-    yield* cluster.change(leave(2))
-    yield* cluster.stop("b")
-    yield* cluster.start("c", 2)
-    yield* cluster.settle
-    expect([cluster.logs.get("c")!.entries, cluster.refusalOf("c")]).toEqual([[], expect.stringContaining("upgraded")])
-    cluster.older.clear()
-    yield* cluster.change(join(2))
-    expect(cluster.keysAt("c")).toEqual(upper)
-  }))
-
 test("a controller that starts empty while groups still run makes no configuration", () =>
-  after([join(1, 2)], [], function*(cluster) {
+  after([join(1, 2)], function*(cluster) {
     yield* cluster.stop("s1")
     const empty = yield* cluster.startController()
     // The restarted process has no cached configuration, and knows only that of its group.

@@ -31,8 +31,8 @@ const run = (scenario: Effect.Effect<void, unknown, Scope.Scope>, unixMs = start
     }).pipe(Effect.provide(Layer.merge(TestClock.layer(), Logger.layer([]))))
   )
 
-/** s1 has the shortest election timeout. `older`: the members without intents. */
-const cluster = (servers: ReadonlyArray<string>, older: ReadonlyArray<string> = []) => {
+/** s1 has the shortest election timeout. */
+const cluster = (servers: ReadonlyArray<string>) => {
   const inboxes = new Map<string, (parcel: Parcel) => void>()
   const listeners: Array<readonly [string, Parameters<Mail["Service"]["listen"]>[0]]> = []
   const disks = new Map(servers.map((id): [string, Array<StorageRecord>] => [id, []]))
@@ -50,7 +50,6 @@ const cluster = (servers: ReadonlyArray<string>, older: ReadonlyArray<string> = 
     const transport = Layer.succeed(Transport, {
       send: (parcels) => parcels.forEach(deliver),
       listen: (listener) => void inboxes.set(id, listener),
-      understood: (extension) => extension === "intents" ? older : [],
       mail: mail as Mail["Service"]
     })
     const min = id === "s1" ? 100 : 300
@@ -143,14 +142,6 @@ test("a follower serves reads under a leader that sets no epoch", () =>
     const { start } = cluster(["s1", "s2"])
     yield* start("s1", replicate)
     expect(yield* readEpoch(yield* start("s2"))).toBe(0)
-  })))
-
-test("no epoch is set beside a member that cannot apply the entry", () =>
-  run(Effect.gen(function*() {
-    const { epochs, start } = cluster(["s1", "s2"], ["s2"])
-    yield* start("s2", replicate)
-    yield* open(yield* start("s1"))
-    expect(epochs("s1")).toEqual([])
   })))
 
 test("a server whose clock was never set serves", () =>

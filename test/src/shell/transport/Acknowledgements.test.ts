@@ -25,13 +25,6 @@ test("a follower is told its latest acknowledgement in each group, as of its sta
   expect(known.welcome("s2.2", 3)).toEqual([])
 })
 
-test("nothing is noted of a peer without a disk identity", () => {
-  const known = new Acknowledgements()
-  known.welcome("s2", undefined)
-  known.record(reply(1, 9))
-  expect(known.welcome("s2", 1)).toEqual([])
-})
-
 const disk = { disk: "A".repeat(800), starts: 200, blank: false }
 
 test("a welcome has as many groups as fit", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { agreementOf, fingerprint } from "../../../../src/shell/ClusterSettings.ts"
+import { agreementOf } from "../../../../src/shell/ClusterSettings.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import {
@@ -10,16 +10,19 @@ import {
   encodeWelcome,
   type Hello,
   longestHello,
-  protocolVersion,
   refusal
 } from "../../../../src/shell/transport/Handshake.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
+import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 
 const another = protocolVersion + 1
+const disk = { disk: "a1b2", starts: 3, blank: false }
+const remedy = "these releases of Lockstep cannot work together. Stop all servers, then start the newer release on all of them"
 const hello: Hello = {
+  ...disk,
   version: protocolVersion,
   cluster: "demo",
-  configuration: "1f2e",
+  agreement: {},
   id: "s2",
   dest: "s1",
   incarnation: "one"
@@ -52,7 +55,12 @@ describe("the dialler's frame", () => {
     ["another protocol", JSON.stringify({ ...hello, protocol: "other" }), "the peer does not use Lockstep's peer protocol"],
     ["no version", JSON.stringify({ protocol: "lockstep-peer" }), "malformed handshake: no protocol version"],
     ["half a version", JSON.stringify({ protocol: "lockstep-peer", ...hello, version: 1.5 }), "malformed handshake: no protocol version"],
-    ...(["cluster", "configuration", "id", "dest", "incarnation"] as const).flatMap((field) =>
+    ...["agreement", "disk", "starts", "blank"].map((field): [string, string, string] => [
+      `without ${field}`,
+      JSON.stringify({ protocol: "lockstep-peer", ...hello, [field]: undefined }),
+      "malformed handshake: no valid sender"
+    ]),
+    ...(["cluster", "id", "dest", "incarnation"] as const).flatMap((field) =>
       [undefined, 1, ["s1"], "x".repeat(201)].map((value): [string, string, string] => [
         `${field} ${JSON.stringify(value)?.slice(0, 10)}`,
         JSON.stringify({ protocol: "lockstep-peer", ...hello, [field]: value }),
@@ -63,22 +71,21 @@ describe("the dialler's frame", () => {
 
   test("fits, however long the names are", () => {
     const long = "\u0001".repeat(100)
-    const wordy = { ...hello, cluster: long, configuration: long, incarnation: long }
+    const wordy = { ...hello, cluster: long, incarnation: long }
     expect(encodeHello(wordy).length).toBeLessThan(longestHello)
   })
 })
 
 describe("refused", () => {
-  const self = { cluster: "demo", configuration: "1f2e", id: "s1" }
+  const self = { cluster: "demo", agreement: {}, id: "s1" }
   const why = (other: Partial<Hello>) => refusal(self, peersOf("s1"), { ...hello, ...other })?.reason
 
   test("not when all is as it should be", () => expect(why({})).toBeUndefined())
-  test("another protocol version", () => expect(why({ version: another })).toBe(`configuration mismatch: the caller has protocol version ${another}, s1 has protocol version ${protocolVersion}`))
+  test("another protocol version", () => expect(why({ version: another })).toBe(`the caller has protocol version ${another}, s1 has protocol version ${protocolVersion}: ${remedy}`))
   test("another cluster", () => expect(why({ cluster: "prod" })).toBe(`configuration mismatch: the caller has cluster "prod", s1 has cluster "demo"`))
   test("an unknown server", () => expect(why({ id: "s4" })).toBe(`"s4" is not a member of this cluster`))
   test("itself", () => expect(why({ id: "s1" })).toBe("both servers have the id s1"))
   test("who looks for another one", () => expect(why({ dest: "s3" })).toBe(`the connection is meant for "s3", but reached s1`))
-  test("another configuration", () => expect(why({ configuration: "0" })).toBe(`configuration mismatch: the caller has configuration "0", s1 has configuration "1f2e"`))
   test("in one line of the log", () => expect(why({ cluster: "a\nINFO b" })).not.toContain("\n"))
 })
 
@@ -92,11 +99,11 @@ describe("what must agree is compared by field,", () => {
   }
   const identity = (more: Partial<Configuration>, id = "s1") => {
     const own = { ...configuration, ...more }
-    return { cluster: "demo", id, configuration: fingerprint(own), agreement: agreementOf(own) }
+    return { cluster: "demo", id, agreement: agreementOf(own) }
   }
   /** What `s1` says to an `s2` that is configured otherwise: what has come over the wire. */
   const why = (more: Partial<Configuration>) => {
-    const said = encodeHello({ ...identity(more, "s2"), version: protocolVersion, dest: "s1", incarnation: "one" })
+    const said = encodeHello({ ...identity(more, "s2"), ...disk, version: protocolVersion, dest: "s1", incarnation: "one" })
     return refusal(identity({}), peersOf("s1"), read(said) as Hello)?.reason
   }
   const settings = (more: Partial<Configuration["settings"]>) => ({ settings: { ...servedSettings, ...more } })
@@ -115,26 +122,12 @@ describe("what must agree is compared by field,", () => {
     ["when snapshots are taken", { maxRaftStateBytes: -1 }],
     ["timeouts that go together", { heartbeatInterval: 100, electionTimeout: { min: 200, max: 400 } }]
   ])("but not %s", (_, more) => expect(why(more)).toBeUndefined())
-
-  test("or, with a program that names no fields, as a whole: this is what one has said", () => {
-    const said = `{"protocol":"lockstep-peer","cluster":"demo","id":"s1","configuration":"ea7f65403eae1ca2","version":2,"dest":"s2",`
-      + `"incarnation":"28034b1f-557f-43e3-9883-ef8bfcd054b3"}`
-    const heard = (more: Partial<Configuration>) => refusal(identity(more, "s2"), peersOf("s2"), read(said) as Hello)?.reason
-    expect(heard({})).toBeUndefined()
-    expect(heard({ maxRaftStateBytes: 1 })).toMatch(/^configuration mismatch: the caller has configuration "ea7f65403eae1ca2", s2 has configuration "[0-9a-f]{16}"$/)
-  })
 })
 
 describe("the answer", () => {
-  test("is welcome, and says what the peer takes", () => {
-    const disk = { disk: "a1b2", starts: 3, blank: false }
-    expect(answer(encodeWelcome(disk))).toEqual({ takes: new Set(["mail", "parts", "members", "groups", "until", "notes", "intents", "identity"]), ...disk })
-  })
-  test("is welcome by an older program, or a newer one", () => {
-    const said = { protocol: "lockstep-peer", version: protocolVersion, welcome: true }
-    expect(answer(JSON.stringify(said))).toEqual({ takes: new Set() })
-    expect(answer(JSON.stringify({ ...said, takes: "mail" }))).toEqual({ takes: new Set() })
-    expect(answer(JSON.stringify({ ...said, takes: ["pigeons", "mail", 1] }))).toEqual({ takes: new Set(["mail"]) })
+  test("is a welcome, with the peer's disk", () => expect(answer(encodeWelcome(disk))).toEqual(disk))
+  test("is no welcome without a disk", () => {
+    expect(answer(encodeWelcome({ ...disk, disk: "" }))).toEqual({ reason: "malformed handshake: no disk identity" })
   })
   test("or the reason", () => expect(answer(encodeRefusal({ reason: "no such cluster" }))).toEqual({ reason: "refused: no such cluster" }))
   test("in one line", () => expect(answer(encodeRefusal({ reason: "a\nb\u2028c" }))).toEqual({ reason: "refused: a?b?c" }))
@@ -143,8 +136,9 @@ describe("the answer", () => {
       expect(answer(text)).toEqual({ reason: "the peer does not use Lockstep's peer protocol" })
     }
   })
-  test("isn't welcome in another version", () => {
-    const said = encodeWelcome({ disk: "", starts: 1, blank: false }).replace(`"version":${protocolVersion}`, `"version":${another}`)
-    expect(answer(said)).toEqual({ reason: "refused: no reason given" })
+  test.each([true, false])("names the remedy in another version, with welcome %s", (welcome) => {
+    expect(answer(JSON.stringify({ protocol: "lockstep-peer", version: another, welcome, ...disk }))).toEqual({
+      reason: `refused: this server has protocol version ${protocolVersion}, the peer has protocol version ${another}: ${remedy}`
+    })
   })
 })

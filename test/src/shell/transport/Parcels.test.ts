@@ -5,7 +5,7 @@ import { encode } from "../../../../src/kv/Encoding.ts"
 import { encodeRequest } from "../../../../src/shards/Encoding.ts"
 import type { Message } from "../../../../src/raft/Message.ts"
 import { pack } from "../../../../src/shell/Packed.ts"
-import { decodeParcels, encodeParcels, parcelsToOlder } from "../../../../src/shell/transport/Parcels.ts"
+import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { sentParcels } from "./messages.ts"
 
 const members = ["s1", "s2", "s3"]
@@ -120,20 +120,6 @@ describe("when members change,", () => {
   test.each(["", "null", "{}", `{"voters":[],"learners":[]}`, `{"voters":[[]],"learners":[]}`, `{"voters":[["s2","s1"]],"learners":[]}`,
     `{"voters":[["s1"],["s2"],["s3"]],"learners":[]}`, `{"voters":[["s1"]]}`])("an entry isn't a configuration with %j", (value) =>
     expect(read(configure(value))).toBe("malformed frame: item 1 of 1 is not a valid message"))
-
-  test("programs that don't know it are told what they understand", () => {
-    const told = parcelsToOlder(all.map((message, n) => ({ number: n + 1, position: 1, message })))
-    expect(told.map(({ message }) => message)).toEqual([append, appended, installed, vote])
-  })
-
-  test("programs that know it of a cluster, and not of groups that share the keys out", () => {
-    const parcels = all.map((message, n) => ({ number: n + 1, position: 1, message }))
-    const takes = new Set(["members"] as const)
-    expect(parcelsToOlder(parcels, takes)).toEqual(parcels)
-    const inGroup = parcels.map((parcel) => ({ ...parcel, group: "1" }))
-    expect(parcelsToOlder(inGroup, takes).map(({ message }) => message)).toEqual([append, appended, installed, vote])
-    expect(parcelsToOlder(inGroup, new Set(["members", "groups"]))).toEqual(inGroup)
-  })
 })
 
 test("any text in an entry or in a piece of a snapshot", () => {

@@ -1,13 +1,10 @@
 // Goal: a short request and its reply share one connection, and any other text travels as an ordinary control message.
 // Method: transports on loopback, and a blocked connection.
-import * as net from "node:net"
 import { Writable } from "node:stream"
 import { expect, onTestFinished, test } from "vitest"
 import type { Letter } from "../../../../src/shell/Transport.ts"
-import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { routeByGroup } from "../../../../src/shell/transport/GroupControl.ts"
 import { Inbox } from "../../../../src/shell/transport/Inboxes.ts"
-import { encodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { priorityChannels } from "../../../../src/shell/transport/PriorityFrames.ts"
 import type { TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
@@ -60,26 +57,6 @@ test("a text that is too long for a priority frame, or has wide characters, stil
   expect([said(s2.letters.slice(1)), said(s1.letters)]).toEqual(
     ["s1", "s2"].map((source) => texts.map((text) => `${source}: ${text}`))
   )
-})
-
-test("a peer without priority frames gets an ordinary control message", async () => {
-  const [o1, o2] = await options()
-  const bodies: Array<string> = []
-  const older = net.createServer((socket) => {
-    const splitter = new FrameSplitter(longestFrame)
-    socket.on("error", () => {})
-    socket.once(
-      "data",
-      () => socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail"]}`))
-    )
-    socket.on("data", (chunk) => bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String)))
-  }).listen(o2.listen)
-  onTestFinished(() => void older.close())
-  const s1 = await started(o1)
-  await connected(s1, "s2")
-  s1.mail.ask!("s2", "who leads?")
-  await until("the question", () => bodies.length === 2)
-  expect(bodies[1]).toBe(String(encodeControlFrame(["who leads?"])))
 })
 
 test("the reply to a group's request reaches that group", async () => {

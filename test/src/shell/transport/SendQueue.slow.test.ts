@@ -2,7 +2,7 @@
 // time.
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import type { Extension, Parcel } from "../../../../src/shell/Transport.ts"
+import type { Parcel } from "../../../../src/shell/Transport.ts"
 import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { isControlFrame, decodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
@@ -21,13 +21,13 @@ class Peer {
   #joiner = new Reassembler()
   parts = 0
 
-  constructor(...takes: ReadonlyArray<Extension>) {
-    this.connect(...takes)
+  constructor() {
+    this.connect()
   }
 
   /** A new connection. What has come of a message in parts on the one before is lost. */
-  connect(...takes: ReadonlyArray<Extension>): void {
-    this.departures.connected(new Set(takes))
+  connect(): void {
+    this.departures.connected()
     this.#splitter = new FrameSplitter(longestFrame)
     this.#joiner = new Reassembler()
   }
@@ -69,7 +69,7 @@ class Peer {
 }
 
 test("replies, votes, repeated heartbeats, other groups and control messages overtake a large message", () => {
-  const peer = new Peer("parts", "mail")
+  const peer = new Peer()
   peer.departures.add(append("s1", "s2", 1, large))
   peer.take(3)
   expect(peer.parts).toBe(3)
@@ -82,13 +82,13 @@ test("replies, votes, repeated heartbeats, other groups and control messages ove
 })
 
 test("a leader's messages to a follower keep their order", () => {
-  const peer = new Peer("parts")
+  const peer = new Peer()
   for (const [n, bytes] of [1, large, 1, 1, large, 1].entries()) peer.departures.add(append("s1", "s2", n + 1, bytes))
   expect(peer.takeAll().got).toEqual(["1", "2", "3", "4", "5", "6"])
 })
 
 test("only one large message is in flight at a time", () => {
-  const peer = new Peer("parts", "mail")
+  const peer = new Peer()
   for (const group of ["g1", "g2"]) peer.departures.add(of(group, append("s1", "s2", 1, large)))
   peer.departures.post("m".repeat(large))
   // Else the joiner would lose some.
@@ -96,7 +96,7 @@ test("only one large message is in flight at a time", () => {
 })
 
 test("groups take turns", () => {
-  const peer = new Peer("parts")
+  const peer = new Peer()
   for (let n = 1; n <= 8; n++) {
     for (const group of ["g1", "g2"]) peer.departures.add(of(group, append("s1", "s2", n, 200_000)))
   }
@@ -104,7 +104,7 @@ test("groups take turns", () => {
 })
 
 test("the number of unacknowledged fragments is limited", () => {
-  const peer = new Peer("parts")
+  const peer = new Peer()
   peer.departures.add(append("s1", "s2", 1, large))
   expect(peer.take().parts).toBe(maxFragmentsInFlight)
   for (const _ of [1, 2]) peer.departures.taken()
@@ -118,21 +118,11 @@ test("the number of unacknowledged fragments is limited", () => {
   expect(peer.takeAll().parts).toBe(Math.ceil(large / sendLimits.fragment) + 1)
 })
 
-test("a peer without the extensions gets a large message in one frame, and no control messages", () => {
-  const peer = new Peer()
-  peer.departures.add(append("s1", "s2", 1, large))
-  peer.departures.post("mail")
-  peer.departures.add(vote("s1", "s2", 2))
-  expect(peer.take(2).got).toEqual(["2", "1"])
-  expect(peer.take()).toMatchObject({ got: ["2", "1"], parts: 0 })
-  expect(peer.departures).toMatchObject({ waiting: 0, dropped: 1 })
-})
-
 test("a new connection does not continue a partly sent message", () => {
-  const peer = new Peer("parts")
+  const peer = new Peer()
   for (const n of [1, 2]) peer.departures.add(append("s1", "s2", n, large))
   peer.take(4)
-  peer.connect("parts")
+  peer.connect()
   expect(peer.takeAll().got).toEqual(["2"])
 })
 
@@ -150,7 +140,7 @@ test("despite lost and duplicated frames, messages arrive intact and in the orde
   let whole = 0
   fc.assert(
     fc.property(fc.array(event, { maxLength: 30, size: "max" }), fc.boolean(), (events, isReliable) => {
-      const peer = new Peer("parts", "mail")
+      const peer = new Peer()
       const sent: Array<string> = []
       for (const [n, one] of events.entries()) {
         if (one.type === "say") {
@@ -161,7 +151,7 @@ test("despite lost and duplicated frames, messages arrive intact and in the orde
         } else if (one.type === "take") peer.take(one.frames, isReliable ? 1 : one.times)
         else if (one.type === "heard") peer.departures.taken()
         else if (one.type === "idle") peer.departures.idle()
-        else if (!isReliable) peer.connect("parts", "mail")
+        else if (!isReliable) peer.connect()
       }
       peer.departures.idle()
       peer.takeAll()

@@ -11,6 +11,8 @@ import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { largestWindow } from "../../../../src/shell/Configuration.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
 import { usualSliceSizes } from "../../../../src/shell/SliceSizes.ts"
+import { isFragment, Reassembler } from "../../../../src/shell/transport/Fragments.ts"
+import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
 import { append, vote } from "./transports.ts"
@@ -20,19 +22,24 @@ const { fragmentBytes } = usualSliceSizes
 const mebibyte = 2 ** 20
 const range = (length: number): ReadonlyArray<number> => Array.from({ length }, (_, n) => n + 1)
 
-/** A queue that sends whole frames. */
 const connected = (budget?: ByteBudget): SendQueue => {
   const queue = new SendQueue(() => {}, budget)
-  queue.connected(new Set(["groups", "mail"]))
+  queue.connected()
   return queue
 }
 
-const numbersIn = (frame: Buffer): ReadonlyArray<number> =>
-  (decodeParcels({ source: "s1", dest: "s2" }, frame.subarray(4)) as ReadonlyArray<Parcel>).map(({ number }) => number)
+const numbersIn = (body: Buffer): ReadonlyArray<number> =>
+  (decodeParcels({ source: "s1", dest: "s2" }, body) as ReadonlyArray<Parcel>).map(({ number }) => number)
 
+/** The numbers of all messages that leave, for a peer that acknowledges each fragment at once. */
 const drain = (queue: SendQueue): ReadonlyArray<number> => {
-  const frames = queue.next()
-  return frames === undefined ? [] : [...frames.flatMap(numbersIn), ...drain(queue)]
+  const [splitter, reassembler] = [new FrameSplitter(longestFrame), new Reassembler()]
+  const numbers: Array<number> = []
+  for (let buffers; (buffers = queue.next()) !== undefined; queue.taken()) {
+    const bodies = buffers.flatMap((buffer) => splitter.push(buffer))
+    numbers.push(...bodies.flatMap((body) => isFragment(body) ? reassembler.push(body) : body).flatMap(numbersIn))
+  }
+  return numbers
 }
 
 test.each([servedSettings.maxInflightBytes!, largestWindow])(
@@ -82,7 +89,7 @@ test("the small messages of all groups are one frame, and a flush is one write",
   const writes: Array<ReadonlyArray<Buffer>> = []
   queue.flush(new Writable({ writev: (chunks) => void writes.push(chunks.map(({ chunk }) => chunk)) }))
   expect(writes.map(({ length }) => length)).toEqual([2])
-  expect(numbersIn(writes[0]![0]!)).toEqual([4, 1, 2, 3])
+  expect(numbersIn(writes[0]![0]!.subarray(4))).toEqual([4, 1, 2, 3])
 })
 
 test("a full socket gets no more frames", () => {
@@ -146,7 +153,7 @@ test("a large probe is not queued while its copy waits or is unacknowledged, and
     while (sent < frames && queue.next() !== undefined) sent++
     return sent
   }
-  queue.connected(new Set(["parts"]))
+  queue.connected()
   repeat()
   repeat()
   const first = send(3)
@@ -161,7 +168,7 @@ test("a large probe is not queued while its copy waits or is unacknowledged, and
   expect([send(3), queue.messages]).toEqual([3, 2])
 
   // A new connection has lost the copy in flight.
-  queue.connected(new Set(["parts"]))
+  queue.connected()
   repeat()
   expect([send(), queue.messages]).toEqual([fragments, 3])
 })

@@ -6,7 +6,8 @@ import * as net from "node:net"
 import { afterEach, describe, expect, test } from "vitest"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { encodeHello, encodeWelcome, protocolVersion } from "../../../../src/shell/transport/Handshake.ts"
+import { encodeHello, encodeWelcome } from "../../../../src/shell/transport/Handshake.ts"
+import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { sendLimits } from "../../../../src/shell/transport/SendQueue.ts"
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { maxFragmentsInFlight } from "../../../../src/shell/transport/Fragments.ts"
@@ -66,10 +67,11 @@ const flows = async (from: Running, to: Running) => {
     to.received.slice(before).some((parcel) => parcel.number === number && parcel.message.source === from.id))
 }
 
+const disk = { disk: "a1b2", starts: 1, blank: false }
 const hello = (source: ServerId, dest: ServerId, incarnation = "one", version = protocolVersion) =>
-  frame(encodeHello({ version, cluster: "test", id: source, configuration: "alike", dest, incarnation }))
+  frame(encodeHello({ version, cluster: "test", id: source, agreement: {}, dest, incarnation, ...disk }))
 
-const welcome = encodeWelcome({ disk: "", starts: 1, blank: false })
+const welcome = encodeWelcome(disk)
 const isWelcome = (one: Raw) => until("the welcome", () => one.received.includes(welcome))
 
 describe("delivery", () => {
@@ -159,7 +161,7 @@ describe("mail", () => {
       socket.on("data", (chunk) => {
         bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String))
         // What the first programs of this version say.
-        if (bodies.length === 1) socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true}`))
+        if (bodies.length === 1) socket.write(frame(welcome))
       })
     }).listen(o2.listen))
     const s1 = await start(o1)
@@ -174,18 +176,6 @@ describe("mail", () => {
 
 describe("a peer that is away", () => {
   const keptVotes = Math.floor(sendLimits.disconnected / 200)
-
-  test("does not count as an older version, before its first connection or after it", async () => {
-    const [o1, o2] = await options(2)
-    const s1 = await start(o1)
-    const version = () => [s1.counts("s2").in.isOlder, s1.counts("s2").takes?.has("intents")]
-    expect(version()).toEqual([false, undefined])
-    const s2 = await start({ ...o2, agreement: {} })
-    await flows(s1, s2)
-    await stop(s2)
-    await until("it is missed", () => !s1.counts("s2").out.connected)
-    expect(version()).toEqual([false, true])
-  })
 
   test("is found again after its next start", async () => {
     const [o1, o2] = await options(2)
@@ -298,7 +288,7 @@ describe("one line for a refusal on each side, however often it is tried:", () =
   })
 
   test("another configuration; and when a person has mended it, it is let in", async () => {
-    const { all, other, s1 } = await refused((all) => ({ ...all[1]!, configuration: "other" }), `configuration mismatch: the caller has configuration "other"`)
+    const { all, other, s1 } = await refused((all) => ({ ...all[1]!, agreement: { shards: 2 } }), "configuration mismatch: the caller has shards 2")
     await stop(other)
     const mended = await start(all[1]!)
     await flows(mended, s1)
@@ -313,7 +303,7 @@ describe("one line for a refusal on each side, however often it is tried:", () =
       expect(one.received.toString()).toContain(`the caller has protocol version 7, s1 has protocol version ${protocolVersion}`)
     }
     expect(warnings(s1)).toEqual([
-      expect.stringContaining(`s1 refused a connection from "s2" (127.0.0.1): configuration mismatch: the caller has protocol version 7`)
+      expect.stringContaining(`s1 refused a connection from "s2" (127.0.0.1): the caller has protocol version 7`)
     ])
   })
 })

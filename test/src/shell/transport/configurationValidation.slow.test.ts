@@ -1,13 +1,10 @@
 // Goal: every member is reached, and no other server. Method: transports on loopback that are given configurations.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as net from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, describe, expect, test } from "vitest"
 import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import type { Introduction, Participants } from "../../../../src/shell/identity/IdentityService.ts"
-import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { votersLifetimeMs } from "../../../../src/shell/transport/Peers.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -60,7 +57,7 @@ describe("a new server", () => {
   const joining = async () => {
     const [o1, o2] = await cluster(2, 1)
     const told: Array<Participants> = []
-    const own = { disk: "", starts: 1, blank: true }
+    const own = { disk: "a1b2", starts: 1, blank: true }
     const goBy = (participants: Participants) => Effect.sync(() => void told.push(participants))
     const standing = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({ ...trusting, own, goBy })))
       .pipe(Layer.provide(layerTrusting))
@@ -166,32 +163,4 @@ describe("disk identity:", () => {
     await until("it has the id", () => adopted.length > 0)
     expect(new Set(adopted)).toEqual(new Set(["s2.3"]))
   })
-})
-
-test("a member with an older version is reported, and gets no message that it cannot decode", async () => {
-  const [o1, o2, o3] = await cluster(3, 0)
-  const bodies: Array<string> = []
-  const older = net.createServer((socket) => {
-    const splitter = new FrameSplitter(longestFrame)
-    socket.on("error", () => {})
-    socket.on("data", (chunk) => {
-      bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String))
-      // What they say.
-      if (bodies.length === 1)
-        socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail","parts"]}`))
-    })
-  }).listen(o2!.listen)
-  try {
-    const [s1, s3] = [await start(o1!), await start(o3!)]
-    await talk(s1, s3)
-    await until("a connection", () => s1.counts("s2").out.connected)
-    expect(s1.understood()).toEqual(["s2"])
-    const last = vote("s1", "s2", 2)
-    s1.send({ number: 1, position: 1, message: { type: "TimeoutNowRequest", source: "s1", dest: "s2", term: 1 } }, last)
-    const parcels = () => bodies.filter((body) => body.startsWith("[["))
-    await until("a message", () => parcels().length > 0)
-    expect(parcels()).toEqual([String(encodeParcels([last]))])
-  } finally {
-    older.close()
-  }
 })

@@ -19,9 +19,9 @@ import {
   encodeHello,
   encodeRefusal,
   encodeWelcome,
-  protocolVersion,
   refusal
 } from "../../../../src/shell/transport/Handshake.ts"
+import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { isControlFrame, decodeControlFrame, encodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { decodeParcels, encodeParcels, type Way } from "../../../../src/shell/transport/Parcels.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
@@ -46,7 +46,7 @@ const hello = {
   version: protocolVersion,
   cluster: "test",
   id: "s2",
-  configuration: "alike",
+  agreement: { shards: 1 },
   dest: "s1",
   incarnation: "one",
   point: { term: 3, index: 7 },
@@ -57,8 +57,8 @@ const hello = {
 }
 /** Greetings that are well formed, and for nobody here. */
 const strays = [{ ...hello, id: "s1" }, { ...hello, dest: "s3" }, { ...hello, id: "s9", point: { term: 0, index: 0 } }]
-const welcome = encodeWelcome({ disk: "", starts: 1, blank: false })
-const identity = { cluster: "test", id: "s1", configuration: "alike" }
+const welcome = encodeWelcome({ disk: "a1b2", starts: 1, blank: false })
+const identity = { cluster: "test", id: "s1", agreement: { shards: 1 } }
 
 /** What is said when members change, which the random runs don't. */
 const configuration = { voters: [["s1", "s2"], ["s2", "s4"]], learners: ["s3"], places: { s4: "there" } }

@@ -22,7 +22,7 @@ export const optionsFor = (ports: ReadonlyArray<number>): ReadonlyArray<TcpOptio
   return [...addresses].map(([id, listen]) => ({
     cluster: "test",
     id,
-    configuration: "alike",
+    agreement: { shards: 1 },
     listen,
     peers: new Map([...addresses].filter(([j]) => j !== id))
   }))
@@ -45,7 +45,6 @@ export interface Running {
   readonly counts: (peer: ServerId) => PeerCounts
   /** By a committed configuration at this index of term 1, unless told otherwise; of `voters`, at those ports if they are new. */
   readonly goBy: (index: number, voters: Voters, how?: { readonly committed?: boolean; readonly ports?: Readonly<Record<ServerId, number>> }) => Promise<void>
-  readonly understood: () => ReadonlyArray<ServerId>
   /** Whether a peer has said that it was. */
   readonly removed: () => boolean
   readonly close: () => Promise<void>
@@ -89,7 +88,6 @@ export const start = async (
       const places = Object.fromEntries(Object.entries(ports).map(([id, port]) => [id, placeAt(port)]))
       return Effect.runPromise(transport.goBy!({ voters, learners: [], places }, index, committed, 1))
     },
-    understood: () => transport.understood!("members"),
     removed: () => isRemoved,
     close: () => Effect.runPromise(Scope.close(scope, Exit.void))
   }

@@ -13,7 +13,7 @@ import {
   withoutOrigins
 } from "./EditableCluster.ts"
 import type { Group } from "./EditableCluster.ts"
-import { hasRelease } from "./OlderRelease.ts"
+import { hasRelease, lastReleaseFile } from "./OlderRelease.ts"
 
 type Ids = ReadonlyArray<string>
 
@@ -288,17 +288,16 @@ describe("the list of servers may change in an ordinary procedure", () => {
     await cluster.expectKeys(["s2", "s3"])
   })
 
-  withHistory("a server is upgraded with a wrong list, which is corrected, and is then rolled back", async () => {
+  withHistory("a server is upgraded with a wrong list, which is then corrected", async () => {
     const cluster = await runningCluster(two, {}, olderProgram())
-    await cluster.stop(["s2"])
+    await cluster.stop()
+    await cluster.start(["s1"], { program: main() })
     await cluster.list(three).start(["s2"], { program: main() })
     await cluster.logged("s2", "configuration mismatch")
     await cluster.stop(["s2"])
     await cluster.list(two).start(["s2"], { program: main() })
     await cluster.write("s2")
     expect(cluster.logOf("s2")).not.toContain(keptVoters)
-    await cluster.stop(["s2"])
-    await cluster.start(["s2"])
     await cluster.expectKeys(two)
   })
 
@@ -314,12 +313,15 @@ describe("the list of servers may change in an ordinary procedure", () => {
   })
 })
 
+/** The commit of 0.9.3. */
+const withOrigins = "6d6ce88d"
+
 withHistory.for([
   { kind: "unsharded", fields: {}, group: undefined },
   { kind: "with sqlite and snapshots", fields: { storage: "sqlite", maxRaftStateBytes: 300 }, group: undefined },
   { kind: "sharded", fields: { shards: 2, groups: { 1: three, 2: ["s3"] } }, group: 1 }
-])("directories with an origin serve after a rollback to 0.9.2, and after the next upgrade: $kind", async (one) => {
-  const cluster = await runningCluster(three, one.fields)
+])("directories that were rolled back from 0.9.3 to 0.9.2 serve after an upgrade: $kind", async (one) => {
+  const cluster = await runningCluster(three, one.fields, lastReleaseFile(withOrigins, "joined/main.js"))
   for (const id of three) await expectVoters(cluster, id, { origin: three, voters: three, group: one.group })
   for (const program of [olderProgram(), main()]) {
     await cluster.stop()

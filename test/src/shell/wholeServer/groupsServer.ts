@@ -70,7 +70,7 @@ await Effect.runPromise(
       layerTcp({
         cluster: "groups",
         id,
-        configuration: "alike",
+        agreement: {},
         listen: addresses.get(id)!,
         peers: new Map([...addresses].filter(([j]) => j !== id))
       }).pipe(Layer.provide(layerTrusting))

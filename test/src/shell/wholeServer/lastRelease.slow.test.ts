@@ -1,42 +1,100 @@
-// Goal: clusters of the last releases are upgraded and rolled back under load without a lost write, and their programs
-// keep working.
-// Method: a release's servers, client library, commands and ledger example come unchanged from the git history.
+// Goal: a cluster of the last release is upgraded without a lost write, also by an operator who restarts one server at a
+// time, and that release's client library gets right results. Method: the release's servers, library and ledger example
+// come unchanged from the git history.
 import * as Effect from "effect/Effect"
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { setTimeout as sleep } from "node:timers/promises"
 import { pathToFileURL } from "node:url"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { Clients } from "../../../../check/runs/nemesis/Clients.ts"
 import type { Party } from "../../../../check/runs/nemesis/Clients.ts"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { ShardAdmin } from "../../../../check/runs/nemesis/ShardAdmin.ts"
 import { TransactionClients } from "../../../../check/runs/nemesis/TransactionClients.ts"
 import type { Transact } from "../../../../check/runs/nemesis/TransactionClients.ts"
 import { workloads } from "../../../../check/runs/nemesis/workloads.ts"
-import { History, kv, Recorder, set } from "../../../../entries/linearizability.ts"
+import { History, kv } from "../../../../entries/linearizability.ts"
 import "../../../../check/tools/linearizability/testing/vitest.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import type { Receipt } from "../../../../examples/replica/ledger/transfers.ts"
-import type { Client, connect } from "../../../../entries/client.ts"
+import type { Client } from "../../../../entries/client.ts"
 import type { KeyOperation, Response } from "../../../../src/kv/Map.ts"
+import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { main } from "../../../support/Program.ts"
 import { seed } from "../../../support/seed.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-import { InterruptedMigrations } from "./InterruptedMigrations.ts"
-import { hasRelease, isLatest, lastReleases, lastReleaseFile, root } from "./OlderRelease.ts"
-import { administer, backupFileOf, restoreEach } from "./restoreSteps.ts"
-import { RollingUpgrade } from "./RollingUpgrade.ts"
-import type { Load } from "./RollingUpgrade.ts"
+import { hasRelease, lastRelease, lastReleaseFile, root } from "./OlderRelease.ts"
+import { RedisWriters } from "./RedisWriters.ts"
+import { administer } from "./restoreSteps.ts"
 import { joinGroups, layout, shards } from "./sharded.ts"
+
+const oldFile = (path: string): string => lastReleaseFile(lastRelease.commit, path)
+
+const withHistory = test.skipIf(!hasRelease(lastRelease.commit))
+
+/** A cluster whose processes end with the test. `start` replaces a stopped server's process by another command. */
+const makeCluster = async (fields: object) => {
+  const cluster = await ServedCluster.make(fields)
+  onTestFinished(() => cluster.remove())
+  const start = (id: string, command: ReadonlyArray<string>): void => {
+    const server = new ServerProcess(id, command, `${cluster.folderOf(id)}.log`)
+    cluster.processes[cluster.ids.indexOf(id)] = server
+    server.start()
+  }
+  const serve = (id: string, program: string): void => {
+    const data = cluster.folderOf(id)
+    start(id, [process.execPath, program, "serve", "--cluster", `${data}.json`, "--id", id, "--data", data])
+  }
+  return { cluster, serve, start }
+}
+
+/** Servers of the last release under load. They have snapshots and entries after them, and a shard has moved. */
+const usedCluster = async (isSharded: boolean) => {
+  const { cluster, serve } = await makeCluster(isSharded ? layout : {})
+  for (const id of cluster.ids) serve(id, oldFile("joined/main.js"))
+  if (isSharded) await joinGroups(cluster)
+  const writers = new RedisWriters(cluster)
+  await writers.progressAt(cluster.ids)
+  for (const { http } of Object.values(cluster.ports)) await fetch(`http://${http}/snapshot`, { method: "POST" })
+  if (isSharded) {
+    const admin = new ShardAdmin(new Map(cluster.ids.map((id) => [id, cluster.ports[id]!.http])), shards)
+    await Effect.runPromise(Effect.andThen(admin.change({ type: "move", shard: 4, group: 1 }), admin.settled))
+  }
+  await writers.progressAt(cluster.ids)
+  return { cluster, serve, writers }
+}
+
+/** s1 crashes, and the others stop in order. */
+const stop = (server: ServerProcess): Promise<void> => server.id === "s1" ? server.kill() : server.end()
+
+/** Once the load has ended: all servers have compared their final states, and none has found a difference. */
+const expectAgreement = async (cluster: ServedCluster): Promise<void> => {
+  const logsAt = async (id: string) => {
+    const status = await cluster.statusOf(id)
+    return "groups" in status ? [status.groups[1], status.groups[2], status.controller] : [status]
+  }
+  for (const id of cluster.ids) {
+    const final = await logsAt(id)
+    await until(
+      `${id} to compare its state`,
+      async () => (await logsAt(id)).every(({ comparedIndex }, n) => comparedIndex >= final[n].lastApplied)
+    )
+    expect(cluster.logOf(id)).not.toMatch(/diverge|differs?\b/i)
+  }
+  expect(cluster.processes.flatMap(({ ended }) => ended ?? [])).toEqual([])
+}
 
 /** The nemesis's operations on single keys and its transactions, by clients that never give up. */
 const nemesisLoad = (
   clients: ReadonlyArray<Client>
-): { readonly keys: Clients; readonly transactions: TransactionClients; readonly counts: Load["counts"] } => {
+): {
+  readonly keys: Clients
+  readonly transactions: TransactionClients
+  readonly counts: () => ReadonlyArray<number>
+} => {
   const counts = clients.flatMap(() => [0, 0])
   const errors: Array<unknown> = []
   const counted = <A>(counter: number, call: () => Promise<A>): Effect.Effect<A> =>
@@ -78,9 +136,9 @@ const nemesisLoad = (
 }
 
 /** A user's project with the old ledger. Its `lockstep/replica` is the source that a checkout's package.json exports. */
-const ledgerProject = (commit: string, checkout: string): string => {
+const ledgerProject = (checkout: string): string => {
   const project = temporaryDirectory()
-  cpSync(lastReleaseFile(commit, "examples/replica/ledger"), project, { recursive: true })
+  cpSync(oldFile("examples/replica/ledger"), project, { recursive: true })
   const { exports } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"))
   const source = join(checkout, exports["./replica"].default.replace(/^\.\/dist\/(.+)\.js$/, "$1.ts"))
   const manifest = { name: "lockstep", type: "module", exports: { "./replica": "./replica.js" } }
@@ -98,162 +156,123 @@ const patiently = async <A>(call: () => Promise<A>): Promise<A> => {
   return result!.value
 }
 
-/** The ledger's state as JSON. */
-interface Ledger {
-  readonly accounts: Readonly<Record<string, number>>
-  readonly receipts: { readonly values: ReadonlyArray<readonly [number, Receipt]> }
-}
+describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs the git history)", (_, isSharded) => {
+  withHistory("keeps every write when all servers stop, and the new version starts on their data", async () => {
+    const { cluster, serve, writers } = await usedCluster(isSharded)
+    await Promise.all(cluster.processes.map(stop))
+    for (const id of cluster.ids) serve(id, main())
+    await writers.progressAt(cluster.ids)
+    if (isSharded) await administer(cluster, "move", "1", "2")
+    await writers.progressAt(cluster.ids)
+    await writers.expectEveryWrite()
+    await expectAgreement(cluster)
+    for (const id of cluster.ids) expect(cluster.logOf(id)).not.toContain("protocol version")
+  })
 
-describe.for(lastReleases)("an upgrade from $version, and its rollback (needs the git history)", ({ commit }) => {
-  const withHistory = test.skipIf(!hasRelease(commit))
+  withHistory("keeps every write when one server at a time is upgraded, and both releases log a refusal", async () => {
+    const { cluster, serve, writers } = await usedCluster(isSharded)
+    const [old, now] = [lastRelease.protocolVersion, protocolVersion]
+    const remedy = "these releases of Lockstep cannot work together. Stop all servers, then start the newer release"
+    // Until s2 is upgraded, the new s1 and the old s3 have refused each other, and retried, all the time.
+    const refusals = old === now ? [] : [
+      ["s1", `s1 refused a connection from \\W+s3.*protocol version ${old}, s1 has protocol version ${now}: ${remedy}`],
+      ["s1", `s1 has no connection to s3.*version ${now}, the peer has protocol version ${old}: ${remedy}`],
+      ["s3", `s3 has no connection to s1.*protocol version ${old}, s1 has protocol version ${now}: ${remedy}`],
+      ["s3", `s3 refused a connection from \\W+s1.*protocol version ${now}, s3 has protocol version ${old}`]
+    ]
+    const countRefusals = () => refusals.map(([id, line]) => cluster.logOf(id).match(new RegExp(line, "g"))?.length)
 
-  withHistory.each([["one group", false], ["a sharded cluster", true]])(
-    "%s keeps every write",
-    async (_, isSharded) => {
-      const cluster = await ServedCluster.make(isSharded ? layout : {})
-      const programs = { old: lastReleaseFile(commit, "joined/main.js"), new: main() }
-      const upgrade = new RollingUpgrade(commit, cluster, (release, id) => {
-        const data = cluster.folderOf(id)
-        return [process.execPath, programs[release], "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
-      })
-      if (isSharded) await joinGroups(cluster)
+    // The release that has two servers commits writes.
+    for (const [n, majority] of [["s2", "s3"], ["s1", "s2"], cluster.ids].entries()) {
+      // A line is repeated only after another one about that peer, such as a timeout on a busy machine.
+      if (n === 2) { for (const count of countRefusals()) expect(count).toBeLessThan(4) }
+      await stop(cluster.processes[n])
+      serve(cluster.ids[n], main())
+      await until("each refusal", () => !countRefusals().includes(undefined))
+      await writers.progressAt(majority)
+    }
+    await writers.expectEveryWrite()
+    await expectAgreement(cluster)
+  })
 
-      const library: { readonly connect: typeof connect } = await import(lastReleaseFile(commit, "src/client/index.ts"))
-      const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
-      const clients = [library.connect({ servers, patience: 900_000 }), cluster.client()]
-      const { counts, keys, transactions } = nemesisLoad(clients)
-      const loads = [keys, transactions]
-      const working = Promise.allSettled(loads.map(({ work }) => Effect.runPromise(work)))
-      onTestFinished(async () => {
-        for (const load of loads) load.finish()
-        await Promise.all(clients.map((client) => client.close()))
-      })
-
-      const migrations = isSharded && isLatest(commit)
-        ? new InterruptedMigrations(cluster, upgrade, clients[0]!)
-        : undefined
-      await migrations?.fill()
-      const written: Array<string> = []
-      await upgrade.run({
-        atEachStop: migrations && ((stop) => migrations.interrupt(stop)),
-        counts,
-        write: (text) => Promise.all([1, 2, 3, 4].map((shard) => clients[0]!.put(keyInShard(shard, shards), text))),
-        inEachPhase: async (phase) => {
-          await upgrade.oldCommand("put", `phase${phase}`, `${phase}`)
-          written.push(`phase${phase}`)
-          if (isSharded) await upgrade.oldCommand("admin", "move", "1", phase % 2 === 0 ? "2" : "1")
-        }
-      })
+  withHistory("gives right results to the old client library, beside today's", async () => {
+    const { cluster } = await makeCluster(isSharded ? layout : {})
+    cluster.start()
+    if (isSharded) await joinGroups(cluster)
+    const { connect } = await import(oldFile("src/client/index.ts"))
+    const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
+    const clients: ReadonlyArray<Client> = [connect({ servers, patience: 900_000 }), cluster.client()]
+    const [old, today] = clients
+    const { counts, keys, transactions } = nemesisLoad(clients)
+    const loads = [keys, transactions]
+    onTestFinished(async () => {
       for (const load of loads) load.finish()
-      expect(await working).toMatchObject([{ status: "fulfilled" }, { status: "fulfilled" }])
-
-      // The histories end with a read of every key, so they are not linearizable if a write is lost.
-      for (const load of loads) {
-        expect(await Effect.runPromise(Effect.all(load.lastReads()))).not.toContain(false)
-        expect(load.complaints).toEqual([])
-        expect(History.of(load.history)).toBeLinearizable(kv)
-      }
-      expect(transactions.judge(join(temporaryDirectory(), "transactions.json"))).toMatchObject({ verdict: "ok" })
-      for (const [phase, key] of written.entries()) expect(await upgrade.oldCommand("get", key)).toBe(`${phase}\n`)
-      await migrations?.expectComplete()
-      await upgrade.expectAgreement()
-    }
-  )
-
-  withHistory("a user's machine keeps every command, with its server program unchanged", async () => {
-    const cluster = await ServedCluster.make()
-    const ports = await freePorts(cluster.ids.length)
-    const projects = { old: ledgerProject(commit, lastReleaseFile(commit, ".")), new: ledgerProject(commit, root) }
-    // The program finds `lockstep.json` and `data` in its working directory.
-    const home = temporaryDirectory()
-    cpSync(`${cluster.folderOf("s1")}.json`, join(home, "lockstep.json"))
-    symlinkSync(dirname(cluster.folderOf("s1")), join(home, "data"))
-    const upgrade = new RollingUpgrade(commit, cluster, (release, id) => {
-      const program = [join(projects[release], "server.ts"), "./v1.ts", id, `${ports[cluster.ids.indexOf(id)]!}`]
-      return ["sh", "-c", 'cd "$0" && exec "$@"', home, process.execPath, ...program]
+      await Promise.all(clients.map((client) => client.close()))
     })
 
-    const call = async <A>(port: number, route: string, body: object = {}): Promise<A> => {
-      const reply = await fetch(`http://127.0.0.1:${port}/${route}`, { method: "POST", body: JSON.stringify(body) })
-      if (!reply.ok) throw new Error(await reply.text())
-      return await reply.json() as A
-    }
-    // Each transfer has its own amount, so the ledger is a set of amounts.
-    const names = ["ada", "grace", "alan"]
-    const acknowledged: Array<Receipt> = []
-    const recorder = new Recorder()
-    const ledger = recorder.wrap({
-      transfer: (port: number, amount: number): Promise<Receipt | null> =>
-        call(port, "transfer", { from: names[amount % 3], to: names[(amount + 1) % 3], amount }),
-      read: (port: number): Promise<Ledger> => call(port, "state")
-    }, {
-      transfer: (_, value) => ({ op: "add", key: "ledger", value, output: (receipt) => receipt !== null }),
-      read: () => ({ op: "read", key: "ledger", output: (state) => state.receipts.values.map(([, x]) => x.amount) })
-    })
-    const served = new Set<number>()
-    let [amount, isOver] = [0, false]
-    onTestFinished(() => void (isOver = true))
-    const working = Promise.all([0, 1].map(async (n) => {
-      for (; !isOver; await sleep(100)) {
-        const port = ports[n++ % ports.length]!
-        try {
-          // A server that is down fails this read, and gets no transfer whose outcome would stay unknown.
-          await ledger.read(port)
-          acknowledged.push((await ledger.transfer(port, ++amount))!)
-          served.add(port)
-        } catch {
-          // The recorder has noted an unknown outcome.
-        }
-      }
-    }))
-    await upgrade.run({
-      counts: () => [acknowledged.length],
-      // The log also holds a transfer from an unknown account, which moves nothing. s2 never lags.
-      write: (from) => patiently(() => call(ports[1]!, "transfer", { from, to: "ada", amount: 1 })),
-      inEachPhase: async () => {
-        served.clear()
-        await until("a transfer at each server", () => served.size === ports.length, 50)
-      }
-    })
-    isOver = true
-    await working
+    const [low, high] = [1, 4].map((shard) => keyInShard(shard, shards))
+    expect(await old.swap([[low, null], [high, null]], [[low, "a"], [high, "b"]])).toBe(true)
+    expect([await today.get(low), await today.get(high)]).toEqual(["a", "b"])
+    const lock = await old.lock("lock", { lease: 600_000 })
+    await lock.put(low, "locked")
+    await expect(today.lock("lock", { patience: 100 })).rejects.toThrow("lock")
+    await lock.release()
+    expect((await today.lock("lock")).token).toBeGreaterThan(lock.token)
+    await expect(lock.put(low, "late")).rejects.toThrow("another client has taken the lock")
+    expect(await old.get(low)).toBe("locked")
 
-    for (const port of ports) {
-      const { accounts, receipts } = await patiently(() => ledger.read(port))
-      const stored = new Map(receipts.values)
-      expect(acknowledged.map(({ index }) => stored.get(index))).toEqual(acknowledged)
-      const sum = (side: "from" | "to", name: string): number =>
-        receipts.values.reduce((total, [, receipt]) => total + (receipt[side] === name ? receipt.amount : 0), 0)
-      for (const name of names) expect(accounts[name]).toBe(1_000_000 + sum("to", name) - sum("from", name))
+    const working = Promise.allSettled(loads.map(({ work }) => Effect.runPromise(work)))
+    await until("operations of every client", () => counts().every((count) => count >= 30))
+    for (const load of loads) load.finish()
+    expect(await working).toMatchObject([{ status: "fulfilled" }, { status: "fulfilled" }])
+    // The histories end with a read of every key, so they are not linearizable if a write is lost.
+    for (const load of loads) {
+      expect(await Effect.runPromise(Effect.all(load.lastReads()))).not.toContain(false)
+      expect(load.complaints).toEqual([])
+      expect(History.of(load.history)).toBeLinearizable(kv)
     }
-    expect(recorder.history()).toBeLinearizable(set)
-    await upgrade.expectAgreement()
+    expect(transactions.judge(join(temporaryDirectory(), "transactions.json"))).toMatchObject({ verdict: "ok" })
   })
 })
 
-test.skipIf(!hasRelease(lastReleases[0]!.commit)).for([
-  { storage: "file" },
-  { storage: "sqlite" },
-  { storage: "file", ...layout }
-])("the last release serves a cluster that the checkout has restored (needs the git history): %j", async (fields) => {
-  const cluster = await ServedCluster.make(fields)
-  onTestFinished(() => cluster.remove())
-  cluster.start()
-  if ("shards" in fields) await joinGroups(cluster)
-  const keys = [1, 2, 3, 4].map((shard) => keyInShard(shard, shards))
-  const [writer, reader] = [cluster.client(), cluster.client()]
-  onTestFinished(() => reader.close())
-  for (const key of keys) await writer.put(key, key)
-  await writer.close()
-  await administer(cluster, "backup", backupFileOf(cluster))
-  const program = lastReleaseFile(lastReleases[0]!.commit, "joined/main.js")
-  await cluster.killAll()
-  for (const [n, id] of cluster.ids.entries()) {
-    const data = cluster.folderOf(id)
-    const command = [process.execPath, program, "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
-    cluster.processes[n] = new ServerProcess(id, command, `${data}.log`)
+withHistory("a user's machine keeps every command, with its program unchanged (needs the git history)", async () => {
+  const { cluster, start } = await makeCluster({})
+  const ports = await freePorts(cluster.ids.length)
+  // The program finds `lockstep.json` and `data` in its working directory.
+  const home = temporaryDirectory()
+  cpSync(`${cluster.folderOf("s1")}.json`, join(home, "lockstep.json"))
+  symlinkSync(dirname(cluster.folderOf("s1")), join(home, "data"))
+  const startAll = (checkout: string): void => {
+    const server = join(ledgerProject(checkout), "server.ts")
+    for (const [n, id] of cluster.ids.entries())
+      start(id, ["sh", "-c", 'cd "$0" && exec "$@"', home, process.execPath, server, "./v1.ts", id, `${ports[n]}`])
   }
-  await restoreEach(cluster, backupFileOf(cluster))
-  expect(await Promise.all(keys.map((key) => reader.get(key)))).toEqual(keys)
-  expect(await administer(cluster, "status")).toContain(`versions: ${lastReleases[0]!.version} (s1 s2 s3)`)
+  const call = (port: number, route: string, body: object = {}) =>
+    patiently(async () => {
+      const reply = await fetch(`http://127.0.0.1:${port}/${route}`, { method: "POST", body: JSON.stringify(body) })
+      if (!reply.ok) throw new Error(await reply.text())
+      return reply.json()
+    })
+  const acknowledged = []
+  const transferAtEach = async (): Promise<void> => {
+    for (const port of ports)
+      acknowledged.push(await call(port, "transfer", { from: "ada", to: "alan", amount: acknowledged.length + 1 }))
+  }
+
+  startAll(oldFile("."))
+  await transferAtEach()
+  for (const { http } of Object.values(cluster.ports)) await fetch(`http://${http}/snapshot`, { method: "POST" })
+  await transferAtEach()
+  await Promise.all(cluster.processes.map(stop))
+  startAll(root)
+  await transferAtEach()
+
+  for (const port of ports) {
+    const { accounts, receipts } = await call(port, "state")
+    const stored = new Map(receipts.values)
+    expect(acknowledged.map(({ index }) => stored.get(index))).toEqual(acknowledged)
+    const moved = receipts.values.reduce((total, [, { amount }]) => total + amount, 0)
+    expect(accounts).toMatchObject({ ada: 1_000_000 - moved, alan: 1_000_000 + moved })
+  }
+  await expectAgreement(cluster)
 })

@@ -1,5 +1,5 @@
 // Goal: directories of 0.9.2, whose logs have no origin, keep their keys and members. Method: real processes, on the samples
-// in `release-0.9.2`, which must never be regenerated, and beside servers of that release from the git history.
+// in `release-0.9.2`, which must never be regenerated, and on what that release, from the git history, writes.
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -64,7 +64,7 @@ withHistory.for([
   { storage: "file", added: "its file still omits that server" },
   { storage: "sqlite", added: "its file lists that server" }
 ])(
-  "a sharded cluster with snapshots and an added server is upgraded and rolled back, one server at a time: $added",
+  "a sharded cluster with snapshots and an added server is upgraded: $added",
   async ({ added, storage }) => {
     const fields = { storage, shards: 4, groups: { 1: three, 2: three }, controller: three }
     const cluster = await runningCluster(three, fields, olderProgram())
@@ -75,20 +75,19 @@ withHistory.for([
     if (isListed) cluster.list(four, { ...fields, groups: { 1: four, 2: three } })
     const flagsOfAdded = ["--join", ...isListed ? [] : cluster.addressFlagsOf("s4")]
 
-    for (const program of [main(), olderProgram(), main()]) {
-      for (const [n, id] of four.entries()) {
-        await cluster.stop([id])
-        await cluster.write(four[(n + 1) % four.length], 4)
-        await cluster.start([id], { program, flags: id === "s4" ? flagsOfAdded : [] })
-        await cluster.healthy(four)
-        // The restarted server leads, so each release leads the other, on its own snapshots and on the other's.
-        await cluster.admin("transfer", id)
-        await cluster.admin("snapshot")
-        await cluster.write(id, 4)
-      }
-      await cluster.expectKeys(four)
-      await expectMembers(cluster, { 1: four, 2: three, controller: three })
+    await cluster.write("s1")
+    await cluster.stop()
+    await Promise.all([
+      cluster.start(three, { program: main() }),
+      cluster.start(["s4"], { program: main(), flags: flagsOfAdded })
+    ])
+    for (const id of four) {
+      await cluster.admin("transfer", id)
+      await cluster.admin("snapshot")
+      await cluster.write(id, 4)
     }
+    await cluster.expectKeys(four)
+    await expectMembers(cluster, { 1: four, 2: three, controller: three })
     // Group 1 has had a membership change under 0.9.2, so it gets no origin.
     expect(await cluster.statusOf("s4", 1)).not.toHaveProperty("origin")
     expect(await cluster.statusOf("s1", 2)).toMatchObject({ origin: three })
@@ -108,10 +107,8 @@ const editList = async (cluster, ids, fields, group) => {
 }
 
 const upgrade = async (cluster, ids) => {
-  for (const id of ids) {
-    await cluster.stop([id])
-    await cluster.start([id], { program: main() })
-  }
+  await cluster.stop()
+  await cluster.start(ids, { program: main() })
 }
 
 withHistory.for([

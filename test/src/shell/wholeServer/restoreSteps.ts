@@ -31,7 +31,8 @@ export const restoreEach = async (cluster: ServedCluster, file: string): Promise
   cluster.start()
 }
 
-const firstLine = (address: string, command: string): Promise<string> =>
+/** The first line of the reply to an inline command, on a new connection; empty if the connection fails. */
+export const firstLine = (address: string, command: string): Promise<string> =>
   new Promise((resolve) => {
     const [host, port] = address.split(":")
     const socket = connect(Number(port), host, () => socket.write(`${command}\r\n`))

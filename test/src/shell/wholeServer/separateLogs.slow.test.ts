@@ -350,8 +350,8 @@ describe("a member of the same log is not refused", () => {
     async () => {
       const cluster = await runningCluster(three, {}, olderProgram())
       const upgraded = { program: main() }
-      await cluster.stop(["s2", "s3"])
-      await cluster.start(["s2"], upgraded)
+      await cluster.stop()
+      await cluster.start(["s1", "s2"], upgraded)
       await cluster.admin("transfer", "s2")
       await cluster.write("s2")
       await cluster.list(four).start(["s4"], { ...upgraded, ...joining })

@@ -1,5 +1,5 @@
-// Goal: a sharded cluster of dcf1bf7 with TLS is upgraded, and then gets roles, one server at a time and under load,
-// and no write fails or is lost. Method: the steps and certificates of docs/run/tls.md, with real processes.
+// Goal: a sharded cluster with TLS gets roles, one server at a time and under load, and no write fails or is lost.
+// Method: the steps and certificates of docs/run/tls.md, with real processes.
 import { execFile } from "node:child_process"
 import { statSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -11,7 +11,6 @@ import { lockstep } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { hasOpenssl } from "../transport/certificates.ts"
 import { HowToCertificates } from "./howToCertificates.ts"
-import { hasRelease, releaseCommand, releaseServers } from "./OlderRelease.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import type { Ended } from "../../../support/ServedCluster.ts"
 import { dial, joinGroups, layout, shards } from "./sharded.ts"
@@ -23,14 +22,13 @@ const ended = ([program, ...args]: ReadonlyArray<string>): Promise<Ended> =>
     execFile(program!, args, (error, stdout, stderr) => resolve({ code: Number(error?.code ?? 0), stdout, stderr }))
   )
 
-test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets roles under load", async () => {
+test.skipIf(!hasOpenssl)("a cluster with TLS gets roles under load (needs OpenSSL)", async () => {
   const [made, cluster] = [new HowToCertificates(), await ServedCluster.make()]
-  const oldServers = releaseServers(cluster)
   const clients: Array<Client> = []
   let isOver = false
   onTestFinished(async () => {
     isOver = true
-    await Promise.all([...clients.map((client) => client.close()), ...oldServers.map((server) => server.kill())])
+    await Promise.all(clients.map((client) => client.close()))
     await cluster.remove()
     made.remove()
   })
@@ -43,7 +41,7 @@ test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets
     return `${cluster.folderOf(name)}.json`
   }
   for (const id of cluster.ids) configure(id)
-  for (const server of oldServers) server.start()
+  cluster.start()
   await joinGroups(cluster)
 
   const app = clientOf("app")
@@ -55,25 +53,14 @@ test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets
     }
   })()
   const progress = (goal = rounds + 3): Promise<unknown> => until("writes", () => rounds >= goal)
-  const startAgain = async (n: number): Promise<void> => {
-    cluster.processes[n]!.start()
-    ;(await dial(cluster, cluster.ids[n]!)).destroy()
-    await progress()
-  }
 
   await progress()
-  for (const [n, server] of oldServers.entries()) {
-    await server.end()
-    await startAgain(n)
-  }
-  await until(
-    "the old admin command to see a working cluster",
-    async () => (await ended(releaseCommand("admin", "status", "--cluster", configure("plain")))).code === 0
-  )
-  for (const [n, server] of cluster.processes.entries()) {
+  for (const server of cluster.processes) {
     await server.end()
     configure(server.id, { roles: true })
-    await startAgain(n)
+    server.start()
+    ;(await dial(cluster, server.id)).destroy()
+    await progress()
   }
   isOver = true
   await load
@@ -88,5 +75,5 @@ test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets
   // On a busy machine, the command can time out.
   await until("a backup", async () => (await adminAs("admin", "backup", backup)).code === 0)
   expect(statSync(backup).mode & 0o777).toBe(0o600)
-  expect([...oldServers, ...cluster.processes].flatMap((server) => server.ended ?? [])).toEqual([])
+  expect(cluster.processes.flatMap((server) => server.ended ?? [])).toEqual([])
 })
