@@ -56,7 +56,7 @@ export const nodeUnseen = {
 const commands = {
   input: Object.fromEntries(
     [
-      "cli/lockstep", "cli/quickly", "cli/askingQuickly", "cli/exploreFastPath",
+      "cli/lockstep", "cli/quickly", "cli/exploreFastPath",
       "check/tools/linearizability/check/worker",
       "src/shell/storage/sqliteWorker", "check/suite/worker", "check/models/proof/solverWorker"
     ].map((name) => [name, `dist/${name}.js`])
@@ -67,11 +67,4 @@ const commands = {
   output: { dir: "dist", entryFileNames: "[name].js", chunkFileNames: "commands/[name].js", keepNames: true, comments: { jsdoc: false } }
 }
 
-/** A server starts beside others at work, and even to find a few dozen files takes time: one has it all. */
-const serving = {
-  ...commands,
-  input: { "cli/serveFastPath": "dist/cli/serveFastPath.js" },
-  output: { ...commands.output, codeSplitting: false }
-}
-
-export default [platform, commands, serving]
+export default [platform, commands]

@@ -6,6 +6,7 @@ import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import packageJson from "../package.json" with { type: "json" }
 import { exitCodeOf } from "./common/exitCodeOf.ts"
+import { withPlainBooleans } from "./common/fullFlags.ts"
 import { progress } from "./common/progress.ts"
 import { protectServerProcess } from "./common/serverProcess.ts"
 import { handleSignals } from "./common/signals.ts"
@@ -140,7 +141,7 @@ const presenter = CliOutput.layerPresenter({
       )
       : Effect.andThen(
         CliOutput.defaultPresenter.present(
-          event._tag === "Help" ? { ...event, helpDoc: forStudents(event.commandPath, event.helpDoc) } : event
+          event._tag === "Help" ? { ...event, helpDoc: forStudents(event.commandPath, withPlainBooleans(event.helpDoc)) } : event
         ),
         event._tag === "Version" ? showBuild : event._tag === "Help" ? showNotes(event.commandPath) : Effect.void
       )

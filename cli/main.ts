@@ -12,32 +12,25 @@ try {
 // The second start finds the modules compiled.
 module.enableCompileCache()
 
-const [command, ...args] = process.argv.slice(2)
+const [command, ...given] = process.argv.slice(2)
 
 if (command === "serve") (await import("./common/serverProcess.ts")).protectServerProcess()
+
+const args = command === "drive" ? (await import("./drive/withSeparator.ts")).withSeparator(given)
+  : command === "verify" ? (await import("./quickly.ts")).withLastValues(given)
+  : given
+process.argv.splice(3, Infinity, ...args)
 
 /** Whether it is a command for which there is a quick way, and that has done it all. */
 const quickly = async (): Promise<boolean> => {
   switch (command) {
     case "verify":
       return (await import("./quickly.ts")).verify(args)
-    case "get":
-    case "put":
-    case "append":
-    case "cas":
-    case "delete":
-      (await import("./common/signals.ts")).handleSignalsSoon()
-      return (await import("./askingQuickly.ts")).askQuickly(command, args)
-    case "serve":
-      return (await import("./serveFastPath.ts")).serveQuickly(args)
     case "explore":
       return (await import("./exploreFastPath.ts")).exploreQuickly(args)
     default:
       return false
   }
 }
-
-if (command === "drive") process.argv.splice(3, Infinity, ...(await import("./drive/withSeparator.ts")).withSeparator(args))
-if (command === "verify") process.argv.splice(3, Infinity, ...(await import("./quickly.ts")).withLastValues(args))
 
 if (!(await quickly())) await import("./lockstep.ts")

@@ -4,7 +4,6 @@ import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { audits } from "../../check/tools/protocol/finding/Audit.ts"
 import { explore as exploreInThisThread } from "../../check/tools/explorer/Explore.ts"
 import type { Options } from "../../check/tools/explorer/Result.ts"
 import { exploreModelInParallel } from "../../check/models/compare/checkModel.ts"
@@ -15,6 +14,7 @@ import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreAll } from "../common/exploreAll.ts"
+import { fullFlags, plainValues } from "../common/fullFlags.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
 import { modelWith, scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { memoryAdvice } from "../common/watchMemory.ts"
@@ -22,29 +22,12 @@ import { progress } from "../common/progress.ts"
 import { result } from "../common/results.ts"
 import { timeLimit } from "../common/timeLimit.ts"
 import { writePlayground } from "../common/writePlayground.ts"
+import { exploreFlags, exploreTask } from "../protocols/exploreFlags.ts"
 import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor, walkFlags, walkOptions } from "../protocols/flags.ts"
-import { defaultMemoryMb, mostWorkers } from "../protocols/Task.ts"
+import { defaultMemoryMb } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
-const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("number of threads; several help in a search that takes more than a few seconds (default 1)"),
-  Flag.optional
-)
-
-const deadlock = Flag.Boolean("deadlock").pipe(
-  Flag.withDescription("report a state of your protocol in which no action is enabled as a violation"),
-  Flag.withDefault(false)
-)
-
-const fingerprints = Flag.Boolean("fingerprints").pipe(
-  Flag.withDescription("keep hashes of 64 bits instead of 96 for your protocol: a third of the memory"),
-  Flag.withDefault(false)
-)
-
-const audit = Flag.Literals("audit", audits).pipe(
-  Flag.withDescription("how much of your protocol is audited for equal states and symmetry; quick takes a sample (default standard)"),
-  Flag.optional
-)
+const { audit, deadlock, fingerprints, workers } = fullFlags(exploreFlags)
 
 const property = Flag.String("property").pipe(
   Flag.withDescription("check only this property of the named model, and search past violations of the others"),
@@ -68,10 +51,9 @@ export const explore = Command.make("explore", parameters, (flags) =>
     const forOneModel = { ...flags.bounds, liveness: flags.liveness, property: flags.property }
     if (name !== undefined && isFile(name)) {
       yield* onlyFor(builtInModel, forOneModel)
-      const { deadlock, fingerprints } = flags
-      const options = { deadlock, fingerprints, audit: Option.getOrUndefined(flags.audit), ...yield* walkOptions(flags) }
-      if (threads > mostWorkers) return yield* badInput(`--workers ${threads}: expected at most ${mostWorkers}`)
-      return yield* checkFiles({ tool: "explore", file: name, options, workers: threads }, flags)
+      const task = exploreTask(name, plainValues(exploreFlags, flags))
+      if (typeof task === "string") return yield* badInput(task)
+      return yield* checkFiles({ ...task, options: { ...task.options, ...yield* walkOptions(flags) } }, flags)
     }
     const { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks } = flags
     yield* onlyFor("a .ts or .js file", { deadlock, fingerprints, audit, itf, maxDepth, maxStates, seed, walks })

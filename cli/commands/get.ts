@@ -4,13 +4,14 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { readModes } from "../../src/client/ReadMode.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
+import { fullFlags } from "../common/fullFlags.ts"
 
 const key = Argument.String("key").pipe(Argument.withDescription("key to read"))
 const read = Flag.Literals("read", readModes).pipe(
   Flag.withDescription("read mode; docs/reference/store.md has the guarantees of each (default: linearizable)"),
   Flag.optional
 )
-const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))
+const { raw } = fullFlags({ raw: { type: "boolean", description: "print no newline after the value" } })
 
 export const get = Command.make(
   "get",

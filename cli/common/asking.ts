@@ -134,20 +134,3 @@ export const putOf = (
   if (guard === undefined) return swap ?? { op: "put", key, value }
   return Guarded(guard.lock, guard.token, swap ?? { op: "swap", from: [], to: [[key, value]] })
 }
-
-/** The operation in a command's words; `undefined`: they are too few or too many. */
-export const operationIn = (op: KeyOperation["op"], words: ReadonlyArray<string>, absent: boolean): KeyOperation | undefined => {
-  const [key, a, b, ...more] = words
-  if (key === undefined || more.length > 0) return undefined
-  switch (op) {
-    case "get":
-    case "delete":
-      return a === undefined ? { op, key } : undefined
-    case "put":
-    case "append":
-      return a !== undefined && b === undefined ? { op, key, value: a } : undefined
-    case "cas":
-      if (a === undefined || absent !== (b === undefined)) return undefined
-      return b === undefined ? { op, key, from: null, to: a } : { op, key, from: a, to: b }
-  }
-}

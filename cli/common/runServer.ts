@@ -30,7 +30,7 @@ import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
 import { sizeThreadPool } from "./threadPool.ts"
 
-export interface ServingFlags extends Ports {
+interface ServingFlags extends Ports {
   readonly cluster: string
   readonly id: string
   readonly data: string

@@ -70,7 +70,7 @@ export const handleSignals = (): Promise<void> =>
   })
 
 /** Calls `handleSignals` unless the command finishes quickly. */
-export const handleSignalsSoon = (): void => void setTimeout(() => void handleSignals(), startDelayMs).unref()
+const handleSignalsSoon = (): void => void setTimeout(() => void handleSignals(), startDelayMs).unref()
 
 /** Lets a command end by itself on a signal, within a deadline. Returns a function that removes the listener. */
 export const onInterrupt = (listener: () => void): () => void => {

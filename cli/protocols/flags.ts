@@ -5,6 +5,7 @@ import * as Argument from "effect/cli/Argument"
 import type * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { badInput } from "../common/Ending.ts"
+import { flagNameOf } from "../common/FlagTable.ts"
 import { html } from "../common/html.ts"
 import { json } from "../common/results.ts"
 import { defaultMemoryMb } from "./Task.ts"
@@ -84,8 +85,7 @@ const isGiven = (value: FlagValue): boolean =>
   typeof value === "boolean" ? value : Option.isOption(value) ? Option.isSome(value) : value.length > 0
 
 /** The flag for an option of the library: `--max-depth` for `maxDepth`. */
-export const flagOf = (option: string): string =>
-  `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+export const flagOf = (option: string): string => `--${flagNameOf(option)}`
 
 /** Refuses those of `flags` that were given: they apply only to another form of the command. */
 export const onlyFor = (form: string, flags: Readonly<Record<string, FlagValue>>) => {

@@ -1,5 +1,5 @@
-// Goal: get, put, append, cas and delete end as their help says, and the quick way and the other say the same. Method: run
-// them against servers without Raft (RespCluster.ts).
+// Goal: get, put, append, cas and delete end as their help says. Method: run them against
+// servers without Raft (RespCluster.ts).
 import { spawn } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
@@ -11,7 +11,6 @@ import { RespCluster } from "../src/client/RespCluster.ts"
 import { startSharded } from "../src/client/ShardedCluster.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
-import { asked } from "../../cli/askingQuickly.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
 const folder = temporaryDirectory()
@@ -50,6 +49,11 @@ describe("lockstep get, put, append, cas, delete", () => {
     ["cas there new newer", 1, "", "there has another value\n"],
     ["cas there new --absent", 1, "", "there is there already\n"],
     ["cas none new --absent", 0, "", ""],
+    ["cas none --absent 1", 0, "", ""],
+    ["cas there new", 2, "", "cas: expected KEY FROM TO, or KEY TO --absent\n"],
+    ["cas there old new --absent", 2, "", "cas: expected KEY FROM TO, or KEY TO --absent\n"],
+    ["get --raw no", 1, "", "no is absent\n"],
+    ["put none -5", 0, "", ""],
     ["delete there", 0, "", ""],
     ["delete none", 1, "", "none is absent\n"],
     ["get there --read linearizable", 0, "old\n", ""],
@@ -59,33 +63,8 @@ describe("lockstep get, put, append, cas, delete", () => {
 
   test.each(cases)("%s", async (args, status, stdout, stderr) => {
     const words = [...args.split(" "), "--servers", addresses().join(",")]
-    const reset = () => {
-      cluster.kv = { ...cluster.kv, data: tableOf([["there", "old"], ["l:token", "7"]]) }
-    }
-    reset()
+    cluster.kv = { ...cluster.kv, data: tableOf([["there", "old"], ["l:token", "7"]]) }
     expect(await lockstep(...words)).toEqual({ status, stdout, stderr })
-    const after = cluster.kv.data
-    // The command line with all of its help says and does the same; only it takes a level of the log.
-    reset()
-    expect(await lockstep(...words, "--log-level", "none")).toEqual({ status, stdout, stderr })
-    expect(cluster.kv.data).toEqual(after)
-  })
-
-  test("the quick way takes plain words, and leaves all that is to be explained to the other", () => {
-    expect(asked("cas", ["k", "a", "b", "--servers=h:1", "--timeout", "1.5", "--json"])).toEqual({
-      operation: { op: "cas", key: "k", from: "a", to: "b" },
-      flags: { servers: "h:1", cluster: undefined, timeout: 1.5, json: true }
-    })
-    expect(asked("cas", ["--absent", "k", "b"])).toMatchObject({ operation: { op: "cas", key: "k", from: null, to: "b" } })
-    for (const args of ["", "k v", "k --help", "k --absent", "k --read soon", "k --timeout x", "k --timeout", "k --log-level none", "k --server h:1"]) {
-      expect([args, asked("get", args.split(" ").filter((arg) => arg !== ""))]).toEqual([args, undefined])
-    }
-    for (const args of [["k", "a"], ["k", "a", "b", "--absent"], ["k", "a", "b", "c"]]) expect(asked("cas", args)).toBeUndefined()
-    expect(asked("get", ["k", "--read", "stale"])).toMatchObject({ flags: { read: "stale" } })
-    expect(asked("put", ["k", "v", "--ttl", "1.5", "--lock", "l", "--token", "7"])?.operation)
-      .toEqual({ op: "swap", from: [["l:token", "7"]], to: [["k", "v"]], lives: [["k", 1500]] })
-    expect(asked("append", ["k", "v", "--ttl", "1"])).toBeUndefined()
-    expect(asked("delete", ["k", "--read", "stale"])).toBeUndefined()
   })
 
   test("nobody there: exit code 2; an answer that doesn't come: exit code 3", async () => {
@@ -121,13 +100,6 @@ describe("lockstep get, put, append, cas, delete", () => {
       expect(await lockstep("get", key, ...servers)).toEqual({ status: 0, stdout: "v\n", stderr: "" })
     }
     await sharded.stop()
-  })
-
-  test.each(["get", "put", "append", "cas", "delete"] as const)("%s --help explains the flags that the quick way takes", async (name) => {
-    const { stdout } = await lockstep(name, "--help")
-    const flags = stdout.slice(stdout.indexOf("\nFLAGS"), stdout.indexOf("\nGLOBAL FLAGS")).matchAll(/^ *--([\w-]+)/gm)
-    const quick = ["servers", "cluster", "timeout", "json", ...name === "cas" ? ["absent"] : name === "get" ? ["read", "raw"] : name === "put" ? ["lock", "token", "ttl"] : []]
-    expect(Array.from(flags, ([, flag]) => flag).sort()).toEqual(quick.sort())
   })
 })
 

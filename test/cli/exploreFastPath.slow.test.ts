@@ -4,8 +4,9 @@ import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { taskOf } from "../../cli/exploreFastPath.ts"
 
 test("the fast path turns its flags into the task's options", () => {
+  const options = { audit: "full", deadlock: true, fingerprints: false }
   expect(taskOf(["--audit", "full", "a.ts", "--deadlock", "--json"]))
-    .toEqual({ task: { tool: "explore", file: "a.ts", options: { audit: "full", deadlock: true } }, json: true })
+    .toEqual({ task: { tool: "explore", file: "a.ts", options, workers: 1 }, json: true })
 })
 
 test("the fast path takes the number of threads", () => {
@@ -24,8 +25,7 @@ test.each([
   "a.ts --audit full --audit quick",
   "a.ts --deadlock false",
   "a.ts --deadlock=false",
-  "a.ts --timeout 1",
-  "-- a.ts"
+  "a.ts --timeout 1"
 ])(
   "the fast path leaves these arguments to the full command line: %s",
   (line) => expect(taskOf(line.split(" "))).toBeUndefined()
