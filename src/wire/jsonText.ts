@@ -1,18 +1,26 @@
 /** What `JSON.parse` does not tell about a text. Lines count from 1. */
 
-/** The line that keeps the text from being JSON: up to the line before it, only the end was missing. */
+/** Whether the text is JSON, or lacks only its end. */
+const beginsJson = (text: string): boolean => {
+  try {
+    JSON.parse(text)
+    return true
+  } catch (error) {
+    const { message } = error as Error
+    return message.includes("end of JSON") || Number(/position (\d+)/.exec(message)?.[1]) === text.length
+  }
+}
+
+/** The line that keeps the text from being JSON. V8 gives no position for an unexpected token, so this bisects the lines. */
 export const badLine = (text: string): number => {
   const lines = text.split("\n")
-  for (let n = 1; n < lines.length; n++) {
-    const part = lines.slice(0, n).join("\n")
-    try {
-      JSON.parse(part)
-    } catch (error) {
-      const { message } = error as Error
-      if (!message.includes("end of JSON") && Number(/position (\d+)/.exec(message)?.[1]) !== part.length) return n
-    }
+  let [good, bad] = [0, lines.length]
+  while (bad - good > 1) {
+    const middle = Math.floor((good + bad) / 2)
+    if (beginsJson(`${lines.slice(0, middle).join("\n")}\n`)) good = middle
+    else bad = middle
   }
-  return lines.length
+  return bad
 }
 
 const usualMistakes: ReadonlyArray<readonly [RegExp, string]> = [

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto"
 import { rightToLeftWords } from "./text.ts"
 
-const entities: Readonly<Record<string, string>> = {
+export const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",
   "<": "&lt;",
   ">": "&gt;",

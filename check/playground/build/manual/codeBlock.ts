@@ -1,6 +1,7 @@
 /** A fenced block as HTML. Its header is a language, and then words for the tests (test/docs/chapters.ts). */
+import { escaped } from "../../../tools/pages/markup.ts"
 import { highlighted } from "./highlight.ts"
-import { escaped, link } from "./html.ts"
+import { link } from "./html.ts"
 import type { Inputs } from "./Inputs.ts"
 import type { Links } from "./Links.ts"
 

@@ -1,7 +1,7 @@
 /** Syntax highlighting at build time, so a page needs no script for it. */
 import { createRequire } from "node:module"
 import hljs from "highlight.js/lib/core"
-import { escaped } from "./html.ts"
+import { escaped } from "../../../tools/pages/markup.ts"
 
 const require = createRequire(import.meta.url)
 

@@ -1,8 +1,9 @@
 /** A whole page: the top bar, the table of contents, an article, and its lessons. */
+import { escaped } from "../../../tools/pages/markup.ts"
 import { chapterOf, lessonName } from "../../lessonNames.ts"
 import type { Article } from "./Article.ts"
 import type { Section } from "./contents.ts"
-import { escaped, link } from "./html.ts"
+import { link } from "./html.ts"
 import { Links } from "./Links.ts"
 import type { Build } from "./Links.ts"
 

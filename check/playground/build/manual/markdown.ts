@@ -2,9 +2,10 @@
 import Slugger from "github-slugger"
 import { Marked, Renderer } from "marked"
 import type { TokenizerAndRendererExtension } from "marked"
+import { escaped } from "../../../tools/pages/markup.ts"
 import type { Article, Heading } from "./Article.ts"
 import { codeBlock } from "./codeBlock.ts"
-import { escaped, link, textOf } from "./html.ts"
+import { link, textOf } from "./html.ts"
 import type { Inputs } from "./Inputs.ts"
 import type { Links } from "./Links.ts"
 

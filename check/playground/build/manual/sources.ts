@@ -1,8 +1,9 @@
 /** The articles for the source files and directories to which the manual links. */
 import { posix } from "node:path"
+import { escaped } from "../../../tools/pages/markup.ts"
 import type { Article } from "./Article.ts"
 import { highlighted, isKnownLanguage } from "./highlight.ts"
-import { escaped, link } from "./html.ts"
+import { link } from "./html.ts"
 import type { Inputs } from "./Inputs.ts"
 import type { Links } from "./Links.ts"
 

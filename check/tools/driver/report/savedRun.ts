@@ -1,6 +1,7 @@
 /** The file of a saved run: one JSON document, with a line for each action and each exchange. */
 import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
+import { badLine } from "../../../../src/wire/jsonText.ts"
 import { printable } from "../../pages/text.ts"
 import { checkJson } from "../../support/checkJson.ts"
 import { excerpt } from "../adapter/parseReply.ts"
@@ -25,9 +26,8 @@ const parse = (text: string, file: string): unknown => {
     return JSON.parse(text)
   } catch (error) {
     const { message } = error as Error
-    const line = /\(line (\d+)/.exec(message)?.[1]
     const reason = printable(message.replace(/ (in JSON )?at position.*| is not valid JSON$/, ""))
-    throw new BadSavedRun(`${file}${line === undefined ? "" : `:${line}`}: not a JSON document: ${reason}`)
+    throw new BadSavedRun(`${file}:${badLine(text)}: not a JSON document: ${reason}`)
   }
 }
 

@@ -101,6 +101,7 @@ describe("a cluster file", () => {
     ["has hash tags, and no shards", JSON.stringify({ ...good, hashTags: true }), /hashTags: this field requires groups$/],
     ["has shards, and nobody to share them", JSON.stringify({ ...good, shards: 3 }), /shards: this field requires groups$/],
     ["isn't JSON", "{\n  \"cluster\": demo\n}", /^DIR\/cluster\.json:2: not JSON$/],
+    ["has an open string", "{\n  \"cluster\": \"demo,\n  \"servers\": {}\n}", /^DIR\/cluster\.json:2: not JSON$/],
     ["ends too soon", "{\n  \"cluster\":", /^DIR\/cluster\.json:2: not JSON$/],
     ["has a field that nobody knows", JSON.stringify({ ...good, sorvers: 1 }), /^DIR\/cluster\.json: sorvers: /],
     ["has no address", JSON.stringify({ ...good, servers: { s1: { ...server(1), peers: "7101" } } }), /servers\.s1\.peers: expected HOST:PORT$/],

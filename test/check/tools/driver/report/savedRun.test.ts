@@ -15,7 +15,8 @@ test.for(
   [
     ["f: the file is empty", " \n"],
     ["f:3: not a JSON document", text.replace(/\{"label"/, "{label")],
-    ["f: not a JSON document", "\u001b[2J\nhello"],
+    ["f:1: not a JSON document", "\u001b[2J\nhello"],
+    ["f:3: not a JSON document", text.replace(/\{"label":/, '{"label":x')],
     ["f: the document is [], and must be an object", "[]"],
     ["f: format is missing", JSON.stringify(report)],
     ["f: servers is 1000000, and must be a whole number from 2 to 9", JSON.stringify({ ...saved, servers: 1e6 })],
