@@ -1,9 +1,8 @@
 /** The visualization of a history of transactions, with one sheet for each anomaly. */
 import { emptyPicture } from "../pages/emptyPicture.ts"
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
-import { closingLines, counted, heading, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
+import { abbreviated, closingLines, counted, heading, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
-import { abbreviated } from "./explain/abbreviated.ts"
 import type { TransactionsReport } from "./verify.ts"
 
 export const transactionsPicture = ({ anomalies, file }: TransactionsReport): Picture => ({

@@ -1,7 +1,7 @@
 // Claims in words. The narrator names transactions T1, T2, ... as it mentions them, and remembers the operations and
 // list elements that it cited, so that abbreviations keep them.
 import { canonical } from "../../linearizability/history/Texts.ts"
-import { abbreviated } from "./abbreviated.ts"
+import { abbreviated } from "./anomalyText.ts"
 import { firstDifference, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Ordered } from "./claims.ts"
 import { ABORTED, INITIAL, READ, UNREAD, WRITE } from "../history/Transactions.ts"

@@ -1,11 +1,23 @@
 // An explained anomaly as lines of text.
 import { amount } from "../../pages/text.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
-import { abbreviated } from "./abbreviated.ts"
 
 const outcomes = { committed: "", aborted: ", aborted", unknown: ", outcome unknown" } as const
 
 const ASSUMPTION = "this cycle assumes one order of the writes; every other order has a cycle, too"
+
+/** Longer lists are abbreviated. */
+const SHOWN = 12
+
+/** Keeps both ends of a long list, and the items at `positions` with their neighbours. Each gap becomes "…". */
+export const abbreviated = (items: ReadonlyArray<string>, positions: Iterable<number>): ReadonlyArray<string> => {
+  if (items.length <= SHOWN) return items
+  const kept = new Set([0, items.length - 2, ...positions].flatMap((n) => [n - 1, n, n + 1]))
+  return items.flatMap((item, n) => {
+    if (kept.has(n) || (kept.has(n - 1) && kept.has(n + 1))) return [item]
+    return kept.has(n - 1) ? ["…"] : []
+  })
+}
 
 /** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
 export const operationsShown = (
