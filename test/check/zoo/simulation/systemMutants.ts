@@ -528,7 +528,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "a backup that no quorum has confirmed is not marked",
     profile: "rebuild",
     properties: ["BackupIsConfirmed"],
-    edits: [edit(survivor, "isUnconfirmed: !leads", "isUnconfirmed: false")]
+    edits: [edit(survivor, "isUnconfirmed: true", "isUnconfirmed: false")]
   },
   "stale-cut": {
     title: "a group's leader gives its part of a backup without asking a quorum",

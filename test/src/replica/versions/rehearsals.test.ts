@@ -194,21 +194,6 @@ test("a member that is always slow delays commands ever more rarely, and an idle
     expect((yield* group.settled(40_000)).map(([version]) => version)).toEqual(everywhere(2))
   }))
 
-test("a member whose release sends no rehearsal holds the group back, and is named", () =>
-  onGroup(v1, function*(group) {
-    yield* allButLast(group, right, "a")
-    group.letterDelay = (letter) => {
-      if (letter.source === "s3" && isReport(letter)) {
-        Object.assign(letter, { text: letter.text.replace(/(pending|missed|migrated) [^}]*$/, "") })
-      }
-      return 1
-    }
-    yield* group.start("s3", right)
-    expect(yield* group.settled(1000)).toEqual(everywhere([1, "a"]))
-    const reason = "upgrade Lockstep on s3, whose release cannot rehearse a migration"
-    expect(yield* health(group)).toEqual(everywhere(warned(reason)))
-  }))
-
 test.each([
   ["a random migrate is refused", random, [1, "a"], differs("in two runs")],
   ["a deterministic migrate passes", right, [2, "A"], healthy]

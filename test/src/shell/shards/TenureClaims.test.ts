@@ -174,6 +174,20 @@ test("a group that lagged behind a join of an earlier version enters its tenure 
     expect(cluster.keysAt("b")).toEqual(upper)
   }))
 
+test("a log of an earlier version claims its present tenure, which a log from before that join then cannot enter", () =>
+  afterUpgrade([recorded.later.joined], function*(cluster) {
+    yield* cluster.start("b", 2)
+    yield* cluster.settle
+    yield* cluster.stop("b")
+    const outdated = new LogInMemory(2, "c")
+    outdated.apply(recorded.later.joined.b[0]!)
+    cluster.logs.set("c", outdated)
+    yield* cluster.start("c", 2)
+    yield* cluster.settle
+    expect(outdated.state.config.num).toBe(1)
+    expect(cluster.refusalOf("c")).toContain("joined in configuration 2 with other data")
+  }))
+
 test("a controller that starts empty while groups still run makes no configuration", () =>
   after([join(1, 2)], function*(cluster) {
     yield* cluster.stop("s1")

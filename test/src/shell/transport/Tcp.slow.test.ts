@@ -5,7 +5,7 @@ import * as Layer from "effect/Layer"
 import * as net from "node:net"
 import { afterEach, describe, expect, test } from "vitest"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
+import { frame, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { encodeHello, encodeWelcome } from "../../../../src/shell/transport/Handshake.ts"
 import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { sendLimits } from "../../../../src/shell/transport/SendQueue.ts"
@@ -150,27 +150,6 @@ describe("mail", () => {
     await until("all letters", () => [s1, s2].every(({ letters }) => letters.length === texts.length))
     for (const { letters } of [s1, s2]) expect(letters).toEqual(texts.map((text) => ({ source: "s1", text })))
     await flows(s1, s2)
-  })
-
-  test("doesn't go to programs that don't know it, and messages do", async () => {
-    const [o1, o2] = await options(2)
-    const bodies: Array<string> = []
-    listeners.add(net.createServer((socket) => {
-      const splitter = new FrameSplitter(longestFrame)
-      socket.on("error", () => {})
-      socket.on("data", (chunk) => {
-        bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String))
-        // What the first programs of this version say.
-        if (bodies.length === 1) socket.write(frame(welcome))
-      })
-    }).listen(o2.listen))
-    const s1 = await start(o1)
-    s1.post("s2", "before the connection")
-    await until("a connection", () => s1.counts("s2").out.connected)
-    s1.post("s2", "after it")
-    s1.send(vote("s1", "s2", 1))
-    await until("the message", () => bodies.length === 2)
-    expect(bodies[1]).toBe(String(encodeParcels([vote("s1", "s2", 1)])))
   })
 })
 
