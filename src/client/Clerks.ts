@@ -17,12 +17,12 @@ import { performer, usualPatience, usualSessionTimeout } from "./Clerk.ts"
 import type { ClerkOptions, Perform } from "./Clerk.ts"
 import { leaders, transferTime } from "./Leader.ts"
 import { CurrentLimits } from "./CurrentLimits.ts"
-import { Gateway, isVersionRefusal, notDone } from "./Gateway.ts"
+import { Gateway, notDone } from "./Gateway.ts"
 import type { KeyAccess, Refusal } from "./Gateway.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
 import { asHolder, reservations } from "./Reservations.ts"
 import { asNotDone, serverReads } from "./ServerReads.ts"
-import { knowsNoOperation, Servers } from "./Servers.ts"
+import { Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { intercepted, ShardReplies } from "./ShardReplies.ts"
 import { silentShards } from "./SilentShards.ts"
@@ -97,14 +97,7 @@ const make = Effect.fnUntraced(function*(
 
   const holderOf = (id: string): KeyAccess => ({
     read: readWith(id),
-    execute: (operation, patience = usual) => {
-      const deadline = now(clock) + patience
-      // An older version may have become the leader since.
-      return Effect.catch(execute(asHolder(operation, id), patience), (refusal) =>
-        isVersionRefusal(refusal) || (refusal._tag === "Unavailable" && refusal.message.includes(knowsNoOperation))
-          ? execute(operation, deadline - now(clock))
-          : Effect.fail(refusal))
-    }
+    execute: (operation, patience) => execute(asHolder(operation, id), patience)
   })
 
   const read = readWith()

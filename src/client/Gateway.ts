@@ -4,7 +4,6 @@ import type * as Effect from "effect/Effect"
 import type { Operation, Response } from "../kv/Map.ts"
 import type { Coordinator } from "../shards/Coordinator.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
-import { isOlder } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 
 /**
@@ -20,9 +19,6 @@ export interface Refusal {
 
 /** The refusal of an operation that had no effect. */
 export const notDone = (reason: string): Refusal => ({ _tag: "Unavailable", message: `not done: ${reason}`, reason })
-
-/** Whether the operation was refused because a server lacks it. Only then may a caller try a weaker operation instead. */
-export const isVersionRefusal = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && message.includes(isOlder)
 
 export interface KeyAccess {
   /** The operation takes effect once, between the call and the response, which comes within `patience` milliseconds. */

@@ -42,7 +42,7 @@ export const asHolder = (operation: Operation, id: string | undefined): Operatio
 
 /**
  * Runs `work` while the keys are reserved. `work` gets the reservation's id, or `undefined` if a shard has not granted
- * it: its leader runs an older version, or did not reply in time.
+ * it: its leader has refused, or did not reply in time.
  */
 export type Reserve = <A, E>(
   keys: ReadonlyArray<string>,

@@ -70,10 +70,7 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
   const getByLog = ({ deadline, keys }: Read): Effect.Effect<Values, Refusal> =>
     Effect.map(execute({ op: "get", key: keys[0]! }, deadline), (value) => [value as string | null])
 
-  /**
-   * An older version reads only through its log. An overdue key needs an entry, whose log time then decides the expiry
-   * of all keys (T5).
-   */
+  /** An overdue key needs an entry, whose log time then decides the expiry of all keys (T5). */
   const onRefused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
     if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
     if (isPlain(read) && !reason.includes(isOverBudget)) return getByLog(read)

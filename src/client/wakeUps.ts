@@ -1,6 +1,5 @@
 /**
  * The client's side of LOCKSTEP.WAKEUPS. A connection subscribes when one of its requests first joins a leader's queue.
- * An older server refuses the command, and its clients go on polling.
  */
 import type { RespValue } from "../wire/Resp.ts"
 import type { RespConnection } from "./RespConnection.ts"

@@ -4,6 +4,7 @@ import packageJson from "../../../package.json" with { type: "json" }
 import type { Status } from "../replica/Replica.ts"
 import { atFirst, type Client, type Command, type Later, ok, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { isInSubscribedMode } from "./NotificationCommands.ts"
+import { noteInfo } from "./senders.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 import { build } from "../../wire/build.ts"
 import { encodeName } from "../../wire/clusterName.ts"
@@ -193,7 +194,10 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
     role: "read-only",
     summary: "INFO [section ...]: what this server knows of itself and its cluster.",
     example: [],
-    run: info
+    run: (words, self, server) => {
+      noteInfo(self, words.slice(1))
+      return info(words, self, server)
+    }
   },
   TIME: {
     arity: 1,

@@ -1,6 +1,5 @@
 /** Redis commands on numeric values. */
 import * as Effect from "effect/Effect"
-import { isVersionRefusal } from "../../client/Gateway.ts"
 import type { Refusal } from "../../client/Gateway.ts"
 import { exceeded } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
@@ -25,8 +24,8 @@ const add = (view: View, key: Bytes, by: bigint | null): RespValue => {
 }
 
 /**
- * A command that increments with the store's `add` operation. If that operation has no effect, or a server runs an
- * older version without it, the command falls back to an optimistic job, which reports the cause.
+ * A command that increments with the store's `add` operation. If that operation has no effect, the command falls back
+ * to an optimistic job, which reports the cause.
  */
 const incrementCommand = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) => bigint | null): Command =>
   onKeys({
@@ -45,7 +44,7 @@ const incrementCommand = (arity: 2 | 3, summary: string, byOf: (word: Bytes | un
         turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) }, deadline - now())
       const sum = gateway.execute({ op: "add", key: key!, value: `${by}` }) as Effect.Effect<string | null, Refusal>
       return alone(Effect.flatMap(
-        Effect.catch(sum, (refusal) => isVersionRefusal(refusal) ? Effect.succeed(null) : Effect.fail(refusal)),
+        sum,
         (found) => found === null ? fallback() : Effect.succeed(integerReply(BigInt(found)))
       ))
     }

@@ -16,7 +16,7 @@
  *     LOCKSTEP.READ version|versioned|versioned-ends <key> ...     -> the keys' version, and their values (`Read` of src/shards/Access.ts)
  *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionArguments.ts`)
  *     LOCKSTEP.READ <mode>                                         -> OK: so read this connection's plain commands from now on
- *     LOCKSTEP.SERVERS                                             -> <index>, then `<id> <host:port>` of each server
+ *     LOCKSTEP.SERVERS [<version>]                                 -> <index>, then `<id> <host:port>` of each server
  *
  * Errors that a program may want to know: `NOTLEADER [<id> <host:port>]` (who leads, if that is known; the command may
  * still take effect), `BUSY [LOCKED [<ms>]]` (it was not taken), `SESSIONEXPIRED` and `STALE` (see `Reply` in src/kv/Sessions.ts).
@@ -38,11 +38,12 @@ import { transferTime } from "../../client/Leader.ts"
 import { afterEntry, isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { entryFor } from "../../client/ServerReads.ts"
-import { isDoubted, knowsNoMode, patiently } from "../../client/Servers.ts"
+import { isDoubted, patiently } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
 import { transactionIn } from "../../client/transactionArguments.ts"
 import { announceWakeUp, wakeUpsCommand } from "./wakeUps.ts"
+import { noteSender } from "./senders.ts"
 import { transactionProblem } from "./transactionProblem.ts"
 import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
@@ -128,9 +129,6 @@ const valueOrNil = (value: string | null): RespValue => value === null ? nil : b
 
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
 
-/** The connections that have asked for the list of servers, as client libraries and other servers do at once. */
-const libraries = new WeakSet<Client>()
-
 const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client, server: Surroundings): Later | RespValue => {
   const { read: readKeys } = server.front
   if (readKeys === undefined) return error("ERR only the log can be read here")
@@ -147,7 +145,7 @@ const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client
       : Effect.succeed(answer)
   // A read that waits holds up the later replies of its connection. A coordinator may need those to end its transaction.
   const unlocked = (answer: Answer<Values>): Effect.Effect<Answer<Values>> =>
-    answer.type === "busy" && answer.locked === true && (client.role === "read-only" || !libraries.has(client))
+    answer.type === "busy" && answer.locked === true && (client.role === "read-only" || client.sender === undefined)
       ? Effect.match(server.gateway.read(keys, until - server.now(), mode), {
         onFailure: () => answer,
         onSuccess: (reply) => ({ type: "replied", reply })
@@ -224,7 +222,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       const special = server.front.shards === undefined ? undefined : specialModes.find((one) => one === mode)
       const fits = special === "scan" ? keys.length === 1 && isScanName(keys[0]!) : keys.length > 0
       if (special !== undefined && fits) return read(keys, special, client, server)
-      if (!isReadMode(mode)) return error(`${knowsNoMode} ${readModes.join(", ")}`)
+      if (!isReadMode(mode)) return error(`ERR mode is none of ${readModes.join(", ")}`)
       if (keys.length > 0) return read(keys, mode, client, server)
       client.read = mode
       return ok
@@ -254,13 +252,13 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.WAKEUPS": wakeUpsCommand,
 
   "LOCKSTEP.SERVERS": {
-    arity: 1,
+    arity: -1,
     role: "read-only",
-    summary: "LOCKSTEP.SERVERS: the index of the latest configuration that this server knows, then each server with its address.",
+    summary: "LOCKSTEP.SERVERS [version]: the index of the latest configuration that this server knows, then each server with its address.",
     example: [],
-    run: (_, client, { addresses }) => {
-      libraries.add(client)
-      return array([integer(addresses.index ?? 0), ...[...addresses].map(([id, at]) => bulk(`${id} ${at}`))])
+    run: ([, version, ...more], client, { addresses }) => {
+      if (more.length > 0) return wrongNumber("lockstep.servers")
+      return noteSender(client, version) ?? array([integer(addresses.index ?? 0), ...[...addresses].map(([id, at]) => bulk(`${id} ${at}`))])
     }
   }
 }

@@ -6,7 +6,6 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { Refusal } from "../../client/Gateway.ts"
 import { asNotDone } from "../../client/ServerReads.ts"
-import { knowsNoMode } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { openPartName, partIn, partName } from "../../shards/KeyListing.ts"
 import type { Part } from "../../shards/KeyListing.ts"
@@ -34,20 +33,13 @@ const presentAmong = (
       found.flat()
   )
 
-const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refusal> =>
-  Effect.map(gateway.read([name], undefined, "scan"), partIn)
-
 /**
  * Under steady transactions, some key of a shard is always about to be created or deleted. The page does not wait for a
  * moment without one: such keys are read afterwards, which takes a bounded time.
  */
 const partOf = Effect.fnUntraced(
   function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
-    const { keys, next, size } = yield* Effect.catch(
-      read(server, openPartName(shard, from, count)),
-      (refusal) =>
-        refusal.message.includes(knowsNoMode) ? read(server, partName(shard, from, count)) : Effect.fail(refusal)
-    )
+    const { keys, next, size } = partIn(yield* server.gateway.read([openPartName(shard, from, count)], undefined, "scan"))
     const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
     if (undecided.length === 0)
       return { keys, next, size }

@@ -121,14 +121,6 @@ export class View {
       ?? { op: "swap", from, to, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
   }
 
-  /** The equivalent of `operation` for older versions without swap. While such servers exist, no key has a TTL. */
-  get older(): Operation | undefined {
-    const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value)
-    return this.#until.size === 0 && [...this.#ttls.values()].every((ttlMs) => ttlMs === null)
-      ? this.#ofOneKey([...this.#from], to)
-      : undefined
-  }
-
   #ofOneKey(from: ReadonlyArray<Said>, to: ReadonlyArray<Said>): Operation | undefined {
     const [[key, after] = []] = to
     if (key === undefined || after === undefined || to.length > 1 || from.length > 1) return undefined

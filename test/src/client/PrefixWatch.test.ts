@@ -160,7 +160,7 @@ test.for(
 })
 
 test("a listing skips servers that are busy or refuse, and is sorted", () => {
-  const script = inTurn([{ type: "busy" }], [{ type: "refused", reason: "older" }], [view({ b: "2", a: "1" }), done])
+  const script = inTurn([{ type: "busy" }], [{ type: "refused", reason: "NOPERM" }], [view({ b: "2", a: "1" }), done])
   const { attempts, result } = run(script, (clerk) => Effect.map(clerk.list(""), (map) => [...map]))
   expect(result).toEqual([["a", "1"], ["b", "2"]])
   expect(new Set(attempts.map(({ server }) => server)).size).toBe(3)

@@ -18,7 +18,7 @@ import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 const timeoutMs = 3_000
 const direct: Answer<Values> = { type: "replied", reply: ["read directly"] }
 const expiring: Answer<Values> = { type: "refused", reason: isDoubted }
-const older: Answer<Values> = { type: "refused", reason: "an older version" }
+const refused: Answer<Values> = { type: "refused", reason: "internal error" }
 
 /** `reply` gives the reply to each direct read, or `undefined` for none. Without it, servers read only by the log. */
 const run = <A>(
@@ -55,7 +55,7 @@ describe("The library's client", () => {
     const get = using((clerk) => clerk.get("k", { read }))
     expect(run(get, () => direct)).toMatchObject({ told: "read directly", logged: false })
     expect(run(get, () => expiring)).toMatchObject({ told: "from the log" })
-    expect(run(get, () => older).told).toMatch(read === "linearizable" ? /^from the log$/ : /^not done: s.: an older/)
+    expect(run(get, () => refused).told).toMatch(read === "linearizable" ? /^from the log$/ : /^not done: s.: internal error/)
     expect(run(get).told).toMatch(read === "linearizable" ? /^from the log$/ : /reads only by its log$/)
     expect(run(get, () => undefined))
       .toMatchObject({ told: expect.stringMatching(/^not done: s.: no answer/), tookMs: timeoutMs, logged: false })
@@ -83,7 +83,7 @@ describe("The client inside a server", () => {
     Gateway.use((gateway) => gateway.read(keys, timeoutMs, mode)).pipe(Effect.provide(layerClerks("s1")))
 
   test.each(["ends", "scan"] as const)("never returns a plain value from the log for a read in mode %s", (mode) => {
-    expect(run(read(["k"], mode), () => older)).toMatchObject({ told: "not done: an older version", logged: false })
+    expect(run(read(["k"], mode), () => refused)).toMatchObject({ told: "not done: internal error", logged: false })
     expect(run(read(["k"], mode), (_, n) => n === 0 ? expiring : direct))
       .toMatchObject({ told: ["read directly"], logged: true })
   })

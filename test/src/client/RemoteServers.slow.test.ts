@@ -149,26 +149,18 @@ describe("over the network", () => {
     })
   })
 
-  test("refused: not done, at once; busy or full: later or elsewhere", async () => {
+  test("refused: not done, at once; busy: later", async () => {
     const limit = "ERR the value is longer than 8388608 bytes"
     expect(
       await asking(byId(), (c) =>
         Effect.gen(function*() {
           yield* c.get("k")
-          for (const later of ["BUSY too much is under way", "ERR max number of clients reached"]) {
-            cluster.servers[0]!.next = { error: later }
-            yield* c.append("k", "a")
-          }
+          cluster.servers[0]!.next = { error: "BUSY too much is under way" }
+          yield* c.append("k", "a")
           cluster.servers[0]!.next = { error: limit }
           return [yield* Effect.flip(c.append("k", "a")), yield* c.get("k")]
         }))
-    ).toMatchObject(success([{ _tag: "Unavailable", message: `not done: s1: ${limit}` }, "aa"]))
-  })
-
-  test("what an older program doesn't know is refused, and says why", async () => {
-    cluster.servers[0]!.next = { error: "ERR syntax error" }
-    expect(await asking(byId(), (c) => Effect.flip(c.append("k", "a"))))
-      .toMatchObject(success({ _tag: "Unavailable", message: expect.stringMatching(/^not done: s1: the program of a server is older, .*: upgrade all first$/) }))
+    ).toMatchObject(success([{ _tag: "Unavailable", message: `not done: s1: ${limit}` }, "a"]))
   })
 
   test("a session that has expired is told from one that has not", async () => {

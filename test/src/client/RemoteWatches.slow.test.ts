@@ -13,7 +13,7 @@ import { until } from "../../../check/tools/support/until.ts"
 import { Front } from "../../../src/client/Frontend.ts"
 import * as RemoteServers from "../../../src/client/RemoteServers.ts"
 import { maxOpening } from "../../../src/client/RemoteWatches.ts"
-import { isOlder, type RemoteWatch, Servers } from "../../../src/client/Servers.ts"
+import { type RemoteWatch, Servers } from "../../../src/client/Servers.ts"
 import { keepaliveMs, type ViewPart } from "../../../src/client/WatchEvents.ts"
 import { defaultLimits } from "../../../src/kv/Limits.ts"
 import { RespServer, type RespServerOptions } from "../../../src/shell/resp/RespServer.ts"
@@ -46,12 +46,13 @@ const startServer = async (options: Partial<RespServerOptions> = {}, front: Part
   return { source, port, stop: close, clients: () => Effect.runSync(clients) }
 }
 
-/** A server that answers HELLO and the first LOCKSTEP.SERVERS. It sends `script` for the first watch. */
+/** A server that answers the check, HELLO and the first request for its list. It sends `script` for the first watch. */
 const scripted = async (script: string) => {
   const sockets: Array<net.Socket> = []
   const server = net.createServer((socket) => {
     sockets.push(socket.on("error", () => {}))
     socket.on("data", (chunk) => {
+      if (chunk.includes("PING")) socket.write("+PONG\r\n*0\r\n")
       if (chunk.includes("HELLO")) socket.write("%0\r\n*0\r\n")
       if (chunk.includes("LOCKSTEP.WATCH\r\n$1\r\n1\r\n")) socket.write(script, "latin1")
     })
@@ -132,7 +133,7 @@ describe("Servers.watch", () => {
 
   test("takes no slot that is reserved for forwarding servers", async () => {
     const { watch } = await startClient((await startServer({ maxClients: 0, maxForwarders: 1 })).port)
-    expect(await watch().ended()).toEqual({ type: "unreachable", reason: "ERR max number of clients reached" })
+    expect(await watch().ended()).toEqual({ type: "unsent", reason: "ERR max number of clients reached" })
   })
 
   test("times out if no first part arrives, and keeps the connection", async () => {
@@ -192,7 +193,7 @@ describe("Servers.watch", () => {
     const { port, sockets } = await scripted("+OK\r\n")
     const { pass, watch } = await startClient(port)
     const [first, second] = [watch(), watch({ mode: "once" })]
-    await until("the connection", () => sockets.length === 1 && sockets[0]!.bytesWritten > 10)
+    await until("the connection", () => sockets.length === 1 && sockets[0]!.bytesWritten > 21)
     sockets[0]!.write(`${keepalive}>4\r\n$4\r\nview\r\n:2\r\n`)
     await until("a keepalive", () => first.parts.length === 1)
     await pass(2 * keepaliveMs)
@@ -211,11 +212,6 @@ describe("Servers.watch", () => {
   ])("drops the connection after the malformed push %j", async (push) => {
     const { ended, parts } = (await startClient((await scripted(`+OK\r\n${push}${keepalive}`)).port)).watch()
     expect([await ended(), parts]).toEqual([{ type: "unreachable", reason: "sent a malformed push" }, []])
-  })
-
-  test("tells an older server from other refusals", async () => {
-    const { watch } = await startClient((await scripted("-ERR unknown command 'LOCKSTEP.WATCH'\r\n")).port)
-    expect(await watch().ended()).toEqual({ type: "refused", reason: `${isOlder}, and has no watches` })
   })
 
   test.skipIf(!hasOpenssl)("needs a certificate with the role read-only", async () => {

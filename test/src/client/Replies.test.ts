@@ -23,7 +23,7 @@ const open: Request = { type: "open", timeout: 500 }
 const command = (operation: Operation): Request => ({ type: "command", session: 7, seq: 3, first: 2, operation })
 
 /** A client of one server, s1, which replies to LOCKSTEP.SERVERS with `list`. */
-const setUp = async (list: RespValue = error("ERR unknown command")) => {
+const setUp = async (list: RespValue = nil) => {
   const received: Array<string> = []
   let reply: RespValue = nil
   let listings = 0
@@ -35,8 +35,8 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
       for (let words = parser.next(); Array.isArray(words); words = parser.next()) {
         if (!firstCommands.has(socket)) firstCommands.set(socket, words[0]!)
         const isListing = words[0] === "LOCKSTEP.SERVERS"
-        if (isListing) listings++
-        else received.push(words.join(" "))
+        if (!isListing) received.push(words.join(" "))
+        else if (words.length === 1) listings++
         socket.write(encode(isListing ? list : reply, 2), "latin1")
       }
     })
@@ -129,7 +129,6 @@ test.each([
   ["WRONGGROUP", { type: "elsewhere", server: null }],
   ["WRONGGROUP s2 127.0.0.1:1", { type: "elsewhere", server: "s2" }],
   ["BUSY try again", { type: "busy" }],
-  ["ERR max number of clients reached", { type: "unreachable", reason: "ERR max number of clients reached" }],
   ["OOM no room", { type: "refused", reason: "OOM no room" }]
 ])("the error %s means the same for requests and for reads", async (said, answer) => {
   const { ask, read } = await setUp()

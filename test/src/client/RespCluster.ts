@@ -76,9 +76,9 @@ export class RespCluster {
   shards: number | undefined
   /** How often a client had to be told so. */
   told = 0
-  /** What a client is told that asks for the servers; absent: they are older than that. */
+  /** What a client is told that asks for the servers; absent: nothing that it can use. */
   listed: RespValue | undefined
-  /** What was read without the log, by server and mode; absent: they are older than that. */
+  /** What was read without the log, by server and mode; absent: such reads are refused, and go through the log. */
   reads: Array<readonly [ServerId, mode: string]> | undefined
   kv: KV = InitKV
   /** What was asked, by server, in the order of coming. */
@@ -133,10 +133,9 @@ export class RespCluster {
           if (command === undefined || socket.destroyed) return
           if (command instanceof ProtocolError || command === tooLarge) throw command
           if (command[0] === "LOCKSTEP.SERVERS") {
-            socket.write(encode(this.listed ?? error("ERR unknown command"), 2), "latin1")
+            socket.write(encode(this.listed ?? nil, 2), "latin1")
             continue
           }
-          // As in an earlier version, the reply names no cluster.
           if (command[0] === "INFO") {
             socket.write(encode(bulk(`# Server\r\nlockstep_shards:${this.shards ?? 0}\r\n`), 2), "latin1")
             continue
@@ -159,8 +158,8 @@ export class RespCluster {
     return error(leader === undefined ? "NOTLEADER" : `NOTLEADER ${leader.id} ${leader.address}`)
   }
 
-  #read({ id }: RespServer, [name, mode, key]: ReadonlyArray<Bytes>): RespValue {
-    if (this.reads === undefined) return error(`ERR unknown command '${name}', with args beginning with: '${mode}' '${key}' `)
+  #read({ id }: RespServer, [, mode, key]: ReadonlyArray<Bytes>): RespValue {
+    if (this.reads === undefined) return error("ERR only the log can be read here")
     this.reads.push([id, mode!])
     if (mode === "lease" && id !== this.leader) return this.#notLeader()
     const value = valueAt(this.kv.data, key!)

@@ -15,7 +15,10 @@ import { freePorts } from "../../../check/tools/support/freePorts.ts"
 const setUp = async () => {
   const [port] = await freePorts(1)
   const sockets: Array<net.Socket> = []
-  const server = net.createServer((socket) => void sockets.push(socket.on("error", () => {})))
+  const server = net.createServer((socket) => {
+    // The only command is the check of the connection.
+    sockets.push(socket.on("error", () => {}).on("data", () => socket.write("*0\r\n")))
+  })
   const time = { ms: 0 }
   const clock = { monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock
   const scope = Scope.makeUnsafe()

@@ -42,7 +42,7 @@ const looking = (
 }
 
 const replied = (...reply: Values): Answer<Values> => ({ type: "replied", reply })
-const older: Answer<Values> = { type: "refused", reason: "its program is older" }
+const refused: Answer<Values> = { type: "refused", reason: "internal error" }
 
 test("the local server serves each read, without a log entry", () => {
   expect(looking({ s1: replied("a", null) }, [["k", "l"], ["k", "l"], []])).toEqual({
@@ -70,9 +70,9 @@ test("another server serves the reads while the local one cannot", () => {
   expect(asked.filter((one) => one === helper)).toHaveLength(2)
 })
 
-test("with older servers, a read of one key goes through the log, and a read of several is refused", () => {
-  const { byLog, told } = looking({ s1: older, s2: older, s3: older }, [["k"], ["k", "l"]])
-  expect(told).toEqual([[null], "not done: its program is older"])
+test("after a refusal, a read of one key goes through the log, and a read of several is refused", () => {
+  const { byLog, told } = looking({ s1: refused, s2: refused, s3: refused }, [["k"], ["k", "l"]])
+  expect(told).toEqual([[null], "not done: internal error"])
   // A session, and the read.
   expect(byLog).toBe(2)
 })

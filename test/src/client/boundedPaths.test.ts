@@ -1,4 +1,4 @@
-// Goal: the fallbacks that bound the retries of a read or write stay correct, also with older servers and when a step
+// Goal: the fallbacks that bound the retries of a read or write stay correct, also when a step
 // fails. Method: commands on a store in memory, and a server's client with scripted servers on virtual time.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -7,7 +7,7 @@ import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway, notDone } from "../../../src/client/Gateway.ts"
 import type { Refusal } from "../../../src/client/Gateway.ts"
 import { reservationOf } from "../../../src/client/Reservations.ts"
-import { isDoubted, isOlder, knowsNoMode, Servers } from "../../../src/client/Servers.ts"
+import { isDoubted, Servers } from "../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../src/client/Servers.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { openPartName } from "../../../src/shards/KeyListing.ts"
@@ -70,20 +70,9 @@ describe("A listing of a shard", () => {
       serverWith((key) => Effect.succeed(replies[key]!))
     )
   })
-
-  test("asks an older server for the page that it knows", () =>
-    runDialogue(
-      [["DBSIZE", ":7"]],
-      serverWith((key) =>
-        key === openPartName(1, 0, 0)
-          ? Effect.fail(notDone(`s2: ${knowsNoMode} linearizable`))
-          : Effect.succeed([null, "7"])
-      )
-    ))
 })
 
 describe("The client inside a server", () => {
-  const older: Answer = { type: "refused", reason: isOlder }
   const put = { op: "put", key: "k", value: "v" } as const
 
   /** `says`: the answer to a command with this step of a reservation, instead of its result. */
@@ -132,9 +121,9 @@ describe("The client inside a server", () => {
       .toEqual({ result: "Unavailable", steps: ["write", "use", "end"] })
   })
 
-  test("writes without a reservation under an older leader, also one that has taken over meanwhile", () => {
-    expect(run(reservedPut, (step) => step === "put" ? undefined : older).steps).toEqual(["write", "put"])
-    expect(run(reservedPut, (step) => step === "use" ? older : undefined).steps).toEqual(["write", "use", "put", "end"])
+  test("writes without a reservation if the leader refuses one", () => {
+    expect(run(reservedPut, (step) => step === "write" ? { type: "refused", reason: "OOM" } : undefined).steps)
+      .toEqual(["write", "put"])
   })
 
   test("reads one key that stays locked through the log, and several under a reservation", () => {
@@ -149,7 +138,6 @@ describe("The client inside a server", () => {
 
   test.each<[string, Answer | undefined, ReadonlyArray<string>]>([
     ["granted", undefined, ["read", "end"]],
-    ["refused by an older leader", older, ["read", "get"]],
     ["refused at a limit", { type: "refused", reason: "OOM" }, ["read", "get"]]
   ])("does not read an expired key after a reservation that was %s", (_, answer, expected) => {
     const look = (mode: string, steps: ReadonlyArray<string>): Answer<Values> => {

@@ -1,5 +1,5 @@
-// Goal: each kind of connection of the client library and of forwarding refuses another cluster, replaces a connection
-// that has fallen silent, and takes `UNKNOWN` for what it is. Method: a stand-in server on the loopback.
+// Goal: each kind of connection of the client library and of forwarding refuses another protocol or cluster, replaces
+// a connection that has fallen silent, and takes `UNKNOWN` for what it is. Method: a stand-in server on the loopback.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { once } from "node:events"
@@ -10,7 +10,7 @@ import { Front } from "../../../src/client/Frontend.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { connect } from "../../../entries/client.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
-import { Servers } from "../../../src/client/Servers.ts"
+import { protocolMismatch, Servers } from "../../../src/client/Servers.ts"
 import { layerLocalRouting } from "../../../src/shell/startup/LocalRouting.ts"
 
 const bulk = (text) => `$${text.length}\r\n${text}`
@@ -20,7 +20,7 @@ const standIn = async (cluster, replies = {}) => {
   const [commands, sockets] = [[], []]
   const usual = {
     INFO: bulk(`lockstep_cluster:${cluster}\r\n`),
-    "LOCKSTEP.SERVERS": "-ERR unknown command",
+    "LOCKSTEP.SERVERS": "*0",
     "LOCKSTEP.OPEN": ":7",
     "LOCKSTEP.DO": "+OK",
     "LOCKSTEP.READ": `*1\r\n${bulk("v")}`
@@ -67,17 +67,75 @@ const forwarded = ({ address }, patience, work, sharding = {}) => {
 
 const put = { op: "put", key: "k", value: "v" }
 
+/** The replies to `LOCKSTEP.OPEN`: this refusal, and then sessions. */
+const openings = (refusal) => {
+  let isFirst = true
+  return () => isFirst ? (isFirst = false, refusal) : ":7"
+}
+
 const kinds = {
   "a write": (server, patience) => clientOf(server, patience).put("k", "v"),
   "a read": (server, patience) => clientOf(server, patience).get("k"),
   "a forwarded write": (server, patience) => forwarded(server, patience, (gateway) => gateway.execute(put))
 }
 
-test.each(Object.entries({
+const allKinds = {
   ...kinds,
   "a lock": (server, patience) => clientOf(server, patience).lock("report", { patience }),
   "a watch": (server, patience) => clientOf(server, patience).watch("k")[Symbol.asyncIterator]().next()
-}))("%s sends nothing to a server of another cluster", async (_, call) => {
+}
+
+describe.each([
+  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "no version, as in Lockstep 0.9.3"],
+  ["a later protocol", `-ERR ${protocolMismatch("99", "3")}`, "version 99"]
+])("a server of %s", (_, refusal, version) => {
+  const start = () => standIn("ours", { "LOCKSTEP.SERVERS": refusal })
+  const cause = `the protocol differs: the server has ${version}`
+  const { "a forwarded write": forward, ...ofLibrary } = allKinds
+  /** Longer than the test may take, so no call ends by a timeout. */
+  const patience = 3_600_000
+
+  test.each(Object.entries(ofLibrary))("makes %s fail at once, with the cause", async (_, call) => {
+    const server = await start()
+    await expect(call(server, patience)).rejects.toThrow(cause)
+    expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
+  })
+
+  test("is refused by a client that names no cluster", async () => {
+    const server = await start()
+    const client = connect({ servers: [`127.0.0.1:${server.address.port}`], patience })
+    onTestFinished(client.close)
+    await expect(client.put("k", "v")).rejects.toMatchObject({
+      _tag: "Unavailable",
+      message: expect.stringContaining(cause)
+    })
+    expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS"]))
+  })
+
+  test("gets no forwarded request", async () => {
+    const server = await start()
+    // A slow machine may end a call before the check.
+    await expect.poll(() => forward(server, 300).catch(({ message }) => message), { timeout: 60_000 }).toContain(cause)
+    expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
+  })
+
+  test("is skipped if another server has the client's protocol", async () => {
+    const servers = [await start(), await standIn("ours", { "LOCKSTEP.OPEN": openings("-NOTLEADER") })]
+    const client = connect({ servers: servers.map(({ address }) => `127.0.0.1:${address.port}`), patience })
+    onTestFinished(client.close)
+    await client.put("k", "v")
+    expect(servers.map(({ commands }) => commands.at(-1))).toEqual(["LOCKSTEP.SERVERS", "LOCKSTEP.DO"])
+  })
+})
+
+test("a server without room is tried again", async () => {
+  const full = (connection) => connection === 1 ? "-ERR max number of clients reached" : "*0"
+  const server = await standIn("ours", { "LOCKSTEP.SERVERS": full })
+  await clientOf(server, 60_000).put("k", "v")
+  expect(server.sockets.length).toBeGreaterThan(1)
+})
+
+test.each(Object.entries(allKinds))("%s sends nothing to a server of another cluster", async (_, call) => {
   const server = await standIn("theirs")
   await expect(call(server, 500)).rejects.toBeDefined()
   expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
@@ -94,20 +152,12 @@ describe("the sharding of a server", () => {
     onTestFinished(() => client.close())
     return client
   }
-  /** The first session is asked for without a shard. */
-  const openings = (refusal) => {
-    let isFirst = true
-    return () => isFirst ? (isFirst = false, refusal) : ":7"
-  }
 
   test.each([
     ["10 shards", { INFO: info(10) }],
     ["8 shards with hash tags", { INFO: info(8, 1) }],
-    ["no shards", { INFO: info(0) }],
-    ["10 shards", { "LOCKSTEP.OPEN": "-SHARDED 10 shards: say which" }],
-    ["8 shards with hash tags", { "LOCKSTEP.OPEN": "-TAGGED 8 shards: say which" }],
-    ["no shards", {}]
-  ])("a server with 8 shards forwards nothing to one with %s, by %j", async (theirs, replies) => {
+    ["no shards", { INFO: info(0) }]
+  ])("a server with 8 shards forwards nothing to one with %s", async (theirs, replies) => {
     const server = await standIn("ours", replies)
     // A slow machine may end a call before the check.
     await expect.poll(() => forward(server, 300).then(() => "done", ({ message }) => message), { timeout: 60_000 })
@@ -115,17 +165,10 @@ describe("the sharding of a server", () => {
     expect(count(server, "LOCKSTEP.DO")).toBe(0)
   })
 
-  test.each([
-    ["by INFO", { INFO: info(8) }, 0],
-    [
-      "by the refusal of a session, in an older version",
-      { "LOCKSTEP.OPEN": openings("-SHARDED 8 shards: say which") },
-      1
-    ]
-  ])("concurrent requests share one question: %s", async (_, replies, refusals) => {
-    const server = await standIn("ours", replies)
+  test("concurrent requests share one question", async () => {
+    const server = await standIn("ours", { INFO: info(8) })
     await forward(server, 60_000, (gateway) => Effect.all(Array(20).fill(gateway.execute(put)), { concurrency: 20 }))
-    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([server.sockets.length, 20 + refusals])
+    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([server.sockets.length, 20])
   })
 
   test("a client checks the connection on which it has learnt the sharding, once", async () => {
@@ -136,17 +179,10 @@ describe("the sharding of a server", () => {
     expect(server.commands.indexOf("INFO")).toBeLessThan(server.commands.indexOf("LOCKSTEP.DO"))
   })
 
-  test("a client asks nothing without shards", async () => {
+  test("a client does not ask for it without shards", async () => {
     const server = await standIn("ours")
     await plainClient(server, 60_000).put("k", "v")
     expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([0, 1])
-  })
-
-  test("a read-only client reads from an older server, which does not tell it the sharding", async () => {
-    const server = await standIn("ours", { "LOCKSTEP.OPEN": "-NOPERM read-only" })
-    const options = { servers: new Map([["s1", server.address]]), sharding: { shards: 8, hashTags: false } }
-    const read = Servers.use((servers) => servers.look("s1", ["k"], "linearizable", 60_000))
-    expect(await Effect.runPromise(Effect.provide(read, layer(options)))).toEqual({ type: "replied", reply: ["v"] })
   })
 })
 

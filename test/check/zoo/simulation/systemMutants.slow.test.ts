@@ -22,7 +22,6 @@ describe("A known bug", () => {
     "dead-home",
     "recreated-group",
     "endless-lease",
-    "dropped-ttl",
     "torn-watch",
     "digest-too-early",
     "oversized-entry",

@@ -460,12 +460,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       edit("src/kv/Netstrings.ts", `this.#pieces !== undefined && end === " " ? this.word() : ""`, `""`)
     ]
   },
-  "dropped-ttl": {
-    title: "any refusal of a write that keeps a TTL triggers the fallback for earlier versions, which drops the TTL",
-    profile: "quota",
-    properties: wrongReply,
-    edits: [edit(optimistic, "isVersionRefusal(refusal) && deadline", `refusal._tag === "Unavailable" && deadline`)]
-  },
   "oversized-entry": {
     title: "a log entry has no size limit",
     profile: "limits",

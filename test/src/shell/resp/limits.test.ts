@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../../src/client/Clerk.ts"
 import type { Front } from "../../../../src/client/Frontend.ts"
 import { lock } from "../../../../src/client/Lock.ts"
-import { isOlder, Servers } from "../../../../src/client/Servers.ts"
+import { Servers } from "../../../../src/client/Servers.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { exceeded, maxDurationMs } from "../../../../src/kv/Limits.ts"
 import { writes } from "../../../../src/kv/Demands.ts"
@@ -144,13 +144,6 @@ describe.each([["APPEND", "k", "2"], ["SET", "k", "12", "KEEPTTL"], ["SETRANGE",
       expect([yield* send(...words), yield* send("TTL", "k")]).toEqual([error("OOM full"), integer(100)])
     }, refusingSwaps(() => reason))
   })
-
-  test("a server without swaps gets an operation that it knows", () =>
-    withServer("unsharded", function*(send) {
-      yield* send("SET", "k", "1")
-      yield* send(...words)
-      expect(yield* send("GET", "k")).toEqual(bulk("12"))
-    }, refusingSwaps(() => `${isOlder}, and can't swap several keys`)))
 })
 
 test("a command is not refused for the size of another in its batch", () =>
