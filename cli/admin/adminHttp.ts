@@ -42,8 +42,8 @@ export class Unanswered extends Data.TaggedError("Unanswered")<{
   readonly message: string
   /** Whether the server knows nothing of the question. */
   readonly isUnsent: boolean
-  /** It has an older program, which isn't asked such things. */
-  readonly isOlder?: boolean
+  /** Whether the server lacks the route, so that a retry is of no use. */
+  readonly hasNoRoute?: true
 }> {}
 
 /** Certificates name servers, not hosts. A client's certificate must not pass as a server's. */
@@ -117,6 +117,10 @@ const exchange = async (file: ClusterFile | undefined, http: Address, question: 
   }
 }
 
+/** The reason for the status code 404. */
+export const noRoute = (path: string): string =>
+  `HTTP status 404 for ${path}: check the http address, and that the server runs with this cluster file`
+
 /** Why a server was not asked. */
 export const noHttpAddress = "no http address is known"
 
@@ -127,12 +131,7 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question, de
     Effect.tryPromise({
       try: async () => {
         const { code, said } = await exchange(file, http, question, question.patience ?? timeoutMs)
-        if (code === 404)
-          throw new Unanswered({
-            message: "the server runs an older version: upgrade all servers first",
-            isUnsent: true,
-            isOlder: true
-          })
+        if (code === 404) throw new Unanswered({ message: noRoute(question.path), isUnsent: true, hasNoRoute: true })
         // A refused change is a reply like any other refusal, which its command reports without a retry.
         if (code === 403 && question.method === "GET") {
           throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })

@@ -1,6 +1,6 @@
 /**
- * The Schemas of the replies that `lockstep admin` reads. They list only the fields that a command uses. A field that
- * an earlier version omits is optional, and unknown fields are kept, so a command works during a rolling upgrade.
+ * The Schemas of the replies that `lockstep admin` reads. They list only the fields that a command uses. Unknown
+ * fields are kept, so a command works during a rolling upgrade.
  */
 import type * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -46,10 +46,10 @@ const replica = {
   keys: Schema.optionalKey(Schema.Number),
   sessions: Schema.Number,
   waiting: Schema.Number,
-  configuration: Schema.optionalKey(Membership),
+  configuration: Membership,
   origin: Schema.optionalKey(Names),
-  changing: Schema.optionalKey(Schema.Boolean),
-  caughtUp: Schema.optionalKey(Names),
+  changing: Schema.Boolean,
+  caughtUp: Names,
   unresponsive: Schema.optionalKey(Names),
   replayingFollowers: Schema.optionalKey(Names),
   stalledMs: Schema.optionalKey(Schema.Number),
@@ -75,10 +75,10 @@ const Group = Schema.Struct({
 const server = {
   id: Schema.String,
   machine: Schema.optionalKey(Schema.String),
-  version: Schema.optionalKey(Schema.String),
-  build: Schema.optionalKey(Schema.String),
-  addresses: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
-  problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
+  version: Schema.String,
+  build: Schema.String,
+  addresses: Schema.Record(Schema.String, Schema.String),
+  problems: Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String })),
   waitsFor: Schema.optionalKey(Names),
   directory: Schema.optionalKey(Schema.String),
   lost: Schema.optionalKey(Names),
@@ -87,7 +87,7 @@ const server = {
 
 /** `GET /status` of any server, sharded or not. */
 export const identityReply: ReplyDecoder<Pick<ShardedStatus, "id" | "lost" | "waitsFor">> = decoder(
-  Schema.Struct(server)
+  Schema.Struct({ id: server.id, lost: server.lost, waitsFor: server.waitsFor })
 )
 
 /** `GET /status` of an unsharded server. */

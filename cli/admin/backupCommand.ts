@@ -7,7 +7,7 @@ import { Members } from "../../src/raft/Server.ts"
 import { grouped } from "../../check/tools/pages/text.ts"
 import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
-import { CurrentCluster, readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { machineText } from "../../src/shell/machineName.ts"
 import { meant } from "../../src/shell/admin/MembershipPlan.ts"
@@ -73,12 +73,7 @@ const fetched = Effect.fnUntraced(function*(http: Address, path: string, source:
   yield* download(http, path, file, (bytes) => progress(`${grouped(Math.round(bytes / 2 ** 20))} MiB`)).pipe(
     Effect.catch(({ message }) => badInput(`no backup from ${source}: ${message}`))
   )
-  const about = yield* checkBackup(file)
-  // A server of an earlier version does not compare the names.
-  const expected = (yield* CurrentCluster).file?.cluster ?? about.cluster
-  if (about.cluster === expected) return { about }
-  const [theirs, ours] = [about.cluster, expected].map((name) => JSON.stringify(name))
-  return yield* badInput(`no backup: ${source} has data of cluster ${theirs}, not of ${ours}`)
+  return { about: yield* checkBackup(file) }
 })
 
 interface Written {

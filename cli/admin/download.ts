@@ -6,7 +6,7 @@ import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
-import { bodyOf, reasonIn, send, Unanswered } from "./adminHttp.ts"
+import { bodyOf, noRoute, reasonIn, send, Unanswered } from "./adminHttp.ts"
 
 /** A server that sends nothing for so many milliseconds is gone. */
 const patience = 30_000
@@ -39,7 +39,7 @@ export const download = (
             // A route that exists explains its 404.
             throw new Error(
               response.statusCode === 404 && said === ""
-                ? `${nameOf(cluster, http)} runs an earlier version, which cannot make this backup: upgrade it first`
+                ? `${nameOf(cluster, http)} replies with ${noRoute(path)}`
                 : reasonIn(response.statusCode!, said)
             )
           }

@@ -7,7 +7,7 @@ import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { Asked } from "./adminHttp.ts"
 import { leadersByGroup } from "./shardedStatus.ts"
 
-/** `group` is null if no leader serves the shard. The size is null then too, or if that leader has an earlier version. */
+/** `group` is null if no leader serves the shard. The size is null then too. */
 export interface ShardDetails {
   readonly shard: Shard
   readonly group: GroupId | null

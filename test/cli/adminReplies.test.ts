@@ -1,4 +1,4 @@
-// Goal: `lockstep admin` reports a malformed reply in one line, and accepts the replies of older and newer servers.
+// Goal: `lockstep admin` reports a malformed reply in one line, and accepts the replies of newer servers.
 // Method: run the commands against a server of this process with given replies.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Cause from "effect/Cause"
@@ -14,9 +14,8 @@ import { expect, onTestFinished, test, vi } from "vitest"
 import { admin } from "../../cli/commands/admin.ts"
 import { exitCodeOf } from "../../cli/common/exitCodeOf.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
-import { shardedStatus } from "./shardedStatusReply.ts"
+import { shardedStatus, status } from "./statusReplies.ts"
 
 /** The body for each path, as JSON or as text, with the status code if it is not 200. */
 type Replies = Readonly<Record<string, unknown>> & { readonly code?: number }
@@ -55,6 +54,7 @@ test.for<readonly [reason: string, reply: unknown, isSharded?: boolean]>([
   ["not JSON", "<html>\n\u001b[2J"],
   ["Expected object", null],
   ["id: Missing key", { healthy: true }],
+  ["version: Missing key", { ...status, version: undefined }],
   ["term: Expected number", { ...status, term: "3" }],
   ["configuration.voters[0]: Expected array", { ...status, configuration: { voters: ["s1"], learners: [] } }],
   ["problems[0]: Expected object", { ...status, problems: [null] }],
@@ -68,6 +68,7 @@ test.for<readonly [reason: string, reply: unknown, isSharded?: boolean]>([
 })
 
 test.for<readonly [code: number, body: unknown, reason: string]>([
+  [404, "", "HTTP status 404 for /status: check the http address, and that the server runs with this cluster file"],
   [500, {}, "HTTP status 500"],
   [502, "<html>\n", "HTTP status 502"],
   [403, { type: "refused", reason: "no admin role" }, "no admin role"],
@@ -90,12 +91,8 @@ test.for<readonly [args: string, replies: Replies, code: number, line: string]>(
   expect(found.code).toBe(code)
 })
 
-const { bytes: _, caughtUp: __, changing: ___, configuration: ____, ...oldest } = status
-
-test.for<readonly [version: string, reply: object]>([
-  ["a version without membership changes", oldest],
-  ["a newer version", { zone: "a", ...status, problems: [{ severity: "note", text: "idle", since: 1 }] }]
-])("the status of %s is accepted, and --json prints it unchanged", async ([, reply]) => {
+test("the status of a newer version is accepted, and --json prints it unchanged", async () => {
+  const reply = { zone: "a", ...status, problems: [{ severity: "note", text: "idle", since: 1 }] }
   const { code, lines } = await run("status --json", { "/status": reply })
   expect(JSON.stringify(JSON.parse(lines.join("\n")).servers)).toBe(JSON.stringify([{ id: "s1", answer: reply }]))
   expect(code).toBe(0)

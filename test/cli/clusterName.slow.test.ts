@@ -1,5 +1,5 @@
 // Goal: no command uses a cluster of another name, and an operator can see what a server runs. Method: one real server,
-// and a cluster file that differs in its name only. A mock stands for a server of an earlier version.
+// and a cluster file that differs in its name only.
 import { execFile } from "node:child_process"
 import { once } from "node:events"
 import { existsSync } from "node:fs"
@@ -11,9 +11,9 @@ import { framesOfState } from "../../src/shell/backup/BackupFile.ts"
 import { addressOf } from "../../src/wire/Address.ts"
 import { build } from "../../src/wire/build.ts"
 import { administer, backupFileOf } from "../src/shell/wholeServer/restoreSteps.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { lockstep } from "../support/Program.ts"
 import { ServedCluster } from "../support/ServedCluster.ts"
+import { status } from "./statusReplies.ts"
 
 const run = (...words: ReadonlyArray<string>): Promise<{ code: number; stdout: string; stderr: string }> =>
   new Promise((resolve) => {
@@ -65,7 +65,6 @@ test.for([false, true])(
 test.for(
   [
     [{}, 0, ""],
-    [{ cluster: "other" }, 2, `has data of cluster "other"`],
     [{ unconfirmed: true }, 2, "no quorum confirms s1"]
   ] as const
 )("admin backup of a leader that reports %j exits with %i", async ([fields, code, reason]) => {

@@ -9,8 +9,8 @@ import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { main } from "../support/Program.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { processStatus, status } from "./statusReplies.ts"
 
 const config = { num: 3, groups: [1, 2], holder: [1, 2] }
 
@@ -36,7 +36,7 @@ const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">)
     const say = (answer: object) =>
       void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
     if (request.url === "/status") {
-      say({ id: "s1", groups: {}, config, controller: status })
+      say({ ...processStatus, id: "s1", groups: {}, config, controller: status })
       return
     }
     let body = ""

@@ -1,5 +1,5 @@
 // Goal: a command whose cluster file lists only a follower finds the other servers, or says which addresses it lacks.
-// Method: mock servers, which report their peers' addresses, or omit them as version 0.3.0 does.
+// Method: mock servers, which report their peers' addresses, or do not know them.
 import { execFile } from "node:child_process"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
@@ -7,10 +7,10 @@ import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { status } from "../src/shell/resp/fakes.ts"
 import { main } from "../support/Program.ts"
 import type { Ended } from "../support/ServedCluster.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { status } from "./statusReplies.ts"
 
 const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
 
@@ -43,7 +43,7 @@ test("the status has the servers whose addresses a follower reports", async () =
   )
 })
 
-test("the status names the addresses that an earlier version does not report", async () => {
+test("the status names the addresses that no server reports", async () => {
   const { code, stdout } = await admin(await mock({ id: "s2" }), "status")
   expect(code).toBe(1)
   expect(stdout).toContain("s1 is unreachable: no http address is known\n")

@@ -128,14 +128,14 @@ test("a server warns at start if the admin endpoint is open beyond loopback, and
   await expect(run(layerHttp({ ...exposed, insecure: false }, "s1", Layer.empty))).rejects.toThrow("without TLS")
 })
 
-test("a download from a server without the route names that server and its earlier version", async () => {
-  const earlier = http.createServer((_, response) => response.writeHead(404).end()).listen(0, "127.0.0.1")
-  onTestFinished(() => void earlier.close())
-  await once(earlier, "listening")
-  const { port } = earlier.address() as AddressInfo
+test("a download from a server without the route names that server and the route", async () => {
+  const other = http.createServer((_, response) => response.writeHead(404).end()).listen(0, "127.0.0.1")
+  onTestFinished(() => void other.close())
+  await once(other, "listening")
+  const { port } = other.address() as AddressInfo
   await fileWith({}, `127.0.0.1:${port}`)
   await expect(runCommand(download({ host: "127.0.0.1", port }, "/backup", join(directory, "backup"), () => {})))
-    .rejects.toThrow(`s1 at 127.0.0.1:${port} runs an earlier version`)
+    .rejects.toThrow(`s1 at 127.0.0.1:${port} replies with HTTP status 404 for /backup: check the http address`)
 })
 
 describe.skipIf(!hasOpenssl)("with the certificates that the manual creates", () => {

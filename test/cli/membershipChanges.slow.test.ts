@@ -12,8 +12,8 @@ import type { Configuration } from "../../src/raft/Server.ts"
 import type { Answered } from "../../src/shell/admin/MembersHttp.ts"
 import type { Wish } from "../../src/shell/replica/MembershipStatus.ts"
 import { main } from "../support/Program.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { status } from "./statusReplies.ts"
 
 /**
  * What a leader says to one change after the other. `done`: it has made it; `lost`: it has, and hangs up instead of saying so;
@@ -31,7 +31,6 @@ const adminOf = async (
   first: Configuration,
   args: ReadonlyArray<string>,
   says: ReadonlyArray<Says>,
-  isOlder = false,
   replaying: () => ReadonlyArray<string> = () => []
 ) => {
   const asked: Array<string> = []
@@ -40,7 +39,7 @@ const adminOf = async (
     const say = (answer: object) =>
       void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
     const who = id === "s1" ? { replayingFollowers: replaying() } : { id, role: "follower" }
-    const members = isOlder ? { configuration: undefined } : { configuration, caughtUp: configuration.learners }
+    const members = { configuration, caughtUp: configuration.learners }
     if (request.url === "/status") return say({ ...status, ...members, ...who })
     let body = ""
     request.on("data", (chunk) => body += chunk).on("end", () => {
@@ -167,7 +166,7 @@ test("a leader transfers leadership before it is removed", async () => {
 
 test("a leader that is removed passes over a successor that replays", async () => {
   const three: Configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
-  expect(await adminOf(three, ["remove", "s1"], [{ type: "done", configuration: three }, "done"], false, () => ["s2"]))
+  expect(await adminOf(three, ["remove", "s1"], [{ type: "done", configuration: three }, "done"], () => ["s2"]))
     .toMatchObject({ code: 0, stderr: "s1 lets s3 lead\ns1 goes\n" })
 })
 
@@ -178,7 +177,6 @@ test("the removal of a leader waits while every successor replays, unless it is 
       two,
       ["remove", "s1", ...flags],
       [{ type: "done", configuration: two }, "done"],
-      false,
       () => said.includes("waits") ? [] : ["s2"]
     )
   expect(await remove())
@@ -222,16 +220,3 @@ test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stde
   expect(found).toMatchObject({ code: 2, stdout: "", stderr })
   expect(found.asked).toHaveLength(says.length)
 })
-
-test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])(
-  "%j names a leader whose version is too old for membership changes",
-  async (args) => {
-    expect(await adminOf(status.configuration, args, [], true))
-      .toEqual({
-        code: 2,
-        stdout: "",
-        stderr: "nothing has changed: an older version runs on s1: upgrade all servers first\n",
-        asked: []
-      })
-  }
-)

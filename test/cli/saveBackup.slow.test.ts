@@ -19,10 +19,9 @@ import { framesOfState, piecesOf } from "../../src/shell/backup/BackupFile.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { restore } from "../../src/shell/backup/restore.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { recordDirectorySyncs } from "../support/directorySyncs.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
-import { shardedStatus } from "./shardedStatusReply.ts"
+import { shardedStatus, status } from "./statusReplies.ts"
 import { lockstep } from "../support/Program.ts"
 
 const about: BackupMetadata = { cluster: "c", index: 7, term: 3, date: "2026-12-22T12:00:00.000Z" }

@@ -4,7 +4,7 @@ import { sharedStatusOf } from "../../cli/admin/shardedStatus.ts"
 import { replicaProblems } from "../../src/shell/monitoring/Health.ts"
 import type { GroupStatus, ShardedStatus } from "../../src/shell/admin/ShardedHttp.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
-import { status } from "../src/shell/resp/fakes.ts"
+import { processStatus, status } from "./statusReplies.ts"
 
 const sharing: Sharding = { shards: 2, groups: new Map([[1, ["s1"]], [2, ["s2", "s3"]]]), controller: ["s1"] }
 
@@ -24,9 +24,9 @@ const said = (
   return [
     {
       id: "s1",
-      answer: { id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } }
+      answer: { ...processStatus, id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } }
     },
-    { id: "s4", answer: { id: "s4", config, groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } } } }
+    { id: "s4", answer: { ...processStatus, id: "s4", config, groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } } } }
   ]
 }
 
@@ -65,7 +65,7 @@ test("a server's problems are shown, and a stalled disk at a group's leader make
 test("a group whose leader knows no configuration is named", () => {
   const [first] = said([1], { has: [1, 2] })
   const group = { ...status, id: "s2", leader: "s2", config: 0, has: [], awaits: [], hands: [] }
-  const answer = { id: "s2", config: { num: 0, groups: [], holder: [] }, groups: { 2: group } }
+  const answer = { ...processStatus, id: "s2", config: { num: 0, groups: [], holder: [] }, groups: { 2: group } }
   expect(sharedStatusOf([first!, { id: "s2", answer }], sharing))
     .toMatchObject({ works: false, text: expect.stringContaining("\ngroup 2 does not reach the controller.") })
 })
@@ -90,7 +90,7 @@ const withSecond = (first: Partial<GroupStatus>, second: Partial<GroupStatus>) =
   const config = { num: 3, groups: [1, 2], holder: [1, 2] }
   const group = { ...status, config: 3, has: [], awaits: [], hands: [] }
   const groups = { 1: { ...group, has: [1], ...first }, 2: { ...group, ...second } }
-  return sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller: status, groups } }], sharing)
+  return sharedStatusOf([{ id: "s1", answer: { ...processStatus, id: "s1", config, controller: status, groups } }], sharing)
 }
 
 test("a shard that no group serves fails the status, although every group has a leader", () => {
@@ -106,6 +106,6 @@ test("a controller that has come back with empty disks fails the status", () => 
   const config = { num: 0, groups: [], holder: [null, null] }
   const controller = { ...status, keys: 0, lastApplied: 1, lastIndex: 1 }
   const groups = { 1: { ...status, config: 3, has: [1, 2], awaits: [], hands: [] } }
-  expect(sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller, groups } }], sharing))
+  expect(sharedStatusOf([{ id: "s1", answer: { ...processStatus, id: "s1", config, controller, groups } }], sharing))
     .toMatchObject({ works: false, text: expect.stringContaining("the controller has no configurations") })
 })

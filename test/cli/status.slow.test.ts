@@ -6,12 +6,11 @@ import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
-import { silenceIn } from "../../cli/admin/discovery.ts"
 import { statusOf } from "../../cli/admin/status.ts"
 import { error, warning } from "../../src/shell/monitoring/Health.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { status } from "./statusReplies.ts"
 
 test("a cluster of two with one lost disk is unavailable, and the status advises admin replace", () => {
   const configuration = { voters: [["s1", "s2"]], learners: [] }
@@ -38,15 +37,9 @@ test("a server that waits to be added is not mistaken for one that has lost its 
     .toContain("s4 has a new disk, and waits until it is added to the cluster: lockstep admin add s4\n")
 })
 
-test("each server's version is shown, and a server that reports none is called earlier", () => {
+test("each server's version is shown", () => {
   const servers = [{ id: "s1", answer: { ...status, version: "1.2.3" } }, { id: "s2", answer: { ...status, id: "s2" } }]
-  expect(statusOf({ servers }).text).toContain("\nversions: 1.2.3 (s1), earlier (s2)\n")
-})
-
-test("the server that is too old for membership changes is named, and not the first that replies", () => {
-  const older = { ...status, id: "s2", configuration: undefined as never }
-  expect(silenceIn({ servers: [{ id: "s1", answer: status }, { id: "s2", answer: older }] }))
-    .toBe("an older version runs on s2: upgrade all servers first")
+  expect(statusOf({ servers }).text).toContain("\nversions: 1.2.3 (s1), 1.0.0 (s2)\n")
 })
 
 const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }

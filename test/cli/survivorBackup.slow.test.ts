@@ -25,9 +25,8 @@ import type { DataOptions } from "../../src/shell/startup/DataDirectory.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import { Storage } from "../../src/shell/Storage.ts"
 import { defaultGroup } from "../../src/shell/Transport.ts"
-import { status } from "../src/shell/resp/fakes.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
-import { shardedStatus } from "./shardedStatusReply.ts"
+import { shardedStatus, status } from "./statusReplies.ts"
 
 const config: Config = { num: 1, groups: [1, 2], holder: [1, 2] }
 const sharding: Sharding = { shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, ["s1"]]]) }

@@ -21,8 +21,9 @@ import { controllerName } from "../GroupMembership.ts"
 import type { MigrationDriver, MigrationProgress } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
 import { healthRoutes, metricsRoute, reportedAddresses } from "./AdminHttp.ts"
+import type { ProcessStatus } from "./AwaitingAdmission.ts"
 import { directoryProblem, error, replicaProblems } from "../monitoring/Health.ts"
-import type { Diagnosis, Problem } from "../monitoring/Health.ts"
+import type { Diagnosis } from "../monitoring/Health.ts"
 import { answersOf } from "./MembersHttp.ts"
 import { metricsOf } from "../monitoring/Metrics.ts"
 import type { Measured } from "../monitoring/Metrics.ts"
@@ -47,15 +48,10 @@ export interface GroupStatus extends ReplicaStatus, Partial<MigrationProgress> {
   readonly refusal?: string | undefined
 }
 
-export interface ShardedStatus {
+export interface ShardedStatus extends HostedStatus, ProcessStatus {}
+
+interface HostedStatus {
   readonly id: string
-  /** The version of Lockstep, and its build. Earlier versions omit the fields. */
-  readonly version?: string
-  readonly build?: string
-  /** The addresses in the server's cluster file, in the format of `placeText`. Earlier versions omit the field. */
-  readonly addresses?: Readonly<Record<string, string>>
-  /** Earlier versions omit the field. */
-  readonly problems?: ReadonlyArray<Problem>
   readonly controller?: Status
   /** The groups of which the server is a member. */
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
@@ -97,7 +93,7 @@ const statusOf = (
 export const shardedStatus = Effect.fnUntraced(
   function*(
     { controller, groups, id, lost, shards: { catalogue, handovers }, verdict, waitingFor }: ShardedGroups["Service"]
-  ): Effect.fn.Return<ShardedStatus> {
+  ): Effect.fn.Return<HostedStatus> {
     const own = yield* Effect.forEach(
       groups,
       ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
@@ -116,13 +112,13 @@ export const shardedStatus = Effect.fnUntraced(
 )
 
 const replicasIn = (
-  { controller, groups }: ShardedStatus
+  { controller, groups }: HostedStatus
 ): ReadonlyArray<readonly [GroupName, ReplicaStatus]> => [
   ...Object.entries(groups),
   ...controller === undefined ? [] : [[controllerName, controller] as const]
 ]
 
-export const shardedDiagnosis: Diagnosis<ShardedStatus> = {
+export const shardedDiagnosis: Diagnosis<HostedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
   outage: (status) => {
     const { directories = {}, directory = Object.values(directories)[0], groups } = status
