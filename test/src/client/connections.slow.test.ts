@@ -86,7 +86,7 @@ const allKinds = {
 }
 
 describe.each([
-  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "no version, as in Lockstep 0.9.3"],
+  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "that of Lockstep 0.9.3"],
   ["a later protocol", `-ERR ${protocolMismatch("99", "3")}`, "version 99"]
 ])("a server of %s", (_, refusal, version) => {
   const start = () => standIn("ours", { "LOCKSTEP.SERVERS": refusal })

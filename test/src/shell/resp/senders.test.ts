@@ -21,7 +21,7 @@ test.each([
   "LOCKSTEP.WATCH 1 k"
 ])("%s is refused after the opening of release 0.9.3", async (command) => {
   expect(await replyAfter([...unversionedServer, "LOCKSTEP.SERVERS"], command)).toBe(
-    `${differs} no version, as in Lockstep 0.9.3 and older. Use one release for all servers and client libraries\r\n`
+    `${differs} that of Lockstep 0.9.3 or older. Use one release for all servers and client libraries\r\n`
   )
 })
 

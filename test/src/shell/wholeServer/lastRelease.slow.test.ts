@@ -1,6 +1,6 @@
 // Goal: a cluster of the last release is upgraded without a lost write, also by an operator who restarts one server at a
-// time, and that release's client library gets right results. Method: the release's servers, library and ledger example
-// come unchanged from the git history.
+// time, and that release's client library gets right results or a refusal. Method: the release's servers, library and
+// ledger example come unchanged from the git history.
 import * as Effect from "effect/Effect"
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
@@ -195,10 +195,22 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     await expectAgreement(cluster)
   })
 
-  withHistory("gives right results to the old client library, beside today's", async () => {
-    const { cluster } = await makeCluster(isSharded ? layout : {})
+  withHistory("refuses the old client library once that knows the cluster's name or sharding", async () => {
+    const { cluster } = await makeCluster({ ...isSharded ? layout : {}, cluster: "ours" })
     cluster.start()
     if (isSharded) await joinGroups(cluster)
+    const { connect } = await import(oldFile("src/client/index.ts"))
+    const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
+    const old = connect({ servers, patience: 900_000, ...isSharded ? {} : { cluster: "ours" } })
+    onTestFinished(old.close)
+    await expect(old.put("k", "v")).rejects.toThrow(/^not done: .*the protocol differs/)
+  })
+})
+
+describe("one group (needs the git history)", () => {
+  withHistory("gives right results to an old client library that names no cluster, beside today's", async () => {
+    const { cluster } = await makeCluster({})
+    cluster.start()
     const { connect } = await import(oldFile("src/client/index.ts"))
     const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
     const clients: ReadonlyArray<Client> = [connect({ servers, patience: 900_000 }), cluster.client()]

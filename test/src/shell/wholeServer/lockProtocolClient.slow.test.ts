@@ -1,4 +1,4 @@
-// Goal: the library of 0.9.3, which begins with the lock protocol, switches to two-phase commit without harm, also in
+// Goal: the library of 0.9.3, which begins with the lock protocol, is refused without harm, also in
 // shards that are not converted. Method: that library from the git history, and the recorded data of dcf1bf7.
 import { describe, expect, onTestFinished, test } from "vitest"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
@@ -29,20 +29,18 @@ const pair = (name: string): ReadonlyArray<string> => [1, 4].map((shard) => keyI
 
 const withValue = (keys: ReadonlyArray<string>, value: string | null) => keys.map((key) => [key, value])
 
+const refusal = { _tag: "Unavailable", message: expect.stringContaining("the protocol differs") }
+
 describe.skipIf(!hasRelease(release))("The library of 0.9.3 (needs the git history)", () => {
-  test("converts old shards with its first swap, and finds their half-done transactions whole", async () => {
+  test("is refused with the cause, and changes neither new keys nor half-done transactions", async () => {
     const cluster = await unconvertedCluster()
     cluster.start()
     expect(await convertedShards(cluster)).toEqual([])
-    const keys = pair("fresh")
-    expect(await (await oldClientOf(cluster)).swap(withValue(keys, null), withValue(keys, "1"))).toBe(true)
-    expect(await convertedShards(cluster)).toEqual(expect.arrayContaining([1, 4]))
-    expect(valuesIn(await (await redisAt(cluster, "s1"))(["MGET", ...keys]))).toEqual(["1", "1"])
-    for (const transaction of transactions.first) {
-      // Each new client begins with the lock protocol again.
-      const client = await oldClientOf(cluster)
-      const before = withValue(transaction.keys, isCommitted(transaction) ? "new" : "old")
-      expect(await client.swap(before, withValue(transaction.keys, "later")), `${transaction.keys}`).toBe(true)
+    const [client, ask] = [await oldClientOf(cluster), await redisAt(cluster, "s1")]
+    const cases = transactions.first.map((one) => [one.keys, isCommitted(one) ? "new" : "old"])
+    for (const [keys, value] of [[pair("fresh"), null], ...cases]) {
+      await expect(client.swap(withValue(keys, value), withValue(keys, "later"))).rejects.toMatchObject(refusal)
+      expect(valuesIn(await ask(["MGET", ...keys]))).toEqual(keys.map(() => value))
     }
   })
 
@@ -61,35 +59,25 @@ describe.skipIf(!hasRelease(release))("The library of 0.9.3 (needs the git histo
 
     // Each counter has two keys, which every swap must find equal.
     const counters = Array.from({ length: 16 }, (_, n) => ({ keys: pair(`counter${n}.`), count: 0 }))
-    let isOver = false
     const counting = Promise.all(counters.map(async (counter) => {
-      while (!isOver) {
+      for (;; counter.count++) {
         const { count, keys } = counter
-        const [before, after] = [count === 0 ? null : `${count}`, `${count + 1}`]
-        const isDone = await client.swap(withValue(keys, before), withValue(keys, after)).catch(async (error) => {
-          expect(error._tag).toBe("OutcomeUnknown")
-          return await client.swap(withValue(keys, before), withValue(keys, after))
-            || await client.swap(withValue(keys, after), [])
-        })
-        expect(isDone, `${keys} at ${count}`).toBe(true)
-        counter.count++
+        const swap = client.swap(withValue(keys, count === 0 ? null : `${count}`), withValue(keys, `${count + 1}`))
+        const result = await swap.catch((error) => error)
+        if (result !== true) return result
       }
     }))
-    const progress = (): Promise<unknown> => {
-      const goals = counters.map(({ count }) => count + 3)
-      return Promise.race([counting, until("swaps", () => counters.every(({ count }, n) => count >= goals[n]!))])
-    }
 
-    await progress()
+    await Promise.race([counting, until("swaps", () => counters.every(({ count }) => count >= 3))])
     expect(await convertedShards(cluster)).toEqual([])
     await killOldServers()
     cluster.start()
-    await progress()
-    isOver = true
-    await counting
-    expect(await convertedShards(cluster)).toEqual(expect.arrayContaining([1, 4]))
+    const errors = await counting
     const ask = await redisAt(cluster, "s1")
-    for (const { count, keys } of counters)
-      expect(valuesIn(await ask(["MGET", ...keys]))).toEqual([`${count}`, `${count}`])
+    for (const [n, { count, keys }] of counters.entries()) {
+      expect(errors[n].message).toContain("the protocol differs")
+      const counts = errors[n]._tag === "Unavailable" ? [count] : [count, count + 1]
+      expect(counts.map((one) => [`${one}`, `${one}`])).toContainEqual(valuesIn(await ask(["MGET", ...keys])))
+    }
   })
 })
