@@ -24,9 +24,23 @@ const said = (
   return [
     {
       id: "s1",
-      answer: { ...processStatus, id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } }
+      answer: {
+        ...processStatus,
+        id: "s1",
+        config,
+        controller: status,
+        groups: { 1: { ...status, config: 3, has, awaits, hands: [] } }
+      }
     },
-    { id: "s4", answer: { ...processStatus, id: "s4", config, groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } } } }
+    {
+      id: "s4",
+      answer: {
+        ...processStatus,
+        id: "s4",
+        config,
+        groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } }
+      }
+    }
   ]
 }
 
@@ -90,7 +104,10 @@ const withSecond = (first: Partial<GroupStatus>, second: Partial<GroupStatus>) =
   const config = { num: 3, groups: [1, 2], holder: [1, 2] }
   const group = { ...status, config: 3, has: [], awaits: [], hands: [] }
   const groups = { 1: { ...group, has: [1], ...first }, 2: { ...group, ...second } }
-  return sharedStatusOf([{ id: "s1", answer: { ...processStatus, id: "s1", config, controller: status, groups } }], sharing)
+  return sharedStatusOf(
+    [{ id: "s1", answer: { ...processStatus, id: "s1", config, controller: status, groups } }],
+    sharing
+  )
 }
 
 test("a shard that no group serves fails the status, although every group has a leader", () => {

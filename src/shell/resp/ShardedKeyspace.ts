@@ -39,7 +39,9 @@ const presentAmong = (
  */
 const partOf = Effect.fnUntraced(
   function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
-    const { keys, next, size } = partIn(yield* server.gateway.read([openPartName(shard, from, count)], undefined, "scan"))
+    const { keys, next, size } = partIn(
+      yield* server.gateway.read([openPartName(shard, from, count)], undefined, "scan")
+    )
     const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
     if (undecided.length === 0)
       return { keys, next, size }

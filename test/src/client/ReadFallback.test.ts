@@ -55,7 +55,9 @@ describe("The library's client", () => {
     const get = using((clerk) => clerk.get("k", { read }))
     expect(run(get, () => direct)).toMatchObject({ told: "read directly", logged: false })
     expect(run(get, () => expiring)).toMatchObject({ told: "from the log" })
-    expect(run(get, () => refused).told).toMatch(read === "linearizable" ? /^from the log$/ : /^not done: s.: internal error/)
+    expect(run(get, () => refused).told).toMatch(
+      read === "linearizable" ? /^from the log$/ : /^not done: s.: internal error/
+    )
     expect(run(get).told).toMatch(read === "linearizable" ? /^from the log$/ : /reads only by its log$/)
     expect(run(get, () => undefined))
       .toMatchObject({ told: expect.stringMatching(/^not done: s.: no answer/), tookMs: timeoutMs, logged: false })
