@@ -33,7 +33,11 @@ const heldServer = async () => {
     sockets.push(socket)
     socket.on("error", () => {}).on("data", (chunk: Buffer) => {
       parser.push(chunk)
-      for (let words; Array.isArray(words = parser.next());) held.push(encode(echoOf(words.at(-1)!), 2))
+      for (let words; Array.isArray(words = parser.next());) {
+        // The check of a new connection is answered at once.
+        if (words[0] === "LOCKSTEP.SERVERS" && words.length > 1) socket.write("*0\r\n")
+        else held.push(encode(echoOf(words.at(-1)!), 2))
+      }
     })
   })
   await once(server.listen(0, "127.0.0.1"), "listening")

@@ -19,7 +19,9 @@ const host = "server.test"
 afterEach(() => void vi.useRealTimers())
 
 const listening = async (): Promise<number> => {
-  const server = net.createServer((socket) => void socket.on("error", () => {}).resume()).listen(0, "127.0.0.1")
+  // The only command is the check of a connection.
+  const serve = (socket: net.Socket) => socket.on("error", () => {}).on("data", () => socket.write("*0\r\n"))
+  const server = net.createServer(serve).listen(0, "127.0.0.1")
   onTestFinished(() => void server.close())
   await once(server, "listening")
   return (server.address() as net.AddressInfo).port
