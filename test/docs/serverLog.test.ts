@@ -31,7 +31,7 @@ const origins: Readonly<Record<string, ReadonlyArray<string>>> = {
 
 const originsOfReasons = [
   ...["drop", "reason"].map((name) => `Accept.ts#${name}`),
-  ...["decodeHello", "refusal", "misdirected", "meet"].map((name) => `Handshake.ts#${name}`),
+  ...["decodeHello", "refusal", "versionMismatch", "misdirected", "meet"].map((name) => `Handshake.ts#${name}`),
   "Dial.ts#end",
   "failedHandshakes.ts#reason",
   "ControlFrames.ts",
@@ -77,8 +77,9 @@ test("the page lists exactly the warnings and errors of the source", () => {
 })
 
 test("the page lists exactly the reasons for a failed connection", () => {
-  // "protocol version" is the name of a field in a `configuration mismatch`.
-  const texts = originsOfReasons.flatMap(sentencesAt).filter((text) => text !== "protocol version")
+  // These are parts of the reason of `versionMismatch`.
+  const sides = ["the caller", "this server", "the peer"]
+  const texts = originsOfReasons.flatMap(sentencesAt).filter((text) => !sides.includes(text))
   const listed = listedUnder("Reasons for a failed connection")
   expect(unlisted(texts, [...listed, ...listedUnder("Warnings and errors")])).toEqual([])
   expect(listed.filter((start) => !texts.some((text) => text.startsWith(start)))).toEqual([])

@@ -17,7 +17,7 @@ import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 
 const another = protocolVersion + 1
 const disk = { disk: "a1b2", starts: 3, blank: false }
-const remedy = "these releases of Lockstep cannot work together. Stop all servers, then start the newer release on all of them"
+const remedy = "Stop all servers, then start the newer release of Lockstep on all of them"
 const hello: Hello = {
   ...disk,
   version: protocolVersion,
@@ -81,7 +81,7 @@ describe("refused", () => {
   const why = (other: Partial<Hello>) => refusal(self, peersOf("s1"), { ...hello, ...other })?.reason
 
   test("not when all is as it should be", () => expect(why({})).toBeUndefined())
-  test("another protocol version", () => expect(why({ version: another })).toBe(`the caller has protocol version ${another}, s1 has protocol version ${protocolVersion}: ${remedy}`))
+  test("another protocol version", () => expect(why({ version: another })).toBe(`the protocol differs: the caller has version ${another}, s1 has version ${protocolVersion}. ${remedy}`))
   test("another cluster", () => expect(why({ cluster: "prod" })).toBe(`configuration mismatch: the caller has cluster "prod", s1 has cluster "demo"`))
   test("an unknown server", () => expect(why({ id: "s4" })).toBe(`"s4" is not a member of this cluster`))
   test("itself", () => expect(why({ id: "s1" })).toBe("both servers have the id s1"))
@@ -138,7 +138,7 @@ describe("the answer", () => {
   })
   test.each([true, false])("names the remedy in another version, with welcome %s", (welcome) => {
     expect(answer(JSON.stringify({ protocol: "lockstep-peer", version: another, welcome, ...disk }))).toEqual({
-      reason: `refused: this server has protocol version ${protocolVersion}, the peer has protocol version ${another}: ${remedy}`
+      reason: `refused: the protocol differs: this server has version ${protocolVersion}, the peer has version ${another}. ${remedy}`
     })
   })
 })

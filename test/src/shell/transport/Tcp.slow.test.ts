@@ -279,10 +279,10 @@ describe("one line for a refusal on each side, however often it is tried:", () =
     for (let n = 0; n < 2; n++) {
       const one = raw(s1.port).say(hello("s2", "s1", "one", 7))
       await until("the end", () => one.closed)
-      expect(one.received.toString()).toContain(`the caller has protocol version 7, s1 has protocol version ${protocolVersion}`)
+      expect(one.received.toString()).toContain(`the protocol differs: the caller has version 7, s1 has version ${protocolVersion}`)
     }
     expect(warnings(s1)).toEqual([
-      expect.stringContaining(`s1 refused a connection from "s2" (127.0.0.1): the caller has protocol version 7`)
+      expect.stringContaining(`s1 refused a connection from "s2" (127.0.0.1): the protocol differs: the caller has version 7`)
     ])
   })
 })

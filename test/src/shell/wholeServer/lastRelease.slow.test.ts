@@ -82,7 +82,7 @@ const expectAgreement = async (cluster: ServedCluster): Promise<void> => {
       `${id} to compare its state`,
       async () => (await logsAt(id)).every(({ comparedIndex }, n) => comparedIndex >= final[n].lastApplied)
     )
-    expect(cluster.logOf(id)).not.toMatch(/diverge|differs?\b/i)
+    expect(cluster.logOf(id)).not.toMatch(/diverge|(?<!protocol )differs?\b/i)
   }
   expect(cluster.processes.flatMap(({ ended }) => ended ?? [])).toEqual([])
 }
@@ -166,18 +166,21 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     await writers.progressAt(cluster.ids)
     await writers.expectEveryWrite()
     await expectAgreement(cluster)
-    for (const id of cluster.ids) expect(cluster.logOf(id)).not.toContain("protocol version")
+    for (const id of cluster.ids) expect(cluster.logOf(id)).not.toContain("the protocol differs")
   })
 
   withHistory("keeps every write when one server at a time is upgraded, and both releases log a refusal", async () => {
     const { cluster, serve, writers } = await usedCluster(isSharded)
     const [old, now] = [lastRelease.protocolVersion, protocolVersion]
-    const remedy = "these releases of Lockstep cannot work together. Stop all servers, then start the newer release"
+    const remedy = "Stop all servers, then start the newer release of Lockstep"
     // Until s2 is upgraded, the new s1 and the old s3 have refused each other, and retried, all the time.
     const refusals = old === now ? [] : [
-      ["s1", `s1 refused a connection from \\W+s3.*protocol version ${old}, s1 has protocol version ${now}: ${remedy}`],
-      ["s1", `s1 has no connection to s3.*version ${now}, the peer has protocol version ${old}: ${remedy}`],
-      ["s3", `s3 has no connection to s1.*protocol version ${old}, s1 has protocol version ${now}: ${remedy}`],
+      [
+        "s1",
+        `s1 refused a connection from \\W+s3.*differs: the caller has version ${old}, s1 has version ${now}. ${remedy}`
+      ],
+      ["s1", `s1 has no connection to s3.*version ${now}, the peer has version ${old}. ${remedy}`],
+      ["s3", `s3 has no connection to s1.*differs: the caller has version ${old}, s1 has version ${now}. ${remedy}`],
       ["s3", `s3 refused a connection from \\W+s1.*protocol version ${now}, s3 has protocol version ${old}`]
     ]
     const countRefusals = () => refusals.map(([id, line]) => cluster.logOf(id).match(new RegExp(line, "g"))?.length)
