@@ -1,1 +1,0 @@
-export * from "../../../entries/linearizability/fast-check.ts"
