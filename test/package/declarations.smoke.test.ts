@@ -90,6 +90,12 @@ test.for([...sources.keys()].filter((path) => !(path in rules)))(
   }
 )
 
+test("the declarations compile without their internal fields, and without Node's types", () => {
+  const options = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--target", "es2023"]
+  const files = [...sources.keys()].map(declarationFileOf)
+  expect(run(project, tsc, ...options, ...files)).toEqual({ status: 0, stdout: "", stderr: "" })
+})
+
 test("correct upgrades of a machine compile against the declarations, and wrong ones do not", () => {
   cpSync(join(import.meta.dirname, "application/upgrades"), project, { recursive: true })
   cpSync(join(import.meta.dirname, "application/upgrades.ts"), join(project, "upgrades.ts"))
