@@ -122,7 +122,7 @@ it("a failed server logs one line, and is released without a call of close", asy
 it("a process exits after close, although calls and streams were pending, and has printed nothing else", async () => {
   const program = `
     import * as Schema from "effect/Schema"
-    import { defineMachine, start } from "./src/replica/index.ts"
+    import { defineMachine, start } from "./entries/replica.ts"
     const sum = { name: "sum", version: 1, state: Schema.Number, command: Schema.Number, initial: 0 }
     const machine = defineMachine({ ...sum, apply: (state, n) => [state + n, state + n] })
     const node = await start(machine, { data: process.argv[1], timeout: "10 hours" })
