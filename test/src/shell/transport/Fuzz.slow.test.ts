@@ -21,16 +21,16 @@ test("20,000 mutated inputs in memory", () => {
       "the peer does not use Lockstep's peer protocol",
       "malformed handshake: no protocol version",
       "malformed handshake: no valid sender",
-      "configuration mismatch: the caller has protocol version …, s… has protocol version …",
+      "the protocol differs: the caller has version …, s… has version …. Stop all servers, then start the newer release of Lockstep on all of them",
       "configuration mismatch: the caller has cluster …, s… has cluster …",
       "… is not a member of this cluster",
       "both servers have the id s…",
       "the connection is meant for …, but reached s…",
-      "configuration mismatch: the caller has configuration …, s… has configuration …",
+      "configuration mismatch: the caller has shards …, s… has shards …",
       "the peer does not use Lockstep's peer protocol",
       "refused: …"
     ]
-  ) expect(refused.get(reason), reason).toBeGreaterThan(0)
+  ) expect(refused.get(reason) ?? 0, reason).toBeGreaterThan(0)
 })
 
 test("300 connections, while another peer's messages come through", async () => {

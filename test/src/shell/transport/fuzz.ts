@@ -56,7 +56,7 @@ const hello = {
   blank: false
 }
 /** Greetings that are well formed, and for nobody here. */
-const strays = [{ ...hello, id: "s1" }, { ...hello, dest: "s3" }, { ...hello, id: "s9", point: { term: 0, index: 0 } }]
+const strays = [{ ...hello, id: "s1" }, { ...hello, dest: "s3" }, { ...hello, id: "s9", point: { term: 0, index: 0 } }, { ...hello, agreement: { shards: 2 } }]
 const welcome = encodeWelcome({ disk: "a1b2", starts: 1, blank: false })
 const identity = { cluster: "test", id: "s1", agreement: { shards: 1 } }
 
@@ -412,7 +412,7 @@ export const fuzz = (inputs: number, seed: number): Fuzzed => {
     else {
       const why = refusal(identity, peers, greeting)
       if (why !== undefined) refuse(why.reason)
-      else if (["cluster", "configuration", "dest"].some((field) => Reflect.get(greeting, field) !== Reflect.get(hello, field))) {
+      else if (["cluster", "dest"].some((field) => Reflect.get(greeting, field) !== Reflect.get(hello, field))) {
         throw new Error("welcome, though it isn't meant for us")
       }
     }
