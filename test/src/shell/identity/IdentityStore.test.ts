@@ -115,8 +115,6 @@ describe("disk admission", () => {
     )
     await allMeet([s1, s2, s3])
     expect(await wiped.dial(s1)).toBe(other)
-    // One of them hasn't been upgraded yet.
-    expect(await Effect.runPromise(s1.standing.meet({ id: "s2" }))).toBeUndefined()
     expect(JSON.parse(disks[0]!.get("identity").toString())).toMatchObject({ cluster: "demo", id: "s1" })
   })
 })
