@@ -20,8 +20,7 @@ export const partName = (shard: Shard, from: number, count: number): string => r
 
 /**
  * The name of the same page, for a reader that waits for no transaction. The keys that transactions are about to create
- * or delete are neither listed nor counted; their locks (`lockOf`) are listed instead. Earlier versions refuse the
- * name.
+ * or delete are neither listed nor counted; their locks (`lockOf`) are listed instead.
  */
 export const openPartName = (shard: Shard, from: number, count: number): string =>
   `${partName(shard, from, count)}.open`

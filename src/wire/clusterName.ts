@@ -1,4 +1,4 @@
-/** How a caller and a server compare the names of their clusters. Earlier versions send no name, and pass. */
+/** How a caller and a server compare the names of their clusters. A caller without a name, such as `curl`, passes. */
 import { Buffer } from "node:buffer"
 
 /** The HTTP header in which `lockstep admin` names its cluster. */

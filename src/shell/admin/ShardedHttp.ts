@@ -31,7 +31,7 @@ import type { GroupId as GroupName } from "../Transport.ts"
 import { ShardedGroups } from "./ShardedGroups.ts"
 import type { Verdict } from "../identity/Verdict.ts"
 
-/** The status of one of a server's groups. Earlier versions omit `sizes` and the progress of migrations. */
+/** The status of one of a server's groups. */
 export interface GroupStatus extends ReplicaStatus, Partial<MigrationProgress> {
   /** The number of the configuration that the group is in. */
   readonly config: number
@@ -57,13 +57,13 @@ interface HostedStatus {
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
   /** The peers that have yet to record the server's disk; absent once the disk is admitted. */
   readonly waitsFor?: ReadonlyArray<ServerId>
-  /** The verdict on the data directory, while the server waits. Earlier versions omit the field. */
+  /** The verdict on the data directory, while the server waits. */
   readonly directory?: Verdict
   /**
    * The groups, including the controller, whose data the server has lost and cannot serve; absent if there are none.
    */
   readonly lost?: ReadonlyArray<GroupName>
-  /** The verdict on the directory of each group in `lost`. Earlier versions omit the field. */
+  /** The verdict on the directory of each group in `lost`. */
   readonly directories?: Readonly<Record<GroupName, Verdict>>
   /** The latest configuration that the server knows. */
   readonly config: Config

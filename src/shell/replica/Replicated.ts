@@ -26,7 +26,7 @@ export interface ReplicaStatus extends MembersStatus {
   readonly origin?: ReadonlyArray<ServerId>
   /** On a leader: the last index at which each server's log is known to match. */
   readonly matchIndex: Readonly<Record<ServerId, Index>>
-  /** On a leader: the members without a recent response. Earlier versions omit the field. */
+  /** On a leader: the members without a recent response. */
   readonly unresponsive?: ReadonlyArray<ServerId>
   /** On a leader: the members that respond but do not catch up. Absent if there are none. */
   readonly lagging?: ReadonlyArray<ServerId>
@@ -52,7 +52,7 @@ export interface ReplicaStatus extends MembersStatus {
   readonly waiting: number
   readonly steps: number
   readonly saves: number
-  /** Absent: the replica has not started, or runs an older version. */
+  /** Absent: the replica has not started. */
   readonly measurements?: Measurements
   readonly sent: number
   readonly received: number
