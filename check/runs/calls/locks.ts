@@ -10,7 +10,10 @@ import type { Caller } from "./Rules.ts"
 
 /** The specification has one lock, whose other keys lack this name as their prefix. */
 const name = "lock"
-const keyNames: Readonly<Record<string, string>> = { "lock:token": "token", "lock:owner": "owner" }
+const keyNames: Readonly<Record<string, string>> = {
+  [Locks.tokenKey(name)]: "token",
+  [Locks.ownerKey(name)]: "owner"
+}
 const keyValue = (key: string): string => keyNames[key] ?? key
 
 /** The code stores a token, or a token and its owner, as text. */

@@ -12,8 +12,7 @@ import {
   Owned,
   TakeEphemeral,
   tokenAfter,
-  tokenKey,
-  tokenRange
+  tokenKey
 } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import { syntaxError, wrongNumber } from "./Command.ts"
@@ -36,15 +35,11 @@ const trySwap = (view: View, { from, lives = [], to }: Swap): boolean => {
 
 const noToken = (key: string): RespValue => error(`ERR ${key} has a value that is no token`)
 
-/** Whether this ephemeral token was issued in this epoch. Version 0.3.0 issued a count above the epoch, minus 10^15. */
-const isOfEpoch = (token: number, epoch: number): boolean =>
-  token < -tokenRange ? isCurrent(token + 10 ** 15, epoch) : isCurrent(countOf(token), counterFloor(epoch))
-
 const lockEphemeral = (view: View, name: string, owner: string, epoch: number, ttlMs: number): RespValue => {
   const held = view.get(name)
   if (held !== null) {
     if (!trySwap(view, Keep(name, owner, held, ttlMs))) return nil
-    if (isOfEpoch(Number(held), epoch)) return integer(Number(held))
+    if (isCurrent(countOf(Number(held)), counterFloor(epoch))) return integer(Number(held))
   }
   const counter = counterKey(name)
   const count = view.get(counter)

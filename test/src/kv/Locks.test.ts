@@ -50,7 +50,7 @@ test("only the holder's token renews the lease", () => {
 test("only the recorded owner keeps a lock, and the record expires with the lock", () => {
   const take = TakeFor("job", "me", null, 9)
   expect(responses(take, Keep("job", "other", "1", 20), Keep("job", "me", "1", 20))).toEqual([true, false, true])
-  expect(Table.entries(storeAfter(take).ends!)).toEqual([["job", 9], ["job:owner", 9]])
+  expect(Table.entries(storeAfter(take).ends!)).toEqual([["\0ownerjob", 9], ["job", 9]])
 })
 
 test("a guarded write succeeds until a later token is issued", () => {

@@ -14,7 +14,7 @@ import type { Chance } from "../rules/Chance.ts"
 import { addressOf, commandTimeoutMs } from "./Server.ts"
 import { Process } from "./Sockets.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
-import { visibleIn } from "./ViewCheck.ts"
+import { isInternal, visibleIn } from "./ViewCheck.ts"
 import { catchUpLimitMs, windowBytes } from "./Watchers.ts"
 
 const channel = "__keyspace@0__:"
@@ -119,7 +119,7 @@ export class Subscriber {
   #hear(known: Knowledge, key: string, event: string): void {
     const world = this.#world
     world.happens(`events.${event}`)
-    if (key.startsWith("\0")) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
+    if (isInternal(key)) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
     if (event === "expired") this.#expired.add(key)
     if (event !== "set") return void known.delete(key)
     const content = world.newest(shardOf(key, world.shards))

@@ -1,4 +1,5 @@
 /** Judges the views that watchers got against the states that the shards had. It uses none of the code of watches. */
+import { ownerKey } from "../../../../src/kv/Locks.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
@@ -37,9 +38,12 @@ interface Stretch {
   readonly causes: ReadonlyArray<string>
 }
 
-/** The keys under the prefix that a client may see. No client of the simulation stores a name that begins with NUL. */
+/** Of the names that begin with NUL, the clients of the simulation store only those of their locks' owners. */
+export const isInternal = (key: string): boolean => key.startsWith("\0") && !key.startsWith(ownerKey(""))
+
+/** The keys under the prefix that a client may see. */
 export const visibleIn = ({ kv }: Content, prefix: string): Entries =>
-  [...Table.walk(kv.data)].filter(([key]) => key.startsWith(prefix) && !key.startsWith("\0"))
+  [...Table.walk(kv.data)].filter(([key]) => key.startsWith(prefix) && !isInternal(key))
 
 /** The long values of the simulation differ in their beginnings or in their lengths. */
 const shortened = (value: string): string => value.length > 1000 ? `${value.slice(0, 20)} (${value.length})` : value

@@ -1,6 +1,7 @@
 // Goal: an ephemeral lock leaves no key, and its tokens grow into those of an ordinary lock. Method: a store in memory.
-import { test } from "vitest"
-import { counterKey, tokenRange } from "../../../../src/kv/Locks.ts"
+import { expect, test } from "vitest"
+import { counterKey, ownerKey, tokenKey, tokenRange } from "../../../../src/kv/Locks.ts"
+import { tagOf } from "../../../../src/shards/shardOf.ts"
 import { runDialogue } from "./dialogue.ts"
 
 const lock = (owner: string): string => `LOCKSTEP.LOCK l ${owner} 1000 ephemeral`
@@ -16,7 +17,7 @@ test("an ephemeral lock is renewed and released like an ordinary one, and all it
     ["PTTL l", ":1000"],
     [`DELEX l IFEQ ${1 - tokenRange}`, ":1"],
     [lock("a"), token(2)],
-    ["PTTL l:owner", ":1000"],
+    [String.raw`PTTL "\x00ownerl"`, ":1000"],
     ["DEL l l:token", ":1"],
     ["LOCKSTEP.LOCK l b 1000", ":1"],
     [lock("a"), "$-1"],
@@ -42,14 +43,23 @@ test("a token is positive in a cluster with an epoch, and has one digit fewer th
     ["LOCKSTEP.LOCK l a 1000", ":179000000000001"]
   ]))
 
-test("an owner keeps a token of version 0.3.0 until the next epoch", () =>
-  runDialogue([
-    [String.raw`SET "\x00epochl" 179000000000000`, "+OK"],
-    [`MSET l -820999999999999 l:owner "-820999999999999 a"`, "+OK"],
-    [lock("a"), ":-820999999999999"],
-    [String.raw`SET "\x00epochl" 180000000000000`, "+OK"],
-    [lock("a"), ":18000000000001"]
-  ]))
+test.each([["an ordinary", "", ":1"], ["an ephemeral", " EPHEMERAL", token(1)]])(
+  "%s lock leaves the user's key NAME:owner alone",
+  (_, option, first) =>
+    runDialogue([
+      ["SET l:owner ada", "+OK"],
+      [`LOCKSTEP.LOCK l a 1000${option}`, first],
+      ["GET l:owner", "$3 | ada"],
+      ["SET l:owner bea", "+OK"],
+      [`LOCKSTEP.LOCK l a 1000${option}`, first],
+      ["PTTL l:owner", ":-1"]
+    ])
+)
+
+test("the owner's key has the lock's hash tag, and is no longer than the token's key", () => {
+  for (const name of ["{report}", "a{b}c"]) expect(tagOf(ownerKey(name))).toBe(tagOf(name))
+  expect(ownerKey("l").length).toBeLessThanOrEqual(tokenKey("l").length)
+})
 
 test("another option and a foreign value in the counter are refused", () =>
   runDialogue([
