@@ -7,7 +7,7 @@ import { now } from "../wire/Timer.ts"
 import { attemptTimeout, isLocked, leaderOf } from "./Leader.ts"
 import type { Asked } from "./Leader.ts"
 import type { ShardView } from "./PrefixView.ts"
-import { silent } from "./Servers.ts"
+import { hasOtherSharding, silent } from "./Servers.ts"
 import type { Answer, RemoteWatch, Servers } from "./Servers.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 
@@ -45,9 +45,22 @@ const reasonOf = (answer: Answer<never>): string => {
 }
 
 /**
- * Follows the shard. The effect fails, with the reason, only if the first listing does: at `deadline`, or as soon as
- * every known server has refused. It succeeds with `done` after the listing of `once`, and with `sharded` if the
- * request has no shard and the cluster turns out to be sharded.
+ * The mismatch, if these answers show a cluster that was rebuilt with another sharding: every server that was reached
+ * has another one. A single such server may only have taken over an address.
+ */
+const otherShardingIn = (answers: ReadonlyMap<ServerId, Answer<unknown>>): string | undefined => {
+  let mismatch: string | undefined
+  for (const [server, answer] of answers) {
+    if (answer.type !== "unsent" && answer.type !== "unreachable") return undefined
+    if (answer.reason.startsWith(hasOtherSharding)) mismatch = `${server}: ${answer.reason}`
+  }
+  return mismatch
+}
+
+/**
+ * Follows the shard. The effect fails, with the reason, if the first listing does: at `deadline`, or as soon as every
+ * known server has refused. Later it fails only if the cluster has another sharding. It succeeds with `done` after the
+ * listing of `once`, and with `sharded` if the request has no shard and the cluster turns out to be sharded.
  */
 export const followShard = Effect.fnUntraced(function*(
   { clock, random, servers }: WatchContext,
@@ -58,6 +71,8 @@ export const followShard = Effect.fnUntraced(function*(
   let hasListed = false
   let silences = 0
   const refusals = new Map<ServerId, string>()
+  /** Each server's latest answer in the current search. */
+  const answers = new Map<ServerId, Answer<unknown>>()
 
   /** The answer that makes the search try the other servers. One server's refusal may be its own, like its version. */
   const declined = (server: ServerId, answer: Answer<never>): Answer<never> => {
@@ -87,6 +102,7 @@ export const followShard = Effect.fnUntraced(function*(
       () => hasListed ? Effect.never : Effect.succeed(parts.length === 0 ? silent(leftMs) : incomplete)
     )
     return Effect.map(hasListed ? watch : Effect.raceFirst(watch, timeout), (answer): Answer<Outcome> => {
+      answers.set(server, answer)
       if (answer.type === "replied") return { type: "replied", reply: { type: "done" } }
       if (request.shard === undefined && servers.sharding?.() !== undefined) {
         return { type: "replied", reply: { type: "sharded" } }
@@ -115,12 +131,15 @@ export const followShard = Effect.fnUntraced(function*(
   let first: ServerId | null = null
   let pauseMs = minPauseMs
   while (true) {
+    answers.clear()
     const { reply, trouble }: Asked<Outcome> = yield* search(first)
     first = null
     if (reply === undefined) {
       // A refusal says more than the silence of a server that is down.
       const [refusal] = refusals
       if (!hasListed) return yield* Effect.fail(refusal?.join(": ") ?? trouble)
+      const mismatch = otherShardingIn(answers)
+      if (mismatch !== undefined) return yield* Effect.fail(mismatch)
     } else if (reply.type !== "ended") return reply.type
     else if (request.mode === "once") return "done"
     else {

@@ -185,6 +185,25 @@ test("a watch that has listed outlasts a minute of refusals, at a few attempts a
   expect(attempts.length).toBeLessThan(60 * 6)
 })
 
+const sharding = { shards: 1, hashTags: false }
+const rebuilt: Step = { type: "unsent", reason: "the sharding differs: the server has 2 shards" }
+const down: Step = { type: "unsent", reason: "connection refused" }
+
+test.each([rebuilt, down])("a watch fails after a rebuild with another sharding, while s1 gives $reason", (ofFirst) => {
+  const script: Script = ({ server }, n) =>
+    n === 0 ? [view({ a: "1" }), 5, lost] : [server === "s1" ? ofFirst : rebuilt]
+  const { result } = run(script, (clerk) => Effect.timeout(updates(2)(clerk), 60_000), { sharding })
+  expect(result).toMatch(/not done: s\d: the sharding differs: the server has 2/)
+})
+
+test("a watch outlasts an election while one address belongs to a cluster with another sharding", () => {
+  const script: Script = ({ server }, n) => {
+    if (n === 0) return [view({}), 5, lost]
+    return server === "s1" ? [rebuilt] : n < 20 ? [{ type: "notLeader", leader: null }] : [view({ a: "1" })]
+  }
+  expect(run(script, updates(2), { sharding }).result).toEqual([" -> ", "a=1 -> a"])
+})
+
 test("watchers spread over the servers", () => {
   const first = Array.from({ length: 20 }, (_, seed) => run(() => [view({})], updates(1), { seed }).attempts[0]!.server)
   expect(new Set(first).size).toBe(3)

@@ -114,6 +114,23 @@ describe("another number of shards", () => {
     })
     expect(await later.get("k")).toBe("rebuilt")
   })
+
+  test.for([
+    { before: sharded, after: { ...sharded, shards: 8 }, cause: "the server has 8 shards, but the sender has 10" },
+    { before: sharded, after: { ...sharded, hashTags: true }, cause: "the server has 10 shards with hash tags" },
+    { before: sharded, after: {}, cause: "the server has no shards" },
+    { before: {}, after: sharded, cause: "a sharded cluster has replaced the watched one" }
+  ])("after a rebuild ends a watch: $cause", async ({ after, before, cause }) => {
+    const cluster = await runningCluster(one, before)
+    const client = connect({ servers: [cluster.addressesOf("s1").clients], patience: 300_000 })
+    onTestFinished(client.close)
+    const watch = client.watch("")
+    expect((await watch.next()).value.entries.size).toBeGreaterThan(0)
+    await cluster.stop()
+    cluster.moveDataAway("s1")
+    await cluster.list(one, after).start(one)
+    await expect(watch.next()).rejects.toThrow(cause)
+  })
 })
 
 describe("a new data directory", () => {
