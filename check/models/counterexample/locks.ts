@@ -57,7 +57,9 @@ export const locksExplainer = ({ lease }: Bounds): Explainer<LocksWorld> => ({
     NothingIsLeft: ({ after }) =>
       ["lock", "token", "owner"].map((name) =>
         stored(after, name) !== null && Table.get(after.kv.ends ?? Table.empty, keys[name]!) === undefined
-        && `The key ${keys[name]!.replace("\0", "\\0")} never expires, although the latest token, ${after.latest}, is ephemeral`
+        && `The key ${
+          keys[name]!.replace("\0", "\\0")
+        } never expires, although the latest token, ${after.latest}, is ephemeral`
       ),
     NoUpdateIsLost: ({ after }) => [
       `${after.writes} writes have each added 1 to the guarded value, but it is ${stored(after, "guarded") ?? 0}`

@@ -2,6 +2,7 @@
 // slow store, with other writers of the same keys, commands that throw, and clients that disconnect.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
 import { describe, expect, test } from "vitest"
 import { notDone } from "../../../../src/client/Gateway.ts"
 import { silentForTooLong } from "../../../../src/client/SilentShards.ts"
@@ -77,4 +78,19 @@ describe("a command that does not finish", () => {
     expect((await Effect.runPromiseExit(Fiber.join(all[1]!)))._tag).toBe("Failure")
     expect(await Effect.runPromise(turns.take({ ...add("k"), run: (view) => bulk(view.get("k")!) }))).toEqual(bulk("1"))
   })
+})
+
+test.each(["finish", "are interrupted"])("the work for commands on one key that %s is linear", async (ending) => {
+  const readsOfKeys = async (count) => {
+    let reads = 0
+    const keys = new Proxy(["k"], { get: (target, name) => (reads++, target[name]) })
+    const store = Latch.makeUnsafe(false)
+    const turns = turnsOver(new MemoryGateway(() => store.await))
+    const fibers = Array.from({ length: count }, () => Effect.runFork(turns.take({ ...add("k"), keys })))
+    if (ending !== "finish") { for (const fiber of fibers.slice(1, -1)) fiber.interruptUnsafe() }
+    store.openUnsafe()
+    expect(await Effect.runPromise(Fiber.join(fibers.at(-1)))).toEqual(integer(ending === "finish" ? count : 2))
+    return reads
+  }
+  expect(await readsOfKeys(2000)).toBeLessThan(11 * await readsOfKeys(200))
 })
