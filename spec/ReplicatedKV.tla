@@ -192,6 +192,7 @@ KeysEndByLogTime ==
     /\ \A key \in Key : (MachineAt(k - 1).data[key] # Nil /\ kv.data[key] = Nil) =>
          \/ key \in DOMAIN MachineAt(k - 1).ends /\ LogTime(k) > MachineAt(k - 1).ends[key]
          \/ log[k].request.type = "command" /\ key \in keysOf(log[k].request.operation)
+         \/ log[k].request.type = "command" /\ log[k].request.operation.op = "clear"
 
 \* A server's reading goes on from the log time that it knows, whatever the clocks of those who led before.
 ReadingsGoOn ==

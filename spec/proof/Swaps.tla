@@ -4,7 +4,8 @@
 (* The proof does not read `executeAt`. It assumes that an operation treats  *)
 (* each of its keys separately, and leaves all other keys alone. A key's     *)
 (* value and expiry time together are its cell. The tests evaluate each      *)
-(* formula of this module with the real functions.                           *)
+(* formula of this module with the real functions. A clear, which deletes    *)
+(* keys that it does not name, is refused before it reaches a shard's log.   *)
 EXTENDS Map
 
 \* The two sources have different forms of tables. The translator supplies these views of them.
@@ -20,7 +21,7 @@ CONSTANTS Absent,            \* no value, or no expiry time
 CONSTANTS Accepts(_, _, _),       \* whether a swap's comparisons of a key hold of a cell
           Written(_, _, _),       \* a key's next value, from its value
           EndAfter(_, _, _, _),   \* a key's next expiry time, from its cell and the log time
-          Answers(_, _, _)        \* whether an operation on one key with this value may give this response
+          Answers(_, _, _)        \* whether an operation other than a swap may give this response, by one of its values
 
 NoCell == [value |-> Absent, end |-> Absent]
 CellIn(kv, k) == [value |-> ValueIn(kv.data, k), end |-> EndIn(kv.ends, k)]

@@ -18,7 +18,16 @@ export const isReadMode = (word: string): word is ReadMode => readModes.some((mo
 /** Linearizable reads that return more than values, or other things (`ReadKind` of src/shards/Access.ts). */
 export const specialModes = ["ends", "scan", "version", "versioned", "versioned-ends"] as const
 
-type WireReadMode = ReadMode | (typeof specialModes)[number]
+const presencePrefix = "present-"
+
+type ValuesMode = ReadMode | (typeof specialModes)[number]
+
+type PresenceMode = `${typeof presencePrefix}${ReadMode | "versioned"}`
+
+type WireReadMode = ValuesMode | PresenceMode
+
+/** The same read, except that the value of each key that exists is empty. The size of values then does not matter. */
+export const presenceIn = (mode: ReadMode | "versioned"): PresenceMode => `${presencePrefix}${mode}`
 
 const afterEntryPrefix = "after-entry "
 
@@ -29,6 +38,19 @@ const hasEntry = (mode: InternalReadMode): boolean => mode.startsWith(afterEntry
 
 const plainOf = (mode: InternalReadMode): WireReadMode =>
   (hasEntry(mode) ? mode.slice(afterEntryPrefix.length) : mode) as WireReadMode
+
+export const isPresenceMode = (mode: InternalReadMode): boolean => plainOf(mode).startsWith(presencePrefix)
+
+/** The mode of the same read with its values. */
+export const withoutPresence = (mode: InternalReadMode): ValuesMode =>
+  plainOf(mode).slice(isPresenceMode(mode) ? presencePrefix.length : 0) as ValuesMode
+
+/** What a read in this mode returns of the result of its `kindOf`. A version precedes the values, and stays. */
+export const returnedOf = (mode: InternalReadMode, result: ReadonlyArray<string | null>): ReadonlyArray<string | null> => {
+  if (!isPresenceMode(mode)) return result
+  const versions = withoutPresence(mode) === "versioned" ? 1 : 0
+  return result.map((value, n) => n < versions || value === null ? value : "")
+}
 
 /**
  * The mode for a read that has put an entry into the shard's log since it began. The read takes effect as that entry
@@ -44,12 +66,12 @@ export const timeOf = (mode: InternalReadMode, logTime: Time, reading: Time): Ti
  * the leader.
  */
 export const readModeOf = (mode: InternalReadMode): ReadMode => {
-  const plain = plainOf(mode)
+  const plain = withoutPresence(mode)
   return plain === "lease" || plain === "stale" ? plain : "follower"
 }
 
 /** The kind of result that a read in this mode returns. */
 export const kindOf = (mode: InternalReadMode): ReadKind => {
-  const plain = plainOf(mode)
+  const plain = withoutPresence(mode)
   return plain === "linearizable" || plain === "lease" || plain === "follower" ? "values" : plain
 }

@@ -1,6 +1,7 @@
 /** A client's record of when each shard last showed that its group has a leader. */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import { readModeOf } from "./ReadMode.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { partName } from "../shards/KeyListing.ts"
 import { now } from "../wire/Timer.ts"
@@ -37,7 +38,7 @@ export const intercepted = (servers: Servers["Service"], intercept: Interceptor)
     ...look && {
       look: (server, keys, mode, timeoutMs) =>
         at(
-          mode === "stale" ? undefined : servers.shardOf?.(keys[0]!),
+          readModeOf(mode) === "stale" ? undefined : servers.shardOf?.(keys[0]!),
           Effect.suspend(() => look(server, keys, mode, timeoutMs))
         )
     },

@@ -10,6 +10,7 @@ import type { Coordinator } from "../shards/Coordinator.ts"
 import { now } from "../wire/Timer.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
+import { isPresenceMode, presenceIn } from "./ReadMode.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { asHolder, reservations, shouldReserve } from "./Reservations.ts"
 import type { Values } from "./Servers.ts"
@@ -38,7 +39,12 @@ export interface Transactions<E> {
 const versionedAttempts = 3
 
 /** A swap that writes nothing, and succeeds if the keys still are as they were read. */
-const unchanged = (seen: ReadonlyMap<string, string | null>, mode: InternalReadMode | undefined): Swap => {
+const unchanged = (seen: ReadonlyMap<string, string | null>, mode: InternalReadMode): Swap => {
+  if (isPresenceMode(mode)) {
+    // A swap that keeps a key's TTL fails if the key is absent, and compares no value.
+    const lives = [...seen].flatMap(([key, value]) => value === null ? [] : [[key, null] as const])
+    return { op: "swap", from: [...seen].filter(([, value]) => value === null), to: [], lives }
+  }
   if (mode !== "ends") return { op: "swap", from: [...seen], to: [] }
   const lasting = [...seen].map(([key, text]) => [key, text === null ? null : lastingFrom(text)] as const)
   return {
@@ -64,7 +70,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
   const attempt = Effect.fnUntraced(function*(
     keys: ReadonlyArray<string>,
     deadline: number,
-    mode: InternalReadMode | undefined,
+    mode: InternalReadMode,
     { byLocks, reservation }: { readonly byLocks: boolean; readonly reservation?: string | undefined }
   ): Effect.fn.Return<Values | undefined, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
@@ -72,7 +78,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
       readPart: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>
     ): Effect.Effect<Array<Values>, E> => Effect.forEach(parts, readPart, { concurrency: "unbounded" })
     // Each reply has the version, and then the values. A shard that is not converted has no version.
-    const versioned = mode === "ends" ? "versioned-ends" : "versioned"
+    const versioned = mode === "ends" ? "versioned-ends" : isPresenceMode(mode) ? presenceIn("versioned") : "versioned"
     const first = yield* readEachPart((part) => shards.read(part, deadline, versioned))
     const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
     // Txn.Version: each shard was read at a different moment. If no version has changed since, all values held together
@@ -85,7 +91,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
     return isAtomic ? keys.map((key) => seen.get(key)!) : undefined
   })
 
-  const read: Transactions<E>["read"] = Effect.fnUntraced(function*(keys, deadline, mode, held) {
+  const read: Transactions<E>["read"] = Effect.fnUntraced(function*(keys, deadline, mode = "linearizable", held) {
     const began = now(clock)
     for (let conflicts = 0;; conflicts++) {
       const byLocks = conflicts >= versionedAttempts

@@ -7,6 +7,8 @@ const textsIn = (pairs: ReadonlyArray<Said>): ReadonlyArray<unknown> =>
 /** The keys and values of the operation, without each `null` that stands for an absent key. */
 const textsOf = (operation: Operation): ReadonlyArray<unknown> => {
   if (operation.op === "swap") return textsIn([...operation.from, ...operation.to])
+  if (operation.op === "remove") return operation.keys
+  if (operation.op === "clear") return []
   if (operation.op === "cas") return textsIn([[operation.key, operation.from], [operation.key, operation.to]])
   return "value" in operation ? [operation.key, operation.value] : [operation.key]
 }

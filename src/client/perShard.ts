@@ -18,6 +18,6 @@ export const shardOfAll = (
   keys: ReadonlyArray<string>,
   { shardOf }: Pick<Servers["Service"], "shardOf">
 ): Shard | undefined | null => {
-  const shard = shardOf?.(keys[0]!)
+  const shard = shardOf?.(keys[0] ?? "")
   return shard === undefined || keys.every((key) => shardOf!(key) === shard) ? shard : null
 }

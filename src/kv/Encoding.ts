@@ -6,6 +6,8 @@
  *                                                              a cas to null is written as delete, with from)
  *               | time "swap" session seq first said said lives? until?    what the keys have, what they get, how long they last,
  *                                                              and when they are to end
+ *               | time "remove" session seq first count key*
+ *               | time "clear" session seq first
  *               | "*" request | "**" request                   an operation that programs of the first protocol would pass over, or
  *                                                              those before `until`: `src/shell/Packed.ts` keeps it from them
  *     said      = count (key value)*                         the value "null": absent
@@ -68,6 +70,8 @@ export const encode = ({ request, time }: Stamped): string => {
     const until = operation.until === undefined ? "" : `until ${numbersText(operation.until)}`
     return `${until === "" ? "*" : newest}${time} swap ${session} ${seq} ${first} ${saidText(operation.from)}${saidText(operation.to)}${lives}${until}`
   }
+  if (operation.op === "clear") return `${time} clear ${session} ${seq} ${first} `
+  if (operation.op === "remove") return `${time} remove ${session} ${seq} ${first} ${operation.keys.length} ${operation.keys.map(netstring).join("")}`
   const deletes = operation.op === "cas" && operation.to === null
   const isNewer = deletes || operation.op === "add"
   const op = deletes ? "delete" : operation.op
@@ -83,6 +87,8 @@ const operationIn = (reader: Reader, op: string): Operation => {
     if (reader.word() !== "until") throw new SyntaxError("no operation")
     return { ...swap, until: numbersFrom(reader) }
   }
+  if (op === "clear") return { op }
+  if (op === "remove") return { op, keys: [...reader.many(() => reader.text())] }
   const key = reader.text()
   switch (op) {
     case "get":

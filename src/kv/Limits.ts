@@ -71,6 +71,8 @@ export const fitsEntry = (value: string, limits: Limits): boolean =>
 /** The size of an operation's keys and values: a lower bound of the size of its entry, computed without encoding it. */
 export const operationBytes = (operation: Operation): number => {
   if (operation.op === "cas") return operation.key.length + (operation.from?.length ?? 0) + (operation.to?.length ?? 0)
+  if (operation.op === "clear") return 0
+  if (operation.op === "remove") return operation.keys.reduce((sum, key) => sum + key.length, 0)
   if (operation.op !== "swap") return operation.key.length + ("value" in operation ? operation.value.length : 0)
   let bytes = 0
   for (const list of [operation.from, operation.to, livesOf(operation), untilOf(operation)]) {

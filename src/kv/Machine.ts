@@ -44,7 +44,7 @@ export function* countBytes(data: Data): Sliced<number> {
   return bytes
 }
 
-/** The keys that a request may have changed: its own, and those that have expired. */
+/** The keys that a request other than a clear may have changed: its own, and those that have expired. */
 export const touched = (before: KV, after: KV, request: Request): Iterable<string> => {
   const own = request.type === "open" ? [] : keysOf(request.operation)
   if (before.ends === after.ends) return own
@@ -54,8 +54,9 @@ export const touched = (before: KV, after: KV, request: Request): Iterable<strin
   ])
 }
 
+/** A clear names none of the keys that it deletes, and leaves an empty store. */
 const bytesAfter = (before: MeasuredKV, after: KV, request: Request): number =>
-  before.bytes + grown(before.data, after.data, touched(before, after, request))
+  after.data.size === 0 ? 0 : before.bytes + grown(before.data, after.data, touched(before, after, request))
 
 /** The reply to a command that has taken effect, while its session caches that reply for retries. */
 export const keptReply = ({ sessions }: KV<unknown>, request: Request<unknown>): Reply | undefined => {

@@ -3,7 +3,7 @@ import { extended } from "./extended.ts"
 import * as Table from "./Table.ts"
 
 /** What a client asks for. An absent key is a value of its own, written null. */
-export type Operation = KeyOperation | Add | Swap
+export type Operation = KeyOperation | Add | Swap | Remove | Clear
 
 /** What can be asked of a single key. */
 export type KeyOperation =
@@ -19,6 +19,17 @@ export interface Add {
   readonly op: "add"
   readonly key: string
   readonly value: string
+}
+
+/** Deletes several keys, which must be in one shard. The response is the number of them that were there. */
+export interface Remove {
+  readonly op: "remove"
+  readonly keys: ReadonlyArray<string>
+}
+
+/** Deletes all keys. A sharded cluster refuses it. */
+export interface Clear {
+  readonly op: "clear"
 }
 
 /** Of one key: it has this value, or gets it. */
@@ -41,13 +52,15 @@ export const livesOf = (operation: Operation): NonNullable<Swap["lives"]> => (op
 /** When keys are to end for a swap to be done, as it says. */
 export const untilOf = (operation: Operation): NonNullable<Swap["until"]> => (operation.op === "swap" ? operation.until : undefined) ?? []
 
-/** The keys that an operation is about, each once. */
+/** The keys that an operation is about, each once. A clear names no key, although it deletes them all. */
 export const keysOf = (operation: Operation): ReadonlyArray<string> =>
   operation.op === "swap"
     ? [...new Set([...operation.from, ...operation.to, ...livesOf(operation), ...untilOf(operation)].map(([key]) => key))]
+    : operation.op === "remove" ? [...new Set(operation.keys)]
+    : operation.op === "clear" ? []
     : [operation.key]
 
-/** The value read (get), the new number (add; null: none), whether the values were swapped (cas, swap), whether the key was there (delete), else null. */
+/** The value read (get), the new number (add; null: none), whether the values were swapped (cas, swap), whether the key was there (delete), how many were (remove), else null. */
 export type Response = string | boolean | null
 
 /** The value of each key that is there. */
@@ -85,6 +98,13 @@ export const execute = (data: Data, operation: Operation): { readonly data: Data
       ? { data: after, response: true }
       : { data, response: false }
   }
+  // KV.Remove: deletes the keys at one moment, whatever their values, and counts those that were there.
+  if (operation.op === "remove") {
+    const after = operation.keys.reduce((rest, key) => Table.remove(rest, key), data)
+    return { data: after, response: `${data.size - after.size}` }
+  }
+  // KV.Clear: deletes all keys at one moment.
+  if (operation.op === "clear") return { data: Table.empty, response: null }
   const { key } = operation
   switch (operation.op) {
     // KV.Get: the value, or null.
@@ -129,6 +149,7 @@ export const given = (data: Data, operation: Operation): ReadonlyArray<string> =
 
 /** When keys end, after the operation. A new value lasts, unless it is said. */
 export const endsAfter = (ends: Ends, data: Data, operation: Operation, time: number): Ends => {
+  if (operation.op === "clear") return Table.empty
   const lives = livesOf(operation)
   // As a rule.
   if (ends.size === 0 && lives.length === 0) return ends

@@ -6,6 +6,7 @@
  *     c1 in 1, waits for 1 append k x; heard true
  */
 import type { Client, Outcome } from "../../../src/kv/Client.ts"
+import { keysOf } from "../../../src/kv/Map.ts"
 import type { Operation, Response, Said } from "../../../src/kv/Map.ts"
 import type { KV, Reply, Request, Stamped } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -16,7 +17,7 @@ const response = (value: Response): string => JSON.stringify(value)
 const said = (all: ReadonlyArray<Said>): string => `{${all.map(([key, value]) => `${key}=${value}`).join(", ")}}`
 
 export const operation = (o: Operation): string =>
-  o.op === "swap" ? `swap ${said(o.from)}->${said(o.to)}` : o.op === "cas" ? `cas ${o.key} ${o.from}->${o.to}` : [o.op, o.key, ..."value" in o ? [o.value] : []].join(" ")
+  o.op === "swap" ? `swap ${said(o.from)}->${said(o.to)}` : o.op === "cas" ? `cas ${o.key} ${o.from}->${o.to}` : [o.op, ...keysOf(o), ..."value" in o ? [o.value] : []].join(" ")
 
 /** What a client asks for: `1:1 append k x`, command 1 of session 1. */
 export const requestText = (r: Request): string =>

@@ -86,7 +86,7 @@ const KeysEndByLogTime: Property = {
       return Table.entries<string, number>(kv.ends ?? Table.empty).every(([key, end]) => valueOf(kv.data, key) !== null && end >= kv.time)
         && Table.keys(before.data).every((key) =>
           valueOf(kv.data, key) !== null || LogTime(log, n + 1) > (endOf(key) ?? Infinity)
-          || (request.type === "command" && keysOf(request.operation).includes(key)))
+          || (request.type === "command" && (keysOf(request.operation).includes(key) || request.operation.op === "clear")))
     })
   }
 }

@@ -147,6 +147,8 @@ const Operation = Schema.Union([
   Schema.Struct({ op: Schema.Literals(["put", "append", "add"]), key: Schema.String, value: Schema.String }),
   Schema.Struct({ op: Schema.Literal("cas"), key: Schema.String, from: Schema.NullOr(Schema.String), to: Schema.String }),
   Schema.Struct({ op: Schema.Literal("cas"), key: Schema.String, from: Schema.String, to: Schema.Null }),
+  Schema.Struct({ op: Schema.Literal("remove"), keys: Schema.Array(Schema.String) }),
+  Schema.Struct({ op: Schema.Literal("clear") }),
   Schema.Struct({
     op: Schema.Literal("swap"),
     from: Said,

@@ -44,7 +44,8 @@ export const operationFor = (draw: Draw, kv: KV): Operation => {
     { op: "add", key, value },
     { op: "cas", key, from: draw.of([stored, null, "x"]), to: value },
     { op: "cas", key, from: stored ?? value, to: null },
-    { op: "delete", key }
+    { op: "delete", key },
+    { op: "remove", keys: [key, ...draw.list(3, () => anyKey(draw))] }
   ])
 }
 

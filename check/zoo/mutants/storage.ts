@@ -50,8 +50,8 @@ export const storageMutants: ReadonlyArray<Mutant> = [
     "P23",
     "recovery does not repeat a truncation whose fsync failed",
     fileLog,
-    "{ blank, end, number }: Open, written: number) {\n  if (blank) return yield* newSegment(disk, number, written)\n  yield* disk.truncate(segment(number), end)\n  yield* disk.sync(segment(number))\n",
-    "{ blank, end, length, number }: Open, written: number) {\n  if (blank) return yield* newSegment(disk, number, written)\n  if (end < length) {\n    yield* disk.truncate(segment(number), end)\n    yield* disk.sync(segment(number))\n  }\n"
+    "{ blank, end, number }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  yield* disk.truncate(segment(number), end)\n  yield* disk.sync(segment(number))\n",
+    "{ blank, end, length, number }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  if (end < length) {\n    yield* disk.truncate(segment(number), end)\n    yield* disk.sync(segment(number))\n  }\n"
   ),
   mutant(
     "P24",

@@ -4,20 +4,18 @@
  */
 import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
+import { presenceIn } from "../../client/ReadMode.ts"
 import { exceeded, maxDurationMs } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
-import { alone, type Client, type Command, ok, releases, seen, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { alone, type Command, ok, releases, seen, shardOfKeys, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { onKeys } from "./defineKeyCommand.ts"
 import { byteRange, parseOffset } from "./offsets.ts"
 import type { Job } from "./OptimisticCommands.ts"
-import { readStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
+import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, bulk, type Bytes, error, integer, nil, type RespValue, simple } from "../../wire/Resp.ts"
-
-const get = ({ gateway }: Surroundings, key: Bytes, { read }: Client) =>
-  Effect.map(readStored(gateway, [key], undefined, read), ([value]) => value!)
 
 const succeeds = ({ gateway }: Surroundings, operation: Operation & { readonly op: "cas" | "delete" }, patience?: number) =>
   gateway.execute(operation, patience) as Effect.Effect<boolean, Refusal>
@@ -83,17 +81,22 @@ const set = ([, key, value, ...words]: ReadonlyArray<Bytes>, view: View): RespVa
 const setting = (words: ReadonlyArray<Bytes>): Job =>
   ({ keys: [words[1]!], weight: words[2]!.length, run: (view) => set(words, view) })
 
-/** Keys of one command that are under way at once. */
-const together = 256
+/** The shards on which one command has a delete in flight. */
+const shardsAtOnce = 256
 
-/** Each key at a moment of its own; how many of them `counts`. */
-const count = (keys: ReadonlyArray<Bytes>, counts: (key: Bytes) => Effect.Effect<boolean, Refusal>) =>
-  Effect.map(Effect.forEach(keys, counts, { concurrency: together }), (all) => integer(all.filter(Boolean).length))
-
-const remove: Command["run"] = ([, ...keys], _, server) => {
-  const counted = count(keys, (key) => succeeds(server, { op: "delete", key }))
-  // That one key wasn't deleted says nothing of the others.
-  return alone(keys.length === 1 ? counted : Effect.mapError(counted, ({ message }): Refusal =>
+/** Deletes the keys of each shard with one operation, which reads no value and so cannot conflict. */
+const remove: Command["run"] = ([, ...keys], _, { commandTimeout, front, gateway }) => {
+  const parts = [...Map.groupBy(keys, (key) => shardOfKeys([key], front)).values()]
+  // The parts of one group share its log, so each may wait for all the others.
+  const timeoutMs = commandTimeout + extraTimeoutMs(keys.length)
+  const removePart = (part: ReadonlyArray<Bytes>) =>
+    gateway.execute(part.length === 1 ? { op: "delete", key: part[0]! } : { op: "remove", keys: part }, timeoutMs)
+  const counted = Effect.map(
+    Effect.forEach(parts, removePart, { concurrency: shardsAtOnce }),
+    (counts) => integer(counts.reduce<number>((sum, count) => sum + Number(count), 0))
+  )
+  // The refusal of one shard says nothing of the others.
+  return alone(parts.length === 1 ? counted : Effect.mapError(counted, ({ message }): Refusal =>
     ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` })))
 }
 
@@ -106,8 +109,8 @@ const removed = (view: View, key: Bytes): boolean => {
 
 const removeAll = ([, ...keys]: ReadonlyArray<Bytes>, view: View): RespValue => integer(keys.filter((key) => removed(view, key)).length)
 
-const countPresent: Command["run"] = ([, ...keys], client, server) =>
-  alone(count(keys, (key) => Effect.map(get(server, key, client), (value) => value !== null)))
+const countPresent: Command["run"] = ([, ...keys], { read }, server) =>
+  seen(keys, { read: presenceIn(read) }, server, (values) => integer(values.filter((value) => value !== null).length))
 
 const present = ([, ...keys]: ReadonlyArray<Bytes>, view: View): RespValue => integer(keys.filter((key) => view.get(key) !== null).length)
 
@@ -313,7 +316,7 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     arity: -2,
     writes: true,
     role: "read-write",
-    summary: "Deletes keys, each at a moment of its own unless in a transaction; how many there were.",
+    summary: "Deletes keys, those of one shard at one moment; how many there were.",
     example: ["a", "b", "c"],
     does: removeAll,
     run: remove
@@ -345,7 +348,7 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     ...all,
     arity: -2,
     role: "read-only",
-    summary: "How many of the keys are there, each looked at at a moment of its own unless in a transaction.",
+    summary: "How many of the keys are there, at one moment.",
     example: ["a", "b", "c"],
     does: present,
     run: countPresent

@@ -1,4 +1,4 @@
-/** Commands on the whole keyspace. Each reads one snapshot of the store, and yields to other work while it iterates. */
+/** Commands on the whole keyspace. A listing reads one snapshot of the store, and yields to other work while it iterates. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { Refusal } from "../../client/Gateway.ts"
@@ -111,34 +111,37 @@ const batchesOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<Reado
   return batches
 }
 
-const removeAll = (
-  batches: ReadonlyArray<ReadonlyArray<Bytes>>,
-  { gateway }: Surroundings
-): Effect.Effect<void, Refusal> =>
-  Effect.forEach(batches, (batch) => gateway.execute({ op: "swap", from: [], to: batch.map((key) => [key, null]) }), {
-    discard: true
-  })
+/** Lists the keys of each shard in pages, and deletes each page. */
+const flushSharded = (server: Surroundings): Effect.Effect<void, Refusal> => {
+  const maxBytes = Math.min(maxDeleteBatch.bytes, server.limits.value)
+  const removeAll = (page: ReadonlyArray<Bytes>): Effect.Effect<void, Refusal> =>
+    Effect.forEach(batchesOf(page, maxBytes), (keys) => server.gateway.execute({ op: "remove", keys }), {
+      discard: true
+    })
+  // When one batch fails, earlier batches may already be deleted.
+  return Effect.mapError(eachPart(server, removeAll), ({ message }): Refusal => ({
+    _tag: "OutcomeUnknown",
+    message: `some of the keys may be deleted: ${message}`
+  }))
+}
+
+/** The lowest role that may delete all keys. */
+export const flushRole = "administrator"
 
 const flush = (summary: string): Command => ({
   arity: -1,
   // No argument is a key, but the command acts on the keys of this database.
   keys: [1, 0, 1],
   writes: true,
-  role: "administrator",
+  role: flushRole,
   summary,
   example: [],
   run: ([, mode = "SYNC", ...more], _, server) => {
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
-    // When one batch fails, earlier batches may already be deleted.
-    const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({
-      _tag: "OutcomeUnknown",
-      message: `some of the keys may be deleted: ${message}`
-    }))
-    const maxBytes = Math.min(maxDeleteBatch.bytes, server.limits.value)
-    return onKeyspace(server, ({ data }) => {
-      const batches = batchesOf(Array.from(Table.walk(data), ([key]) => key), maxBytes)
-      return Effect.as(batches.length <= 1 ? removeAll(batches, server) : inDoubt(removeAll(batches, server)), ok)
-    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(batchesOf(keys, maxBytes), server))), ok))
+    const flushed: Effect.Effect<unknown, Refusal> = server.front.shards === undefined
+      ? server.gateway.execute({ op: "clear" })
+      : flushSharded(server)
+    return alone(Effect.as(flushed, ok))
   }
 })
 

@@ -9,9 +9,12 @@
  *                                         add <key> <number>       -> the new number; null: there was none, or it would be too large
  *                                         cas <key> <to> [<from>]  -> 1: swapped, 0. Without `from`: from absent
  *                                         swap <what>...           -> 1: swapped, 0 (`src/client/swapArguments.ts`)
+ *                                         remove <key>...          -> how many of the keys were there, as a string
+ *                                         clear                    -> OK; only without shards, and for a caller that may flush
  *     LOCKSTEP.READ <mode> <key> ...                               -> the value, or null, without an entry of the log; of several
  *                                                                     keys a list, as they are at one moment
  *     LOCKSTEP.READ ends <key> ...                                 -> the same with times (`lastingText` of src/kv/expiringKeys.ts)
+ *     LOCKSTEP.READ present-<mode>|present-versioned <key> ...     -> the same with an empty value for each key that is there
  *     LOCKSTEP.READ scan <part>                                    -> keys of a shard (`partValues` of src/shards/KeyListing.ts)
  *     LOCKSTEP.READ version|versioned|versioned-ends <key> ...     -> the keys' version, and their values (`Read` of src/shards/Access.ts)
  *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionArguments.ts`)
@@ -35,7 +38,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { isScanName } from "../../shards/KeyListing.ts"
 import { transferTime } from "../../client/Leader.ts"
-import { afterEntry, isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
+import { afterEntry, isReadMode, presenceIn, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { entryFor } from "../../client/ServerReads.ts"
 import { isDoubted, patiently } from "../../client/Servers.ts"
@@ -43,9 +46,11 @@ import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
 import { transactionIn } from "../../client/transactionArguments.ts"
 import { announceWakeUp, wakeUpsCommand } from "./wakeUps.ts"
+import { flushRole } from "./KeyspaceCommands.ts"
 import { noteSender } from "./senders.ts"
 import { transactionProblem } from "./transactionProblem.ts"
 import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { denial } from "../../wire/Authorization.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 
@@ -57,8 +62,9 @@ const positive = (word: Bytes): number | undefined => {
 
 /** `undefined`: no such operation, or of a wrong number of words. */
 const operationOf = ([name, key, ...rest]: ReadonlyArray<Bytes>): Operation | undefined => {
-  if (key === undefined) return undefined
   const op = name!.toLowerCase()
+  if (key === undefined) return op === "clear" ? { op } : undefined
+  if (op === "remove") return { op, keys: [key, ...rest] }
   if (op === "swap") return swapIn([key, ...rest])
   const [value, from] = rest
   if (op === "delete" && value !== undefined && from === undefined) return { op: "cas", key, from: value, to: null }
@@ -127,6 +133,10 @@ const ask = (request: Request, server: Surroundings, shard?: Shard, client?: Cli
 
 const valueOrNil = (value: string | null): RespValue => value === null ? nil : bulk(value)
 
+/** The modes that need keys, and so cannot become a connection's mode: those of any cluster, and those of a sharded one. */
+const keyedModes = ["ends", ...readModes.map(presenceIn)] as const
+const shardedModes = [...specialModes, presenceIn("versioned")]
+
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
 
 const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client, server: Surroundings): Later | RespValue => {
@@ -186,7 +196,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   },
 
   "LOCKSTEP.DO": {
-    arity: -6,
+    arity: -5,
     keys: [5, 5, 1],
     writes: true,
     role: "read-write",
@@ -201,6 +211,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       if (first > seq) return error("ERR first is more than seq")
       const operation = operationOf(words.slice(3))
       if (operation === undefined) return syntaxError
+      // A server forwards the FLUSHDB of a client whose role it has checked.
+      const denied = operation.op === "clear" && !client.isServer ? denial(client.role, flushRole, "clear") : undefined
+      if (denied !== undefined) return error(`NOPERM ${denied}`)
       const keys = keysOf(operation)
       const problem = keys.some((key) => key.length > server.limits.key) ? exceeded.key(server.limits) : numberProblem(operation)
       if (problem !== undefined) return error(problem)
@@ -218,8 +231,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     example: ["follower", "k"],
     run: ([, word, ...keys], client, server) => {
       const mode = word!.toLowerCase()
-      if (mode === "ends" && keys.length > 0) return read(keys, mode, client, server)
-      const special = server.front.shards === undefined ? undefined : specialModes.find((one) => one === mode)
+      const keyed = keyedModes.find((one) => one === mode)
+      if (keyed !== undefined && keys.length > 0) return read(keys, keyed, client, server)
+      const special = server.front.shards === undefined ? undefined : shardedModes.find((one) => one === mode)
       const fits = special === "scan" ? keys.length === 1 && isScanName(keys[0]!) : keys.length > 0
       if (special !== undefined && fits) return read(keys, special, client, server)
       if (!isReadMode(mode)) return error(`ERR mode is none of ${readModes.join(", ")}`)

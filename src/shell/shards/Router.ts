@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
 import type { ReadKeys, ReadResult } from "../../client/Frontend.ts"
-import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
+import { kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
@@ -132,12 +132,18 @@ const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
  */
 const refusedAsReserved: Effect.Effect<Answer<never>> = Effect.succeed({ type: "refused", reason: isConverted })
 
+/** A shard checks its intents and raises its versions by the keys that a command names, and a clear names none. */
+const refusedClear: Effect.Effect<Answer<never>> = Effect.succeed({
+  type: "refused",
+  reason: "ERR a sharded cluster has no operation clear: use FLUSHDB"
+})
+
 /** Of the reserved names, a client may read those of a listing's pages, and may write none. */
 const isUnreadable = (key: string): boolean => isReserved(key) && !isScanName(key)
 
 const misusesReservedName = (operation: Operation): boolean => {
   if (operation.op === "get") return isUnreadable(operation.key)
-  if (operation.op !== "swap") return isReserved(operation.key)
+  if (operation.op !== "swap") return keysOf(operation).some(isReserved)
   return keysOf(operation).some(isUnreadable)
     || [...operation.to, ...livesOf(operation)].some(([key]) => isReserved(key))
 }
@@ -219,10 +225,10 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     }
   }
 
-  const readResult = (shard: Shard, seen: Seen | undefined): ReadResult => {
+  const readResult = (shard: Shard, mode: InternalReadMode, seen: Seen | undefined): ReadResult => {
     if (seen === undefined) return Effect.suspend(() => elsewhere(shard))
     if (seen === "overdue") return Effect.succeed({ type: "refused", reason: isDoubted })
-    return "status" in seen ? Effect.suspend(() => obstructed(shard, seen)) : seen
+    return "status" in seen ? Effect.suspend(() => obstructed(shard, seen)) : returnedOf(mode, seen)
   }
 
   /** The group that has the shard, if it is in this process. */
@@ -260,6 +266,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       }),
     ask: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
+        if (request.type === "command" && request.operation.op === "clear") return refusedClear
         if (request.type === "command" && misusesReservedName(request.operation)) return refusedAsReserved
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
@@ -279,7 +286,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       found.replica.readThen(
         readModeOf(mode),
         readIn(found.g, shard, keys, mode),
-        (answer) => callback(answer.type === "replied" ? readResult(shard, answer.reply) : Effect.succeed(answer))
+        (answer) => callback(answer.type === "replied" ? readResult(shard, mode, answer.reply) : Effect.succeed(answer))
       )
     }
   }

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Front } from "../../client/Frontend.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
-import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
+import { kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
@@ -29,7 +29,7 @@ const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: In
     keys,
     kind === "stale" || kind === "ends" ? kind : "values"
   )
-  return values === "overdue" ? undefined : values
+  return values === "overdue" ? undefined : returnedOf(mode, values)
 }
 
 const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"] => ({

@@ -6,7 +6,6 @@ import * as Effect from "effect/Effect"
 import type { StorageError } from "../Storage.ts"
 import type { Disk } from "./Disk.ts"
 import {
-  changingVersion,
   type FileFault,
   type FileId,
   fileHeader,
@@ -19,7 +18,6 @@ import {
   idIn,
   payloadAt
 } from "./Frame.ts"
-import { isChanging } from "./Image.ts"
 import { type Checkpoint, type CheckpointParts, entryParts, packCheckpoint, takePart } from "./Records.ts"
 
 /** The temporary name of a new checkpoint, until a rename replaces the old one. */
@@ -84,9 +82,7 @@ export const begin = Effect.fnUntraced(function*(
 
 /** Writes the entries, and returns the last frame with its offset, for the caller to write. */
 export const finish = Effect.fnUntraced(function*(disk: Disk, begun: Begun, checkpoint: Checkpoint) {
-  const { entries, snapshot } = checkpoint.image
-  if (isChanging(entries, snapshot)) yield* disk.write(unfinished, 0, fileHeader(begun, changingVersion))
-  const end = yield* addParts(disk, begun, begun.end, entryParts(entries), () => true)
+  const end = yield* addParts(disk, begun, begun.end, entryParts(checkpoint.image.entries), () => true)
   return { offset: end, bytes: frame(begun, end, packCheckpoint(checkpoint)) }
 })
 

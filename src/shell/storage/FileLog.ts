@@ -17,7 +17,6 @@ import { Files } from "./Files.ts"
 import { type Disk, replaceFile } from "./Disk.ts"
 import { begin, type Begun, finish, readCheckpoint, writeFrame } from "./Checkpoint.ts"
 import {
-  changingVersion,
   type FileFault,
   type FileId,
   fileHeader,
@@ -29,7 +28,7 @@ import {
   versionIn
 } from "./Frame.ts"
 import { type Backend, storageOf } from "./Backend.ts"
-import { advance, blank, type Image, isChanging } from "./Image.ts"
+import { advance, blank, type Image } from "./Image.ts"
 import { packRecords, pieceParts, recordsIn } from "./Records.ts"
 import { claimUnmarked } from "./restoreMark.ts"
 import { Staging } from "./SnapshotStaging.ts"
@@ -61,7 +60,6 @@ interface Open extends FileId {
   readonly settled: boolean
   /** Whether all frames are, if there are any. */
   readonly blank: boolean
-  readonly version: number
 }
 
 const empty = packRecords([])
@@ -92,9 +90,7 @@ const openLog = Effect.fnUntraced(function*(disk: Disk, longest: number): Effect
       if (record.snapshot !== undefined) {
         open = yield* staging.store(image.snapshot!.data, (pieces) => replaceAll(disk, at.number, image, pieces))
       } else {
-        const needed = isChanging(record.log.append) ? changingVersion : version
-        const fits = at.end < longest && needed <= at.version
-        open = yield* append(disk, fits ? at : yield* nextSegment(disk, at, needed), packRecords([record]), ahead)
+        open = yield* append(disk, at.end < longest ? at : yield* nextSegment(disk, at), packRecords([record]), ahead)
       }
     })
   }
@@ -122,21 +118,21 @@ const append = Effect.fnUntraced(function*(
 export const newFile = (number: number): Effect.Effect<FileId> =>
   Effect.map(Random.nextIntBetween(0, 2 ** 32 - 1), (salt) => ({ number, salt }))
 
-const newSegment = Effect.fnUntraced(function*(disk: Disk, n: number, written = version): Effect.fn.Return<Open, StorageError> {
+const newSegment = Effect.fnUntraced(function*(disk: Disk, n: number): Effect.fn.Return<Open, StorageError> {
   const file = yield* newFile(n)
-  yield* replaceFile(disk, segment(n), fileHeader(file, written))
-  return { ...file, end: fileHeaderLength, length: fileHeaderLength, settled: true, blank: true, version: written }
+  yield* replaceFile(disk, segment(n), fileHeader(file))
+  return { ...file, end: fileHeaderLength, length: fileHeaderLength, settled: true, blank: true }
 })
 
 /**
  * A segment that another one follows has frames to its end: so none is missing there without being missed. It is cut also if it
  * seems to have been: a cut whose sync failed is read, and lost with the power. One without a record is replaced.
  */
-const nextSegment = Effect.fnUntraced(function*(disk: Disk, { blank, end, number }: Open, written: number) {
-  if (blank) return yield* newSegment(disk, number, written)
+const nextSegment = Effect.fnUntraced(function*(disk: Disk, { blank, end, number }: Open) {
+  if (blank) return yield* newSegment(disk, number)
   yield* disk.truncate(segment(number), end)
   yield* disk.sync(segment(number))
-  return yield* newSegment(disk, number + 1, written)
+  return yield* newSegment(disk, number + 1)
 })
 
 /** Stores the image, of whose snapshot the pieces are written, and makes the segments so far superfluous: only then may they go. */
@@ -174,6 +170,7 @@ const recover = Effect.fnUntraced(function*(disk: Disk) {
   }
 
   let last: Open | undefined
+  let isOlder = false
   for (const n of numbers) {
     const bytes = yield* disk.read(segment(n))
     const headFault = headerFault(bytes, n)
@@ -200,15 +197,17 @@ const recover = Effect.fnUntraced(function*(disk: Disk) {
       end,
       length,
       settled: tail === undefined || tail.payload.equals(empty),
-      blank: frames.every(({ payload }) => payload.equals(empty)),
-      version: versionIn(bytes)
+      blank: frames.every(({ payload }) => payload.equals(empty))
     }
     if (isLast && tail !== undefined) last = yield* confirm(disk, last, tail)
     else if (damage !== undefined) yield* disk.sync(segment(n))
+    isOlder = versionIn(bytes) < version
   }
   // What a crash has left of a file being replaced, before another one takes its name; and behind a checkpoint.
   for (const name of names) if (name.endsWith(".new")) yield* disk.remove(name)
   last ??= yield* newSegment(disk, first)
+  // An earlier release would read whatever is added to a segment of its own version.
+  if (isOlder) last = yield* nextSegment(disk, last)
   yield* removeBefore(disk, first)
   return { found: image, last }
 })

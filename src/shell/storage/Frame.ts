@@ -1,5 +1,5 @@
 /**
- * The bytes of a file of the log, format versions 5 and 6. Numbers are unsigned, little-endian, of 32 bits.
+ * The bytes of a file of the log, format version 7. Numbers are unsigned, little-endian, of 32 bits.
  *
  *     file  = "lockstep" version number check salt check frame* zero*     checks: CRC-32 of what precedes them
  *     frame = length sum check payload            sum: CRC-32 of the payload
@@ -15,14 +15,13 @@
 import { crc32 } from "node:zlib"
 import type { Fault } from "../Storage.ts"
 
-export const version = 5
 /**
- * Of files with a change of the cluster's members, which earlier programs would pass over: they must refuse the file instead. It has
- * nothing else that is new, so all other files stay as they were.
+ * The version of every file that is written. Raise it when an earlier release would misread a file, or skip a kind of
+ * entry in it: that release then refuses the file.
  */
-export const changingVersion = 6
-/** A checkpoint of version 4 has a single frame. */
-const readable = [4, version, changingVersion]
+export const version = 7
+/** A checkpoint of version 4 has a single frame. The later versions differ only in the kinds of entries. */
+const readable = [4, 5, 6, version]
 const magic = "lockstep"
 /** What all versions begin with. */
 const preambleLength = 20

@@ -37,10 +37,6 @@ export const endOf = ({ currentTerm, entries, lastIncludedIndex, sequence }: Ima
   index: lastIncludedIndex + entries.length
 })
 
-/** Whether the cluster's members are others here than those that it began with, or are to be. */
-export const isChanging = (entries: ReadonlyArray<Entry>, snapshot?: Snapshot | null): boolean =>
-  snapshot?.configuration !== undefined || entries.some(({ type }) => type === "configuration")
-
 /** Carries out a record, or changes nothing and says why the record can't be the next one. */
 export const advance = (image: Image, record: StorageRecord): string | undefined => {
   const { append, keep } = record.log

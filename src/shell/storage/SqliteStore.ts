@@ -10,7 +10,7 @@ import { DatabaseSync } from "./NodeSqlite.ts"
 import { crc32 } from "node:zlib"
 import type { Entry, Index, Snapshot } from "../../raft/Server.ts"
 import type { Fault, StorageRecord } from "../Storage.ts"
-import { blank, type Image, isChanging } from "./Image.ts"
+import { blank, type Image } from "./Image.ts"
 import { createIfAbsent } from "./filePermissions.ts"
 import { inParts } from "./Records.ts"
 import { walFault } from "./Wal.ts"
@@ -43,11 +43,10 @@ export interface SqliteStore {
 
 /** "lock", as SQLite's `application_id`: whose database this is. */
 const application = 0x6c6f636b
-const version = 4
-/** Before it, a snapshot was a single row. */
+/** Raise it when an earlier release would misread the database, or skip a kind of entry in it. */
+const version = 6
+/** In this version a snapshot was a single row. The later versions differ only in the kinds of entries. */
 const older = 3
-/** Of a database with a change of the cluster's members, which earlier programs would pass over: they must refuse it instead. */
-const changingVersion = 5
 
 const piecesTable = "CREATE TABLE pieces(idx INTEGER PRIMARY KEY, body TEXT NOT NULL, sum INTEGER NOT NULL) STRICT;"
 
@@ -132,11 +131,11 @@ const initialise = (db: DatabaseSync, file: string): void => {
     throw new StoreFault({ kind: "foreign", file, reason: "the file is not a Lockstep database" })
   }
   const found = pragma("user_version")
-  if (found === older) db.exec(`BEGIN; ${piecesTable} PRAGMA user_version=${version}; COMMIT`)
-  else if (found !== version && found !== changingVersion) {
-    const reason = `the file has format ${found}; this version reads formats ${older} to ${changingVersion}`
+  if (typeof found !== "number" || found < older || found > version) {
+    const reason = `the file has format ${found}; this version reads formats ${older} to ${version}`
     throw new StoreFault({ kind: "foreign", file, reason })
   }
+  if (found < version) db.exec(`BEGIN; ${found === older ? piecesTable : ""} PRAGMA user_version=${version}; COMMIT`)
 }
 
 const sqliteError = (file: string, cause: unknown): StoreFault => {
@@ -252,7 +251,6 @@ const writer = (db: DatabaseSync, found: Image, row: SnapshotRow | undefined) =>
   const trim = () => Number(removePieces.run(current.first, current.end, staged.first).changes) > 0
 
   const change = ({ log: { append, keep }, snapshot }: StorageRecord) => {
-    if (isChanging(append, snapshot)) db.exec(`PRAGMA user_version=${changingVersion}`)
     if (snapshot !== undefined) {
       const { data, lastIncludedIndex: _, lastIncludedTerm: __, ...rest } = snapshot;
       ({ lastIncludedIndex, lastIncludedTerm } = snapshot)

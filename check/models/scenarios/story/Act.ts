@@ -47,6 +47,10 @@ const textOfOperation = (o: Operation): string => {
       return `${o.op} ${o.key} ${JSON.stringify(o.value)}`
     case "cas":
       return `cas ${o.key} ${JSON.stringify(o.from)} ${JSON.stringify(o.to)}`
+    case "remove":
+      return `remove ${o.keys.join(" ")}`
+    case "clear":
+      return "clear"
     case "swap":
       return [
         `swap ${JSON.stringify(o.from)} ${JSON.stringify(o.to)}`,
