@@ -83,6 +83,22 @@ describe("the sequential map", () => {
     expect(data).toEqual([])
   })
 
+  it("KV.Remove: deletes the named keys, and counts each that was there once", () => {
+    const { data, responses } = run(
+      { op: "swap", from: [], to: [["k", "1"], ["l", ""], ["m", "1"]] },
+      { op: "remove", keys: ["k", "l", "k", "absent"] },
+      { op: "remove", keys: ["k", "l"] }
+    )
+    expect(responses).toEqual([true, "2", "0"])
+    expect(data).toEqual(run({ op: "put", key: "m", value: "1" }).data)
+  })
+
+  it("KV.Clear: deletes all keys", () => {
+    const { data, responses } = run({ op: "swap", from: [], to: [["k", "1"], ["l", "1"]] }, { op: "clear" })
+    expect(responses).toEqual([true, null])
+    expect(data).toEqual(run().data)
+  })
+
   it("KV.Swap: all keys at one moment, and only if each has the value expected", () => {
     const { data, responses } = run(
       { op: "swap", from: [["k", null], ["l", null]], to: [["k", "1"], ["l", "1"], ["m", "1"]] },

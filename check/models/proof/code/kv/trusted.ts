@@ -187,7 +187,7 @@ export const trustedInShards: Readonly<Record<string, Pinned>> = {
   "kv/Epochs.visibleValue": { digest: "c4893d1dfce1", meaning: visibleValue },
   "kv/expiringKeys.isDoubtful": { digest: "0456e902585f", meaning: isDoubtful },
   "kv/expiringKeys.lastingText": { digest: "d13377a1d48c", meaning: lastingText },
-  "kv/Map.keysOf": { digest: "9a9168b53a7b", meaning: anyFunction("keysOf") },
+  "kv/Map.keysOf": { digest: "91ddb42d2197", meaning: anyFunction("keysOf") },
   "kv/Map.livesOf": { digest: "abb4445dd115", meaning: anyFunction("livesOf") }
 }
 

@@ -61,7 +61,10 @@ export const cellMeanings = (keys) => ({
     pairsFor(op.from, key).every((said) => said === orNull(value))
     && pairsFor(op.until, key).every((said) => said === orNull(end))
     && (pairsFor(op.lives, key).length === 0 || Written(op, key, value) !== absent),
-  Answers: (op, value, response) => response === (answers[op.op]?.(op, value) ?? null),
+  Answers: (op, value, response) =>
+    op.op === "remove"
+      ? Number(response) >= Number(value !== absent)
+      : response === (answers[op.op]?.(op, value) ?? null),
   ToString: (n) => String(n),
   "\\o": (a, b) => a.concat(b),
   ":>": (key, value) => new FunctionValue([setOf([key])], () => value)
@@ -87,6 +90,7 @@ export const randomOperation = (random, keys) => {
     ...["put", "append", "add"].map((op) => ({ op, key, value })),
     { op: "cas", key, from: random.of(["1", null]), to: value },
     { op: "cas", key, from: value, to: null },
+    { op: "remove", keys: [key, random.of(keys)] },
     ...[10, 20, 40].map((percent) => randomSwap(random, keys, percent))
   ])
 }
