@@ -17,6 +17,8 @@ type Call = (...words: ReadonlyArray<Bytes>) => RespValue
 export interface LibraryScript {
   /** The number of arguments besides the key. */
   readonly arguments: number
+  /** The library overwrites the key after an error reply: see `scriptRefusals.ts`. */
+  readonly overwritesAfterError?: true
   readonly does: (call: Call, key: Bytes, ...args: ReadonlyArray<Bytes>) => RespValue
 }
 
@@ -135,8 +137,12 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
   // The documentation of go-redis.
   ["350853a41e3940b47f29a6d14b7e3792dd506b6e", incrementExisting],
   // django-redis: `incr` and `decr`, without and with `ignore_key_check`.
-  ["b547dcb8ff8d81cffc47456a3d6d53498f815adc", incrementExisting],
-  ["42f906b2cfa5868b7f07deef39428ecebe04d1c6", { arguments: 1, does: (call, key, by) => call("INCRBY", key, by!) }],
+  ["b547dcb8ff8d81cffc47456a3d6d53498f815adc", { ...incrementExisting, overwritesAfterError: true }],
+  ["42f906b2cfa5868b7f07deef39428ecebe04d1c6", {
+    arguments: 1,
+    overwritesAfterError: true,
+    does: (call, key, by) => call("INCRBY", key, by!)
+  }],
   ["dd83194a6cb2db0fcb18a15891cadafcc3653a9e", extend],
   // redsync: releases a lock, and distinguishes an expired lock from another owner's; extends or reacquires a lock.
   ["d4c2f7344baa4e058328158f12738c9f9d895a11", {

@@ -15,6 +15,7 @@ import { alone, type Command, type Later, releases, type Surroundings, syntaxErr
 import { runLibraryScript, libraryScripts, type LibraryScript } from "./LibraryScripts.ts"
 import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { luaFingerprint } from "./luaFingerprint.ts"
+import { asInRedis } from "./scriptRefusals.ts"
 import { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 
@@ -151,12 +152,14 @@ const runScript = (
   if (String(keys.length) !== count || keys.length === 0 || (takesOneKey && keys.length !== 1) || !hasArguments) {
     return error(`ERR this script has ${takesOneKey ? "one key" : "keys"} and ${amount(known.arguments, "argument")}`)
   }
-  if (isOfLibrary)
-    return alone(server.turns.take({
+  if (isOfLibrary) {
+    const later = alone(server.turns.take({
       keys,
       weight: 0,
       run: (view) => runLibraryScript(known, view, server.limits, keys[0]!, args)
     }))
+    return known.overwritesAfterError === true ? { ...later, translate: asInRedis } : later
+  }
   const [token, ttl] = args
   const milliseconds = ttl === undefined ? 0 : parsePositiveTtlMs(units.PX, ttl, "eval")
   if (typeof milliseconds !== "number") return milliseconds

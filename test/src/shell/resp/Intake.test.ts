@@ -236,6 +236,16 @@ test("neither a slow upload nor the commands before it use up a request's time",
   expect([client.output, timeouts]).toEqual(["+OK\r\n+OK\r\n", [undefined, undefined]])
 })
 
+test.each(["EVAL", "evalsha"])("an overdue %s gets LOADING, because it may be django-redis's", async (name) => {
+  const { connect } = start()
+  connect(set(limit))
+  const late = connect()
+  const finish = upload(late, encodeCommand([name, "s".repeat(limit), "1", "k", "1"]))
+  await pass(601)
+  finish()
+  expect(late.output).toBe(busy.replace("BUSY", "LOADING"))
+})
+
 test("many stalled clients do not delay a refusal", async () => {
   const { connect } = start()
   for (let n = 0; n < 10; n++) connect(set(limit).slice(0, 100))
