@@ -152,6 +152,8 @@ export const editsOf = (spec: ModelSpec): Edits => {
       return { free: [], ranges: { Servers: spec.founders } }
     case "watch":
       return { free: ["Patience"], ranges: { Servers: Object.keys(spec.groupOf) } }
+    case "watched-keys":
+      return { free: ["First"], ranges: { Servers: serverIds(spec.servers), Names: spec.names } }
     case "disk":
       return { free: [] }
   }

@@ -15,6 +15,7 @@ import { storeExplainer } from "./store.ts"
 import { transactionsExplainer } from "./transactions.ts"
 import { migrationsExplainer, rehearsalsExplainer, versionsExplainer } from "./versions.ts"
 import { watchExplainer } from "./watch.ts"
+import { watchedKeysExplainer } from "./watchedKeys.ts"
 
 const typedExplainerOf = (spec: ModelSpec): object => {
   switch (spec.layer) {
@@ -45,6 +46,8 @@ const typedExplainerOf = (spec: ModelSpec): object => {
       return controllerExplainer
     case "watch":
       return watchExplainer(spec)
+    case "watched-keys":
+      return watchedKeysExplainer
     case "locks":
       return locksExplainer(spec)
     case "epochs":

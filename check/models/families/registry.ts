@@ -28,6 +28,7 @@ import { rehearsals } from "./RehearsalsFamily.ts"
 import { saving } from "./SavingFamily.ts"
 import { transactions } from "./TransactionsFamily.ts"
 import { migrations, versions } from "./VersionsFamily.ts"
+import { watchedKeys } from "./WatchedKeysFamily.ts"
 import { watch } from "./WatchFamily.ts"
 
 const families = {
@@ -45,7 +46,8 @@ const families = {
   saving,
   transactions,
   versions,
-  watch
+  watch,
+  "watched-keys": watchedKeys
 }
 
 export type FamilySpec = Extract<ModelSpec, { readonly layer: keyof typeof families }>

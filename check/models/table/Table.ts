@@ -361,6 +361,17 @@ export const WatchSpec = Schema.Struct({
 })
 export type WatchSpec = WithPin<typeof WatchSpec>
 
+/** A model of spec/WatchedKeys.tla, whose constants these are. */
+export const WatchedKeysSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("watched-keys"),
+  servers: Count,
+  first: Schema.String,
+  names: Schema.Array(Schema.String),
+  left: Schema.Struct({ writes: Count, repeats: Count, ticks: Count, sends: Count, faults: Count })
+})
+export type WatchedKeysSpec = WithPin<typeof WatchedKeysSpec>
+
 /** A model of spec/LogTime.tla, whose constants these are. */
 export const LogTimeSpec = Schema.Struct({
   ...common,
@@ -374,7 +385,7 @@ export const LogTimeSpec = Schema.Struct({
 })
 export type LogTimeSpec = WithPin<typeof LogTimeSpec>
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, OriginsSpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, OriginsSpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec, VersionsSpec, MigrationsSpec, RehearsalsSpec, DigestsSpec, WatchSpec, WatchedKeysSpec])
 export type ModelSpec = RaftSpec | Exclude<WithPin<typeof ModelSpec>, { readonly layer: "raft" }>
 
 export const Table = Schema.Array(ModelSpec)
